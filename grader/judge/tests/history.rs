@@ -11,16 +11,23 @@ mod histories;
 use histories::{Entry, Store, executions, generate, histories, is_linearizable};
 
 /// Tries every permutation. An unknown operation that comes last has no visible effect.
-fn has_valid_order(state: &Store, left: &[Entry]) -> bool {
-    left.is_empty()
-        || (0..left.len()).any(|at| {
-            let mut rest = left.to_vec();
-            let next = rest.remove(at);
-            rest.iter().all(|other| next.called_at <= other.returned_at)
-                && state
-                    .step(&next.operation, &next.returned)
-                    .is_some_and(|after| has_valid_order(&after, &rest))
-        })
+fn has_valid_order(state: &Store, remaining: &[Entry]) -> bool {
+    if remaining.is_empty() {
+        return true;
+    }
+
+    for index in 0..remaining.len() {
+        let mut rest = remaining.to_vec();
+        let next = rest.remove(index);
+        let may_be_next = rest.iter().all(|other| next.called_at <= other.returned_at);
+        if may_be_next
+            && let Some(after) = state.step(&next.operation, &next.returned)
+            && has_valid_order(&after, &rest)
+        {
+            return true;
+        }
+    }
+    false
 }
 
 #[test]

@@ -33,6 +33,7 @@ fn measure(part: &str, workload: &str, bound: Bound) -> (Status, String, Option<
             idle_ms: 2000,
         },
     };
+
     let mut judge = Command::new(TOY)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -45,6 +46,7 @@ fn measure(part: &str, workload: &str, bound: Bound) -> (Status, String, Option<
         .write_all(&serde_json::to_vec(&request).unwrap())
         .unwrap();
     let output = judge.wait_with_output().unwrap();
+
     let text = String::from_utf8(output.stdout).unwrap();
     let first = text.lines().next().unwrap();
     match serde_json::from_str(first).unwrap() {

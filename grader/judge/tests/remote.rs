@@ -20,6 +20,18 @@ fn launcher(before: &str) -> Vec<String> {
     ["sh", "-c", &script, TOY].map(str::to_owned).to_vec()
 }
 
+/// Returns a request to run `checks` with shrinking.
+fn request(launcher: Vec<String>, checks: &[&str]) -> Request {
+    Request::Check {
+        launcher,
+        checks: checks.iter().map(ToString::to_string).collect(),
+        seed: 1,
+        shrinks: true,
+        hangs: Hangs::default(),
+        timeouts: TIMEOUTS,
+    }
+}
+
 fn run_judge(request: &Request) -> Output {
     let mut judge = Command::new(TOY)
         .stdin(Stdio::piped())
@@ -52,15 +64,7 @@ fn ask(request: &Request) -> Vec<Event> {
 
 /// Returns the status, message and counterexample lines of one check.
 fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
-    let checks = vec![name.to_owned(), "sums".to_owned()];
-    let events = ask(&Request::Check {
-        launcher: launcher(before),
-        checks,
-        seed: 1,
-        shrinks: true,
-        hangs: Hangs::default(),
-        timeouts: TIMEOUTS,
-    });
+    let events = ask(&request(launcher(before), &[name, "sums"]));
     let Ok([first, second, Event::Done]) = <[Event; 3]>::try_from(events) else {
         panic!("two checks were asked for")
     };
@@ -72,6 +76,7 @@ fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
     else {
         panic!("what follows is not harmed: {second:?}")
     };
+
     let Event::Check {
         verdict,
         detail,
@@ -81,19 +86,19 @@ fn check(name: &str, before: &str) -> (Status, String, Vec<String>) {
     else {
         panic!("{first:?}")
     };
-    let line = |line: judge::Line| match line.expected {
-        Some(expected) => format!("{} {} not {expected}", line.call, line.actual),
-        None => format!("{} {}", line.call, line.actual)
-            .trim_end()
-            .to_owned(),
+    let lines = match counterexample {
+        Some(counterexample) => counterexample.lines.iter().map(show_line).collect(),
+        None => Vec::new(),
     };
-    (
-        verdict,
-        detail,
-        counterexample
-            .map(|counterexample| counterexample.lines.into_iter().map(line).collect())
-            .unwrap_or_default(),
-    )
+    (verdict, detail, lines)
+}
+
+fn show_line(line: &judge::Line) -> String {
+    let text = format!("{} {}", line.call, line.actual);
+    match &line.expected {
+        Some(expected) => format!("{text} not {expected}"),
+        None => text.trim_end().to_owned(),
+    }
 }
 
 #[track_caller]
@@ -109,14 +114,7 @@ fn expect(name: &str, before: &str, verdict: Status, detail: &str, counterexampl
 #[test]
 fn a_trace_is_kept_only_if_it_repeats_the_failure() {
     let run = |before: &str| {
-        let mut events = ask(&Request::Check {
-            launcher: launcher(before),
-            checks: vec!["careless_sums".to_owned()],
-            seed: 1,
-            shrinks: true,
-            hangs: Hangs::default(),
-            timeouts: TIMEOUTS,
-        });
+        let mut events = ask(&request(launcher(before), &["careless_sums"]));
         match events.remove(0) {
             Event::Check {
                 verdict: Status::Failed,
@@ -268,14 +266,7 @@ fn a_panic_in_a_check_is_an_error() {
         ("a_property_that_is_wrong", "never right"),
         ("panics_after_a_failure", "cannot render"),
     ] {
-        let output = run_judge(&Request::Check {
-            launcher: launcher(""),
-            checks: vec![name.to_owned()],
-            seed: 1,
-            shrinks: true,
-            hangs: Hangs::default(),
-            timeouts: TIMEOUTS,
-        });
+        let output = run_judge(&request(launcher(""), &[name]));
         let stderr = String::from_utf8_lossy(&output.stderr);
         assert!(
             !output.status.success() && output.stdout.is_empty(),
@@ -296,14 +287,7 @@ fn an_undecided_script_makes_a_check_inconclusive_unless_another_fails() {
 
 #[test]
 fn explicit_scripts_do_not_change_the_number_of_cases() {
-    let events = ask(&Request::Check {
-        launcher: launcher(""),
-        checks: vec!["sums_after_examples".to_owned()],
-        seed: 1,
-        shrinks: true,
-        hangs: Hangs::default(),
-        timeouts: TIMEOUTS,
-    });
+    let events = ask(&request(launcher(""), &["sums_after_examples"]));
     assert!(
         matches!(events[0], Event::Check { runs: 260, .. }),
         "{events:?}"
@@ -474,57 +458,50 @@ fn equal_requests_have_equal_answers() {
 
 #[test]
 fn shrinking_can_be_disabled() {
-    let failed = [true, false].map(|shrinks| {
-        let events = ask(&Request::Check {
-            launcher: launcher(""),
-            checks: vec!["careless_sums".to_owned()],
-            seed: 1,
-            shrinks,
-            hangs: Hangs::default(),
-            timeouts: TIMEOUTS,
-        });
-        let [
-            Event::Check {
-                verdict,
-                runs,
-                counterexample,
-                ..
-            },
-            Event::Done,
-        ] = events.as_slice()
-        else {
-            panic!("one check was asked for")
-        };
-        assert_eq!(*verdict, Status::Failed);
-        (*runs, counterexample.as_ref().unwrap().lines.len())
+    let (shrunk_runs, shrunk_lines) = runs_and_lines(true);
+    let (unshrunk_runs, unshrunk_lines) = runs_and_lines(false);
+
+    assert!(
+        unshrunk_runs < shrunk_runs,
+        "{unshrunk_runs} < {shrunk_runs}"
+    );
+    assert!(
+        shrunk_lines < unshrunk_lines,
+        "{shrunk_lines} < {unshrunk_lines}"
+    );
+}
+
+/// Returns the number of scripts that a failing check runs, and the length of its counterexample.
+fn runs_and_lines(shrinks: bool) -> (u32, usize) {
+    let events = ask(&Request::Check {
+        launcher: launcher(""),
+        checks: vec!["careless_sums".to_owned()],
+        seed: 1,
+        shrinks,
+        hangs: Hangs::default(),
+        timeouts: TIMEOUTS,
     });
-    let [(told_after, told), (found_after, found)] = failed;
-    assert!(found_after < told_after && told < found, "{failed:?}");
+
+    let [
+        Event::Check {
+            verdict,
+            runs,
+            counterexample,
+            ..
+        },
+        Event::Done,
+    ] = events.as_slice()
+    else {
+        panic!("one check was asked for")
+    };
+    assert_eq!(*verdict, Status::Failed);
+    (*runs, counterexample.as_ref().unwrap().lines.len())
 }
 
 /// Returns the error message of a request that makes the judge fail.
 fn judge_error(launcher: Vec<String>, check: &str) -> String {
-    let request = Request::Check {
-        launcher,
-        checks: vec![check.to_owned()],
-        seed: 1,
-        shrinks: true,
-        hangs: Hangs::default(),
-        timeouts: TIMEOUTS,
-    };
-    let mut judge = Command::new(TOY)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
-    judge
-        .stdin
-        .take()
-        .unwrap()
-        .write_all(&serde_json::to_vec(&request).unwrap())
-        .unwrap();
-    let output = judge.wait_with_output().unwrap();
+    let output = run_judge(&request(launcher, &[check]));
+
     assert!(!output.status.success() && output.stdout.is_empty());
     String::from_utf8(output.stderr).unwrap()
 }
@@ -553,14 +530,7 @@ fn a_program_that_dies_before_its_first_instruction_is_a_crash() {
         "echo 'cannot allocate TLS data structures for initial thread' >&2; exit 127",
     ];
     for launcher in [dies, loader.map(str::to_owned).to_vec()] {
-        let events = ask(&Request::Check {
-            launcher,
-            checks: vec!["sums".to_owned()],
-            seed: 1,
-            shrinks: true,
-            hangs: Hangs::default(),
-            timeouts: TIMEOUTS,
-        });
+        let events = ask(&request(launcher, &["sums"]));
         let [
             Event::Check {
                 verdict, detail, ..

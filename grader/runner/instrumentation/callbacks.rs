@@ -18,7 +18,7 @@ use core::sync::atomic::{AtomicPtr, AtomicU8, AtomicU16, AtomicU32, AtomicU64, f
 #[path = "../src/schedule/hooks.rs"]
 mod hooks;
 
-use hooks::Hooks;
+use hooks::{Hooks, NO_TIMEOUT, NOT_EMULATED, WOKEN};
 
 /// The scheduler's hooks during a race, and null otherwise.
 #[unsafe(no_mangle)]
@@ -29,7 +29,7 @@ unsafe fn hooks() -> Option<&'static Hooks> {
     MOULINETTE_HOOKS.load(Acquire).as_ref()
 }
 
-/// Runs a hook without changing `errno`.
+/// Runs a hook without changing `errno`. Returns `None` outside a race.
 #[inline(always)]
 unsafe fn call<T>(hook: impl FnOnce(&Hooks) -> T) -> Option<T> {
     let hooks = hooks()?;
@@ -47,6 +47,8 @@ unsafe fn point() {
 /// `__ATOMIC_SEQ_CST`.
 const SEQ_CST: c_int = 5;
 
+/// Defines the `__tsan_atomic*` functions for each width. Each calls the scheduler, and then
+/// performs its operation.
 macro_rules! atomics {
     ($($bits:literal $int:ty, $atomic:ty;)*) => { $(const _: () = {
         #[unsafe(export_name = concat!("__tsan_atomic", $bits, "_load"))]
@@ -111,14 +113,20 @@ const FUTEX_WAKE_BITSET: usize = 10;
 const FUTEX_COMMAND: usize = 0x7f;
 const FUTEX_CLOCK_REALTIME: usize = 0x100;
 
+const CLOCK_REALTIME: c_int = 0;
+const CLOCK_MONOTONIC: c_int = 1;
+
 #[repr(C)]
-struct Timespec(i64, i64);
+struct Timespec {
+    seconds: i64,
+    nanoseconds: i64,
+}
 
 impl Timespec {
-    fn nanoseconds(&self) -> u64 {
-        (self.0 as u64)
+    fn as_nanos(&self) -> u64 {
+        (self.seconds as u64)
             .saturating_mul(1_000_000_000)
-            .saturating_add(self.1 as u64)
+            .saturating_add(self.nanoseconds as u64)
     }
 }
 
@@ -135,44 +143,68 @@ unsafe extern "C" {
 
 /// Returns the nanoseconds until a futex wait times out; see futex(2).
 unsafe fn timeout(operation: usize, time: *const Timespec) -> u64 {
-    let Some(time) = time.as_ref() else { return u64::MAX };
-    let mut now = Timespec(0, 0);
-    if operation & FUTEX_COMMAND == FUTEX_WAIT_BITSET {
-        // `CLOCK_REALTIME` is 0, and `CLOCK_MONOTONIC` is 1.
-        clock_gettime(c_int::from(operation & FUTEX_CLOCK_REALTIME == 0), &mut now);
+    let Some(time) = time.as_ref() else {
+        return NO_TIMEOUT;
+    };
+
+    // The time of `FUTEX_WAIT` is relative, and that of `FUTEX_WAIT_BITSET` is absolute.
+    if operation & FUTEX_COMMAND != FUTEX_WAIT_BITSET {
+        return time.as_nanos();
     }
-    time.nanoseconds().saturating_sub(now.nanoseconds())
+
+    let clock = if operation & FUTEX_CLOCK_REALTIME == 0 {
+        CLOCK_MONOTONIC
+    } else {
+        CLOCK_REALTIME
+    };
+    let mut now = Timespec {
+        seconds: 0,
+        nanoseconds: 0,
+    };
+    clock_gettime(clock, &mut now);
+    time.as_nanos().saturating_sub(now.as_nanos())
 }
 
+/// Replaces `syscall(2)`, through which the standard library waits on futexes and wakes them.
+///
+/// During a race, the scheduler performs the waits of its threads, and a wake reaches both the
+/// scheduler's waiters and the kernel's. All other calls go to the kernel unchanged. The arguments
+/// are named after those of `futex(2)`.
+///
 /// On the supported platforms, variadic integers are passed like fixed ones.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn __wrap_syscall(
     number: c_long,
-    a: usize,
-    b: usize,
-    c: usize,
-    d: usize,
-    e: usize,
-    f: usize,
+    word: usize,
+    operation: usize,
+    value: usize,
+    time: usize,
+    word2: usize,
+    value3: usize,
 ) -> c_long {
-    let mut woken = 0;
-    match (number, b & FUTEX_COMMAND) {
+    let mut woken_by_scheduler = 0;
+    match (number, operation & FUTEX_COMMAND) {
         (SYS_FUTEX, FUTEX_WAIT | FUTEX_WAIT_BITSET) => {
-            match call(|hooks| (hooks.wait)(a as _, c as u32, timeout(b, d as _))) {
-                None | Some(-1) => {}
-                Some(0) => return 0,
+            let result = call(|hooks| (hooks.wait)(word as _, value as u32, timeout(operation, time as _)));
+            match result {
+                None | Some(NOT_EMULATED) => {}
+                Some(WOKEN) => return 0,
                 Some(error) => {
                     *__errno_location() = error;
                     return -1;
                 }
             }
         }
-        (SYS_FUTEX, FUTEX_WAKE | FUTEX_WAKE_BITSET) => woken = call(|hooks| (hooks.wake)(a as _)).unwrap_or(0),
+        (SYS_FUTEX, FUTEX_WAKE | FUTEX_WAKE_BITSET) => {
+            woken_by_scheduler = call(|hooks| (hooks.wake)(word as _)).unwrap_or(0);
+        }
         _ => {}
     }
-    match __real_syscall(number, a, b, c, d, e, f) {
+
+    // A wake returns the number of threads woken.
+    match __real_syscall(number, word, operation, value, time, word2, value3) {
         -1 => -1,
-        result => result.wrapping_add(c_long::from(woken)),
+        result => result.wrapping_add(c_long::from(woken_by_scheduler)),
     }
 }
 

@@ -15,7 +15,7 @@ mod schedule {
 
 /// Returns whether some preemption makes two calls of `increment` lose an update.
 fn loses_update(increment: fn(&Mutex<u32>)) -> bool {
-    (0..16).any(|point| {
+    for point in 0..16 {
         let plan = schedule::Plan {
             pauses: [Some(point), None],
             ..Default::default()
@@ -23,18 +23,27 @@ fn loses_update(increment: fn(&Mutex<u32>)) -> bool {
         let counter = Mutex::new(0);
         let mut operation = || schedule::scheduler::counted(true, || increment(&counter));
         schedule::scheduler::run(plan, [&mut operation.clone(), &mut operation], None);
-        counter.into_inner().unwrap() != 2
-    })
+
+        if counter.into_inner().unwrap() != 2 {
+            return true;
+        }
+    }
+    false
+}
+
+fn increment_racily(counter: &Mutex<u32>) {
+    let value = *counter.lock().unwrap();
+    *counter.lock().unwrap() = value + 1;
+}
+
+fn increment_atomically(counter: &Mutex<u32>) {
+    *counter.lock().unwrap() += 1;
 }
 
 fn main() {
-    let racy = |counter: &Mutex<u32>| {
-        let value = *counter.lock().unwrap();
-        *counter.lock().unwrap() = value + 1;
-    };
-    assert!(loses_update(racy), "a known race was not found");
+    assert!(loses_update(increment_racily), "a known race was not found");
     assert!(
-        !loses_update(|counter| *counter.lock().unwrap() += 1),
+        !loses_update(increment_atomically),
         "correct code lost an update"
     );
 }

@@ -8,6 +8,8 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use tokio::sync::Barrier;
+use tokio::task::JoinError;
 
 use crate::schedule::engine::Executor;
 use crate::schedule::{Raced, Schedule};
@@ -45,16 +47,8 @@ impl Runtime {
     /// Panics if a thread or file descriptor cannot be created.
     #[must_use]
     pub fn new(flavor: Flavor) -> Self {
-        let mut builder = match flavor {
-            Flavor::CurrentThread | Flavor::Paused => tokio::runtime::Builder::new_current_thread(),
-            Flavor::MultiThread(_) => tokio::runtime::Builder::new_multi_thread(),
-        };
-        if let Flavor::MultiThread(threads) = flavor {
-            builder.worker_threads(threads.max(1));
-        }
-        builder.enable_all().start_paused(flavor == Flavor::Paused);
         Self {
-            inner: Some(builder.build().expect("a runtime starts")),
+            inner: Some(build(flavor)),
         }
     }
 
@@ -106,11 +100,6 @@ impl Runtime {
         a: impl FnOnce() -> A + Send,
         b: impl FnOnce() -> B + Send,
     ) -> Raced<T> {
-        fn finish<F: Future>(executor: &Executor<'_>, start: impl FnOnce() -> F) -> F::Output {
-            let mut output = None;
-            executor.block_on(pin!(async { output = Some(start().await) }));
-            output.expect("a future that ended has an output")
-        }
         let executor = Executor::new(self);
         Raced::collect(
             || finish(&executor, a),
@@ -129,41 +118,86 @@ impl Runtime {
     /// Panics if an operation panics.
     pub fn together<T: Send + 'static>(&self, programs: Vec<Vec<Operation<T>>>) -> Vec<Call<T>> {
         let clock = Arc::new(AtomicU64::new(0));
-        let barrier = Arc::new(tokio::sync::Barrier::new(programs.len()));
-        let (context, mut tasks) = (self.inner().enter(), Vec::new());
+        let barrier = Arc::new(Barrier::new(programs.len()));
+
+        let context = self.inner().enter();
+        let mut tasks = Vec::new();
         for (program, operations) in programs.into_iter().enumerate() {
-            let (clock, barrier) = (Arc::clone(&clock), Arc::clone(&barrier));
-            tasks.push(crate::task::spawn(async move {
-                barrier.wait().await;
-                let mut calls = Vec::with_capacity(operations.len());
-                for operation in operations {
-                    let called = clock.fetch_add(1, SeqCst);
-                    let value = operation().await;
-                    calls.push(Call {
-                        program,
-                        value,
-                        called,
-                        returned: clock.fetch_add(1, SeqCst),
-                    });
-                    tokio::task::yield_now().await;
-                }
-                calls
-            }));
+            let calls = record_calls(
+                program,
+                operations,
+                Arc::clone(&clock),
+                Arc::clone(&barrier),
+            );
+            tasks.push(crate::task::spawn(calls));
         }
         drop(context);
+
         self.block_on(async {
-            let mut calls = Vec::new();
+            let mut history = Vec::new();
             for task in tasks {
                 match task.await {
-                    Ok(some) => calls.extend(some),
-                    Err(error) => match error.try_into_panic() {
-                        Ok(payload) => std::panic::resume_unwind(payload),
-                        Err(error) => panic!("a program was cancelled: {error}"),
-                    },
+                    Ok(calls) => history.extend(calls),
+                    Err(error) => propagate(error),
                 }
             }
-            calls
+            history
         })
+    }
+}
+
+fn build(flavor: Flavor) -> tokio::runtime::Runtime {
+    let mut builder = match flavor {
+        Flavor::CurrentThread | Flavor::Paused => tokio::runtime::Builder::new_current_thread(),
+        Flavor::MultiThread(_) => tokio::runtime::Builder::new_multi_thread(),
+    };
+    if let Flavor::MultiThread(threads) = flavor {
+        builder.worker_threads(threads.max(1));
+    }
+    builder.enable_all().start_paused(flavor == Flavor::Paused);
+    builder.build().expect("a runtime starts")
+}
+
+/// Creates the future of one operation of a race, and runs it to its end on this thread.
+fn finish<F: Future>(executor: &Executor<'_>, start: impl FnOnce() -> F) -> F::Output {
+    let mut output = None;
+    executor.block_on(pin!(async { output = Some(start().await) }));
+    output.expect("a future that ended has an output")
+}
+
+/// Waits at `barrier`, then performs the `operations` of one program in order. Each call and each
+/// return takes a tick of `clock`.
+async fn record_calls<T>(
+    program: usize,
+    operations: Vec<Operation<T>>,
+    clock: Arc<AtomicU64>,
+    barrier: Arc<Barrier>,
+) -> Vec<Call<T>> {
+    barrier.wait().await;
+
+    let mut calls = Vec::with_capacity(operations.len());
+    for operation in operations {
+        let called = clock.fetch_add(1, SeqCst);
+        let value = operation().await;
+        let returned = clock.fetch_add(1, SeqCst);
+        calls.push(Call {
+            program,
+            value,
+            called,
+            returned,
+        });
+
+        // The programs interleave even if no operation is ever pending.
+        tokio::task::yield_now().await;
+    }
+    calls
+}
+
+/// Continues the panic of a program's task on this thread.
+fn propagate(error: JoinError) -> ! {
+    match error.try_into_panic() {
+        Ok(payload) => std::panic::resume_unwind(payload),
+        Err(error) => panic!("a program was cancelled: {error}"),
     }
 }
 
@@ -185,15 +219,9 @@ impl fmt::Debug for Runtime {
 /// `Drop` that spawns a task must work there too.
 pub(crate) fn enter_fallback() -> tokio::runtime::EnterGuard<'static> {
     static FALLBACK: OnceLock<tokio::runtime::Runtime> = OnceLock::new();
-    let start = || {
-        let mut builder = tokio::runtime::Builder::new_multi_thread();
-        builder
-            .worker_threads(1)
-            .enable_all()
-            .build()
-            .expect("a runtime starts")
-    };
-    FALLBACK.get_or_init(start).enter()
+    FALLBACK
+        .get_or_init(|| build(Flavor::MultiThread(1)))
+        .enter()
 }
 
 /// An operation for [`Runtime::together`].

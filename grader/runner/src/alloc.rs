@@ -45,7 +45,16 @@ unsafe impl GlobalAlloc for Counting {
     }
 }
 
+/// The totals of this process.
+pub(crate) struct Counts {
+    pub allocations: u64,
+    pub bytes: u64,
+}
+
 /// Returns the number of allocations and the bytes allocated so far.
-pub(crate) fn counts() -> (u64, u64) {
-    (ALLOCATIONS.load(Relaxed), BYTES.load(Relaxed))
+pub(crate) fn counts() -> Counts {
+    Counts {
+        allocations: ALLOCATIONS.load(Relaxed),
+        bytes: BYTES.load(Relaxed),
+    }
 }

@@ -1,5 +1,6 @@
 //! Catches panics in submitted code.
 
+use std::any::Any;
 use std::cell::RefCell;
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo, resume_unwind};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -39,49 +40,63 @@ thread_local! {
 
 /// Installs a panic hook that records the location and prints only while debugging.
 pub(crate) fn install_panic_hook() {
-    let print = panic::take_hook();
+    let default_hook = panic::take_hook();
     panic::set_hook(Box::new(move |info: &PanicHookInfo<'_>| {
         if debugging::is_on() {
             debugging::flush();
-            print(info);
+            default_hook(info);
         }
         os_error::report_panic(info);
-        let place = info
-            .location()
-            .map(|place| format!("{}:{}", place.file(), place.line()))
-            .unwrap_or_default();
-        // The hook must not panic if the thread-local is borrowed or destroyed.
-        let _ = PANIC_LOCATION.try_with(|last| last.try_borrow_mut().map(|mut last| *last = place));
+        record_location(info);
     }));
 }
 
-/// Runs `code`; a panic is an error.
-pub(crate) fn caught<T>(code: impl FnOnce() -> T) -> Result<T, Caught> {
-    PANIC_LOCATION.with(|last| last.borrow_mut().clear());
-    *missing() = None;
-    // Unwind safety: a script stops at its first panic, so broken state is not observed.
-    let done = panic::catch_unwind(AssertUnwindSafe(code));
-    // Checked on success too, because a task or thread may have swallowed the unwind.
-    let lack = missing().take();
-    match (done, lack) {
-        (Ok(value), None) => Ok(value),
-        (Ok(_), Some(reason)) => Err(Caught::Unavailable(reason)),
-        (Err(payload), lack) => {
-            let text = payload
-                .downcast_ref::<String>()
-                .map(String::as_str)
-                .or_else(|| payload.downcast_ref::<&str>().copied());
-            let message = truncate(text.unwrap_or("(the panic payload is not a string)"));
-            // Leak the payload, since its `Drop` may panic.
-            std::mem::forget(payload);
-            Err(match lack {
-                Some(reason) => Caught::Unavailable(reason),
-                None => Caught::Panicked {
-                    message,
-                    place: PANIC_LOCATION.with(|last| last.borrow().clone()),
-                },
-            })
+/// Stores the `file:line` of a panic in [`PANIC_LOCATION`].
+fn record_location(info: &PanicHookInfo<'_>) {
+    let place = match info.location() {
+        Some(location) => format!("{}:{}", location.file(), location.line()),
+        None => String::new(),
+    };
+
+    // The hook must not panic if the thread-local is borrowed or destroyed.
+    let _ = PANIC_LOCATION.try_with(|cell| {
+        if let Ok(mut last) = cell.try_borrow_mut() {
+            *last = place;
         }
+    });
+}
+
+/// Runs `code`. Fails if it panics, or if any thread calls [`unavailable`] meanwhile.
+pub(crate) fn caught<T>(code: impl FnOnce() -> T) -> Result<T, Caught> {
+    PANIC_LOCATION.with_borrow_mut(String::clear);
+    *missing() = None;
+
+    // Unwind safety: a script stops at its first panic, so broken state is not observed.
+    let result = panic::catch_unwind(AssertUnwindSafe(code));
+    // Checked on success too, because a task or thread may have swallowed the unwind.
+    let unavailable_reason = missing().take();
+
+    match (result.map_err(describe_panic), unavailable_reason) {
+        (_, Some(reason)) => Err(Caught::Unavailable(reason)),
+        (result, None) => result,
+    }
+}
+
+/// Returns the message and the place of the panic that this thread has just caught.
+fn describe_panic(payload: Box<dyn Any + Send>) -> Caught {
+    let message = if let Some(text) = payload.downcast_ref::<String>() {
+        truncate(text)
+    } else if let Some(text) = payload.downcast_ref::<&str>() {
+        truncate(text)
+    } else {
+        "(the panic payload is not a string)".to_owned()
+    };
+
+    // Leak the payload, since its `Drop` may panic.
+    std::mem::forget(payload);
+    Caught::Panicked {
+        message,
+        place: PANIC_LOCATION.with_borrow(String::clone),
     }
 }
 

@@ -6,6 +6,8 @@ use std::io;
 use std::os::fd::{FromRawFd, RawFd};
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::wire::{self, Hello, MAX_FRAME_BYTES};
+
 /// Requests come in here.
 const REQUESTS: RawFd = 3;
 /// Answers go out here.
@@ -14,12 +16,36 @@ const ANSWERS: RawFd = 4;
 /// Set once the descriptors have an owner.
 static TAKEN: AtomicBool = AtomicBool::new(false);
 
+/// The channel after the handshake.
+pub(crate) struct Channel {
+    pub requests: File,
+    pub replies: File,
+    /// The token that every reply must carry.
+    pub nonce: u64,
+}
+
+/// Opens the channel and echoes the judge's [`Hello`]. Returns `None` if the judge has closed the
+/// channel instead.
+pub(crate) fn accept() -> io::Result<Option<Channel>> {
+    let (mut requests, mut replies) = open()?;
+    let Some(Hello { nonce }) = wire::receive(&mut requests, MAX_FRAME_BYTES)? else {
+        return Ok(None);
+    };
+
+    wire::send(&mut replies, &Hello { nonce })?;
+    Ok(Some(Channel {
+        requests,
+        replies,
+        nonce,
+    }))
+}
+
 /// Returns the request and reply streams. Fails if called twice.
 #[expect(
     unsafe_code,
     reason = "there is no safe way to name an inherited descriptor"
 )]
-pub(crate) fn open() -> io::Result<(File, File)> {
+fn open() -> io::Result<(File, File)> {
     if TAKEN.swap(true, Ordering::SeqCst) {
         return Err(io::Error::other("the channel is already open"));
     }

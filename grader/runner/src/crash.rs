@@ -14,6 +14,7 @@ use std::thread;
 pub struct Crash(Arc<Unwinder>);
 
 struct Unwinder {
+    /// Whether the crash has happened or was disarmed.
     spent: AtomicBool,
     driver: Waker,
 }
@@ -45,10 +46,16 @@ impl Crash {
     ///
     /// Propagates a panic that precedes the crash.
     pub fn catch<T>(&self, operation: impl FnOnce() -> T) -> Option<T> {
-        match catch_unwind(AssertUnwindSafe(operation)) {
-            Err(panic) if !self.0.spent.load(SeqCst) => resume_unwind(panic),
-            result => result.ok(),
+        let panic = match catch_unwind(AssertUnwindSafe(operation)) {
+            Ok(value) => return Some(value),
+            Err(panic) => panic,
+        };
+
+        let has_crashed = self.0.spent.load(SeqCst);
+        if !has_crashed {
+            resume_unwind(panic);
         }
+        None
     }
 }
 

@@ -94,6 +94,7 @@ pub mod raft;
 mod run;
 pub mod schedule;
 mod scripts;
+mod serving;
 mod slowdown;
 pub mod sorting;
 #[cfg(feature = "tokio")]
@@ -108,7 +109,8 @@ pub use alloc::Counting;
 pub use caught::unavailable;
 pub use protocol::default_setup;
 pub use run::{Runner, run};
-pub use scripts::{Driver, Protocol, perform, serve};
+pub use scripts::{Driver, Protocol, perform};
+pub use serving::serve;
 pub use slowdown::SLOWDOWN;
 pub use work::{Table, Work, work};
 

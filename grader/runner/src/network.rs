@@ -36,7 +36,14 @@ pub struct Envelope<N, M> {
     /// The content.
     pub message: M,
     held: bool,
+    /// The message's ID in the trace, if it was sent while tracing.
     traced: Option<trace::MessageId>,
+}
+
+impl<N: Copy + Ord, M> Envelope<N, M> {
+    fn is_on_link(&self, from: N, to: N) -> bool {
+        self.from == from && self.to == to
+    }
 }
 
 /// Messages of type `M` in flight between nodes with addresses of type `N`.
@@ -84,12 +91,13 @@ impl<N: Copy + Ord, M> Network<N, M> {
 
     /// Returns the messages in flight on a link that satisfy `filter`, oldest first.
     pub fn in_flight(&self, from: N, to: N, filter: fn(&M) -> bool) -> Vec<Id> {
-        let matches = |it: &&Envelope<N, M>| it.from == from && it.to == to && filter(&it.message);
-        self.in_flight
-            .iter()
-            .filter(matches)
-            .map(|it| it.id)
-            .collect()
+        let mut ids = Vec::new();
+        for envelope in &self.in_flight {
+            if envelope.is_on_link(from, to) && filter(&envelope.message) {
+                ids.push(envelope.id);
+            }
+        }
+        ids
     }
 
     /// Returns the oldest message in flight that is not held.
@@ -114,7 +122,9 @@ impl<N: Copy + Ord, M> Network<N, M> {
 
     /// Loses a message, if it is in flight.
     pub fn lose(&mut self, id: Id) {
-        if let Some(traced) = self.remove(id).and_then(|envelope| envelope.traced) {
+        if let Some(envelope) = self.remove(id)
+            && let Some(traced) = envelope.traced
+        {
             trace::lose(traced);
         }
     }
@@ -136,7 +146,9 @@ impl<N: Copy + Ord, M> Network<N, M> {
     /// Releases the held messages of a link.
     pub fn release(&mut self, from: N, to: N) {
         for envelope in &mut self.in_flight {
-            envelope.held &= (envelope.from, envelope.to) != (from, to);
+            if envelope.is_on_link(from, to) {
+                envelope.held = false;
+            }
         }
     }
 
@@ -174,7 +186,8 @@ impl<N: Copy + Ord, M> Network<N, M> {
 
     /// Ends the partition, if there is one.
     pub fn heal(&mut self) {
-        if !std::mem::take(&mut self.groups).is_empty() {
+        let old_groups = std::mem::take(&mut self.groups);
+        if !old_groups.is_empty() {
             trace::heal();
         }
     }
@@ -193,21 +206,30 @@ impl<N: Copy + Ord, M> Network<N, M> {
         }
     }
 
+    /// Gives a message the next ID, and traces its sending.
     fn wrap(&mut self, from: N, to: N, message: M) -> Envelope<N, M> {
         self.sent += 1;
+
+        let mut traced = None;
+        if trace::is_on() {
+            let sender = (self.name)(from);
+            let receiver = (self.name)(to);
+            traced = Some(trace::send(sender, receiver, (self.label)(&message)));
+        }
+
         Envelope {
             id: Id(self.sent),
             from,
             to,
-            held: false,
-            traced: trace::is_on()
-                .then(|| trace::send((self.name)(from), (self.name)(to), (self.label)(&message))),
             message,
+            held: false,
+            traced,
         }
     }
 
     /// Returns the index of a message in flight, or else of the first later one.
     fn position(&self, id: Id) -> Result<usize, usize> {
+        // The oldest and the newest message are found without a search.
         match (self.in_flight.front(), self.in_flight.back()) {
             (Some(oldest), _) if oldest.id == id => Ok(0),
             (_, Some(newest)) if newest.id == id => Ok(self.in_flight.len() - 1),
@@ -221,17 +243,24 @@ impl<N: Copy + Ord, M> Network<N, M> {
         self.in_flight.remove(self.position(id).ok()?)
     }
 
+    /// Returns `envelope` unless a crash or the partition loses it, and traces which it was.
     fn arrive(&self, envelope: Envelope<N, M>) -> Option<Envelope<N, M>> {
-        let separates =
-            |group: &Vec<N>| group.contains(&envelope.from) != group.contains(&envelope.to);
-        let arrives = self.is_up(envelope.to)
-            && (self.groups.is_empty() || !self.groups.iter().any(separates));
+        let arrives = self.is_up(envelope.to) && self.are_connected(envelope.from, envelope.to);
         match envelope.traced {
             Some(traced) if arrives => trace::deliver(traced),
             Some(traced) => trace::lose(traced),
             None => {}
         }
         arrives.then_some(envelope)
+    }
+
+    /// Returns whether no group of the partition contains only one of the two nodes.
+    fn are_connected(&self, from: N, to: N) -> bool {
+        self.groups.is_empty()
+            || self
+                .groups
+                .iter()
+                .all(|group| group.contains(&from) == group.contains(&to))
     }
 }
 
@@ -247,23 +276,27 @@ impl<N: Copy + Ord, M: Clone> Network<N, M> {
 
     /// Returns all recorded messages of a link, oldest first.
     pub fn recorded(&self, from: N, to: N) -> Vec<Id> {
-        let link = self
-            .history
-            .iter()
-            .filter(|it| it.from == from && it.to == to);
-        link.map(|envelope| envelope.id).collect()
+        let mut ids = Vec::new();
+        for envelope in &self.history {
+            if envelope.is_on_link(from, to) {
+                ids.push(envelope.id);
+            }
+        }
+        ids
     }
 
     /// Delivers a message that is in flight, or else a duplicate of a recorded one.
     pub fn redeliver(&mut self, id: Id) -> Option<Envelope<N, M>> {
-        let envelope = self.remove(id).or_else(|| {
-            let index = self
-                .history
-                .binary_search_by_key(&id, |envelope| envelope.id)
-                .ok()?;
-            Some(self.history[index].clone())
-        })?;
-        self.arrive(envelope)
+        if let Some(envelope) = self.remove(id) {
+            return self.arrive(envelope);
+        }
+
+        let index = self
+            .history
+            .binary_search_by_key(&id, |envelope| envelope.id)
+            .ok()?;
+        let duplicate = self.history[index].clone();
+        self.arrive(duplicate)
     }
 }
 
@@ -287,24 +320,43 @@ impl<N: Copy + Ord> RandomOrder<N> {
 
     /// Delivers the oldest message of a random link, held or not. Returns `None` if none is left.
     pub fn deliver<M>(&mut self, network: &mut Network<N, M>) -> Option<Envelope<N, M>> {
-        let (Ok(start) | Err(start)) = network.position(self.unseen);
-        for Envelope { id, from, to, .. } in network.in_flight.range(start..) {
-            self.links.entry((*from, *to)).or_default().push_back(*id);
-        }
-        self.unseen = Id(network.sent + 1);
+        self.queue_new_messages(network);
+
+        // A queued message may be gone by now, or be lost to a crash or partition.
         loop {
-            // Knuth's linear congruential generator for MMIX.
-            self.state = self.state.wrapping_mul(6_364_136_223_846_793_005);
-            self.state = self.state.wrapping_add(1_442_695_040_888_963_407);
-            let index = ((self.state >> 33) as usize).checked_rem(self.links.len())?;
-            let (&link, queue) = self.links.iter_mut().nth(index)?;
-            let id = queue.pop_front()?;
-            if queue.is_empty() {
-                self.links.remove(&link);
-            }
+            let id = self.pop_from_random_link()?;
             if let Some(envelope) = network.deliver(id) {
                 return Some(envelope);
             }
         }
+    }
+
+    /// Appends the messages that were sent since the last call to the queues of their links.
+    fn queue_new_messages<M>(&mut self, network: &Network<N, M>) {
+        let (Ok(start) | Err(start)) = network.position(self.unseen);
+        for envelope in network.in_flight.range(start..) {
+            let link = (envelope.from, envelope.to);
+            self.links.entry(link).or_default().push_back(envelope.id);
+        }
+        self.unseen = Id(network.sent + 1);
+    }
+
+    /// Removes the oldest queued message of a random link.
+    fn pop_from_random_link(&mut self) -> Option<Id> {
+        let index = self.draw().checked_rem(self.links.len())?;
+        let (&link, queue) = self.links.iter_mut().nth(index)?;
+
+        let id = queue.pop_front()?;
+        if queue.is_empty() {
+            self.links.remove(&link);
+        }
+        Some(id)
+    }
+
+    /// Returns the high bits of the next state of Knuth's linear congruential generator for MMIX.
+    fn draw(&mut self) -> usize {
+        self.state = self.state.wrapping_mul(6_364_136_223_846_793_005);
+        self.state = self.state.wrapping_add(1_442_695_040_888_963_407);
+        (self.state >> 33) as usize
     }
 }

@@ -107,35 +107,45 @@ macro_rules! protocol {
 /// A line `let NAME = ...` or `let mut NAME = ...` is needed if the first step that mentions `NAME`
 /// does not declare it. Other lines, such as comments, are always needed.
 pub fn default_setup(script: &[impl ToString], lines: &[&str]) -> Vec<String> {
-    select_setup(
-        &script.iter().map(ToString::to_string).collect::<Vec<_>>(),
-        lines,
-    )
+    let calls: Vec<String> = script.iter().map(ToString::to_string).collect();
+    select_setup(&calls, lines)
 }
 
+/// The part of [`default_setup`] that is not generic.
 fn select_setup(calls: &[String], lines: &[&str]) -> Vec<String> {
-    let is_boundary = |c: char| !c.is_alphanumeric() && c != '_';
-    let declared = |line: &str| {
-        let rest = line.strip_prefix("let ")?.trim_start_matches("mut ");
-        let name = rest
-            .split(is_boundary)
-            .next()
-            .filter(|name| !name.is_empty());
-        name.map(str::to_owned)
+    let mut selected = Vec::new();
+    for &line in lines {
+        if is_needed(line, calls) {
+            selected.push(line.to_owned());
+        }
+    }
+    selected
+}
+
+/// Returns `false` if `line` declares a variable that `calls` never use, or declare themselves.
+fn is_needed(line: &str, calls: &[String]) -> bool {
+    let Some(name) = declared_name(line) else {
+        return true;
     };
-    let is_needed = |line: &&&str| {
-        declared(line).is_none_or(|name| {
-            let first = calls
-                .iter()
-                .find(|call| call.split(is_boundary).any(|word| word == name));
-            first.is_some_and(|call| declared(call) != Some(name))
-        })
+    let Some(first_use) = calls.iter().find(|call| mentions(call, name)) else {
+        return false;
     };
-    lines
-        .iter()
-        .filter(is_needed)
-        .map(|line| (*line).to_owned())
-        .collect()
+    declared_name(first_use) != Some(name)
+}
+
+/// Returns the variable that a line such as `let mut c0 = new();` declares.
+fn declared_name(line: &str) -> Option<&str> {
+    let pattern = line.strip_prefix("let ")?.trim_start_matches("mut ");
+    let name = pattern.split(is_word_boundary).next()?;
+    if name.is_empty() { None } else { Some(name) }
+}
+
+fn mentions(call: &str, name: &str) -> bool {
+    call.split(is_word_boundary).any(|word| word == name)
+}
+
+fn is_word_boundary(character: char) -> bool {
+    !character.is_alphanumeric() && character != '_'
 }
 
 #[cfg(test)]

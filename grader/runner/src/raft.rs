@@ -1,5 +1,12 @@
 //! Possible executions of Raft, from which a protocol makes requests that agree with each other.
 
+// Each choice of a term adds its own offset to the term, so that the draws differ.
+const KEPT_SALT: u64 = 10;
+const ADDED_SALT: u64 = 20;
+const COMMITS_SALT: u64 = 30;
+const COMMITTED_SALT: u64 = 40;
+const KEPT_AGAIN_SALT: u64 = 50;
+
 /// The logs of the leaders of one execution, which a seed selects. Each leader has all entries
 /// committed before its term, and may lack others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -9,20 +16,28 @@ impl Execution {
     /// Returns the log of the leader of `term` at the end of that term, and the number of entries
     /// committed by then. `entry` makes an entry from its index, which starts at 1, and its term.
     pub fn leader_log<E>(self, term: u64, entry: impl Fn(u64, u64) -> E) -> (Vec<E>, u64) {
-        let (mut log, mut committed) = (Vec::new(), 0);
-        for term in 1..=term {
-            // The smaller of two draws favours short logs, which cause conflicts.
-            let choices = log.len() as u64 - committed + 1;
-            let kept = committed
-                + self
-                    .draw(term + 10, choices)
-                    .min(self.draw(term + 50, choices));
-            let added = 1 + self.draw(term + 20, 3);
+        let mut log = Vec::new();
+        let mut committed = 0;
+
+        for current_term in 1..=term {
+            // The new leader has all committed entries, and some of the others. The smaller of two
+            // draws favours short logs, which cause conflicts.
+            let uncommitted = log.len() as u64 - committed;
+            let first_draw = self.draw(current_term + KEPT_SALT, uncommitted + 1);
+            let second_draw = self.draw(current_term + KEPT_AGAIN_SALT, uncommitted + 1);
+            let kept = committed + first_draw.min(second_draw);
             log.truncate(kept as usize);
-            log.extend((kept + 1..=kept + added).map(|index| entry(index, term)));
+
+            // It appends one to three entries of its own.
+            let added = 1 + self.draw(current_term + ADDED_SALT, 3);
+            for index in kept + 1..=kept + added {
+                log.push(entry(index, current_term));
+            }
+
             // Some leaders commit nothing. One that does commits an entry of its own first.
-            if self.draw(term + 30, 2) > 0 {
-                committed = kept + 1 + self.draw(term + 40, added);
+            let commits = self.draw(current_term + COMMITS_SALT, 2) > 0;
+            if commits {
+                committed = kept + 1 + self.draw(current_term + COMMITTED_SALT, added);
             }
         }
         (log, committed)
@@ -35,11 +50,10 @@ impl Execution {
 
     /// Returns a deterministic pseudo-random number less than `below`.
     fn draw(self, salt: u64, below: u64) -> u64 {
-        let mut bits = (u64::from(self.0) << 32 | salt)
-            .wrapping_add(1)
-            .wrapping_mul(0x9E37_79B9_7F4A_7C15);
-        bits = (bits ^ bits >> 29).wrapping_mul(0xBF58_476D_1CE4_E5B9);
-        (bits ^ bits >> 32) % below
+        let input = (u64::from(self.0) << 32) | salt;
+        let mut bits = input.wrapping_add(1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+        bits = (bits ^ (bits >> 29)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
+        (bits ^ (bits >> 32)) % below
     }
 }
 

@@ -7,6 +7,11 @@ use crate::caught::install_panic_hook;
 use crate::work::Table;
 use crate::{debugging, work};
 
+/// The exit status for a command line that names no available mode.
+const USAGE_ERROR: u8 = 2;
+/// The exit status after a failure of the channel.
+const CHANNEL_ERROR: u8 = 3;
+
 /// The scripts and workloads that a runner can execute. Each is optional.
 #[derive(Debug, Clone, Copy)]
 pub struct Runner {
@@ -22,25 +27,28 @@ pub fn run(runner: &Runner) -> ExitCode {
     install_panic_hook();
     #[cfg(feature = "tokio")]
     let _fallback = crate::aio::enter_fallback();
+
     let mut arguments = std::env::args().skip(1);
-    let done = match (
-        arguments.next().as_deref(),
-        arguments.next(),
-        runner.scripts,
-    ) {
-        (Some("scripts"), None, Some(scripts)) => scripts(),
-        (Some("trace"), None, Some(scripts)) => {
+    let mode = arguments.next();
+    if arguments.next().is_some() {
+        return ExitCode::from(USAGE_ERROR);
+    }
+
+    let result = match (mode.as_deref(), runner.scripts) {
+        (Some("scripts"), Some(serve_scripts)) => serve_scripts(),
+        (Some("trace"), Some(serve_scripts)) => {
             crate::trace::start();
-            scripts()
+            serve_scripts()
         }
-        (Some("work"), None, _) => work::serve(runner.works),
-        _ => return ExitCode::from(2),
+        (Some("work"), _) => work::serve(runner.works),
+        _ => return ExitCode::from(USAGE_ERROR),
     };
-    match done {
+
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("runner: {error}");
-            ExitCode::from(3)
+            ExitCode::from(CHANNEL_ERROR)
         }
     }
 }

@@ -123,12 +123,29 @@ impl<T> Raced<T> {
     where
         T: Send,
     {
-        let (mut a, mut b, mut first, mut second) = (Some(a), Some(b), None, None);
-        let log = run([&mut || first = a.take().map(|a| a()), &mut || {
-            second = b.take().map(|b| b())
-        }]);
-        let results = [first, second].map(|result| result.expect("both operations have returned"));
+        let mut result_a = None;
+        let mut result_b = None;
+        let log = run([
+            &mut storing(a, &mut result_a),
+            &mut storing(b, &mut result_b),
+        ]);
+
+        let results =
+            [result_a, result_b].map(|result| result.expect("both operations have returned"));
         Self { results, log }
+    }
+}
+
+/// Returns a function whose first call runs `operation` and stores its value in `result`.
+fn storing<T: Send>(
+    operation: impl FnOnce() -> T + Send,
+    result: &mut Option<T>,
+) -> impl FnMut() + Send {
+    let mut pending = Some(operation);
+    move || {
+        if let Some(operation) = pending.take() {
+            *result = Some(operation());
+        }
     }
 }
 
@@ -162,6 +179,7 @@ pub fn race<T: Send>(
     Raced::collect(a, b, |operations| run(schedule, operations))
 }
 
+/// Runs both operations in the caller's runtime, if any, with their atomic operations counted.
 fn run(schedule: Schedule, [a, b]: Operations<'_>) -> Log {
     // Like any other step, an operation may spawn tasks.
     #[cfg(feature = "tokio")]

@@ -8,13 +8,14 @@ pub const SLOWDOWN: &str = "MOULINETTE_SLOWDOWN";
 
 /// Sets up a workload with the slowdown that the environment asks for, if any.
 pub(crate) fn prepare(make: fn(usize) -> Work, size: usize) -> Work {
-    match std::env::var(SLOWDOWN)
-        .ok()
-        .and_then(|rate| rate.parse::<f64>().ok())
-    {
+    match requested_rate() {
         Some(rate) => with_extra_calls(make(size), make(size), rate * size as f64),
         None => make(size),
     }
+}
+
+fn requested_rate() -> Option<f64> {
+    std::env::var(SLOWDOWN).ok()?.parse().ok()
 }
 
 /// Calls `twin` on average `extra` times per call. Using a twin leaves the results unchanged.

@@ -42,6 +42,7 @@ fn permute(mut order: Vec<usize>, swap: &mut dyn FnMut(usize, usize)) {
     for start in 0..order.len() {
         let mut index = start;
         loop {
+            // A position that has its item points to itself.
             let source = std::mem::replace(&mut order[index], index);
             if source == start || source == index {
                 break;

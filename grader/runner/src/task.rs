@@ -20,21 +20,27 @@ type Output = Box<dyn Any + Send>;
 /// Panics outside a runtime.
 pub fn spawn<T: Send + 'static>(future: impl Future<Output = T> + Send + 'static) -> Task<T> {
     let handle = Handle::spawn(Box::pin(async { Box::new(future.await) as Output }));
-    Task(handle, PhantomData)
+    Task {
+        handle,
+        output: PhantomData,
+    }
 }
 
 /// A future for the output of a task. If it is dropped, the task keeps running.
-pub struct Task<T>(Handle, PhantomData<fn() -> T>);
+pub struct Task<T> {
+    handle: Handle,
+    output: PhantomData<fn() -> T>,
+}
 
 impl<T> Task<T> {
     /// Cancels the task.
     pub fn abort(&self) {
-        self.0.0.abort();
+        self.handle.0.abort();
     }
 
     /// Returns whether the task has ended.
     pub fn is_finished(&self) -> bool {
-        self.0.0.is_finished()
+        self.handle.0.is_finished()
     }
 }
 
@@ -42,7 +48,7 @@ impl<T: 'static> Future for Task<T> {
     type Output = Result<T, JoinError>;
 
     fn poll(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
-        let output = std::task::ready!(self.get_mut().0.poll(context))?;
+        let output = std::task::ready!(self.get_mut().handle.poll(context))?;
         Poll::Ready(Ok(*output.downcast().expect("`spawn` has boxed a `T`")))
     }
 }

@@ -188,20 +188,24 @@ fn recording() -> MutexGuard<'static, Recording> {
     RECORDING.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// Adds `event` to the recording, unless that is full or the event repeats a node's state.
 fn record(event: Event) {
     let mut recording = recording();
-    let is_repeated = match &event {
-        Event::State(node, text) => {
-            recording.states.insert(node.clone(), text.clone()).as_ref() == Some(text)
+
+    if let Event::State(node, text) = &event {
+        let previous = recording.states.insert(node.clone(), text.clone());
+        if previous.as_ref() == Some(text) {
+            return;
         }
-        _ => false,
-    };
-    if !is_repeated && recording.count < MAX_EVENTS {
+    }
+
+    if recording.count < MAX_EVENTS {
         recording.count += 1;
         recording.pending.push(event);
     }
 }
 
+/// Formats `value`, truncated to [`MAX_CHARS`].
 fn show(value: &dyn Display) -> String {
     let mut text = value.to_string();
     if let Some((end, _)) = text.char_indices().nth(MAX_CHARS) {

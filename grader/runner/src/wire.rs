@@ -115,10 +115,11 @@ pub fn fold(checksum: u64, value: u64) -> u64 {
 
 /// Writes one frame.
 pub fn send(writer: &mut (impl Write + ?Sized), message: &impl Serialize) -> io::Result<()> {
-    let bytes = postcard::to_stdvec(message).map_err(io::Error::other)?;
-    let length = u32::try_from(bytes.len()).map_err(io::Error::other)?;
+    let body = postcard::to_stdvec(message).map_err(io::Error::other)?;
+    let length = u32::try_from(body.len()).map_err(io::Error::other)?;
+
     let mut frame = length.to_le_bytes().to_vec();
-    frame.extend_from_slice(&bytes);
+    frame.extend_from_slice(&body);
     writer.write_all(&frame)?;
     writer.flush()
 }
@@ -129,29 +130,30 @@ pub fn receive<T: DeserializeOwned>(
     reader: &mut (impl Read + ?Sized),
     max_bytes: u32,
 ) -> io::Result<Option<T>> {
-    let mut length = [0_u8; 4];
-    match reader.read_exact(&mut length) {
+    let mut prefix = [0_u8; 4];
+    match reader.read_exact(&mut prefix) {
+        Ok(()) => {}
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
-        other => other?,
+        Err(error) => return Err(error),
     }
-    let length = u32::from_le_bytes(length);
+    let length = u32::from_le_bytes(prefix);
     if length > max_bytes {
-        return Err(io::Error::new(
-            io::ErrorKind::InvalidData,
-            "a frame is too long",
-        ));
+        return Err(invalid_data("a frame is too long"));
     }
-    let mut bytes = Vec::new();
-    reader.take(u64::from(length)).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 != u64::from(length) {
+
+    let mut body = Vec::new();
+    reader.take(u64::from(length)).read_to_end(&mut body)?;
+    if body.len() as u64 != u64::from(length) {
         return Err(io::ErrorKind::UnexpectedEof.into());
     }
-    let (message, rest) = postcard::take_from_bytes(&bytes).map_err(io::Error::other)?;
-    if !rest.is_empty() {
-        return Err(io::Error::new(
-            io::ErrorKind::InvalidData,
-            "a frame has trailing bytes",
-        ));
+
+    let (message, surplus) = postcard::take_from_bytes(&body).map_err(io::Error::other)?;
+    if !surplus.is_empty() {
+        return Err(invalid_data("a frame has trailing bytes"));
     }
     Ok(Some(message))
+}
+
+fn invalid_data(message: &str) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, message)
 }

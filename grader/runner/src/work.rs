@@ -3,7 +3,7 @@
 use std::io;
 
 use crate::caught::{Caught, caught};
-use crate::wire::{self, Hello, MAX_FRAME_BYTES, WorkOutcome, WorkReply, WorkRequest};
+use crate::wire::{self, MAX_FRAME_BYTES, WorkOutcome, WorkReply, WorkRequest};
 use crate::{alloc, channel, slowdown};
 
 /// A repeatable operation. Its results must be the same for every correct implementation, except
@@ -31,7 +31,8 @@ macro_rules! workloads {
             #[test]
             fn each_operation_can_be_repeated() {
                 for (name, make) in super::WORKLOADS {
-                    let (mut once, mut again) = (make(16), make(16));
+                    let mut once = make(16);
+                    let mut again = make(16);
                     for call in 0..3 {
                         assert_eq!(once(), again(), "call {call} of {name} is not determined by its size");
                     }
@@ -43,56 +44,71 @@ macro_rules! workloads {
 
 /// Executes workload requests until the judge closes the channel.
 pub(crate) fn serve(table: Table) -> io::Result<()> {
-    let (mut requests, mut answers) = channel::open()?;
-    let Some(Hello { nonce }) = wire::receive(&mut requests, MAX_FRAME_BYTES)? else {
+    let Some(mut channel) = channel::accept()? else {
         return Ok(());
     };
-    wire::send(&mut answers, &Hello { nonce })?;
+
     let mut current: Option<Work> = None;
-    while let Some(request) = wire::receive(&mut requests, MAX_FRAME_BYTES)? {
+    while let Some(request) = wire::receive(&mut channel.requests, MAX_FRAME_BYTES)? {
         let outcome = match request {
             WorkRequest::Prepare { workload, size } => {
-                let made = caught(|| {
-                    current = None;
-                    let (_, make) = table.iter().find(|(name, _)| *name == workload)?;
-                    current = Some(slowdown::prepare(*make, usize::try_from(size).ok()?));
-                    Some(())
-                });
-                match made {
-                    Ok(Some(())) => WorkOutcome::Ready,
-                    Ok(None) => {
-                        WorkOutcome::Unavailable(format!("there is no workload `{workload}`"))
-                    }
-                    Err(caught) => caught.into(),
-                }
+                prepare(table, &workload, size, &mut current)
             }
             WorkRequest::Run { iterations } => match &mut current {
                 Some(operation) => run(operation, iterations),
                 None => WorkOutcome::Unavailable("no workload is set up".to_owned()),
             },
         };
-        wire::send(&mut answers, &WorkReply { nonce, outcome })?;
+
+        let nonce = channel.nonce;
+        wire::send(&mut channel.replies, &WorkReply { nonce, outcome })?;
     }
     Ok(())
 }
 
+/// Replaces the `current` operation with that of `workload` at `size`.
+fn prepare(table: Table, workload: &str, size: u64, current: &mut Option<Work>) -> WorkOutcome {
+    // Dropping the old operation runs submitted code too.
+    let result = caught(|| {
+        drop(current.take());
+        *current = make_operation(table, workload, size);
+    });
+
+    match result {
+        Ok(()) if current.is_some() => WorkOutcome::Ready,
+        Ok(()) => WorkOutcome::Unavailable(format!("there is no workload `{workload}`")),
+        Err(failure) => failure.into(),
+    }
+}
+
+fn make_operation(table: Table, workload: &str, size: u64) -> Option<Work> {
+    let (_, make) = table.iter().find(|(name, _)| *name == workload)?;
+    Some(slowdown::prepare(*make, usize::try_from(size).ok()?))
+}
+
+/// Calls `operation` `iterations` times, and reports its results and its allocations.
 fn run(operation: &mut Work, iterations: u64) -> WorkOutcome {
-    let (allocations, bytes) = alloc::counts();
-    let iterate = |(checksum, _), _| {
-        let value = std::hint::black_box(operation());
-        (wire::fold(checksum, value), value)
-    };
-    match caught(|| (0..iterations).fold((0, 0), iterate)) {
-        Ok((checksum, last)) => {
-            let (more, larger) = alloc::counts();
-            WorkOutcome::Done {
-                checksum,
-                last,
-                allocations: more - allocations,
-                bytes: larger - bytes,
-            }
+    let before = alloc::counts();
+    let result = caught(|| {
+        let mut checksum = 0;
+        let mut last = 0;
+        for _ in 0..iterations {
+            last = std::hint::black_box(operation());
+            checksum = wire::fold(checksum, last);
         }
-        Err(caught) => caught.into(),
+        (checksum, last)
+    });
+    let (checksum, last) = match result {
+        Ok(values) => values,
+        Err(failure) => return failure.into(),
+    };
+
+    let after = alloc::counts();
+    WorkOutcome::Done {
+        checksum,
+        last,
+        allocations: after.allocations - before.allocations,
+        bytes: after.bytes - before.bytes,
     }
 }
 

@@ -11,15 +11,23 @@ fn network() -> Network<u8, char> {
 
 fn drain(network: &mut Network<u8, char>) -> String {
     from_fn(|| network.deliver_next())
-        .map(|it| it.message)
+        .map(|envelope| envelope.message)
         .collect()
 }
 
 #[test]
 fn messages_can_be_reordered_lost_and_held() {
     let mut network = network();
-    let [a, b, c, d, _] = ['a', 'b', 'c', 'd', 'e'].map(|message| network.send(0, 1, message));
-    assert_eq!(network.deliver(c).map(|it| it.message), Some('c'));
+    let a = network.send(0, 1, 'a');
+    let b = network.send(0, 1, 'b');
+    let c = network.send(0, 1, 'c');
+    let d = network.send(0, 1, 'd');
+    network.send(0, 1, 'e');
+
+    assert_eq!(
+        network.deliver(c).map(|envelope| envelope.message),
+        Some('c')
+    );
     assert!(network.deliver(c).is_none());
     network.lose(b);
     network.hold(a);
@@ -36,10 +44,11 @@ fn messages_can_be_reordered_lost_and_held() {
 #[test]
 fn only_recorded_messages_can_be_duplicated() {
     let mut network = network();
-    let (plain, recorded) = (network.send(0, 1, 'a'), network.send_recorded(0, 1, 'b'));
+    let plain = network.send(0, 1, 'a');
+    let recorded = network.send_recorded(0, 1, 'b');
     assert_eq!(network.recorded(0, 1), [recorded]);
-    let arrived =
-        [recorded, plain, recorded, plain].map(|id| network.redeliver(id).map(|it| it.message));
+    let arrived = [recorded, plain, recorded, plain]
+        .map(|id| network.redeliver(id).map(|envelope| envelope.message));
     assert_eq!(arrived, [Some('b'), Some('a'), Some('b'), None]);
     assert!(network.peek().is_none());
 }
@@ -63,12 +72,13 @@ fn crashes_and_partitions_apply_at_delivery() {
 #[test]
 fn random_orders_cover_exactly_the_fifo_interleavings() {
     let run = |seed| {
-        let (mut network, mut order) = (network(), RandomOrder::new(seed));
+        let mut network = network();
+        let mut order = RandomOrder::new(seed);
         for (from, message) in [(0, 'a'), (0, 'b'), (1, 'x')] {
             network.send(from, 2, message);
         }
         from_fn(|| order.deliver(&mut network))
-            .map(|it| it.message)
+            .map(|envelope| envelope.message)
             .collect()
     };
     let orders: BTreeSet<String> = (0..32).map(run).collect();

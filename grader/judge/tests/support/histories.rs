@@ -83,29 +83,36 @@ pub fn executions(length: std::ops::Range<usize>, values: u8) -> impl Strategy<V
         1 => (0..2_usize, 0..values, 0..values).prop_map(|(key, from, to)| Call::CompareAndSwap(key, from, to)),
     ];
     vec((call, 0..5_u64, 0..5_u64, any::<bool>(), 0..40_u64), length).prop_map(|calls| {
+        // Each entry is paired with the time at which it takes effect.
         let mut timed = Vec::new();
-        for (at, (call, before, after, is_lost, delay)) in (2_u64..).zip(calls) {
-            let (called_at, effect) = (2 * at - before, 2 * at);
-            timed.push(if is_lost && !matches!(call, Call::Read(_)) {
-                (
-                    if delay < 30 { effect + delay } else { UNKNOWN },
-                    entry(call, 0, called_at, UNKNOWN),
-                )
+        for (position, (call, before, after, is_lost, delay)) in (2_u64..).zip(calls) {
+            let effect = 2 * position;
+            let called_at = effect - before;
+            if is_lost && !matches!(call, Call::Read(_)) {
+                let late_effect = if delay < 30 { effect + delay } else { UNKNOWN };
+                timed.push((late_effect, entry(call, 0, called_at, UNKNOWN)));
             } else {
-                (effect, entry(call, 0, called_at, effect + after))
-            });
-        }
-        timed.sort_by_key(|(effect, _)| *effect);
-        let mut store = Store::default();
-        let run = |(_, entry): (u64, Entry)| {
-            let result = store.apply(entry.operation);
-            Recorded {
-                returned: entry.returned.map(|_| result),
-                ..entry
+                timed.push((effect, entry(call, 0, called_at, effect + after)));
             }
-        };
-        timed.into_iter().map(run).collect()
+        }
+        execute(timed)
     })
+}
+
+/// Applies the entries to a store in the order of their effects, and fills in the known results.
+fn execute(mut timed: Vec<(u64, Entry)>) -> Vec<Entry> {
+    timed.sort_by_key(|(effect, _)| *effect);
+
+    let mut store = Store::default();
+    let mut history = Vec::new();
+    for (_, mut entry) in timed {
+        let result = store.apply(entry.operation);
+        if entry.returned.is_some() {
+            entry.returned = Some(result);
+        }
+        history.push(entry);
+    }
+    history
 }
 
 /// Generates executions in which one result may be replaced.

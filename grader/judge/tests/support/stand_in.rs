@@ -74,7 +74,10 @@ pub fn serve_scripts<L: Protocol>(fault: &str, driver: Driver<L>) -> io::Result<
                 "wrong-script" => reply.script += 1,
                 "missing-answer" => drop(reply.answers.pop()),
                 "extra-answer" => reply.answers.extend_from_within(..1),
-                "flooded" => (reply.answers, reply.done) = (Vec::new(), false),
+                "flooded" => {
+                    reply.answers.clear();
+                    reply.done = false;
+                }
                 _ => {}
             }
             send(fault, &reply)?;
@@ -95,9 +98,12 @@ pub fn serve_work(fault: &str, workload: fn(usize) -> Work) -> io::Result<()> {
             }
             WorkRequest::Run { iterations } => {
                 let iterations = if fault == "skips-work" { 0 } else { iterations };
-                let values = (0..iterations).map(|_| operation());
-                let (checksum, last) =
-                    values.fold((0, 0), |(sum, _), value| (wire::fold(sum, value), value));
+                let mut checksum = 0;
+                let mut last = 0;
+                for _ in 0..iterations {
+                    last = operation();
+                    checksum = wire::fold(checksum, last);
+                }
                 WorkOutcome::Done {
                     last,
                     checksum,

@@ -353,7 +353,8 @@ fn deadlocked(_: usize) -> runner::Work {
 
 /// Aborts in the third call, unless the process has the role `baseline`.
 fn dies(_: usize) -> runner::Work {
-    let (mut calls, is_mortal) = (0, part() != "baseline");
+    let is_mortal = part() != "baseline";
+    let mut calls = 0;
     runner::work(move || {
         calls += 1;
         if is_mortal && calls == 3 {

@@ -1,5 +1,12 @@
 //! The interface between the callbacks of instrumented code and the scheduler.
 
+/// The timeout of a futex wait that has none.
+pub const NO_TIMEOUT: u64 = u64::MAX;
+/// The result of [`Hooks::wait`] after a wake.
+pub const WOKEN: i32 = 0;
+/// The result of [`Hooks::wait`] if the kernel must perform the wait.
+pub const NOT_EMULATED: i32 = -1;
+
 /// The functions that `instrumentation/callbacks.rs` calls during a race, on any thread.
 #[repr(C)]
 pub struct Hooks {
@@ -7,8 +14,8 @@ pub struct Hooks {
     pub point: extern "C" fn(),
     /// Precedes `sched_yield`.
     pub spin: extern "C" fn(),
-    /// Replaces a futex wait on a word, with a timeout in nanoseconds or `u64::MAX`. Returns the
-    /// error number, 0 after a wake, or -1 if the kernel must perform the wait.
+    /// Replaces a futex wait on a word, with a timeout in nanoseconds or [`NO_TIMEOUT`]. Returns
+    /// [`WOKEN`], [`NOT_EMULATED`] or an error number.
     pub wait: unsafe extern "C" fn(word: *const u32, expected: u32, timeout: u64) -> i32,
     /// Accompanies a futex wake. Returns the number of threads woken besides the kernel's.
     pub wake: extern "C" fn(word: *const u32) -> u32,

@@ -1,7 +1,7 @@
 //! Runs a race under the scheduler, and converts its record for the judge.
 
 pub(crate) use super::scheduler::counted;
-use super::state::{Plan, Stop};
+use super::state::{Plan, Stop, Switch};
 use super::{End, Log, Operations, Schedule, Turn, scheduler};
 
 #[cfg(feature = "tokio")]
@@ -15,6 +15,7 @@ pub(crate) fn run(schedule: Schedule, operations: Operations<'_>) -> Log {
     run_with(schedule, operations, None)
 }
 
+/// Runs each operation on a new thread and `helper` on this one, and returns the course of the race.
 fn run_with(schedule: Schedule, operations: Operations<'_>, helper: Option<&dyn Fn()>) -> Log {
     let plan = Plan {
         first: usize::from(schedule.is_reversed),
@@ -23,37 +24,49 @@ fn run_with(schedule: Schedule, operations: Operations<'_>, helper: Option<&dyn 
         is_dry: schedule.is_dry,
     };
     let record = scheduler::run(plan, operations, helper);
-    let turns = record
-        .switches
-        .into_iter()
-        .map(|(thread, stop, backtrace)| Turn {
-            thread: thread as u8,
-            end: match stop {
-                Stop::Preempted => End::Preempted,
-                Stop::Waited => End::Waited,
-                Stop::Returned => End::Returned,
-            },
-            place: backtrace.and_then(|backtrace| submitted_line(&backtrace.to_string())),
-        });
+
     Log {
         is_controlled: true,
         is_sequential: schedule.pauses == [None, None],
         stalled: record.stalled,
         points: record.points,
-        turns: turns.collect(),
+        turns: record.switches.into_iter().map(to_turn).collect(),
+    }
+}
+
+/// Describes the turn that `switch` has ended.
+fn to_turn(switch: Switch) -> Turn {
+    let end = match switch.stop {
+        Stop::Preempted => End::Preempted,
+        Stop::Waited => End::Waited,
+        Stop::Returned => End::Returned,
+    };
+    let place = switch
+        .backtrace
+        .and_then(|backtrace| submitted_line(&backtrace.to_string()));
+    Turn {
+        thread: switch.thread as u8,
+        end,
+        place,
     }
 }
 
 /// Returns the innermost `file:line` of the submission in a backtrace. Of all Rust code, only the
 /// submission and the driver have relative paths.
 fn submitted_line(backtrace: &str) -> Option<String> {
-    let places = backtrace
-        .lines()
-        .filter_map(|line| line.trim_start().strip_prefix("at "));
-    let place = places
-        .map(|place| place.trim_start_matches("./"))
-        .find(|place| {
-            place.contains(".rs:") && !place.starts_with('/') && !place.starts_with("runner/")
-        })?;
-    Some(place.split(':').take(2).collect::<Vec<_>>().join(":"))
+    for line in backtrace.lines() {
+        // The place of a frame reads `at ./src/lib.rs:12:5`.
+        let Some(location) = line.trim_start().strip_prefix("at ") else {
+            continue;
+        };
+        let place = location.trim_start_matches("./");
+
+        let is_driver = place.starts_with("runner/");
+        let is_submitted = place.contains(".rs:") && !place.starts_with('/') && !is_driver;
+        if is_submitted {
+            let file_and_line: Vec<&str> = place.split(':').take(2).collect();
+            return Some(file_and_line.join(":"));
+        }
+    }
+    None
 }

@@ -9,23 +9,23 @@
     reason = "the hooks are installed in a C symbol and receive raw pointers"
 )]
 
+use std::any::Any;
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicPtr, AtomicU32, Ordering::SeqCst};
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use std::{ptr, thread};
 
-use super::hooks::Hooks;
+use super::hooks::{Hooks, NO_TIMEOUT, NOT_EMULATED, WOKEN};
 use super::state::{HELPER, Plan, Record, State, Status};
+
+mod locked;
+
+use locked::{Locked, STATE, lock};
 
 /// A yield counts as this many atomic operations towards a streak.
 const YIELD_COST: u32 = 400;
-
-/// A thread that does not call the scheduler during this many polls loses its turn: it may be in a
-/// blocking call that has no hook. The judge repeats such a run.
-const STALL_POLLS: u32 = 100;
-const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 const EAGAIN: i32 = 11;
 const ETIMEDOUT: i32 = 110;
@@ -45,9 +45,6 @@ static HOOKS: Hooks = Hooks {
 
 /// Held during a race, because the hooks are global.
 static EXCLUSIVE: Mutex<()> = Mutex::new(());
-static STATE: Mutex<Option<State>> = Mutex::new(None);
-/// Signals a change of each thread's status or turn.
-static CHANGED: [Condvar; 3] = [const { Condvar::new() }; 3];
 
 thread_local! {
     /// The index of this thread in the race.
@@ -67,43 +64,59 @@ pub fn run(
     let _exclusive = lock(&EXCLUSIVE);
     *lock(&STATE) = Some(State::new(plan, helper.is_some()));
     MOULINETTE_HOOKS.store(ptr::from_ref(&HOOKS).cast_mut(), SeqCst);
+
     let panics = Mutex::new(Vec::new());
-    let take_part = |index, work: &mut dyn FnMut()| {
-        INDEX.set(Some(index));
-        inside(|| {
-            let mut locked = Locked::new();
-            // A thread that starts late may have lost its turn already.
-            if locked.state().status[index] == Status::Outside {
-                locked.state().status[index] = Status::Ready;
-            }
-            drop(locked.wait_for_turn(index, None));
-        });
-        if let Err(panic) = catch_unwind(AssertUnwindSafe(work)) {
-            IS_COUNTED.set(false);
-            lock(&panics).push(panic);
-        }
-        inside(|| Locked::with_turn(index).update(|state| state.suspend(index, Status::Done)));
-        INDEX.set(None);
-    };
     thread::scope(|scope| {
-        let [a, b] = operations;
+        let [first, second] = operations;
         let threads = [
-            scope.spawn(|| take_part(0, a)),
-            scope.spawn(|| take_part(1, b)),
+            scope.spawn(|| take_part(0, first, &panics)),
+            scope.spawn(|| take_part(1, second, &panics)),
         ];
         if let Some(mut helper) = helper {
-            take_part(HELPER, &mut helper);
+            take_part(HELPER, &mut helper, &panics);
         }
+
         // Unlike the end of the scope, this waits for the destructors of thread-locals.
-        drop(threads.map(thread::ScopedJoinHandle::join));
+        for thread in threads {
+            let _ = thread.join();
+        }
     });
+
     MOULINETTE_HOOKS.store(ptr::null_mut(), SeqCst);
     let record = lock(&STATE).take().map(|state| state.record);
+
     let first_panic = lock(&panics).drain(..).next();
     match first_panic {
         Some(panic) => resume_unwind(panic),
         None => record.unwrap_or_default(),
     }
+}
+
+/// Runs `work` on this thread under the scheduler's control, as the thread `index` of the race. A
+/// panic is added to `panics`, so that the other threads can finish.
+fn take_part(index: usize, work: &mut dyn FnMut(), panics: &Mutex<Vec<Box<dyn Any + Send>>>) {
+    INDEX.set(Some(index));
+    without_hooks(|| {
+        let mut locked = Locked::new();
+        // A thread that starts late may have lost its turn already.
+        if locked.state().status[index] == Status::Outside {
+            locked.state().status[index] = Status::Ready;
+        }
+        drop(locked.wait_for_turn(index));
+    });
+
+    if let Err(panic) = catch_unwind(AssertUnwindSafe(work)) {
+        IS_COUNTED.set(false);
+        lock(panics).push(panic);
+    }
+
+    suspend(index, Status::Done);
+    INDEX.set(None);
+}
+
+/// Gives up the turn of `thread`, which must be this thread, and does not wait for the next one.
+fn suspend(thread: usize, status: Status) {
+    without_hooks(|| Locked::with_turn(thread).update(|state| state.suspend(thread, status)));
 }
 
 /// Runs `code` with its atomic operations counted as points of preemption, or not.
@@ -127,17 +140,24 @@ pub enum Job {
 /// Returns the helper's next job, or `None` once both operations have returned.
 #[cfg(feature = "tokio")]
 pub fn next_job() -> Option<Job> {
-    inside(|| {
+    without_hooks(|| {
         let mut locked = Locked::with_turn(HELPER);
         if !locked.state().tasks_are_due {
             locked.update(|state| state.suspend(HELPER, Status::Standby));
-            locked = locked.wait_for_turn(HELPER, None).0;
+            locked = locked.wait_for_turn(HELPER);
         }
+
         let state = locked.state();
-        if std::mem::take(&mut state.tasks_are_due) {
-            Some(Job::RunTasks)
+        if state.tasks_are_due {
+            state.tasks_are_due = false;
+            return Some(Job::RunTasks);
+        }
+
+        let have_both_returned = state.status[..HELPER] == [Status::Done; 2];
+        if have_both_returned {
+            None
         } else {
-            (state.status[..HELPER] != [Status::Done; 2]).then_some(Job::Wait)
+            Some(Job::Wait)
         }
     })
 }
@@ -153,12 +173,8 @@ pub fn run_tasks() {
     });
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 /// Runs `code` with the hooks disabled on this thread. Drop the lock on the state inside it.
-fn inside<T>(code: impl FnOnce() -> T) -> T {
+fn without_hooks<T>(code: impl FnOnce() -> T) -> T {
     IS_INSIDE.set(true);
     let result = code();
     IS_INSIDE.set(false);
@@ -166,101 +182,24 @@ fn inside<T>(code: impl FnOnce() -> T) -> T {
 }
 
 /// Returns the index of this thread if a hook applies to it.
-fn controlled() -> Option<usize> {
-    INDEX.get().filter(|_| !IS_INSIDE.get())
+fn controlled_thread() -> Option<usize> {
+    let index = INDEX.get()?;
+    if IS_INSIDE.get() { None } else { Some(index) }
 }
 
 /// Changes the state on behalf of a controlled thread, which then waits for its turn.
 fn step(change: impl FnOnce(&mut State, usize)) {
-    if let Some(index) = controlled() {
-        inside(|| {
-            let mut locked = Locked::with_turn(index);
-            locked.update(|state| change(state, index));
-            drop(locked.wait_for_turn(index, None));
-        });
-    }
+    let Some(thread) = controlled_thread() else {
+        return;
+    };
+    without_hooks(|| {
+        let mut locked = Locked::with_turn(thread);
+        locked.update(|state| change(state, thread));
+        drop(locked.wait_for_turn(thread));
+    });
 }
 
-/// The locked state of the running race.
-struct Locked(MutexGuard<'static, Option<State>>);
-
-impl Locked {
-    fn new() -> Self {
-        Self(lock(&STATE))
-    }
-
-    /// Locks the state once `thread` has the turn. It lacks it after a blocking call or a stall.
-    fn with_turn(thread: usize) -> Self {
-        let mut locked = Self::new();
-        locked.state().status[thread] = Status::Ready;
-        let mut locked = locked.wait_for_turn(thread, None).0;
-        locked.state().progress += 1;
-        locked
-    }
-
-    fn state(&mut self) -> &mut State {
-        self.0.as_mut().expect("a race outlasts its threads")
-    }
-
-    /// Changes the state, and wakes the threads that this concerns.
-    fn update(&mut self, change: impl FnOnce(&mut State)) {
-        let state = self.state();
-        let (turn, status) = (state.turn, state.status);
-        change(state);
-        for (thread, changed) in CHANGED.iter().enumerate() {
-            let gets_turn = state.turn == Some(thread) && turn != state.turn;
-            if gets_turn
-                || (state.status[thread] == Status::Ready && status[thread] != Status::Ready)
-            {
-                changed.notify_one();
-            }
-        }
-    }
-
-    /// Waits until `thread` has the turn. At `deadline` it becomes ready. Returns whether it did.
-    fn wait_for_turn(mut self, thread: usize, deadline: Option<Instant>) -> (Self, bool) {
-        let (mut progress, mut polls, mut timed_out) = (self.state().progress, 0, false);
-        loop {
-            let state = self.state();
-            if state.progress != progress {
-                (progress, polls) = (state.progress, 0);
-            }
-            let timeout = match (state.status[thread], state.turn) {
-                (_, Some(holder)) if holder == thread => return (self, timed_out),
-                (Status::Ready, None) => {
-                    state.give(thread);
-                    continue;
-                }
-                (Status::Ready, Some(holder)) if polls >= STALL_POLLS => {
-                    state.record.stalled = true;
-                    self.update(|state| state.suspend(holder, Status::Outside));
-                    continue;
-                }
-                (Status::Ready, Some(_)) => {
-                    polls += 1;
-                    Some(POLL_INTERVAL)
-                }
-                _ => deadline.map(|deadline| deadline.saturating_duration_since(Instant::now())),
-            };
-            match timeout {
-                Some(Duration::ZERO) => (state.status[thread], timed_out) = (Status::Ready, true),
-                Some(timeout) => {
-                    let result = CHANGED[thread].wait_timeout(self.0, timeout);
-                    self = Self(result.unwrap_or_else(PoisonError::into_inner).0);
-                }
-                // Without a timeout, so that the judge can recognize a deadlock.
-                None => {
-                    self = Self(
-                        CHANGED[thread]
-                            .wait(self.0)
-                            .unwrap_or_else(PoisonError::into_inner),
-                    )
-                }
-            }
-        }
-    }
-}
-
+/// Precedes an atomic operation, at which the thread may be preempted.
 extern "C" fn point() {
     step(|state, thread| {
         if thread != HELPER && IS_COUNTED.get() {
@@ -277,54 +216,61 @@ extern "C" fn spin() {
     step(|state, thread| state.spend(thread, YIELD_COST));
 }
 
+/// Emulates a futex wait: unless `word` has changed, this thread gives up its turn until it is
+/// woken or `timeout` nanoseconds have passed. See [`Hooks::wait`] for the result.
+///
 /// # Safety
 ///
 /// `word` must point to a futex.
 unsafe extern "C" fn wait(word: *const u32, expected: u32, timeout: u64) -> i32 {
-    let Some(thread) = controlled() else {
-        return -1;
+    let Some(thread) = controlled_thread() else {
+        return NOT_EMULATED;
     };
-    inside(|| {
+
+    without_hooks(|| {
         let mut locked = Locked::with_turn(thread);
         // SAFETY: a futex is an aligned word that is accessed atomically and outlives its waits.
-        if unsafe { AtomicU32::from_ptr(word.cast_mut()) }.load(SeqCst) != expected {
+        let futex = unsafe { AtomicU32::from_ptr(word.cast_mut()) };
+        if futex.load(SeqCst) != expected {
             return EAGAIN;
         }
-        let deadline =
-            (timeout != u64::MAX).then(|| Instant::now() + Duration::from_nanos(timeout));
+
+        let deadline = match timeout {
+            NO_TIMEOUT => None,
+            nanoseconds => Some(Instant::now() + Duration::from_nanos(nanoseconds)),
+        };
         locked.update(|state| state.suspend(thread, Status::Futex(word.addr())));
-        let timed_out = locked.wait_for_turn(thread, deadline).1;
-        if timed_out { ETIMEDOUT } else { 0 }
+
+        let (_locked, timed_out) = locked.wait_for_turn_until(thread, deadline);
+        if timed_out { ETIMEDOUT } else { WOKEN }
     })
 }
 
-/// Wakes every waiter, since users of a futex must expect spurious wakes.
+/// Wakes the threads that wait on `word`, and returns their number. All of them are woken, since
+/// users of a futex must expect spurious wakes.
 extern "C" fn wake(word: *const u32) -> u32 {
     if IS_INSIDE.get() {
         return 0;
     }
-    inside(|| {
-        let (mut locked, mut woken) = (Locked::new(), 0);
+
+    without_hooks(|| {
+        let mut locked = Locked::new();
         // A thread that does not belong to the race may get here after its end.
-        if locked.0.is_some() {
-            locked.update(|state| {
-                for status in &mut state.status {
-                    if *status == Status::Futex(word.addr()) {
-                        (*status, woken) = (Status::Ready, woken + 1);
-                    }
-                }
-            });
+        if !locked.has_race() {
+            return 0;
         }
-        woken
+        locked.update(|state| state.wake_waiters(word.addr()))
     })
 }
 
+/// Lets other threads run while this one is in a blocking call.
 extern "C" fn leave() {
-    if let Some(thread) = controlled() {
-        inside(|| Locked::with_turn(thread).update(|state| state.suspend(thread, Status::Outside)));
+    if let Some(thread) = controlled_thread() {
+        suspend(thread, Status::Outside);
     }
 }
 
+/// Waits for this thread's turn after a blocking call.
 extern "C" fn enter() {
     step(|_, _| {});
 }

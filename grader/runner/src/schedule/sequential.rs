@@ -13,8 +13,10 @@ pub(crate) fn run(schedule: Schedule, mut operations: Operations<'_>) -> Log {
         operations.reverse();
     }
     for operation in operations {
-        thread::scope(|scope| scope.spawn(operation).join())
-            .unwrap_or_else(|panic| resume_unwind(panic));
+        let result = thread::scope(|scope| scope.spawn(operation).join());
+        if let Err(panic) = result {
+            resume_unwind(panic);
+        }
     }
     Log {
         is_sequential: true,

@@ -36,13 +36,24 @@ pub enum Stop {
     Returned,
 }
 
+/// A change of turn from one operation to the other, or the end of an operation.
+#[derive(Debug)]
+pub struct Switch {
+    /// The thread that stopped.
+    pub thread: usize,
+    /// The reason why it stopped.
+    pub stop: Stop,
+    /// The place where it stopped, if the plan asks for it.
+    pub backtrace: Option<Backtrace>,
+}
+
 /// The record of one run.
 #[derive(Debug, Default)]
 pub struct Record {
     /// The number of atomic operations of each thread.
     pub points: [u32; 2],
-    /// The thread that stopped, why and where, for each switch between the two operations.
-    pub switches: Vec<(usize, Stop, Option<Backtrace>)>,
+    /// The first few switches.
+    pub switches: Vec<Switch>,
     /// Whether a thread lost its turn because it seemed blocked.
     pub stalled: bool,
 }
@@ -80,9 +91,10 @@ pub struct State {
     pub record: Record,
     /// The operation that ran last.
     current: usize,
+    /// The cost spent since the last switch. See [`MAX_STREAK`].
     streak: u32,
     /// The last stop of the current operation. It is a switch only if the other one runs next.
-    stop: Option<(Stop, Option<Backtrace>)>,
+    pending_stop: Option<(Stop, Option<Backtrace>)>,
     is_recording: bool,
 }
 
@@ -95,8 +107,9 @@ impl State {
             Status::Done
         };
         let mut status = [Status::Ready, Status::Ready, helper];
-        if plan.pauses == [None, None] {
-            status[1 - plan.first] = Status::Held;
+        let is_sequential = plan.pauses == [None, None];
+        if is_sequential {
+            status[other_operation(plan.first)] = Status::Held;
         }
         Self {
             plan,
@@ -107,7 +120,7 @@ impl State {
             record: Record::default(),
             current: plan.first,
             streak: 0,
-            stop: None,
+            pending_stop: None,
             is_recording: true,
         }
     }
@@ -116,16 +129,20 @@ impl State {
     pub fn count_point(&mut self, thread: usize) {
         let index = self.record.points[thread];
         self.record.points[thread] = index.saturating_add(1);
-        if self.plan.pauses[thread] != Some(index) || self.status[1 - thread] != Status::Ready {
+
+        let other = other_operation(thread);
+        let is_planned_pause = self.plan.pauses[thread] == Some(index);
+        if !is_planned_pause || self.status[other] != Status::Ready {
             return;
         }
-        self.note(thread, Stop::Preempted);
-        let is_last = thread != self.plan.first || self.plan.pauses[1 - thread].is_none();
-        if self.plan.is_dry && is_last {
+
+        self.note_stop(thread, Stop::Preempted);
+        let is_last_pause = thread != self.plan.first || self.plan.pauses[other].is_none();
+        if self.plan.is_dry && is_last_pause {
             self.record_stop();
             self.is_recording = false;
         } else {
-            self.give(1 - thread);
+            self.give(other);
         }
     }
 
@@ -136,13 +153,13 @@ impl State {
             return;
         }
         self.streak = 0;
-        let others = [(thread + 1) % 3, (thread + 2) % 3];
-        if let Some(&next) = others
-            .iter()
-            .find(|other| self.status[**other] == Status::Ready)
-        {
-            self.note(thread, Stop::Waited);
-            self.give(next);
+
+        for next in [(thread + 1) % 3, (thread + 2) % 3] {
+            if self.status[next] == Status::Ready {
+                self.note_stop(thread, Stop::Waited);
+                self.give(next);
+                return;
+            }
         }
     }
 
@@ -150,44 +167,83 @@ impl State {
     pub fn suspend(&mut self, thread: usize, status: Status) {
         self.status[thread] = status;
         if status != Status::Done {
-            self.note(thread, Stop::Waited);
+            self.note_stop(thread, Stop::Waited);
         } else if thread != HELPER {
-            self.note(thread, Stop::Returned);
-            self.record_stop();
-            if self.status[1 - thread] == Status::Held {
-                self.status[1 - thread] = Status::Ready;
+            self.finish_operation(thread);
+        }
+
+        // The helper comes last, so that it waits on the runtime only if neither operation can run.
+        for next in [self.current, other_operation(self.current), HELPER] {
+            if matches!(self.status[next], Status::Ready | Status::Standby) {
+                self.give(next);
+                return;
             }
         }
-        let order = [self.current, 1 - self.current, HELPER];
-        let can_run =
-            |next: &&usize| matches!(self.status[**next], Status::Ready | Status::Standby);
-        match order.iter().find(can_run) {
-            Some(&next) => self.give(next),
-            None => self.turn = None,
+        self.turn = None;
+    }
+
+    /// Records that the operation of `thread` has returned, and lets the other one start.
+    fn finish_operation(&mut self, thread: usize) {
+        self.note_stop(thread, Stop::Returned);
+        self.record_stop();
+
+        let other = other_operation(thread);
+        if self.status[other] == Status::Held {
+            self.status[other] = Status::Ready;
         }
+    }
+
+    /// Makes the threads that wait on the futex at `address` ready, and returns their number.
+    pub fn wake_waiters(&mut self, address: usize) -> u32 {
+        let mut woken = 0;
+        for status in &mut self.status {
+            if *status == Status::Futex(address) {
+                *status = Status::Ready;
+                woken += 1;
+            }
+        }
+        woken
     }
 
     /// Gives the turn to `thread`.
     pub fn give(&mut self, thread: usize) {
-        (self.turn, self.status[thread]) = (Some(thread), Status::Ready);
+        self.turn = Some(thread);
+        self.status[thread] = Status::Ready;
         self.progress += 1;
-        if thread != HELPER && thread != self.current {
+
+        let is_switch = thread != HELPER && thread != self.current;
+        if is_switch {
             self.record_stop();
-            (self.current, self.streak) = (thread, 0);
+            self.current = thread;
+            self.streak = 0;
         }
     }
 
-    fn note(&mut self, thread: usize, stop: Stop) {
-        if thread != HELPER && self.is_recording {
-            let is_located = self.plan.locates && stop != Stop::Returned;
-            self.stop = Some((stop, is_located.then(Backtrace::force_capture)));
+    /// Remembers why and where `thread` stops, in case this turns out to be a switch.
+    fn note_stop(&mut self, thread: usize, stop: Stop) {
+        if thread == HELPER || !self.is_recording {
+            return;
         }
+        let is_located = self.plan.locates && stop != Stop::Returned;
+        let backtrace = is_located.then(Backtrace::force_capture);
+        self.pending_stop = Some((stop, backtrace));
     }
 
+    /// Adds the remembered stop, if any, to the record as a switch.
     fn record_stop(&mut self) {
-        if let Some((stop, place)) = self.stop.take() {
-            self.record.switches.push((self.current, stop, place));
-            self.is_recording = self.record.switches.len() < MAX_SWITCHES;
-        }
+        let Some((stop, backtrace)) = self.pending_stop.take() else {
+            return;
+        };
+        self.record.switches.push(Switch {
+            thread: self.current,
+            stop,
+            backtrace,
+        });
+        self.is_recording = self.record.switches.len() < MAX_SWITCHES;
     }
+}
+
+/// Returns the thread of the operation that `thread` races with.
+fn other_operation(thread: usize) -> usize {
+    1 - thread
 }

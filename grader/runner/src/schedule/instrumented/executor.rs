@@ -63,8 +63,10 @@ impl<'a> Executor<'a> {
 
     /// Runs the future of one operation on its thread.
     pub(crate) fn block_on(&self, mut future: Pin<&mut dyn Future<Output = ()>>) {
-        let (handle, _ended) = (self.runtime.handle(), NotifyOnDrop(&self.changed));
+        let handle = self.runtime.handle();
+        let _ended = NotifyOnDrop(&self.changed);
         let _context = handle.enter();
+
         let unparker = Arc::new(Unparker {
             is_woken: AtomicBool::new(false),
             thread: thread::current(),
@@ -72,7 +74,15 @@ impl<'a> Executor<'a> {
         });
         let waker = Waker::from(Arc::clone(&unparker));
         let mut context = Context::from_waker(&waker);
-        while scheduler::counted(true, || future.as_mut().poll(&mut context)).is_pending() {
+
+        loop {
+            // Only the operation's own atomic operations are points of preemption.
+            let poll = scheduler::counted(true, || future.as_mut().poll(&mut context));
+            if poll.is_ready() {
+                return;
+            }
+
+            // The operation may be waiting for a task.
             if handle.metrics().num_alive_tasks() > 0 {
                 scheduler::run_tasks();
             }
@@ -86,18 +96,21 @@ impl<'a> Executor<'a> {
     pub(crate) fn run(&self, schedule: Schedule, operations: Operations<'_>) -> Log {
         let helper = || {
             while let Some(job) = scheduler::next_job() {
-                self.runtime.block_on(async {
-                    match job {
-                        Job::RunTasks => {
-                            for _ in 0..TASK_ROUNDS {
-                                tokio::task::yield_now().await;
-                            }
-                        }
-                        Job::Wait => self.changed.notified().await,
-                    }
-                });
+                self.runtime.block_on(self.perform(job));
             }
         };
         super::run_with(schedule, operations, Some(&helper))
+    }
+
+    /// Performs a job of the helper. The runtime runs its tasks while this future is pending.
+    async fn perform(&self, job: Job) {
+        match job {
+            Job::RunTasks => {
+                for _ in 0..TASK_ROUNDS {
+                    tokio::task::yield_now().await;
+                }
+            }
+            Job::Wait => self.changed.notified().await,
+        }
     }
 }

@@ -1,0 +1,134 @@
+//! The lock on the state of the running race, and the wait for a thread's turn.
+
+use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use crate::schedule::state::{State, Status};
+
+/// A thread that does not call the scheduler during this many polls loses its turn: it may be in a
+/// blocking call that has no hook. The judge repeats such a run.
+const STALL_POLLS: u32 = 100;
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
+
+/// The state of the running race, if there is one.
+pub(super) static STATE: Mutex<Option<State>> = Mutex::new(None);
+/// Signals a change of each thread's status or turn.
+static CHANGED: [Condvar; 3] = [const { Condvar::new() }; 3];
+
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// The locked state of the running race.
+pub(super) struct Locked(MutexGuard<'static, Option<State>>);
+
+impl Locked {
+    pub(super) fn new() -> Self {
+        Self(lock(&STATE))
+    }
+
+    /// Locks the state once `thread` has the turn. It lacks it after a blocking call or a stall.
+    pub(super) fn with_turn(thread: usize) -> Self {
+        let mut locked = Self::new();
+        locked.state().status[thread] = Status::Ready;
+        locked = locked.wait_for_turn(thread);
+        locked.state().progress += 1;
+        locked
+    }
+
+    pub(super) fn has_race(&self) -> bool {
+        self.0.is_some()
+    }
+
+    pub(super) fn state(&mut self) -> &mut State {
+        self.0.as_mut().expect("a race outlasts its threads")
+    }
+
+    /// Changes the state, and wakes the threads that this gives the turn or makes ready.
+    pub(super) fn update<T>(&mut self, change: impl FnOnce(&mut State) -> T) -> T {
+        let state = self.state();
+        let old_turn = state.turn;
+        let old_status = state.status;
+        let result = change(state);
+
+        for (thread, changed) in CHANGED.iter().enumerate() {
+            let gets_turn = state.turn == Some(thread) && old_turn != Some(thread);
+            let becomes_ready =
+                state.status[thread] == Status::Ready && old_status[thread] != Status::Ready;
+            if gets_turn || becomes_ready {
+                changed.notify_one();
+            }
+        }
+        result
+    }
+
+    /// Waits until `thread` has the turn.
+    pub(super) fn wait_for_turn(self, thread: usize) -> Self {
+        let (locked, _timed_out) = self.wait_for_turn_until(thread, None);
+        locked
+    }
+
+    /// Waits until `thread` has the turn. If it is still blocked at `deadline`, it becomes ready and
+    /// goes on waiting for its turn. Returns the lock, and whether the deadline passed in that way.
+    ///
+    /// While `thread` is ready, it watches the running thread, and takes the turn from it if it
+    /// stalls.
+    pub(super) fn wait_for_turn_until(
+        mut self,
+        thread: usize,
+        deadline: Option<Instant>,
+    ) -> (Self, bool) {
+        let mut last_progress = self.state().progress;
+        let mut polls_without_progress = 0;
+        let mut timed_out = false;
+
+        loop {
+            let state = self.state();
+            if state.turn == Some(thread) {
+                return (self, timed_out);
+            }
+            if state.progress != last_progress {
+                last_progress = state.progress;
+                polls_without_progress = 0;
+            }
+
+            // A blocked thread sleeps until another makes it ready, or its deadline does.
+            if state.status[thread] != Status::Ready {
+                let time_left =
+                    deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
+                if time_left == Some(Duration::ZERO) {
+                    state.status[thread] = Status::Ready;
+                    timed_out = true;
+                } else {
+                    self = self.sleep(thread, time_left);
+                }
+                continue;
+            }
+
+            match state.turn {
+                None => state.give(thread),
+                Some(running) if polls_without_progress >= STALL_POLLS => {
+                    state.record.stalled = true;
+                    self.update(|state| state.suspend(running, Status::Outside));
+                }
+                Some(_) => {
+                    polls_without_progress += 1;
+                    self = self.sleep(thread, Some(POLL_INTERVAL));
+                }
+            }
+        }
+    }
+
+    /// Releases the lock until `thread` is notified or `timeout` has passed.
+    fn sleep(self, thread: usize, timeout: Option<Duration>) -> Self {
+        let changed = &CHANGED[thread];
+        let Some(timeout) = timeout else {
+            // Without a timeout, so that the judge can recognize a deadlock.
+            return Self(changed.wait(self.0).unwrap_or_else(PoisonError::into_inner));
+        };
+
+        let result = changed.wait_timeout(self.0, timeout);
+        let (guard, _) = result.unwrap_or_else(PoisonError::into_inner);
+        Self(guard)
+    }
+}

@@ -1,0 +1,133 @@
+//! Answers the judge's batches of scripts.
+
+use std::fs::File;
+use std::io::{self, Write};
+use std::time::{Duration, Instant};
+
+use serde::Serialize;
+
+use crate::scripts::{Driver, Protocol, perform};
+use crate::trace::Event;
+use crate::wire::{self, Batch, MAX_FRAME_BYTES, Reply};
+use crate::{channel, trace};
+
+/// Replies are buffered for this long to save context switches.
+const FLUSH_INTERVAL: Duration = Duration::from_millis(1);
+/// Buffer size above which replies are flushed.
+const FLUSH_BYTES: usize = 32 << 10;
+
+/// Keeps the frames of a trace below the judge's size limit.
+const EVENTS_PER_FRAME: usize = 256;
+
+/// Executes batches of scripts until the judge closes the channel.
+pub fn serve<L: Protocol>(make: Driver<L>) -> io::Result<()> {
+    let Some(mut channel) = channel::accept()? else {
+        return Ok(());
+    };
+    let mut replies = Replies {
+        stream: channel.replies,
+        nonce: channel.nonce,
+        buffer: Vec::new(),
+        flushed: Instant::now(),
+    };
+
+    while let Some(batch) = wire::receive::<Batch<L::Step>>(&mut channel.requests, MAX_FRAME_BYTES)?
+    {
+        replies.flushed = Instant::now();
+        for (script, number) in batch.scripts.into_iter().zip(batch.first..) {
+            let gave_up = answer_script::<L>(make, script, number, batch.stepwise, &mut replies)?;
+            if gave_up {
+                break;
+            }
+        }
+        replies.flush()?;
+    }
+    Ok(())
+}
+
+/// Runs the script with the sequence number `number` and replies with its answers: after each step
+/// if `stepwise`, and otherwise all at the end. Returns whether polling gave up.
+fn answer_script<L: Protocol>(
+    make: Driver<L>,
+    script: Vec<L::Step>,
+    number: u64,
+    stepwise: bool,
+    replies: &mut Replies,
+) -> io::Result<bool> {
+    let mut unsent = Vec::new();
+    // The callback cannot stop the script, so an error is kept until the end.
+    let mut first_error = None;
+    let gave_up = perform::<L>(make, script, |answer| {
+        unsent.push(answer);
+        if stepwise && let Err(error) = replies.send_step(number, std::mem::take(&mut unsent)) {
+            first_error.get_or_insert(error);
+        }
+    });
+    if let Some(error) = first_error {
+        return Err(error);
+    }
+
+    replies.add(&Reply {
+        nonce: replies.nonce,
+        script: number,
+        answers: unsent,
+        done: true,
+        gave_up,
+    })?;
+    if stepwise || replies.are_due() {
+        replies.flush()?;
+    }
+    Ok(gave_up)
+}
+
+/// A buffered stream of replies to the judge.
+struct Replies {
+    stream: File,
+    nonce: u64,
+    buffer: Vec<u8>,
+    /// The time of the last flush, or of the start of the batch if that is later.
+    flushed: Instant,
+}
+
+impl Replies {
+    fn add(&mut self, message: &impl Serialize) -> io::Result<()> {
+        wire::send(&mut self.buffer, message)
+    }
+
+    /// Sends the answer of one step at once, since the next step may end the process.
+    fn send_step<A: Serialize>(&mut self, script: u64, answers: Vec<A>) -> io::Result<()> {
+        self.add_trace()?;
+        self.add(&Reply {
+            nonce: self.nonce,
+            script,
+            answers,
+            done: false,
+            gave_up: false,
+        })?;
+        self.flush()
+    }
+
+    /// In `trace` mode, adds the events of the last step. An empty frame ends them.
+    fn add_trace(&mut self) -> io::Result<()> {
+        if !trace::is_on() {
+            return Ok(());
+        }
+
+        for frame in trace::take().chunks(EVENTS_PER_FRAME) {
+            self.add(&frame)?;
+        }
+        let end: &[Event] = &[];
+        self.add(&end)
+    }
+
+    fn are_due(&self) -> bool {
+        self.buffer.len() > FLUSH_BYTES || self.flushed.elapsed() > FLUSH_INTERVAL
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.stream.write_all(&self.buffer)?;
+        self.buffer.clear();
+        self.flushed = Instant::now();
+        Ok(())
+    }
+}
