@@ -1,57 +1,96 @@
 //! Applies manual adjustments to a finished scorecard.
 
+use crate::overall;
 use moulinette_model::adjustment::{Adjustment, AppliedAdjustment};
 use moulinette_model::exact::Exact;
-use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
+use moulinette_model::scale::Scale;
 use moulinette_model::scorecard::{Scorecard, State};
 
 /// Changes the marks of a freshly computed `card`, and records each change on it.
 ///
 /// Exercises are adjusted first, then the mean. Work that was not graded has no mark to adjust.
 pub fn adjust(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRules) {
-    if let Some(shown) = &mut card.before_due {
-        adjust(shown, adjustments, rules);
-        shown.letter = None;
+    if let Some(students_card) = &mut card.before_due {
+        adjust(students_card, adjustments, rules);
+        // That scorecard lacks the hidden checks, so it never has a letter.
+        students_card.letter = None;
     }
-    let scale = rules.scale;
-    let mut apply = |exercise: Option<&ExerciseId>, mut low: Exact, mut high: Option<Exact>| {
-        for adjustment in adjustments
-            .iter()
-            .filter(|it| it.exercise.as_ref() == exercise)
-        {
-            let before = scale.mark(&low);
-            low = adjustment.change.apply(low, scale);
-            high = high.map(|high| adjustment.change.apply(high, scale));
-            card.adjustments.push(AppliedAdjustment {
-                exercise: adjustment.exercise.clone(),
-                before,
-                after: scale.mark(&low),
-                reason: adjustment.reason.clone(),
-            });
-        }
-        (low, high)
-    };
-    for exercise in card
-        .exercises
-        .iter_mut()
-        .filter(|it| it.state != State::Unfinished)
-    {
-        let (low, high) = apply(
-            Some(&exercise.id),
-            exercise.exact.clone(),
-            exercise.exact_at_most.clone(),
-        );
-        exercise.set_percentage(low, high);
-    }
+
+    adjust_exercises(card, adjustments, rules.scale);
     if card.mark.is_some() {
-        let [low, high] = super::means(&card.exercises, rules);
-        let (low, high) = apply(None, low, card.provisional.then_some(high));
-        let mark = scale.mark(&low);
-        (card.mark, card.mark_at_most) = (Some(mark), high.map(|high| scale.mark(&high)));
-        card.letter = super::letter(rules, mark, card.mark_at_most.unwrap_or(mark))
-            .filter(|_| !card.automatic_only);
-        card.passed = mark >= card.pass_mark;
+        adjust_overall_mark(card, adjustments, rules);
+    }
+}
+
+/// Applies the adjustments that name an exercise, unless that exercise is unfinished.
+fn adjust_exercises(card: &mut Scorecard, adjustments: &[Adjustment], scale: Scale) {
+    for exercise in &mut card.exercises {
+        if exercise.state == State::Unfinished {
+            continue;
+        }
+
+        let mut percentage = Percentage {
+            lower: exercise.exact.clone(),
+            upper: exercise.exact_at_most.clone(),
+        };
+        for adjustment in adjustments {
+            if adjustment.exercise.as_ref() == Some(&exercise.id) {
+                card.adjustments.push(percentage.apply(adjustment, scale));
+            }
+        }
+        exercise.set_percentage(percentage.lower, percentage.upper);
+    }
+}
+
+/// Takes the mean of the exercises again, applies the adjustments that name no exercise, and
+/// updates the letter and the pass.
+fn adjust_overall_mark(card: &mut Scorecard, adjustments: &[Adjustment], rules: &CourseRules) {
+    let scale = rules.scale;
+    let mean = overall::mean(&card.exercises, rules);
+    let mut percentage = Percentage {
+        lower: mean.lower,
+        upper: card.provisional.then_some(mean.upper),
+    };
+    for adjustment in adjustments {
+        if adjustment.exercise.is_none() {
+            card.adjustments.push(percentage.apply(adjustment, scale));
+        }
+    }
+
+    let mark = scale.mark(&percentage.lower);
+    card.mark = Some(mark);
+    card.mark_at_most = percentage.upper.map(|upper| scale.mark(&upper));
+    card.passed = mark >= card.pass_mark;
+    card.letter = if card.automatic_only {
+        None
+    } else {
+        overall::letter(rules, mark, card.mark_at_most.unwrap_or(mark))
+    };
+}
+
+/// A percentage that is being adjusted.
+struct Percentage {
+    lower: Exact,
+    /// Present if the percentage is provisional.
+    upper: Option<Exact>,
+}
+
+impl Percentage {
+    /// Changes both bounds, and returns the record of the change to the lower one.
+    fn apply(&mut self, adjustment: &Adjustment, scale: Scale) -> AppliedAdjustment {
+        let before = scale.mark(&self.lower);
+        self.lower = adjustment.change.apply(self.lower.clone(), scale);
+        if let Some(upper) = self.upper.take() {
+            self.upper = Some(adjustment.change.apply(upper, scale));
+        }
+
+        AppliedAdjustment {
+            exercise: adjustment.exercise.clone(),
+            before,
+            after: scale.mark(&self.lower),
+            reason: adjustment.reason.clone(),
+        }
     }
 }
 
@@ -65,8 +104,8 @@ mod tests {
     use moulinette_model::verdict::Verdict;
 
     fn card(results: RunResults) -> Scorecard {
-        let [first, second] =
-            ["ex00", "ex01"].map(|id| subject(id, vec![criterion("all", 100.0, &["spec/a"])]));
+        let first = subject("ex00", vec![criterion("all", 100.0, &["spec/a"])]);
+        let second = subject("ex01", vec![criterion("all", 100.0, &["spec/a"])]);
         let results = [first.with(results), second.with(RunResults::Missing)];
         score(&results, &CourseRules::default(), &session())
     }
@@ -87,8 +126,8 @@ mod tests {
 
     #[test]
     fn exercises_are_adjusted_before_the_mean() {
-        let (mut adjusted, rules) = (card(RunResults::Missing), CourseRules::default());
-        adjust(&mut adjusted, &adjustments(), &rules);
+        let mut adjusted = card(RunResults::Missing);
+        adjust(&mut adjusted, &adjustments(), &CourseRules::default());
         assert_eq!((adjusted.mark, adjusted.passed), (Some(points(52.5)), true));
     }
 

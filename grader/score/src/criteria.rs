@@ -11,7 +11,7 @@ use moulinette_model::scorecard::Score;
 use moulinette_model::verdict::Verdict;
 
 /// The points of a criterion and of each of its checks.
-pub struct Marked {
+pub(crate) struct Marked {
     /// By check, in the criterion's order. These are rounded, and only shown.
     pub checks: Vec<(CheckId, Score)>,
     /// The total, after applying the cap.
@@ -19,74 +19,97 @@ pub struct Marked {
 }
 
 /// The hand marks of one exercise, or `None` while they are awaited.
-pub type Hand<'a> = Option<&'a BTreeMap<CriterionId, HandMark>>;
+pub(crate) type Hand<'a> = Option<&'a BTreeMap<CriterionId, HandMark>>;
 
 /// Sums the points that each criterion `earned`. While hand marks are awaited, those of the checks are
 /// rescaled to 100, apart from bonuses.
-pub fn total(rubric: &Rubric, hand: Hand<'_>, earned: impl IntoIterator<Item = Exact>) -> Exact {
-    let factor = hand.map_or_else(
-        || Exact::full().over(&rubric.automatic_points()),
-        |_| Exact::ONE,
-    );
-    let rescale = |(criterion, earned): (&Criterion, Exact)| {
-        if criterion.bonus {
-            earned
-        } else {
-            earned.times(&factor)
-        }
+pub(crate) fn total(rubric: &Rubric, hand: Hand<'_>, earned: Vec<Exact>) -> Exact {
+    let factor = match hand {
+        Some(_) => Exact::ONE,
+        None => Exact::full().over(&rubric.automatic_points()),
     };
-    rubric.criteria().iter().zip(earned).map(rescale).sum()
+
+    let mut total = Exact::ZERO;
+    for (criterion, points) in rubric.criteria().iter().zip(earned) {
+        let rescaled = if criterion.bonus {
+            points
+        } else {
+            points.times(&factor)
+        };
+        total = total.plus(&rescaled);
+    }
+    total
 }
 
-/// Marks one criterion.
-pub fn mark(
+/// Marks one criterion: by hand if it is manual and has a hand mark, and otherwise by its checks.
+pub(crate) fn mark(
     criterion: &Criterion,
     hand: Hand<'_>,
-    verdict: impl Fn(&CheckId) -> Verdict,
+    verdict_of: impl Fn(&CheckId) -> Verdict,
 ) -> Marked {
-    let earns = earns(criterion, verdict);
-    let checks = shares(criterion)
-        .zip(&criterion.checks)
-        .map(|(possible, (id, _))| {
-            let earned = if earns(id) { possible } else { Points::ZERO };
-            (id.clone(), Score { earned, possible })
-        });
-    let checks = checks.collect();
-    let by_hand = hand
-        .and_then(|marks| marks.get(&criterion.id))
-        .filter(|_| criterion.manual);
+    let earns = earns(criterion, verdict_of);
+
+    let mut checks = Vec::new();
+    for ((id, _), possible) in criterion.checks.iter().zip(shares(criterion)) {
+        let earned = if earns(id) { possible } else { Points::ZERO };
+        checks.push((id.clone(), Score { earned, possible }));
+    }
+
+    let uncapped = match hand_mark(criterion, hand) {
+        Some(mark) if criterion.manual => Exact::from(mark.points),
+        _ => share(criterion, earns),
+    };
     Marked {
         checks,
-        earned: by_hand
-            .map_or_else(|| share(criterion, earns), |mark| mark.points.into())
-            .min(criterion.value()),
+        earned: uncapped.min(criterion.value()),
     }
 }
 
+/// Returns the hand mark that was given for `criterion`, if any.
+pub(crate) fn hand_mark<'a>(criterion: &Criterion, hand: Hand<'a>) -> Option<&'a HandMark> {
+    hand?.get(&criterion.id)
+}
+
 /// Returns a function that tells whether a check earns its share under the criterion's rule.
-pub fn earns(
+pub(crate) fn earns(
     criterion: &Criterion,
-    verdict: impl Fn(&CheckId) -> Verdict,
+    verdict_of: impl Fn(&CheckId) -> Verdict,
 ) -> impl Fn(&CheckId) -> bool {
-    let is_lost = criterion.rule == Rule::AllOrNothing
-        && !criterion.checks.iter().all(|(id, _)| verdict(id).earns());
-    move |id: &CheckId| !is_lost && verdict(id).earns()
+    let earns_nothing = criterion.rule == Rule::AllOrNothing
+        && criterion
+            .checks
+            .iter()
+            .any(|(id, _)| !verdict_of(id).earns());
+    move |id: &CheckId| !earns_nothing && verdict_of(id).earns()
 }
 
 /// Returns the points of the `selected` checks together, before the criterion's cap.
-pub fn share(criterion: &Criterion, selected: impl Fn(&CheckId) -> bool) -> Exact {
-    criterion.weight(selected).times(&unit(criterion))
+pub(crate) fn share(criterion: &Criterion, selected: impl Fn(&CheckId) -> bool) -> Exact {
+    criterion
+        .weight(selected)
+        .times(&points_per_weight(criterion))
 }
 
-/// Returns the rounded points of each check.
+/// Returns the rounded points of each check, in the criterion's order.
 pub fn shares(criterion: &Criterion) -> impl Iterator<Item = Points> {
-    let unit = unit(criterion);
-    let runs = criterion.checks.chunk_by(|a, b| a.1 == b.1);
-    runs.flat_map(move |run| std::iter::repeat_n(unit.times(&run[0].1.into()).round(), run.len()))
+    let unit = points_per_weight(criterion);
+
+    // Exact arithmetic is slow, so neighbours of equal weight share one computation.
+    let mut shares = Vec::with_capacity(criterion.checks.len());
+    for run in criterion
+        .checks
+        .chunk_by(|(_, weight), (_, next_weight)| weight == next_weight)
+    {
+        let (_, weight) = run[0];
+        let share = unit.times(&weight.into()).round();
+        shares.extend(std::iter::repeat_n(share, run.len()));
+    }
+    shares.into_iter()
 }
 
 /// Returns the points of a check of weight 1.
-fn unit(criterion: &Criterion) -> Exact {
+fn points_per_weight(criterion: &Criterion) -> Exact {
     let points = criterion.factor.times(&criterion.points.into());
-    points.over(&criterion.weight(|_| true))
+    let total_weight = criterion.weight(|_| true);
+    points.over(&total_weight)
 }

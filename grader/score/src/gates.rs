@@ -10,66 +10,81 @@ use moulinette_model::rubric::Rubric;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::Verdict;
 
+/// The outcome of a gate for one exercise, or for one of its checks.
+struct Part<'a> {
+    outcome: GateOutcome,
+    exercise: &'a ExerciseId,
+    check: Option<&'a CheckId>,
+}
+
 /// Requires the mark to reach `threshold`, a percentage.
 pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
+    let outcome = match card.mark {
+        Some(mark) => reaches(
+            mark,
+            card.mark_at_most,
+            card.scale.gate_threshold(threshold),
+        ),
+        None => GateOutcome::Undecided,
+    };
     GateResult {
         gate: Gate::FailUnder(threshold),
-        outcome: card.mark.map_or(GateOutcome::Undecided, |mark| {
-            reaches(
-                (mark, card.mark_at_most),
-                card.scale.gate_threshold(threshold),
-            )
-        }),
+        outcome,
         causes: Vec::new(),
     }
 }
 
 /// Requires every exercise to reach `threshold`, a percentage.
 pub fn fail_under_each(card: &Scorecard, threshold: f64) -> GateResult {
-    let each = card.exercises.iter().map(|exercise| {
-        let outcome = reaches(
-            card.marks_of(exercise),
-            card.scale.gate_threshold(threshold),
-        );
-        (outcome, &exercise.id, None)
-    });
-    combine(Gate::FailUnderEach(threshold), each.collect())
+    let mut parts = Vec::new();
+    for exercise in &card.exercises {
+        let (mark, at_most) = card.marks_of(exercise);
+        parts.push(Part {
+            outcome: reaches(mark, at_most, card.scale.gate_threshold(threshold)),
+            exercise: &exercise.id,
+            check: None,
+        });
+    }
+    combine(Gate::FailUnderEach(threshold), parts)
 }
 
 /// Requires every critical check to pass, whether or not the cap lowers the mark. A missing
-/// exercise fails those of its `rubric`, so that removing faulty work does not help.
+/// exercise fails those of its rubric, so that removing faulty work does not help.
 pub fn fail_on_critical<'r>(
     card: &Scorecard,
-    rubric: impl Fn(&ExerciseId) -> &'r Rubric,
+    rubric_of: impl Fn(&ExerciseId) -> &'r Rubric,
 ) -> GateResult {
-    let mut each = Vec::new();
+    let mut parts = Vec::new();
     for exercise in &card.exercises {
-        let rubric = rubric(&exercise.id);
-        let critical = rubric.critical().checks.iter();
-        let counted = critical.filter(|id| !rubric.voided().contains_key(id));
-        each.extend(counted.map(|id| (passes(exercise, id), &exercise.id, Some(id))));
+        let rubric = rubric_of(&exercise.id);
+        for check in &rubric.critical().checks {
+            if !rubric.voided().contains_key(check) {
+                parts.push(require_pass(exercise, check));
+            }
+        }
     }
-    combine(Gate::FailOnCritical, each)
+    combine(Gate::FailOnCritical, parts)
 }
 
 /// Requires every check that passed in `baseline` to pass again. An exercise that is no longer
 /// submitted fails all of them. Checks and exercises that were not graded this time are left out.
 pub fn baseline(card: &Scorecard, baseline: &Scorecard) -> GateResult {
-    let mut each = Vec::new();
+    let mut parts = Vec::new();
     for before in &baseline.exercises {
         let Some(now) = card.exercise(&before.id) else {
             continue;
         };
-        let passed = before
-            .checks
-            .iter()
-            .filter(|check| check.verdict == Verdict::Passed);
-        each.extend(passed.map(|check| (passes(now, &check.id), &before.id, Some(&check.id))));
+        for check in &before.checks {
+            if check.verdict == Verdict::Passed {
+                parts.push(require_pass(now, &check.id));
+            }
+        }
     }
-    combine(Gate::Baseline, each)
+    combine(Gate::Baseline, parts)
 }
 
-fn reaches((mark, at_most): (Points, Option<Points>), threshold: Points) -> GateOutcome {
+/// Compares a mark with `threshold`. `at_most` is the upper bound of a provisional mark.
+fn reaches(mark: Points, at_most: Option<Points>, threshold: Points) -> GateOutcome {
     if mark >= threshold {
         GateOutcome::Met
     } else if at_most.is_some_and(|at_most| at_most >= threshold) {
@@ -79,32 +94,47 @@ fn reaches((mark, at_most): (Points, Option<Points>), threshold: Points) -> Gate
     }
 }
 
-fn passes(exercise: &ExerciseScore, id: &CheckId) -> GateOutcome {
-    let check = exercise.checks.iter().find(|check| check.id == *id);
-    match check.map(|check| check.verdict) {
-        Some(Verdict::Passed) => GateOutcome::Met,
-        Some(Verdict::Inconclusive) => GateOutcome::Undecided,
-        None if exercise.state != State::Missing => GateOutcome::NotApplicable,
-        _ => GateOutcome::Failed,
+/// Returns the outcome of requiring the check `id` of `exercise` to pass.
+fn require_pass<'a>(exercise: &'a ExerciseScore, id: &'a CheckId) -> Part<'a> {
+    let outcome = match exercise.checks.iter().find(|check| check.id == *id) {
+        Some(check) => match check.verdict {
+            Verdict::Passed => GateOutcome::Met,
+            Verdict::Inconclusive => GateOutcome::Undecided,
+            _ => GateOutcome::Failed,
+        },
+        None if exercise.state == State::Missing => GateOutcome::Failed,
+        None => GateOutcome::NotApplicable,
+    };
+    Part {
+        outcome,
+        exercise: &exercise.id,
+        check: Some(id),
     }
 }
 
-/// Returns the worst of the outcomes of exercises or checks, which are grouped by exercise.
-fn combine(gate: Gate, mut each: Vec<(GateOutcome, &ExerciseId, Option<&CheckId>)>) -> GateResult {
-    let worst = each.iter().map(|(outcome, ..)| *outcome).max();
+/// Gives `gate` the worst outcome of its `parts`. If it is failed or undecided, the parts with that
+/// outcome are its causes. The parts of an exercise must be adjacent.
+fn combine(gate: Gate, mut parts: Vec<Part<'_>>) -> GateResult {
+    let worst = parts.iter().map(|part| part.outcome).max();
     let outcome = worst.unwrap_or(GateOutcome::NotApplicable);
-    each.retain(|(own, ..)| *own == outcome && outcome > GateOutcome::Met);
-    let causes = each.chunk_by(|a, b| a.1 == b.1).map(|group| GateCause {
-        exercise: group[0].1.clone(),
-        checks: group
-            .iter()
-            .filter_map(|(.., check)| check.cloned())
-            .collect(),
-    });
+
+    let mut causes = Vec::new();
+    if outcome > GateOutcome::Met {
+        parts.retain(|part| part.outcome == outcome);
+        for of_exercise in parts.chunk_by(|a, b| a.exercise == b.exercise) {
+            causes.push(GateCause {
+                exercise: of_exercise[0].exercise.clone(),
+                checks: of_exercise
+                    .iter()
+                    .filter_map(|part| part.check.cloned())
+                    .collect(),
+            });
+        }
+    }
     GateResult {
         gate,
         outcome,
-        causes: causes.collect(),
+        causes,
     }
 }
 

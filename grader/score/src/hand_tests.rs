@@ -1,42 +1,48 @@
 //! Tests of criteria that are marked by hand.
 
+use super::score;
 use super::testing::{
     Subject, check_id, criterion, exercise_id, findings, points, session, subject,
 };
-use super::*;
-use moulinette_model::adjustment::HandMark;
+use moulinette_model::adjustment::{HandMark, HandMarks};
+use moulinette_model::points::Points;
+use moulinette_model::result::{ExerciseResult, Session};
 use moulinette_model::rubric::{Criterion, Critical};
+use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::verdict::FindingKind;
+use moulinette_model::scorecard::Scorecard;
+use moulinette_model::verdict::{FindingKind, Verdict};
 
 /// Has 60 + 20 points for checks, 20 by hand, and a bonus of 5 for a check.
 fn mixed() -> Subject {
-    let (mut design, mut extra) = (
-        criterion("design", 20.0, &[]),
-        criterion("extra", 5.0, &["spec/d"]),
-    );
-    (design.manual, extra.bonus) = (true, true);
-    let checks = [
+    let criteria = vec![
         criterion("main", 60.0, &["spec/a", "spec/b"]),
         criterion("cost", 20.0, &["spec/c"]),
+        Criterion {
+            manual: true,
+            ..criterion("design", 20.0, &[])
+        },
+        Criterion {
+            bonus: true,
+            ..criterion("extra", 5.0, &["spec/d"])
+        },
     ];
-    subject("ex00", checks.into_iter().chain([design, extra]).collect())
+    subject("ex00", criteria)
 }
 
+fn design_marks(number: f64) -> HandMarks {
+    let mark = HandMark {
+        points: points(number),
+        comment: "Clear".to_owned(),
+    };
+    let by_criterion = [("design".parse().unwrap(), mark)].into();
+    [(exercise_id("ex00"), by_criterion)].into()
+}
+
+/// Scores `result` with these points for the design, or while they are awaited.
 fn card(result: ExerciseResult<'_>, design: Option<f64>) -> Scorecard {
-    let marks = design.map(|number| {
-        let mark = HandMark {
-            points: points(number),
-            comment: "Clear".to_owned(),
-        };
-        [(
-            exercise_id("ex00"),
-            [("design".parse().unwrap(), mark)].into(),
-        )]
-        .into()
-    });
     let session = Session {
-        hand_marks: marks,
+        hand_marks: design.map(design_marks),
         ..session()
     };
     score(&[result], &CourseRules::default(), &session)
@@ -86,8 +92,9 @@ fn cap_includes_hand_points() {
 #[test]
 fn missing_exercise_awaits_nothing_but_takes_hand_points() {
     let mixed = mixed();
-    let [without, with] =
-        [None, Some(12.0)].map(|design| card(mixed.with(RunResults::Missing), design));
+    let without = card(mixed.with(RunResults::Missing), None);
+    let with = card(mixed.with(RunResults::Missing), Some(12.0));
+
     assert_eq!(
         (without.mark, without.automatic_only),
         (Some(Points::ZERO), false)

@@ -9,53 +9,65 @@ use moulinette_model::rules::{CourseRules, LatePolicy};
 use moulinette_model::scorecard::Lateness;
 
 /// Returns the deduction from `percent`, or `None` if the exercise is on time or has no due date.
-pub fn assess(
+pub(crate) fn assess(
     rules: &CourseRules,
     exercise: &ExerciseId,
     percent: &Exact,
     submitted_at: Timestamp,
 ) -> Option<Lateness> {
-    let policy = &rules.late;
     let due = rules.due(exercise)?;
-    if submitted_at.duration_since(due)
-        <= SignedDuration::from_mins(i64::from(policy.grace_minutes))
-    {
+    let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
+    if submitted_at.duration_since(due) <= grace {
         return None;
     }
+
     let days = started_days(due, submitted_at, &rules.time_zone);
-    let kept = kept_share(policy, days);
+    let kept = kept_share(&rules.late, days);
+    let before = percent.round();
+    let after = percent.times(&kept).round();
+    let time_zone = match rules.time_zone.iana_name() {
+        None | Some("UTC") => None,
+        Some(name) => Some(name.to_owned()),
+    };
+
     Some(Lateness {
         due: due.to_string(),
         days,
-        time_zone: rules
-            .time_zone
-            .iana_name()
-            .filter(|name| *name != "UTC")
-            .map(str::to_owned),
+        time_zone,
         kept_percent: kept.times(&Exact::full()).number(),
-        lost: percent.round().less(percent.times(&kept).round()),
+        lost: before.less(after),
     })
 }
 
 /// Returns the share of a mark, from 0 to 1, that work keeps if it is `days` late.
 pub fn kept_share(policy: &LatePolicy, days: u32) -> Exact {
-    let days = days.saturating_sub(policy.free_days);
-    if days > policy.max_days {
+    let charged_days = days.saturating_sub(policy.free_days);
+    if charged_days > policy.max_days {
         return Exact::ZERO;
     }
-    let lost = Exact::decimal(policy.percent_per_day).times(&days.into());
-    let kept = Exact::full().less(&lost).max(Exact::decimal(policy.floor));
-    kept.over(&Exact::full())
+
+    let lost_percent = Exact::decimal(policy.percent_per_day).times(&charged_days.into());
+    let floor = Exact::decimal(policy.floor);
+    let kept_percent = Exact::full().less(&lost_percent).max(floor);
+    kept_percent.over(&Exact::full())
 }
 
 /// Counts calendar days, rounded up. A day ends at the wall-clock time of `due`, so it lasts 23 or
 /// 25 hours when the clocks change.
 fn started_days(due: Timestamp, submitted_at: Timestamp, zone: &TimeZone) -> u32 {
-    let [due, submitted_at] = [due, submitted_at].map(|time| time.to_zoned(zone.clone()));
-    due.until((Unit::Day, &submitted_at))
-        .map_or(u32::MAX, |span| {
-            span.get_days().unsigned_abs() + u32::from(!span.days(0).is_zero())
-        })
+    let local_due = due.to_zoned(zone.clone());
+    let local_submission = submitted_at.to_zoned(zone.clone());
+    let Ok(delay) = local_due.until((Unit::Day, &local_submission)) else {
+        return u32::MAX;
+    };
+
+    let whole_days = delay.get_days().unsigned_abs();
+    let remainder = delay.days(0);
+    if remainder.is_zero() {
+        whole_days
+    } else {
+        whole_days + 1
+    }
 }
 
 #[cfg(test)]

@@ -39,8 +39,11 @@ fn offset(second: i64) -> i64 {
 
 #[test]
 fn every_combination_of_date_keys_matches_the_model() {
-    let (id, first) = (exercise_id("ex00"), WINTER.end - 1);
+    let id = exercise_id("ex00");
+    let first = WINTER.end - 1;
     for combination in 0..3i64.pow(6) {
+        // Each of six keys is absent or has one of two dates. The keys 0 and 2 are the releases of two
+        // assignments, 1 and 3 their due dates, 4 the course's due date, and 5 the exercise's.
         let date = |key: u32| {
             Some(first - 1 + combination / 3i64.pow(key) % 3).filter(|date| *date >= first)
         };
@@ -51,6 +54,7 @@ fn every_combination_of_date_keys_matches_the_model() {
                 .map(|local| format!("{name} = {local}\n"))
                 .unwrap_or_default()
         };
+
         let mut text =
             "[late]\ngrace_minutes = 0\npercent_per_day = 1\nmax_days = 1\nfloor = 0\n".to_owned();
         text += &(line("due", 4) + &line("exercises.ex00", 5));
@@ -58,6 +62,7 @@ fn every_combination_of_date_keys_matches_the_model() {
             text += &format!("[[assignment]]\nname = '{key}'\nexercises = ['ex00']\n");
             text += &(line("release", key) + &line("due", key + 1));
         }
+
         let due = |key: u32| date(5).or(date(key + 1)).or(date(4));
         let is_possible = |key| {
             let mut dues = [due(key), date(key + 1)].into_iter().flatten();
@@ -76,6 +81,7 @@ fn every_combination_of_date_keys_matches_the_model() {
         assert_eq!(rules.require_one_due_date(&id).is_ok(), is_clear, "{text}");
         let expected = due(dated.first().copied().unwrap_or(0));
         assert!(!is_clear || rules.due(&id) == expected.map(time), "{text}");
+
         for now in first - 1..=first + 1 {
             let is_open = |key: &u32| date(*key).is_none_or(|release| release <= now);
             let is_released = dated.is_empty() || dated.iter().any(is_open);
@@ -104,10 +110,11 @@ fn late_days_match_the_model_around_clock_changes() {
                 summer + HOUR
             }
         };
+
         let edges = [due, due + HOUR / 2, end(1), end(2), end(3)];
         for submitted in edges
             .into_iter()
-            .flat_map(|edge| [-HOUR, -1, 0, 1, HOUR].map(|it| edge + it))
+            .flat_map(|edge| [-HOUR, -1, 0, 1, HOUR].map(|shift| edge + shift))
         {
             let expected = (1..).find(|days| submitted <= end(*days));
             let late = late::assess(
@@ -150,10 +157,8 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
         ["spec/d", "spec/e", "spec/f"],
         ["spec/g", "spec/h", "spec/i"],
     ];
-    let (first, cap) = (
-        pick(random, &[10, 25, 30, 45]),
-        pick(random, &[4281, 4998, 10_000]),
-    );
+    let first = pick(random, &[10, 25, 30, 45]);
+    let cap = pick(random, &[4281, 4998, 10_000]);
     let is_voided = pick(random, &[false, false, true]);
     let mut text = format!(
         "exercise = '{id}'\ncritical = ['spec/d']\ncritical_cap = {}\n",
@@ -162,12 +167,12 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
     if is_voided {
         text += "void = { 'spec/a' = 'x', 'spec/b' = 'x', 'spec/c' = 'x' }\n";
     }
-    let (mut failed, mut sum) = (Vec::new(), 0);
+
+    let mut failed = Vec::new();
+    let mut sum = 0;
     for (at, (checks, points)) in CHECKS.into_iter().zip([first, 100 - first, 7]).enumerate() {
-        let (spare, rule) = (
-            pick(random, &[0, 0, 9]),
-            pick(random, &["proportional", "proportional", "all-or-nothing"]),
-        );
+        let spare = pick(random, &[0, 0, 9]);
+        let rule = pick(random, &["proportional", "proportional", "all-or-nothing"]);
         text += &format!(
             "[[criterion]]\nid = 'c{at}'\ntitle = 'x'\nchecks = {checks:?}\nrule = '{rule}'\n"
         );
@@ -176,7 +181,9 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
             points + spare,
             at == 2
         );
-        let (mut passed, mut total) = (0, 0);
+
+        let mut passed = 0;
+        let mut total = 0;
         for check in checks {
             let tenths: i128 = pick(random, &[1, 2, 3, 5]);
             text += &format!("weights.'{check}' = 0.{tenths}\n");
@@ -186,6 +193,7 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
                 false => failed.push((check, Verdict::Failed)),
             }
         }
+
         if rule == "proportional" || passed == total {
             let earned = (UNIT * (points + spare) * passed / total).min(UNIT * points);
             sum += match at {
@@ -198,6 +206,7 @@ fn sample(id: &str, rules: &CourseRules, random: &mut TestRng) -> Sample {
     if failed.contains(&("spec/d", Verdict::Failed)) {
         sum = sum.min(UNIT * cap / 100);
     }
+
     let mut subject = subject(id, vec![criterion("all", 100.0, CHECKS.as_flattened())]);
     subject.rubric =
         config::rubric("", &text, &subject.exercise.id, &subject.checks, rules).unwrap();
@@ -216,12 +225,12 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
     let mut halves = 0;
     for _ in 0..1000 {
         let random = &mut random;
-        let (scale, limit) = (
-            pick(random, &[6, 20, 100]),
-            pick(random, &["none", "exercise", "mark"]),
-        );
-        let (weight, rate) = (pick(random, &[1, 10, 30]), pick(random, &[33, 100, 125]));
+        let scale = pick(random, &[6, 20, 100]);
+        let limit = pick(random, &["none", "exercise", "mark"]);
+        let weight = pick(random, &[1, 10, 30]);
+        let rate = pick(random, &[33, 100, 125]);
         let days: i64 = pick(random, &[0, 0, 0, 1, 3, 6, 7]);
+
         let rules = parse(&format!(
             "scale = {scale}\nbonus_limit = '{limit}'\nweights.ex00 = {}\n\
              penalties.warning = {{ each = 0.25, cap = 1 }}\n\
@@ -230,8 +239,10 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
             rate as f64 / 10.0,
             time(WINTER.start + DAY),
         ));
-        let (rules, mut session) = (rules.unwrap(), session());
+        let rules = rules.unwrap();
+        let mut session = session();
         session.submitted_at = Some(time(WINTER.start + DAY + days * DAY));
+
         let samples = ["ex00", "ex01"].map(|id| sample(id, &rules, random));
         let results = samples.each_ref().map(|sample| {
             let findings = findings(FindingKind::Warning, sample.warnings);
@@ -241,6 +252,7 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
         });
         let card = score(&results, &rules, &session);
 
+        // The exact percentage is `above / below`. The mark is in hundredths, and halves are rounded up.
         let most = if limit == "exercise" {
             100 * UNIT
         } else {
@@ -251,15 +263,16 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
         } else {
             (1000 - rate * i128::from(days)).max(305)
         };
-        let [first, second] = samples
-            .each_ref()
-            .map(|sample| sample.points.min(most) * kept);
-        let (mut above, below) = (first * weight + second * 10, UNIT * 1000 * (weight + 10));
+        let first = samples[0].points.min(most) * kept;
+        let second = samples[1].points.min(most) * kept;
+        let mut above = first * weight + second * 10;
+        let below = UNIT * 1000 * (weight + 10);
         if limit == "mark" {
             above = above.min(100 * below);
         }
         let mark = (2 * above * scale + below) / (2 * below);
         halves += usize::from(2 * above * scale % (2 * below) == below);
+
         assert_eq!(
             card.mark.map(|mark| i128::from(mark.hundredths())),
             Some(mark),

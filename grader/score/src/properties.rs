@@ -23,65 +23,94 @@ const VERDICTS: [Verdict; 8] = [
     Verdict::Inconclusive,
 ];
 
-/// An exercise with one to five criteria of all kinds, a bonus and up to three critical checks.
-fn subjects() -> impl Strategy<Value = Subject> {
-    let shape = (
-        proptest::collection::vec(0.0..=10.0f64, 1..6),
-        any::<bool>(),
-        prop_oneof![Just(0), 1u64..500],
-        1u64..5000,
-    );
-    let critical = (
-        proptest::collection::vec(any::<prop::sample::Index>(), 0..4),
-        0u64..=10_000,
-    );
-    (proptest::collection::vec(shape, 1..5), 1u64..900, critical).prop_map(
-        |(shapes, bonus, (critical, cap))| {
-            let mut left = Points::FULL.hundredths();
-            let count = shapes.len();
-            let mut criteria: Vec<Criterion> = Vec::new();
-            for (at, (weights, all, over, part)) in shapes.into_iter().enumerate() {
-                let possible = if at + 1 == count {
-                    left
-                } else {
-                    part.min(left - (count - at - 1) as u64)
-                };
-                left -= possible;
-                let names: Vec<String> = (0..weights.len())
-                    .map(|n| format!("hidden/c{at}_{n}"))
-                    .collect();
-                let names: Vec<&str> = names.iter().map(String::as_str).collect();
-                let mut made = criterion(&format!("c{at}"), 1.0, &names);
-                made.points = Points::from_hundredths(possible + over);
-                made.cap = (over > 0).then(|| Points::from_hundredths(possible));
-                made.rule = if all {
-                    Rule::AllOrNothing
-                } else {
-                    Rule::Proportional
-                };
-                for (check, weight) in made.checks.iter_mut().zip(weights) {
-                    check.1 = Weight::new(weight).expect("a weight");
-                }
-                made.checks[0].1 = Weight::ONE;
-                criteria.push(made);
-            }
-            let extra = Criterion {
-                points: Points::from_hundredths(bonus),
-                bonus: true,
-                ..criterion("extra", 1.0, &["spec/x", "spec/y"])
-            };
-            criteria.push(extra);
-            let mut subject = subject("ex00", criteria);
-            subject.rubric = subject.rubric.with_critical(Critical {
-                checks: critical
-                    .iter()
-                    .map(|at| at.get(&subject.checks).id.clone())
-                    .collect(),
-                cap: Points::from_hundredths(cap),
-            });
-            subject
+/// The random parts of a criterion. Points are in hundredths.
+#[derive(Debug)]
+struct Shape {
+    weights: Vec<f64>,
+    is_all_or_nothing: bool,
+    /// The points above the cap. With none, there is no cap.
+    spare_points: u64,
+    /// The points that it gets if enough of the 100 are left.
+    wanted_points: u64,
+}
+
+fn shapes() -> impl Strategy<Value = Shape> {
+    let weights = proptest::collection::vec(0.0..=10.0f64, 1..6);
+    let spare_points = prop_oneof![Just(0), 1u64..500];
+    (weights, any::<bool>(), spare_points, 1u64..5000).prop_map(
+        |(weights, is_all_or_nothing, spare_points, wanted_points)| Shape {
+            weights,
+            is_all_or_nothing,
+            spare_points,
+            wanted_points,
         },
     )
+}
+
+/// Builds criterion number `index`, which can earn `possible` hundredths.
+fn build_criterion(index: usize, shape: Shape, possible: u64) -> Criterion {
+    let ids: Vec<String> = (0..shape.weights.len())
+        .map(|check| format!("hidden/c{index}_{check}"))
+        .collect();
+    let names: Vec<&str> = ids.iter().map(String::as_str).collect();
+
+    let mut built = criterion(&format!("c{index}"), 1.0, &names);
+    built.points = Points::from_hundredths(possible + shape.spare_points);
+    if shape.spare_points > 0 {
+        built.cap = Some(Points::from_hundredths(possible));
+    }
+    if shape.is_all_or_nothing {
+        built.rule = Rule::AllOrNothing;
+    }
+
+    for (check, weight) in built.checks.iter_mut().zip(shape.weights) {
+        check.1 = Weight::new(weight).expect("a weight");
+    }
+    built.checks[0].1 = Weight::ONE;
+    built
+}
+
+/// Builds criteria whose points add up to 100, and a bonus of `bonus` hundredths.
+fn build_criteria(shapes: Vec<Shape>, bonus: u64) -> Vec<Criterion> {
+    let count = shapes.len();
+    let mut left = Points::FULL.hundredths();
+
+    let mut criteria = Vec::new();
+    for (index, shape) in shapes.into_iter().enumerate() {
+        // Each later criterion needs at least one hundredth, and the last takes the rest.
+        let later = (count - index - 1) as u64;
+        let possible = if later == 0 {
+            left
+        } else {
+            shape.wanted_points.min(left - later)
+        };
+        left -= possible;
+        criteria.push(build_criterion(index, shape, possible));
+    }
+
+    criteria.push(Criterion {
+        points: Points::from_hundredths(bonus),
+        bonus: true,
+        ..criterion("extra", 1.0, &["spec/x", "spec/y"])
+    });
+    criteria
+}
+
+/// An exercise with one to five criteria of all kinds, a bonus and up to three critical checks.
+fn subjects() -> impl Strategy<Value = Subject> {
+    let shapes = proptest::collection::vec(shapes(), 1..5);
+    let critical = proptest::collection::vec(any::<prop::sample::Index>(), 0..4);
+    (shapes, 1u64..900, (critical, 0u64..=10_000)).prop_map(|(shapes, bonus, (critical, cap))| {
+        let mut subject = subject("ex00", build_criteria(shapes, bonus));
+        subject.rubric = subject.rubric.with_critical(Critical {
+            checks: critical
+                .iter()
+                .map(|index| index.get(&subject.checks).id.clone())
+                .collect(),
+            cap: Points::from_hundredths(cap),
+        });
+        subject
+    })
 }
 
 fn found() -> impl Strategy<Value = Vec<Finding>> {
@@ -174,17 +203,28 @@ fn is_near(one: Points, other: Points, terms: usize) -> bool {
 proptest! {
     #[test]
     fn only_critical_checks_cap_and_no_kind_of_failure_avoids_it(subject in subjects(), at in any::<prop::sample::Index>()) {
-        let (id, critical) = (&at.get(&subject.checks).id, subject.rubric.critical());
+        let id = &at.get(&subject.checks).id;
+        let critical = subject.rubric.critical();
+
         // `None` is a check without any record.
         for verdict in VERDICTS.map(Some).into_iter().chain([None]) {
             let others = subject.checks.iter().filter(|check| check.id != *id);
-            let checks = others.map(|check| record(&check.id, Verdict::Passed));
-            let checks = checks.chain(verdict.map(|verdict| record(id, verdict))).collect();
-            let exercise = super::exercise::score(&subject.with(RunResults::Graded { checks, findings: vec![] }), None);
+            let mut checks: Vec<_> = others.map(|check| record(&check.id, Verdict::Passed)).collect();
+            if let Some(verdict) = verdict {
+                checks.push(record(id, verdict));
+            }
+            let result = subject.with(RunResults::Graded { checks, findings: vec![] });
+            let exercise = super::exercise::score(&result, None);
+
             let verdict_of = |other: &_| if other == id { verdict.unwrap_or(Verdict::NotRun) } else { Verdict::Passed };
-            let earned: Exact = subject.rubric.criteria().iter().map(|it| super::criteria::mark(it, None, verdict_of).earned).sum();
+            let mut earned = Exact::ZERO;
+            for criterion in subject.rubric.criteria() {
+                earned = earned.plus(&super::criteria::mark(criterion, None, verdict_of).earned);
+            }
             let caps = critical.checks.contains(id) && verdict != Some(Verdict::Passed);
-            prop_assert_eq!(&exercise.exact, &if caps { earned.clone().min(critical.cap.into()) } else { earned.clone() });
+            let expected = if caps { earned.clone().min(critical.cap.into()) } else { earned.clone() };
+
+            prop_assert_eq!(&exercise.exact, &expected);
             prop_assert_eq!(exercise.cap.map(|cap| cap.checks), (exercise.exact < earned).then(|| vec![id.clone()]));
         }
     }
@@ -212,7 +252,8 @@ proptest! {
         };
         let undecided = with(Verdict::Inconclusive);
         prop_assert!(undecided.provisional);
-        let (failed, passed) = (with(Verdict::Failed), with(Verdict::Passed));
+        let failed = with(Verdict::Failed);
+        let passed = with(Verdict::Passed);
         prop_assert_eq!(undecided.mark, failed.mark);
         prop_assert_eq!(undecided.mark_at_most, passed.mark_at_most.or(passed.mark));
         prop_assert_eq!(undecided.passed, failed.passed);

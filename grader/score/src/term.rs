@@ -13,22 +13,35 @@ pub fn total(entries: Vec<TermEntry>, drop_lowest: u32) -> Statement {
         entries,
         total: None,
     };
-    if statement.is_pending() || statement.counted().next().is_none() {
+    let has_marks = statement.counted().next().is_some();
+    if statement.is_pending() || !has_marks {
         return statement;
     }
-    let entries = statement.entries.iter_mut();
-    let mut marked = Vec::from_iter(entries.filter(|entry| entry.work.mark().is_some()));
-    marked.sort_by(|a, b| {
-        let heavier_first = b.weight.number().total_cmp(&a.weight.number());
-        a.work.mark().cmp(&b.work.mark()).then(heavier_first)
-    });
-    marked.pop();
-    for entry in marked.into_iter().take(drop_lowest as usize) {
-        entry.is_dropped = true;
-    }
+
+    drop_lowest_marks(&mut statement.entries, drop_lowest);
+
     let marks = statement
         .counted()
         .map(|(mark, weight)| (Exact::from(mark), weight));
     statement.total = Some(Exact::mean(marks).round());
     statement
+}
+
+/// Sets `is_dropped` on up to `count` of the entries that have a mark, from the lowest.
+fn drop_lowest_marks(entries: &mut [TermEntry], count: u32) {
+    let mut candidates: Vec<_> = entries
+        .iter_mut()
+        .filter(|entry| entry.work.mark().is_some())
+        .collect();
+    candidates.sort_by(|a, b| {
+        let lower_first = a.work.mark().cmp(&b.work.mark());
+        let heavier_first = b.weight.number().total_cmp(&a.weight.number());
+        lower_first.then(heavier_first)
+    });
+
+    // The best mark always stays.
+    candidates.pop();
+    for entry in candidates.into_iter().take(count as usize) {
+        entry.is_dropped = true;
+    }
 }

@@ -67,11 +67,17 @@ pub fn penalties() -> Penalties {
 
 /// An exercise whose checks are those of the criteria, all about requirement R1.
 pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
-    let ids = criteria
-        .iter()
-        .flat_map(|criterion| criterion.checks.iter().map(|(check, _)| check.clone()));
-    let info = |id| CheckInfo::new(id, vec!["R1".to_owned()], String::new());
-    let checks = ids.map(info).collect();
+    let mut checks = Vec::new();
+    for criterion in &criteria {
+        for (check, _) in &criterion.checks {
+            checks.push(CheckInfo::new(
+                check.clone(),
+                vec!["R1".to_owned()],
+                String::new(),
+            ));
+        }
+    }
+
     let rubric = Rubric::new(exercise_id(id), criteria, penalties()).expect("a valid rubric");
     let requirement = Requirement {
         id: "R1".to_owned(),
@@ -146,24 +152,21 @@ impl Subject {
         }
     }
 
-    /// Every check with one verdict, except some.
+    /// Returns results in which every check has the `usual` verdict, apart from those in `except`.
     pub fn graded(
         &self,
         usual: Verdict,
         except: &[(&str, Verdict)],
         findings: Vec<Finding>,
     ) -> ExerciseResult<'_> {
-        let verdict = |id: &CheckId| {
-            except
-                .iter()
-                .find(|(name, _)| check_id(name) == *id)
-                .map_or(usual, |(_, v)| *v)
-        };
-        let checks = self
-            .checks
-            .iter()
-            .map(|info| record(&info.id, verdict(&info.id)))
-            .collect();
+        let mut checks = Vec::new();
+        for info in &self.checks {
+            let verdict = match except.iter().find(|(name, _)| check_id(name) == info.id) {
+                Some(&(_, exceptional)) => exceptional,
+                None => usual,
+            };
+            checks.push(record(&info.id, verdict));
+        }
         self.with(RunResults::Graded { checks, findings })
     }
 }

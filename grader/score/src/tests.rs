@@ -50,6 +50,7 @@ fn checks_share_the_points_of_their_criterion_by_weight() {
     let subject = subject("ex00", vec![merge, criterion("order", 70.0, &["hidden/d"])]);
     let score = single(subject.graded(PASSED, &[("spec/a", FAILED)], vec![]));
     assert_eq!(score.percentage, points(90.0));
+
     let score_of = |name: &str| {
         score
             .checks
@@ -58,11 +59,11 @@ fn checks_share_the_points_of_their_criterion_by_weight() {
             .and_then(|check| check.points)
     };
     assert_eq!(
-        score_of("spec/a").map(|it| (it.earned, it.possible)),
+        score_of("spec/a").map(|share| (share.earned, share.possible)),
         Some((Points::ZERO, points(10.0)))
     );
     assert_eq!(
-        score_of("hidden/c").map(|it| (it.earned, it.possible)),
+        score_of("hidden/c").map(|share| (share.earned, share.possible)),
         Some((points(20.0), points(20.0)))
     );
 }
@@ -111,6 +112,7 @@ fn a_cap_forgives_a_few_checks() {
         single(subject.graded(PASSED, &[("spec/b", FAILED)], vec![])).percentage,
         Points::FULL
     );
+
     let two = [("spec/b", FAILED), ("spec/c", FAILED)];
     assert_eq!(
         single(subject.graded(PASSED, &two, vec![])).percentage,
@@ -156,6 +158,7 @@ fn findings_cost_what_the_rubric_says_and_no_more_than_their_cap() {
         ]
     );
     assert_eq!(score.percentage, points(78.0));
+
     let nothing = single(subject.graded(FAILED, &[], findings(FindingKind::Policy, 2)));
     assert_eq!(nothing.percentage, Points::ZERO);
 }
@@ -182,6 +185,7 @@ fn an_inconclusive_check_makes_the_mark_a_range() {
     );
     assert!(result.is_pass_undecided() && !result.passed && result.letter.is_none());
     assert!(result.provisional && result.exercises[0].provisional);
+
     let order = &result.exercises[0].criteria[1];
     assert_eq!(
         (order.passed, order.total, order.points.earned),
@@ -225,7 +229,8 @@ fn missing_refused_and_unbuilt_exercises_score_zero() {
 #[test]
 fn missing_duplicate_and_unknown_records_never_pass() {
     let subject = subject("ex00", vec![criterion("all", 100.0, &["spec/a", "spec/b"])]);
-    let (a, b) = (check_id("spec/a"), check_id("spec/b"));
+    let a = check_id("spec/a");
+    let b = check_id("spec/b");
     let results = |checks| RunResults::Graded {
         checks,
         findings: vec![],
@@ -235,6 +240,7 @@ fn missing_duplicate_and_unknown_records_never_pass() {
         (silent.percentage, silent.checks[1].verdict),
         (points(50.0), Verdict::NotRun)
     );
+
     let twice = vec![
         record(&a, PASSED),
         record(&b, PASSED),
@@ -245,12 +251,14 @@ fn missing_duplicate_and_unknown_records_never_pass() {
         single(subject.with(results(twice))).percentage,
         points(50.0)
     );
+
     let doubtful = vec![
         record(&a, PASSED),
         record(&b, PASSED),
         record(&b, Verdict::Inconclusive),
     ];
     assert!(single(subject.with(results(doubtful))).provisional);
+
     let strange = vec![record(&check_id("spec/z"), PASSED)];
     let strange = single(subject.with(results(strange)));
     assert_eq!(
@@ -261,10 +269,8 @@ fn missing_duplicate_and_unknown_records_never_pass() {
 
 #[test]
 fn the_mark_is_the_weighted_mean_over_all_exercises() {
-    let (first, second) = (
-        subject("ex00", two_criteria()),
-        subject("ex01", two_criteria()),
-    );
+    let first = subject("ex00", two_criteria());
+    let second = subject("ex01", two_criteria());
     let results = [
         second.with(RunResults::Missing),
         first.graded(PASSED, &[], vec![]),
@@ -275,6 +281,7 @@ fn the_mark_is_the_weighted_mean_over_all_exercises() {
         (Some(points(50.0)), Some("P"), true)
     );
     assert_eq!(even.exercises[0].id, exercise_id("ex00"));
+
     let weights = [(exercise_id("ex01"), Weight::new(3.0).expect("a weight"))].into();
     let rules = CourseRules {
         weights,
@@ -290,10 +297,8 @@ fn the_mark_is_the_weighted_mean_over_all_exercises() {
 
 #[test]
 fn incomplete_grading_gives_no_mark() {
-    let (first, second) = (
-        subject("ex00", two_criteria()),
-        subject("ex01", two_criteria()),
-    );
+    let first = subject("ex00", two_criteria());
+    let second = subject("ex01", two_criteria());
     let card = card(&[
         first.graded(PASSED, &[], vec![]),
         second.with(RunResults::Unfinished {
@@ -303,6 +308,7 @@ fn incomplete_grading_gives_no_mark() {
     assert_eq!((card.mark, card.letter, card.passed), (None, None, false));
     assert!(card.incomplete);
     assert_eq!(card.exercises[1].reason, Some("a signal came".into()));
+
     let states = card
         .exercises
         .iter()
@@ -332,6 +338,8 @@ fn lateness_is_counted_in_started_days_after_a_grace() {
         late,
         ..CourseRules::default()
     };
+
+    // Returns the days late with the points lost, and the mark.
     let at = |time: &str| {
         let mut session = session();
         session.submitted_at = Some(time.parse().expect("a time"));
@@ -349,6 +357,7 @@ fn lateness_is_counted_in_started_days_after_a_grace() {
             card.mark.expect("nothing interrupts"),
         )
     };
+
     assert_eq!(at("2026-11-01T00:00:00Z"), (None, points(65.0)));
     assert_eq!(at("2026-11-20T12:30:00Z"), (None, points(65.0)));
     assert_eq!(
@@ -363,6 +372,7 @@ fn lateness_is_counted_in_started_days_after_a_grace() {
         at("2026-11-21T12:00:01Z"),
         (Some((2, points(13.0))), points(52.0))
     );
+
     // The floor keeps 65 percent until the last day, and nothing after it.
     assert_eq!(
         at("2026-11-25T12:00:00Z"),
@@ -376,10 +386,8 @@ fn lateness_is_counted_in_started_days_after_a_grace() {
 
 #[test]
 fn each_exercise_may_have_its_own_due_date() {
-    let (first, second) = (
-        subject("ex00", two_criteria()),
-        subject("ex01", two_criteria()),
-    );
+    let first = subject("ex00", two_criteria());
+    let second = subject("ex01", two_criteria());
     let time = |text: &str| text.parse().expect("a time");
     let exercises = [(exercise_id("ex01"), time("2026-12-01T00:00:00Z"))].into();
     let late = LatePolicy {
@@ -438,6 +446,7 @@ fn contradictory_rubrics_are_refused() {
         refused(vec![criterion("a", 95.0, &["spec/a"])]),
         [RubricError::Sum(points(95.0))]
     );
+
     let bonus = Criterion {
         bonus: true,
         ..criterion("b", 5.0, &["spec/b"])
@@ -446,10 +455,9 @@ fn contradictory_rubrics_are_refused() {
         refused(vec![criterion("a", 95.0, &["spec/a"]), bonus]),
         [RubricError::Sum(points(95.0))]
     );
-    let (first, second) = (
-        criterion("a", 50.0, &["spec/a"]),
-        criterion("b", 50.0, &["spec/b", "spec/a"]),
-    );
+
+    let first = criterion("a", 50.0, &["spec/a"]);
+    let second = criterion("b", 50.0, &["spec/b", "spec/a"]);
     let owner = first.id.clone();
     let twice = RubricError::OwnedTwice {
         criterion: 1,
@@ -469,6 +477,7 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
     let seen = card.clone().for_audience(Audience::Student);
     let exercise = &seen.exercises[0];
     assert_eq!(exercise.criteria.len(), 1);
+
     let shown: Vec<(String, bool, bool)> = exercise
         .checks
         .iter()
@@ -495,6 +504,7 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
         (exercise.percentage, exercise.checks[3].verdict),
         (points(65.0), FAILED)
     );
+
     // An instructor sees everything, and a student's card does not become an instructor's.
     assert_eq!(card.clone().for_audience(Audience::Instructor), card);
     assert_eq!(seen.clone().for_audience(Audience::Instructor), seen);

@@ -1,53 +1,75 @@
 //! Builds the timing block of a scorecard.
 
-use moulinette_model::result::ExerciseResult;
-use moulinette_model::run_results::{CheckRecord, MeasuredPoint, Measurement, RunResults};
-use moulinette_model::scorecard::{CheckTiming, ExerciseTiming};
+use std::collections::BTreeMap;
+
+use moulinette_model::result::{ExerciseResult, Session};
+use moulinette_model::run_results::{CheckRecord, Measurement, RunResults};
+use moulinette_model::scorecard::{CheckTiming, ExerciseTiming, Timing};
 
 /// JSON cannot represent infinity, so values are clamped to this magnitude.
 const MAX_MAGNITUDE: f64 = 1e12;
 
-/// Returns the timings of one exercise.
-pub fn of(result: &ExerciseResult<'_>) -> ExerciseTiming {
-    let records = match &result.results {
-        RunResults::Graded { checks, .. } => checks.as_slice(),
-        RunResults::Missing
-        | RunResults::Unfinished { .. }
-        | RunResults::Refused { .. }
-        | RunResults::BuildFailed { .. } => &[],
-    };
+/// Returns the timings of a grading and of each of its exercises, rounded.
+pub(crate) fn of_session(session: &Session, results: &[&ExerciseResult<'_>]) -> Timing {
+    let mut stages_ms = BTreeMap::new();
+    for (stage, ms) in &session.stages_ms {
+        stages_ms.insert(stage.clone(), rounded(*ms));
+    }
+
+    let mut exercises = BTreeMap::new();
+    for result in results {
+        exercises.insert(result.exercise.id.clone(), of_exercise(result));
+    }
+
+    Timing {
+        started_at: session.started_at.to_string(),
+        wall_ms: rounded(session.wall_ms),
+        jobs: session.jobs,
+        stages_ms,
+        exercises,
+    }
+}
+
+fn of_exercise(result: &ExerciseResult<'_>) -> ExerciseTiming {
+    let mut checks = BTreeMap::new();
+    if let RunResults::Graded {
+        checks: records, ..
+    } = &result.results
+    {
+        for record in records {
+            checks.insert(record.id.clone(), of_check(record));
+        }
+    }
+
     ExerciseTiming {
         wall_ms: rounded(result.wall_ms),
         cached: result.cached,
-        checks: records
-            .iter()
-            .map(|record| (record.id.clone(), check(record)))
-            .collect(),
+        checks,
     }
 }
 
-fn check(record: &CheckRecord) -> CheckTiming {
-    let point = |point: &MeasuredPoint| MeasuredPoint {
-        submission: rounded(point.submission),
-        reference: rounded(point.reference),
-        ..*point
-    };
+fn of_check(record: &CheckRecord) -> CheckTiming {
     CheckTiming {
         wall_ms: rounded(record.wall_ms),
         cpu_ms: rounded(record.cpu_ms),
-        measurement: record.measurement.as_ref().map(|measured| Measurement {
-            value: rounded(measured.value),
-            low: rounded(measured.low),
-            high: rounded(measured.high),
-            limit: rounded(measured.limit),
-            points: measured.points.iter().map(point).collect(),
-            ..measured.clone()
-        }),
+        measurement: record.measurement.clone().map(round_measurement),
     }
 }
 
+fn round_measurement(mut measurement: Measurement) -> Measurement {
+    measurement.value = rounded(measurement.value);
+    measurement.low = rounded(measurement.low);
+    measurement.high = rounded(measurement.high);
+    measurement.limit = rounded(measurement.limit);
+    for point in &mut measurement.points {
+        point.submission = rounded(point.submission);
+        point.reference = rounded(point.reference);
+    }
+    measurement
+}
+
 /// Rounds to a finite number with three decimals.
-pub fn rounded(figure: f64) -> f64 {
+fn rounded(figure: f64) -> f64 {
     if figure.is_nan() {
         0.0
     } else {

@@ -1,6 +1,8 @@
 //! Scores a submission without its hidden checks and secret tests, for students to see until the
 //! due date.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 
 use moulinette_model::check::CheckInfo;
@@ -12,7 +14,15 @@ use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scorecard::{Audience, Scorecard};
 
-/// Returns the scorecard for students, or `None` if no result is withheld.
+/// The part of an exercise that students see until it is due.
+struct PublicPart {
+    /// `None` if the checks carry no points.
+    rubric: Option<Rubric>,
+    checks: Vec<CheckInfo>,
+}
+
+/// Returns the scorecard for students, or `None` if no result is withheld. `withheld_until` gives the
+/// time until which the hidden checks of an exercise are withheld, if they are.
 ///
 /// The results are scored again, because the mark, the cap and the counts would reveal them.
 pub fn before_due(
@@ -21,51 +31,61 @@ pub fn before_due(
     session: &Session,
     withheld_until: impl Fn(&ExerciseId) -> Option<Timestamp>,
 ) -> Option<Scorecard> {
-    let withheld_until = |result: &ExerciseResult<'_>| {
-        let has_hidden = result.checks.iter().any(CheckInfo::is_hidden);
-        withheld_until(&result.exercise.id).filter(|_| has_hidden)
-    };
-    let until = results.iter().filter_map(withheld_until).max()?;
-    let parts = results
-        .iter()
-        .map(|result| withheld_until(result).map(|_| without_hidden(result.rubric, result.checks)));
-    let parts: Vec<_> = parts.collect();
-    let visible = results.iter().zip(&parts).map(|(result, part)| {
-        let mut result = result.clone();
-        let Some((rubric, checks)) = part else {
-            return result;
-        };
-        result.checks = checks;
-        if let RunResults::Graded {
-            checks: records, ..
-        } = &mut result.results
+    let mut public_parts = BTreeMap::new();
+    let mut release_times = Vec::new();
+    for (index, result) in results.iter().enumerate() {
+        if let Some(time) = withheld_until(&result.exercise.id)
+            && result.checks.iter().any(CheckInfo::is_hidden)
         {
-            records.retain(|record| checks.iter().any(|check| check.id == record.id));
+            let (rubric, checks) = without_hidden(result.rubric, result.checks);
+            public_parts.insert(index, PublicPart { rubric, checks });
+            release_times.push(time);
         }
-        match rubric {
-            Some(rubric) => result.rubric = rubric,
-            None => {
-                let reason = msg!("reason-withheld");
-                result.results = RunResults::Unfinished { reason };
-            }
-        }
-        result
-    });
-    let until = until.to_zoned(rules.time_zone.clone());
-    let card = Scorecard {
-        withheld_until: Some(until.strftime("%FT%T%:z").to_string()),
-        letter: None,
-        ..super::score(&visible.collect::<Vec<_>>(), rules, session)
-    };
+    }
+    let last_release = release_times.into_iter().max()?;
+
+    let mut visible = results.to_vec();
+    for (&index, part) in &public_parts {
+        restrict(&mut visible[index], part);
+    }
+
+    let local_time = last_release.to_zoned(rules.time_zone.clone());
+    let mut card = crate::score(&visible, rules, session);
+    card.withheld_until = Some(local_time.strftime("%FT%T%:z").to_string());
+    card.letter = None;
     Some(card.for_audience(Audience::Student))
+}
+
+/// Removes everything but its public `part` from `result`. If that part carries no points, the
+/// exercise counts as unfinished, and so gets no mark.
+fn restrict<'a>(result: &mut ExerciseResult<'a>, part: &'a PublicPart) {
+    result.checks = &part.checks;
+    if let RunResults::Graded {
+        checks: records, ..
+    } = &mut result.results
+    {
+        records.retain(|record| part.checks.iter().any(|check| check.id == record.id));
+    }
+
+    match &part.rubric {
+        Some(rubric) => result.rubric = rubric,
+        None => {
+            let reason = msg!("reason-withheld");
+            result.results = RunResults::Unfinished { reason };
+        }
+    }
 }
 
 /// Returns the checks that are not hidden, and their rubric, unless they carry no points.
 pub fn without_hidden(rubric: &Rubric, checks: &[CheckInfo]) -> (Option<Rubric>, Vec<CheckInfo>) {
-    let mut checks = checks.to_vec();
-    let hidden = checks.extract_if(.., |check| check.is_hidden());
-    (
-        rubric.without(&hidden.map(|check| check.id).collect::<Vec<_>>()),
-        checks,
-    )
+    let mut public = Vec::new();
+    let mut hidden_ids = Vec::new();
+    for check in checks {
+        if check.is_hidden() {
+            hidden_ids.push(check.id.clone());
+        } else {
+            public.push(check.clone());
+        }
+    }
+    (rubric.without(&hidden_ids), public)
 }

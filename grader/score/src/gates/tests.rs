@@ -82,12 +82,15 @@ fn only_checks_that_passed_before_can_regress() {
     let before = graded(&[("spec/a", Verdict::Failed)]);
     let mut changes = vec![("spec/a", Verdict::Failed)];
     assert_eq!(baseline(&graded(&changes), &before).outcome, Met);
+
     changes.push(("spec/c", Verdict::Inconclusive));
     assert_eq!(baseline(&graded(&changes), &before).outcome, Undecided);
+
     changes.push(("spec/b", Verdict::TimedOut));
     let result = baseline(&graded(&changes), &before);
     assert_eq!(result.outcome, Failed);
     assert_eq!(result.causes[0].checks, [check_id("spec/b")]);
+
     let missing = card(&[exercise().with(RunResults::Missing)]);
     assert_eq!(baseline(&missing, &before).causes[0].checks.len(), 3);
     assert_eq!(baseline(&card(&[]), &before).outcome, NotApplicable);

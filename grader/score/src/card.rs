@@ -1,0 +1,141 @@
+//! Builds the scorecard of a submission from the results of its exercises.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+
+use crate::criteria::Hand;
+use crate::{exercise, late, overall, requirements, timing};
+use moulinette_model::exact::Exact;
+use moulinette_model::result::{ExerciseResult, Session};
+use moulinette_model::rules::{BonusLimit, CourseRules};
+use moulinette_model::scorecard::{Audience, ExerciseScore, Schema, Scorecard, State};
+
+/// Returns the unredacted scorecard. The order of `results` does not matter.
+///
+/// If an exercise is unfinished, the scorecard is incomplete and has no overall mark.
+pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Session) -> Scorecard {
+    let mut sorted: Vec<&ExerciseResult<'_>> = results.iter().collect();
+    sorted.sort_by_key(|result| &result.exercise.id);
+
+    let mut exercises = Vec::new();
+    let mut late = Vec::new();
+    let mut incomplete = false;
+    let mut provisional = false;
+    let mut automatic_only = false;
+    for result in &sorted {
+        let exercise = score_in_course(result, rules, session);
+        if exercise.late.is_some() {
+            late.push(exercise.id.clone());
+        }
+        incomplete |= exercise.state == State::Unfinished;
+        provisional |= exercise.provisional;
+        automatic_only |= exercise.criteria.iter().any(|criterion| criterion.awaiting);
+        exercises.push(exercise);
+    }
+
+    let mean = overall::mean(&exercises, rules);
+    let mark = rules.scale.mark(&mean.lower);
+    let mark_at_most = rules.scale.mark(&mean.upper);
+    let pass_mark = rules.scale.threshold(rules.pass_mark);
+    let letter = if incomplete || automatic_only {
+        None
+    } else {
+        overall::letter(rules, mark, mark_at_most)
+    };
+
+    let ignored: BTreeSet<_> = session.ignored.iter().cloned().collect();
+    Scorecard {
+        schema: Schema::V2,
+        audience: Audience::Instructor,
+        assignment: rules.selected_assignment.clone(),
+        scale: rules.scale,
+        mark: (!incomplete).then_some(mark),
+        mark_at_most: (provisional && !incomplete).then_some(mark_at_most),
+        letter,
+        pass_mark,
+        passed: !incomplete && mark >= pass_mark,
+        incomplete,
+        provisional,
+        automatic_only,
+        submitted_at: session.submitted_at.as_ref().map(Timestamp::to_string),
+        late,
+        withheld_until: None,
+        before_due: None,
+        gates: Vec::new(),
+        adjustments: Vec::new(),
+        notes: session.notes.clone(),
+        ignored: ignored.into_iter().collect(),
+        concepts: requirements::count_by_concept(&exercises, &rules.concepts),
+        exercises,
+        digests: session.digests.clone(),
+        toolchain: session.toolchain.clone(),
+        grader: env!("CARGO_PKG_VERSION").to_owned(),
+        seed: session.seed,
+        sandbox: session.sandbox.clone(),
+        timing: timing::of_session(session, &sorted),
+    }
+}
+
+/// Scores an exercise by its rubric, then applies the rules of the course: the exercise's weight,
+/// the limit on bonuses and the late policy.
+fn score_in_course(
+    result: &ExerciseResult<'_>,
+    rules: &CourseRules,
+    session: &Session,
+) -> ExerciseScore {
+    // Once the session has hand marks, an exercise without any is no longer waiting for them.
+    let no_marks = BTreeMap::new();
+    let hand = session
+        .hand_marks
+        .as_ref()
+        .map(|marks| marks.get(&result.exercise.id).unwrap_or(&no_marks));
+
+    let mut score = exercise::score(result, hand);
+    score.weight = rules.weight(&score.id);
+
+    if score.state == State::Missing {
+        drop_details_of_missing(&mut score, hand);
+        let has_hand_marks = !score.criteria.is_empty();
+        if !has_hand_marks {
+            return score;
+        }
+    }
+
+    let percent = limit_bonus(&score.exact, rules);
+    if let Some(submitted_at) = session.submitted_at {
+        score.late = late::assess(rules, &score.id, &percent, submitted_at);
+    }
+
+    let days_late = score.late.as_ref().map_or(0, |late| late.days);
+    let kept = late::kept_share(&rules.late, days_late);
+    let lower = percent.times(&kept);
+    let upper = score
+        .exact_at_most
+        .as_ref()
+        .map(|at_most| limit_bonus(at_most, rules).times(&kept));
+    score.set_percentage(lower, upper);
+    score
+}
+
+/// Reduces a missing exercise to the IDs of its checks and the criteria that have hand marks. It has
+/// no results, and omitting its lists saves tens of kilobytes.
+fn drop_details_of_missing(score: &mut ExerciseScore, hand: Hand<'_>) {
+    score.missing_checks = score.checks.drain(..).map(|check| check.id).collect();
+    match hand {
+        Some(marks) => score
+            .criteria
+            .retain(|criterion| marks.contains_key(&criterion.id)),
+        None => score.criteria.clear(),
+    }
+    score.requirements = Vec::new();
+    score.voided = Vec::new();
+}
+
+/// Limits the percentage of an exercise to 100, if the course limits bonuses per exercise.
+fn limit_bonus(percent: &Exact, rules: &CourseRules) -> Exact {
+    match rules.bonus_limit {
+        BonusLimit::Exercise => percent.clone().min(Exact::full()),
+        BonusLimit::None | BonusLimit::Mark => percent.clone(),
+    }
+}

@@ -1,0 +1,134 @@
+//! Gives every check of an exercise a verdict, whether or not it ran.
+
+use std::collections::BTreeMap;
+
+use crate::trust;
+use moulinette_model::check::CheckInfo;
+use moulinette_model::ids::CheckId;
+use moulinette_model::language::Text;
+use moulinette_model::result::ExerciseResult;
+use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::scorecard::{CheckScore, Trust, VoidedCheck};
+use moulinette_model::verdict::Verdict;
+
+/// Returns each check of the exercise with its verdict, in the exercise's order. They have no points yet.
+pub(crate) fn list(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
+    let infos = result.checks;
+    let mut checks = match &result.results {
+        RunResults::Missing => {
+            all_with_verdict(infos, Verdict::NotRun, "the exercise was not submitted")
+        }
+        RunResults::Unfinished { reason } => {
+            all_with_verdict(infos, Verdict::NotRun, reason.text.as_str())
+        }
+        RunResults::Refused { .. } => all_with_verdict(
+            infos,
+            Verdict::NotRun,
+            "the submission was refused; see its findings",
+        ),
+        RunResults::BuildFailed { .. } => all_with_verdict(
+            infos,
+            Verdict::NotCompiled,
+            "the submission does not compile",
+        ),
+        RunResults::Graded {
+            checks: records, ..
+        } => all_from_records(infos, records),
+    };
+
+    for check in &mut checks {
+        check.trust = trust::level(&check.id, result.exercise);
+        check.critical = result.rubric.critical().checks.contains(&check.id);
+    }
+    checks
+}
+
+/// Takes the checks that the rubric voids out of `checks`, and returns them with their `reasons`.
+pub(crate) fn remove_voided(
+    checks: &mut Vec<CheckScore>,
+    reasons: &BTreeMap<CheckId, Text>,
+) -> Vec<VoidedCheck> {
+    let mut voided = Vec::new();
+    for check in checks.extract_if(.., |check| reasons.contains_key(&check.id)) {
+        let reason = &reasons[&check.id];
+        voided.push(VoidedCheck {
+            reason: reason.base().to_owned(),
+            reason_translations: reason.translations(),
+            check,
+        });
+    }
+    voided
+}
+
+fn all_with_verdict(infos: &[CheckInfo], verdict: Verdict, detail: &str) -> Vec<CheckScore> {
+    infos
+        .iter()
+        .map(|info| with_verdict(info, verdict, detail))
+        .collect()
+}
+
+/// Gives each check the verdict of its record, or `not_run` if it has none.
+fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckScore> {
+    let records_by_check = index_worst(records);
+
+    let mut checks = Vec::new();
+    for info in infos {
+        let Some(record) = records_by_check.get(&info.id) else {
+            checks.push(with_verdict(
+                info,
+                Verdict::NotRun,
+                "the check gave no verdict",
+            ));
+            continue;
+        };
+
+        let mut check = with_verdict(info, record.verdict, &record.detail);
+        check.counterexample = record.counterexample.clone();
+        check.resource = record.resource;
+        if record.verdict != Verdict::Passed {
+            check.command = info.command.clone();
+        }
+        checks.push(check);
+    }
+    checks
+}
+
+fn with_verdict(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore {
+    CheckScore {
+        id: info.id.clone(),
+        requirements: info.requirements.clone(),
+        summary: info.summary.clone(),
+        critical: false,
+        trust: Trust::default(),
+        verdict,
+        detail: detail.to_owned(),
+        command: None,
+        counterexample: None,
+        resource: None,
+        criterion: None,
+        points: None,
+    }
+}
+
+/// Indexes the records by check, keeping the worst of any duplicates.
+fn index_worst(records: &[CheckRecord]) -> BTreeMap<&CheckId, &CheckRecord> {
+    let mut worst = BTreeMap::new();
+    for record in records {
+        let kept = worst.entry(&record.id).or_insert(record);
+        if rank(record) < rank(kept) {
+            *kept = record;
+        }
+    }
+    worst
+}
+
+/// Returns a key that sorts records from worst to best. The verdict and the detail break ties, so
+/// that the order of the records does not decide between them.
+fn rank(record: &CheckRecord) -> impl Ord {
+    let merit = match record.verdict {
+        Verdict::Passed => 2,
+        Verdict::Inconclusive => 1,
+        _ => 0,
+    };
+    (merit, record.verdict, &record.detail)
+}

@@ -1,0 +1,53 @@
+//! Deducts points for findings, such as compiler warnings.
+
+use crate::count;
+use moulinette_model::points::Points;
+use moulinette_model::rubric::Penalties;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scorecard::PenaltyScore;
+use moulinette_model::verdict::{Finding, FindingKind};
+
+/// Returns the findings to show, in the order of the files, each once.
+pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Finding> {
+    let mut findings = match results {
+        RunResults::Missing | RunResults::Unfinished { .. } => Vec::new(),
+        RunResults::Refused { findings }
+        | RunResults::BuildFailed { findings, .. }
+        | RunResults::Graded { findings, .. } => findings.clone(),
+    };
+    findings.sort_by(|a, b| (&a.file, a.line, a).cmp(&(&b.file, b.line, b)));
+    findings.dedup();
+
+    // A course that does not price documentation does not ask for it.
+    let docs_price = prices.missing_docs;
+    let asks_for_docs = docs_price.each > Points::ZERO && docs_price.cap > Points::ZERO;
+    if !asks_for_docs {
+        findings.retain(|finding| finding.kind != FindingKind::MissingDocs);
+    }
+    findings
+}
+
+/// Returns a deduction for each kind of finding that costs points.
+pub(crate) fn charge(prices: &Penalties, findings: &[Finding]) -> Vec<PenaltyScore> {
+    let price_by_kind = [
+        (FindingKind::Policy, prices.policy),
+        (FindingKind::Warning, prices.warning),
+        (FindingKind::MissingDocs, prices.missing_docs),
+    ];
+
+    let mut penalties = Vec::new();
+    for (kind, price) in price_by_kind {
+        let count = count(findings.iter().filter(|finding| finding.kind == kind));
+        let uncapped = price.each.times(u64::from(count));
+        let lost = uncapped.min(price.cap);
+        if lost > Points::ZERO {
+            penalties.push(PenaltyScore {
+                kind,
+                count,
+                lost,
+                capped: uncapped >= price.cap,
+            });
+        }
+    }
+    penalties
+}

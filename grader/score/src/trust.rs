@@ -1,0 +1,60 @@
+//! Tells the points that are decided inside the submission's process from those decided outside it.
+
+use crate::criteria;
+use moulinette_model::exact::Exact;
+use moulinette_model::exercise::{BudgetUnit, Exercise};
+use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::rubric::Rubric;
+use moulinette_model::scorecard::{Score, Trust, TrustScore};
+use moulinette_model::verdict::Verdict;
+
+/// Returns where the verdict of a check is decided.
+pub(crate) fn level(id: &CheckId, exercise: &Exercise) -> Trust {
+    match id.kind() {
+        CheckKind::Spec => Trust::Inside,
+        CheckKind::Budget if is_counted_by_submission(id, exercise) => Trust::Inside,
+        CheckKind::Hidden | CheckKind::Budget => Trust::Outside,
+    }
+}
+
+/// Returns whether the budget `id` limits allocations or a count. These come from the submission's
+/// process, so they are no more trusted than public checks.
+fn is_counted_by_submission(id: &CheckId, exercise: &Exercise) -> bool {
+    exercise.budgets.iter().any(|budget| {
+        budget.id == id.name() && matches!(budget.kind, BudgetUnit::Allocations | BudgetUnit::Count)
+    })
+}
+
+/// Sums the earned and the possible points of the checks at each level of trust.
+pub(crate) fn sum_by_level(
+    rubric: &Rubric,
+    exercise: &Exercise,
+    verdict_of: impl Fn(&CheckId) -> Verdict,
+) -> TrustScore {
+    TrustScore {
+        inside: sum_at_level(Trust::Inside, rubric, exercise, &verdict_of),
+        outside: sum_at_level(Trust::Outside, rubric, exercise, &verdict_of),
+    }
+}
+
+fn sum_at_level(
+    trust: Trust,
+    rubric: &Rubric,
+    exercise: &Exercise,
+    verdict_of: impl Fn(&CheckId) -> Verdict,
+) -> Score {
+    let has_level = |id: &CheckId| level(id, exercise) == trust;
+
+    let mut earned = Exact::ZERO;
+    let mut possible = Exact::ZERO;
+    for criterion in rubric.criteria() {
+        let earns = criteria::earns(criterion, &verdict_of);
+        earned = earned.plus(&criteria::share(criterion, |id| has_level(id) && earns(id)));
+        possible = possible.plus(&criteria::share(criterion, has_level));
+    }
+
+    Score {
+        earned: earned.round(),
+        possible: possible.round(),
+    }
+}
