@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+pub(super) use super::layout::ADJUSTMENTS;
 use super::{Attention, Class, CohortError, Concern, Manifest, Student};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
@@ -13,7 +14,6 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::scale::Scale;
 use moulinette_submission::load::LoadOutcome;
 
-pub(super) const ADJUSTMENTS: &str = "adjustments.toml";
 /// Stands for the key of an upload where a student has none.
 pub(super) const NO_UPLOAD: &str = "none";
 
@@ -23,13 +23,17 @@ pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortErro
     if manifest.adjustments.is_empty() {
         return Ok(Decisions::default());
     }
-    let students = manifest.students.iter().chain(&manifest.removed);
-    let members = students.map(|student| Member {
-        id: student.id.as_str(),
-        team: &student.team,
-        attempts: student.attempts.len(),
-    });
-    let (path, members) = (class.dir.join(ADJUSTMENTS), Vec::from_iter(members));
+
+    let mut members = Vec::new();
+    for student in manifest.everyone() {
+        members.push(Member {
+            id: student.id.as_str(),
+            team: &student.team,
+            attempts: student.attempts.len(),
+        });
+    }
+
+    let path = class.dir.join(ADJUSTMENTS);
     config::adjustments(
         &path.to_string_lossy(),
         &manifest.adjustments,
@@ -40,46 +44,44 @@ pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortErro
     .map_err(|problems| CohortError::Input(Invalid(problems).to_string()))
 }
 
-/// Ties each new adjustment to the upload of the student's recorded mark, or else to their last one.
+/// Records the upload that each adjustment was made for, unless it names an attempt itself. A known
+/// adjustment keeps its upload, and one that is gone is forgotten.
 pub(super) fn bind(class: &mut Class, scale: Scale) -> Result<(), CohortError> {
-    let (decisions, manifest) = (parse(class, scale)?, &mut class.manifest);
-    let mut bound = BTreeMap::new();
-    for student in manifest.students.iter().chain(&manifest.removed) {
-        let id = student.id.as_str();
-        let Some(adjustments) = decisions.adjustments.get(id) else {
-            continue;
-        };
-        for adjustment in adjustments
-            .iter()
-            .filter(|adjustment| adjustment.attempt.is_none())
-        {
-            let name = name(id, adjustment);
-            let upload = manifest.adjusted_uploads.get(&name).map(String::as_str);
-            bound.extend(
-                upload
-                    .or(judged_upload(manifest, student))
-                    .map(|key| (name, key.to_owned())),
-            );
+    let decisions = parse(class, scale)?;
+    let manifest = &class.manifest;
+
+    let mut uploads = BTreeMap::new();
+    for student in manifest.everyone() {
+        for adjustment in adjustments_of(student, &decisions) {
+            if adjustment.attempt.is_some() {
+                continue;
+            }
+            let name = identify(student, adjustment);
+            let known = manifest.adjusted_uploads.get(&name).map(String::as_str);
+            if let Some(key) = known.or(judged_upload(manifest, student)) {
+                uploads.insert(name, key.to_owned());
+            }
         }
     }
-    manifest.adjusted_uploads = bound;
+
+    class.manifest.adjusted_uploads = uploads;
     Ok(())
 }
 
-/// Returns the key of the upload that a new judgement is about, or `None` if that cannot be read.
+/// Returns the key of the upload that a new judgement is about: that of the student's recorded mark,
+/// or else their last one. Returns `None` if that upload could not be read.
 pub(super) fn judged_upload<'a>(manifest: &'a Manifest, student: &'a Student) -> Option<&'a str> {
-    let recorded = manifest
-        .marks
-        .get(&student.id)
-        .map(|outcome| outcome.upload.as_str());
-    let last = student
-        .upload
-        .as_ref()
-        .map_or(NO_UPLOAD, |upload| &upload.key);
-    recorded
-        .into_iter()
-        .chain([last])
-        .find(|key| !key.is_empty())
+    if let Some(recorded) = manifest.marks.get(&student.id)
+        && !recorded.upload.is_empty()
+    {
+        return Some(&recorded.upload);
+    }
+
+    match &student.upload {
+        None => Some(NO_UPLOAD),
+        Some(upload) if upload.key.is_empty() => None,
+        Some(upload) => Some(&upload.key),
+    }
 }
 
 /// Returns the adjustments that apply to the student's upload with this `key`, and reports those
@@ -90,78 +92,122 @@ pub(super) fn select(
     student: &Student,
     key: &str,
 ) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
-    let (manifest, id) = (&class.manifest, student.id.as_str());
-    let keys = Vec::from_iter(
-        student
-            .attempts
-            .iter()
-            .map(|attempt| &manifest.uploads[attempt.upload].key),
-    );
-    let (mut applied, mut attention) = (Vec::new(), Vec::new());
-    for adjustment in decisions.adjustments.get(id).into_iter().flatten() {
-        let made_for = match adjustment.attempt {
-            Some(number) => keys.get(number - 1).copied(),
-            None => manifest.adjusted_uploads.get(&name(id, adjustment)),
-        };
-        let Some(made_for) = made_for.filter(|made_for| *made_for != key) else {
+    let mut applied = Vec::new();
+    let mut attention = Vec::new();
+    for adjustment in adjustments_of(student, decisions) {
+        let Some(made_for) = adjusted_upload(&class.manifest, student, adjustment) else {
             applied.push(adjustment.clone());
             continue;
         };
-        if is_same_work(class, adjustment.exercise.as_ref(), [made_for, key])? {
+        if is_same_work(class, adjustment.exercise.as_ref(), made_for, key)? {
             applied.push(adjustment.clone());
-        } else if adjustment.attempt.is_none() {
-            let is_mark = matches!(adjustment.change, Change::Set(_));
-            applied.extend((!is_mark).then(|| adjustment.clone()));
-            let number = keys.iter().rposition(|key| *key == made_for);
-            let other = if made_for == NO_UPLOAD {
-                "an absentee"
-            } else {
-                "another upload"
-            };
-            let text = format!(
-                "the manual adjustment ({}) was made for {}, and {}; add `attempt = N` to it in {ADJUSTMENTS} to say \
-                 which attempt it is for",
-                describe(adjustment),
-                number.map_or(other.to_owned(), |at| format!("attempt {}", at + 1)),
-                if is_mark {
-                    "does not apply to the one that counts"
-                } else {
-                    "now applies to the attempt that counts"
-                },
-            );
-            attention.push(Attention::new(Concern::Adjustment, text));
+            continue;
         }
+
+        // It was made for other work. If it names that attempt, this is what the instructor wants.
+        if adjustment.attempt.is_some() {
+            continue;
+        }
+
+        // A mark judges one piece of work, but added or subtracted points follow the student.
+        let consequence = if matches!(adjustment.change, Change::Set(_)) {
+            "does not apply to the one that counts"
+        } else {
+            applied.push(adjustment.clone());
+            "now applies to the attempt that counts"
+        };
+        let text = format!(
+            "the manual adjustment ({}) was made for {}, and {consequence}; add `attempt = N` to it in \
+             {ADJUSTMENTS} to say which attempt it is for",
+            describe(adjustment),
+            describe_upload(&class.manifest, student, made_for),
+        );
+        attention.push(Attention::new(Concern::Adjustment, text));
     }
     Ok((applied, attention))
+}
+
+fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjustment] {
+    match decisions.adjustments.get(student.id.as_str()) {
+        Some(adjustments) => adjustments,
+        None => &[],
+    }
+}
+
+/// Returns the key of the upload that `adjustment` was made for, if that is known.
+fn adjusted_upload<'a>(
+    manifest: &'a Manifest,
+    student: &Student,
+    adjustment: &Adjustment,
+) -> Option<&'a String> {
+    match adjustment.attempt {
+        Some(number) => {
+            let attempt = student.attempts.get(number - 1)?;
+            Some(&manifest.upload_of(attempt).key)
+        }
+        None => manifest
+            .adjusted_uploads
+            .get(&identify(student, adjustment)),
+    }
+}
+
+/// Names the upload with this `key` for the instructor, as an attempt of `student` if it is one.
+fn describe_upload(manifest: &Manifest, student: &Student, key: &str) -> String {
+    let index = student
+        .attempts
+        .iter()
+        .rposition(|attempt| manifest.upload_of(attempt).key == key);
+    match index {
+        Some(index) => format!("attempt {}", index + 1),
+        None if key == NO_UPLOAD => "an absentee".to_owned(),
+        None => "another upload".to_owned(),
+    }
 }
 
 /// Returns whether two uploads have the same sources for `exercise`, or else for all exercises.
 pub(super) fn is_same_work(
     class: &Class,
     exercise: Option<&ExerciseId>,
-    keys: [&str; 2],
+    key: &str,
+    other_key: &str,
 ) -> Result<bool, CohortError> {
-    let digests = |key: &str| -> Result<Vec<_>, CohortError> {
-        if key == NO_UPLOAD {
-            return Ok(Vec::new());
+    if key == other_key {
+        return Ok(true);
+    }
+    Ok(digest_sources(class, exercise, key)? == digest_sources(class, exercise, other_key)?)
+}
+
+/// Returns a digest of each exercise of the upload with this `key`, or of `only` that one.
+fn digest_sources(
+    class: &Class,
+    only: Option<&ExerciseId>,
+    key: &str,
+) -> Result<Vec<(ExerciseId, blake3::Hash)>, CohortError> {
+    if key == NO_UPLOAD {
+        return Ok(Vec::new());
+    }
+
+    let mut digests = Vec::new();
+    for (id, outcome) in class.submission(key)?.exercises {
+        if only.is_some_and(|only| *only != id) {
+            continue;
         }
-        let mut exercises = class.submission(key)?.exercises;
-        exercises.retain(|id, _| exercise.is_none_or(|adjusted| adjusted == id));
-        let digest = |(id, outcome)| match outcome {
-            LoadOutcome::Received(sources) => (id, sources.digest()),
+        let digest = match outcome {
+            LoadOutcome::Received(sources) => sources.digest(),
             // The sources were not kept, so only the whole upload can be compared.
-            LoadOutcome::Malformed(_) => (id, blake3::hash(key.as_bytes())),
+            LoadOutcome::Malformed(_) => blake3::hash(key.as_bytes()),
         };
-        Ok(exercises.into_iter().map(digest).collect())
-    };
-    Ok(keys[0] == keys[1] || digests(keys[0])? == digests(keys[1])?)
+        digests.push((id, digest));
+    }
+    Ok(digests)
 }
 
 /// Identifies an adjustment. Another mark is another judgement; another reason is not.
-fn name(student: &str, adjustment: &Adjustment) -> String {
-    format!("{student} {}", describe(adjustment))
+fn identify(student: &Student, adjustment: &Adjustment) -> String {
+    format!("{} {}", student.id, describe(adjustment))
 }
 
+/// Describes an adjustment briefly, as in `ex00 +5` or `mark 80`.
 fn describe(adjustment: &Adjustment) -> String {
     let change = match adjustment.change {
         Change::Add(points) => format!("+{}", points.number()),

@@ -2,134 +2,197 @@
 
 use std::collections::BTreeMap;
 
-use super::adjustments::ADJUSTMENTS;
-use super::changes::{Change, ROSTER};
-use super::hand_marks::HAND_MARKS;
-use super::{Manifest, Outcome, Revision, Status, Student, StudentId};
+use super::change::Change;
+use super::{Manifest, Outcome, Status, Student, StudentId};
 use moulinette_report::diff::{self, Marks};
 use moulinette_report::{count, escape};
 
-/// Describes the step from the recorded marks of `manifest` to `new`. Only the summary and the
-/// details of the result are set.
+/// A change to a class in words.
+pub(super) struct Description {
+    /// One line that counts the changed settings and marks.
+    pub summary: String,
+    /// Each changed setting, and each changed mark with its reason.
+    pub details: String,
+}
+
+/// Describes the step from the recorded marks of `manifest` to `new`. `changes` are the settings that differ.
 pub(super) fn describe(
     manifest: &Manifest,
     new: &BTreeMap<StudentId, Outcome>,
     changes: &[Change],
-) -> Revision {
+) -> Description {
     let old = &manifest.marks;
-    let [before, after] = [old, new].map(|outcomes| {
-        let marks = |id| outcomes.get(id).map(|outcome| outcome.marks.clone());
-        let ids = old.keys().chain(new.keys());
-        ids.map(|id| (id.to_string(), marks(id).unwrap_or_default()))
-            .collect::<BTreeMap<String, Marks>>()
-    });
-    let mut reasons = BTreeMap::new();
+
+    // Both tables list the same students. One who joins or leaves has no marks on the other side.
+    let mut before = BTreeMap::new();
+    let mut after = BTreeMap::new();
+    for id in old.keys().chain(new.keys()) {
+        before.insert(id.to_string(), marks_of(id, old));
+        after.insert(id.to_string(), marks_of(id, new));
+    }
+
+    let mut reasons = explain_departures(manifest, new);
     for student in &manifest.students {
         let id = student.id.as_str();
-        if let Some(outcome) = new
-            .get(&student.id)
-            .filter(|_| before.get(id) != after.get(id))
+        if before.get(id) != after.get(id)
+            && let Some(outcome) = new.get(&student.id)
         {
-            reasons.insert(
-                id.to_owned(),
-                explain(student, old.get(&student.id), outcome, changes),
-            );
+            let reason = explain(student, old.get(&student.id), outcome, changes);
+            reasons.insert(id.to_owned(), reason);
         }
     }
-    for id in old.keys().filter(|id| !new.contains_key(*id)) {
-        let reason = match manifest.removed.iter().any(|student| student.id == *id) {
-            true => "removed",
-            false => "no longer in the class under this ID",
-        };
-        reasons.insert(id.to_string(), reason.to_owned());
-    }
-    let moved = before
-        .iter()
-        .filter(|(id, marks)| after.get(*id) != Some(marks))
-        .count();
+
+    let moved = before.keys().filter(|id| before[*id] != after[*id]).count();
+    let summary = format!(
+        "{} and {} changed",
+        count(changes.len(), "setting"),
+        count(moved, "mark")
+    );
+
     let mut details = String::new();
     if !changes.is_empty() {
-        details = format!("Settings that differ:\n{}\n", list(changes));
+        details += &format!("Settings that differ:\n{}\n", list(changes));
     }
     details += &diff::explained_classes(&before, &after, &reasons);
-    Revision {
-        summary: format!(
-            "{} and {} changed",
-            count(changes.len(), "setting"),
-            count(moved, "mark")
-        ),
-        details,
-        ..Revision::default()
-    }
+    Description { summary, details }
 }
 
 /// Returns one indented line for each change.
-pub(super) fn list<'a>(changes: impl IntoIterator<Item = &'a Change>) -> String {
-    let line = |change: &Change| format!("  {}", escape::line(&change.to_string()));
-    changes.into_iter().map(line).collect::<Vec<_>>().join("\n")
+pub(super) fn list(changes: &[Change]) -> String {
+    let mut lines = Vec::new();
+    for change in changes {
+        lines.push(format!("  {}", escape::line(&change.to_string())));
+    }
+    lines.join("\n")
 }
 
-fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[Change]) -> String {
-    let was_awaiting =
-        old.is_some_and(|old| old.status == Status::Awaiting && old.attempt == new.attempt);
-    if new.status.has_mark() && (new.attempt.is_none() || was_awaiting) {
-        return "marked by hand".to_owned();
+fn marks_of(id: &StudentId, outcomes: &BTreeMap<StudentId, Outcome>) -> Marks {
+    match outcomes.get(id) {
+        Some(outcome) => outcome.marks.clone(),
+        None => Marks::default(),
     }
-    let Some(attempt) = new.attempt.filter(|_| new.status.has_mark()) else {
-        return format!("now {}", new.status);
-    };
-    let Some(old) = old.filter(|old| old.status.has_mark()) else {
-        return format!("attempt {attempt} counts");
-    };
-    let mut reasons = Vec::new();
-    if (&old.upload, old.attempt) != (&new.upload, new.attempt) {
-        let is_replaced = old.attempt == new.attempt;
-        reasons.push(if is_replaced {
-            "another upload counts".to_owned()
+}
+
+/// Says, by student ID, why each student with a recorded outcome has none in `new`.
+fn explain_departures(
+    manifest: &Manifest,
+    new: &BTreeMap<StudentId, Outcome>,
+) -> BTreeMap<String, String> {
+    let mut reasons = BTreeMap::new();
+    for id in manifest.marks.keys() {
+        if new.contains_key(id) {
+            continue;
+        }
+        let is_removed = manifest.removed.iter().any(|student| student.id == *id);
+        let reason = if is_removed {
+            "removed"
         } else {
-            format!("attempt {attempt} counts")
-        });
-    } else if old.results != new.results
-        || (old.status == Status::Provisional && changes.is_empty())
-    {
-        reasons.push("graded again".to_owned());
+            "no longer in the class under this ID"
+        };
+        reasons.insert(id.to_string(), reason.to_owned());
     }
+    reasons
+}
+
+/// Says in a few words why the marks of `student` went from `old` to `new`.
+fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[Change]) -> String {
+    if !new.status.has_mark() {
+        return format!("now {}", new.status);
+    }
+    // A mark without an attempt is one that the instructor gave to an absentee.
+    let Some(attempt) = new.attempt else {
+        return "marked by hand".to_owned();
+    };
+
+    match old {
+        Some(old) if old.status == Status::Awaiting && old.attempt == new.attempt => {
+            "marked by hand".to_owned()
+        }
+        Some(old) if old.status.has_mark() => {
+            list_causes(student, old, new, attempt, changes).join(", ")
+        }
+        _ => format!("attempt {attempt} counts"),
+    }
+}
+
+/// Lists everything that may have moved a mark, where both outcomes have one. `attempt` is the one
+/// that counts now. The list is never empty.
+fn list_causes(
+    student: &Student,
+    old: &Outcome,
+    new: &Outcome,
+    attempt: usize,
+    changes: &[Change],
+) -> Vec<String> {
+    let mut causes = Vec::new();
+
+    // Better results replace provisional ones under the same key.
+    let was_tried_again = old.status == Status::Provisional && changes.is_empty();
+    if old.attempt != new.attempt {
+        causes.push(format!("attempt {attempt} counts"));
+    } else if old.upload != new.upload {
+        causes.push("another upload counts".to_owned());
+    } else if old.results != new.results || was_tried_again {
+        causes.push("graded again".to_owned());
+    }
+
     if old.days_late != new.days_late {
-        reasons.push(format!("days late {} -> {}", old.days_late, new.days_late));
+        causes.push(format!("days late {} -> {}", old.days_late, new.days_late));
     }
-    let exercises: Vec<_> = old
-        .marks
-        .changed_exercises(&new.marks)
-        .map(|id| format!("{id}.toml"))
-        .collect();
+
     for change in changes {
-        let is_cause = match change.source.as_str() {
-            ROSTER | ADJUSTMENTS | HAND_MARKS => change.concerns(student),
-            "course.toml"
-                if change.key.starts_with("late.")
-                    || change.key.ends_with(".due")
-                    || change.key.contains(".sections.") =>
-            {
-                old.days_late.max(new.days_late) > 0 || old.attempt != new.attempt
+        if may_have_moved_mark(change, student, old, new) {
+            let cause = summarize(change);
+            if !causes.contains(&cause) {
+                causes.push(cause);
             }
-            "course.toml" => change.key != "attempts" || old.attempt != new.attempt,
-            _ => change.key == "assignment" || exercises.contains(&change.source),
-        };
-        let reason = match change.source.as_str() {
-            ROSTER | ADJUSTMENTS | HAND_MARKS => format!("{} changed", change.source),
-            _ if change.key == "assignment" => "the assignment changed".to_owned(),
-            _ if change.key.starts_with("void.") => format!("voids of {} changed", change.source),
-            source => format!("{source} changed"),
-        };
-        if is_cause && !reasons.contains(&reason) {
-            reasons.push(reason);
         }
     }
+
     if new.adjustments < old.adjustments {
-        reasons.push("an adjustment no longer applies".to_owned());
+        causes.push("an adjustment no longer applies".to_owned());
     }
-    if reasons.is_empty() {
-        reasons.push("scored again".to_owned());
+    if causes.is_empty() {
+        causes.push("scored again".to_owned());
     }
-    reasons.join(", ")
+    causes
+}
+
+/// Returns whether `change` can be a reason why the outcome of `student` went from `old` to `new`.
+fn may_have_moved_mark(change: &Change, student: &Student, old: &Outcome, new: &Outcome) -> bool {
+    if change.is_personal() {
+        return change.concerns(student);
+    }
+
+    if change.source == "course.toml" {
+        let is_other_attempt = old.attempt != new.attempt;
+        if change.key.starts_with("late.") || change.is_due_date() {
+            let is_or_was_late = old.days_late > 0 || new.days_late > 0;
+            return is_or_was_late || is_other_attempt;
+        }
+        if change.key == "attempts" {
+            return is_other_attempt;
+        }
+        return true;
+    }
+
+    // The rubric of an exercise matters only if the mark of that exercise moved.
+    let mut moved_exercises = old.marks.changed_exercises(&new.marks);
+    change.key == "assignment" || moved_exercises.any(|id| change.source == format!("{id}.toml"))
+}
+
+/// Names `change` as the cause of a new mark, such as `ex00.toml changed`.
+fn summarize(change: &Change) -> String {
+    let source = &change.source;
+    if change.is_personal() {
+        return format!("{source} changed");
+    }
+
+    if change.key == "assignment" {
+        "the assignment changed".to_owned()
+    } else if change.is_void() {
+        format!("voids of {source} changed")
+    } else {
+        format!("{source} changed")
+    }
 }

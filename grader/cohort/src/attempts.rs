@@ -10,181 +10,189 @@ use jiff::Timestamp;
 
 use super::{Attempt, Attention, Concern, Platform, Student, StudentId, Upload};
 
+/// The circumstances in which a roster's times arrive.
+pub(super) struct Arrival {
+    /// The number of the download being added.
+    pub download: u32,
+    /// Whether the roster's time also applies to a student's newest upload when the latest download
+    /// lacks it.
+    pub corrects_times: bool,
+    /// The students for whom a later time means another upload, and never a correction.
+    pub dated_by_lms: BTreeSet<StudentId>,
+}
+
 /// Replaces the roster's times, which matching leaves in `students`, with those of each attempt.
-///
-/// `download` is the number of the download being added. If `corrects_times`, the roster's time
-/// also applies to a student's newest upload when the latest download lacks it. For the students
-/// in `from_lms`, a later time means another upload, and never a correction.
-pub(super) fn date(
-    students: &mut [Student],
-    uploads: &mut Vec<Upload>,
-    download: u32,
-    corrects_times: bool,
-    from_lms: &BTreeSet<StudentId>,
-) {
+pub(super) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, arrival: &Arrival) {
     for student in students.iter_mut() {
         set_aside_unreadable(student, uploads);
     }
-    add_repeated(students, uploads, download);
+    add_repeated(students, uploads, arrival.download);
+
     for student in students {
-        let given: Vec<_> = student
-            .attempts
-            .iter()
-            .map(|attempt| roster_time(student, attempt))
-            .collect();
-        for (at, time) in given.iter().enumerate() {
-            let known = time_of(student, &student.attempts[at], uploads);
-            if from_lms.contains(&student.id) && known.is_some() && known < *time {
-                continue;
-            }
-            if let Some(time) =
-                time.filter(|time| describes(*time, student, at, uploads, corrects_times))
-            {
-                let upload = &mut uploads[student.attempts[at].upload];
-                upload.roster_times.insert(student.id.clone(), time);
-            }
+        store_roster_times(student, uploads, arrival);
+        report_unused_time(student, uploads);
+        for index in 0..student.attempts.len() {
+            student.attempts[index].submitted_at =
+                stored_time(student, &student.attempts[index], uploads);
         }
-        let times: Vec<_> = student
+    }
+}
+
+/// Returns the numbers, from 1, of the attempts that no other follows. Several have no known order.
+pub(super) fn latest(attempts: &[Attempt], uploads: &[Upload]) -> Vec<usize> {
+    let mut numbers = Vec::new();
+    for (index, attempt) in attempts.iter().enumerate() {
+        let is_followed = attempts
+            .iter()
+            .any(|other| order(attempt, other, uploads).is_lt());
+        if !is_followed {
+            numbers.push(index + 1);
+        }
+    }
+
+    // With times for only some attempts, the order can be circular.
+    if numbers.is_empty() {
+        return (1..=attempts.len()).collect();
+    }
+    numbers
+}
+
+/// Orders two attempts by their times, else by the platform's numbers, else by their arrival.
+pub(super) fn order(first: &Attempt, second: &Attempt, uploads: &[Upload]) -> Ordering {
+    let by_time = match (first.submitted_at, second.submitted_at) {
+        (Some(first_time), Some(second_time)) => first_time.cmp(&second_time),
+        _ => Ordering::Equal,
+    };
+
+    let first_upload = &uploads[first.upload];
+    let second_upload = &uploads[second.upload];
+    let by_number = order_by_sequence(first_upload, second_upload);
+    let by_arrival = first_upload.download.cmp(&second_upload.download);
+    by_time.then(by_number).then(by_arrival)
+}
+
+/// Orders two uploads by the numbers that the platform gave them, if those can be compared.
+fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
+    let are_numbered = first.found.sequence > 0 && second.found.sequence > 0;
+
+    // Canvas numbers all files of a course. Other numbers hold within one upload only.
+    let are_from_canvas =
+        first.found.platform == Platform::Canvas && second.found.platform == Platform::Canvas;
+    let are_versions_of_one = first.name == second.name && first.download == second.download;
+
+    if are_numbered && (are_from_canvas || are_versions_of_one) {
+        first.found.sequence.cmp(&second.found.sequence)
+    } else {
+        Ordering::Equal
+    }
+}
+
+/// Returns the time that the present roster gives for `attempt`. Valid only until [`date`] replaces it.
+fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
+    attempt.submitted_at.or(student.submitted_at)
+}
+
+/// Returns the time that is stored with the upload of `attempt`: a roster's, or else the download's.
+fn stored_time(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> Option<Timestamp> {
+    let upload = &uploads[attempt.upload];
+    let from_roster = upload.roster_times.get(&student.id).copied();
+    from_roster.or(upload.found.submitted_at)
+}
+
+/// Stores the roster's time with each upload of `student` that it describes.
+fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arrival) {
+    for attempt in &student.attempts {
+        if let Some(time) = roster_time(student, attempt)
+            && is_time_of(time, student, attempt, uploads, arrival)
+        {
+            uploads[attempt.upload]
+                .roster_times
+                .insert(student.id.clone(), time);
+        }
+    }
+}
+
+/// Returns whether the roster's `time` is that of the student's `attempt`.
+fn is_time_of(
+    time: Timestamp,
+    student: &Student,
+    attempt: &Attempt,
+    uploads: &[Upload],
+    arrival: &Arrival,
+) -> bool {
+    let upload = &uploads[attempt.upload];
+    let is_replaced = student
+        .attempts
+        .iter()
+        .any(|other| replaces(&uploads[other.upload], upload));
+    if is_replaced {
+        return false;
+    }
+
+    // For an upload without a time, even an outdated roster gives the best estimate.
+    let Some(known_time) = stored_time(student, attempt, uploads) else {
+        return true;
+    };
+    if arrival.dated_by_lms.contains(&student.id) && known_time < time {
+        return false;
+    }
+
+    // An outdated roster repeats the time of an upload from another download, and must not move this one.
+    let is_outdated = student.attempts.iter().any(|other| {
+        uploads[other.upload].download != upload.download
+            && stored_time(student, other, uploads) == Some(time)
+    });
+    !is_outdated && (upload.is_current || arrival.corrects_times)
+}
+
+/// Returns whether `newer` takes the place of `older` as the work of one student.
+fn replaces(newer: &Upload, older: &Upload) -> bool {
+    let has_same_name = newer.name == older.name;
+    match newer.download.cmp(&older.download) {
+        Ordering::Greater => has_same_name || (newer.is_current && !older.is_current),
+        Ordering::Equal => has_same_name && newer.found.late && !older.found.late,
+        Ordering::Less => false,
+    }
+}
+
+/// Reports the first time of the roster that no upload of `student` has.
+fn report_unused_time(student: &mut Student, uploads: &[Upload]) {
+    for attempt in &student.attempts {
+        let Some(time) = roster_time(student, attempt) else {
+            continue;
+        };
+        let is_used = student
             .attempts
             .iter()
-            .map(|attempt| time_of(student, attempt, uploads))
-            .collect();
-        if let Some(time) = given
-            .iter()
-            .flatten()
-            .find(|time| !times.contains(&Some(**time)))
-        {
+            .any(|other| stored_time(student, other, uploads) == Some(time));
+        if !is_used {
             let text = format!(
                 "the roster gives the time {time}, but the class has no upload from then; grade a download that \
                  has it, or give the roster without a download to correct the last upload's time"
             );
             student.attention.push(Attention::new(Concern::Time, text));
-        }
-        for (attempt, time) in student.attempts.iter_mut().zip(times) {
-            attempt.submitted_at = time;
+            return;
         }
     }
-}
-
-/// Returns the positions of the attempts that no other follows. Several have no known order.
-pub(super) fn latest(attempts: &[Attempt], uploads: &[Upload]) -> Vec<usize> {
-    let is_last = |at: &usize| {
-        attempts
-            .iter()
-            .all(|other| order(&attempts[*at], other, uploads).is_ge())
-    };
-    let latest: Vec<usize> = (0..attempts.len()).filter(is_last).collect();
-    // With times for only some attempts, the order can be circular.
-    if latest.is_empty() {
-        (0..attempts.len()).collect()
-    } else {
-        latest
-    }
-}
-
-/// Orders two attempts by their times, else by the platform's numbers, else by their arrival.
-pub(super) fn order(a: &Attempt, b: &Attempt, uploads: &[Upload]) -> Ordering {
-    let (first, second) = (&uploads[a.upload], &uploads[b.upload]);
-    let by_time = a.submitted_at.zip(b.submitted_at).map(|(a, b)| a.cmp(&b));
-    // Canvas numbers all files of a course. Other numbers hold within one upload only.
-    let is_canvas = [first, second]
-        .iter()
-        .all(|upload| upload.found.platform == Platform::Canvas);
-    let is_comparable =
-        is_canvas || (&first.name, first.download) == (&second.name, second.download);
-    let by_number = match (first.found.sequence, second.found.sequence) {
-        (a, b) if is_comparable && a.min(b) > 0 => a.cmp(&b),
-        _ => Ordering::Equal,
-    };
-    let by_arrival = first.download.cmp(&second.download);
-    by_time
-        .unwrap_or(Ordering::Equal)
-        .then(by_number)
-        .then(by_arrival)
-}
-
-fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
-    attempt.submitted_at.or(student.submitted_at)
-}
-
-fn time_of(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> Option<Timestamp> {
-    let upload = &uploads[attempt.upload];
-    upload
-        .roster_times
-        .get(&student.id)
-        .copied()
-        .or(upload.found.submitted_at)
-}
-
-/// Returns whether the roster's `time` is that of the student's attempt at position `at`.
-fn describes(
-    time: Timestamp,
-    student: &Student,
-    at: usize,
-    uploads: &[Upload],
-    corrects_times: bool,
-) -> bool {
-    let attempt = &student.attempts[at];
-    let upload = &uploads[attempt.upload];
-    let is_replaced = student
-        .attempts
-        .iter()
-        .map(|other| &uploads[other.upload])
-        .any(|other| {
-            let is_successor =
-                other.name == upload.name || (other.is_current && !upload.is_current);
-            let is_late_version =
-                other.name == upload.name && other.found.late && !upload.found.late;
-            (other.download > upload.download && is_successor)
-                || (other.download == upload.download && is_late_version)
-        });
-    if is_replaced {
-        return false;
-    }
-    // An outdated roster must not move a time. For a new upload, it is still the best estimate.
-    let is_taken = student.attempts.iter().any(|other| {
-        uploads[other.upload].download != upload.download
-            && time_of(student, other, uploads) == Some(time)
-    });
-    time_of(student, attempt, uploads).is_none()
-        || (!is_taken && (upload.is_current || corrects_times))
 }
 
 /// Adds an attempt for each earlier upload that the roster shows to be handed in once more.
+///
+/// A student who hands in A, then B, then A again has three attempts. The third gets a copy of upload
+/// A, which belongs to this `download` and has no times yet.
 fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u32) {
-    let mut copies = BTreeMap::new();
+    let mut repeated = BTreeSet::new();
     for student in students.iter() {
         for attempt in &student.attempts {
-            let upload = &uploads[attempt.upload];
-            let has_successor = student
-                .attempts
-                .iter()
-                .map(|other| &uploads[other.upload])
-                .any(|other| {
-                    other.name == upload.name
-                        && other.download > upload.download
-                        && !other.is_current
-                });
-            let is_newest = |time: Timestamp| {
-                let mut later = student
-                    .attempts
-                    .iter()
-                    .filter(|other| other.upload > attempt.upload);
-                time_of(student, attempt, uploads) < Some(time)
-                    && later.all(|other| {
-                        time_of(student, other, uploads).is_some_and(|other| other < time)
-                    })
-            };
-            if upload.is_current
-                && has_successor
-                && roster_time(student, attempt).is_some_and(is_newest)
-            {
-                copies.insert(attempt.upload, 0);
+            if is_handed_in_again(student, attempt, uploads) {
+                repeated.insert(attempt.upload);
             }
         }
     }
-    for (&original, copy) in &mut copies {
-        *copy = uploads.len();
+
+    let mut copy_by_original = BTreeMap::new();
+    for original in repeated {
+        copy_by_original.insert(original, uploads.len());
         uploads.push(Upload {
             download,
             roster_times: BTreeMap::new(),
@@ -192,35 +200,75 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
         });
         uploads[original].is_current = false;
     }
+
+    // Everyone who has the original gets the copy, which includes the other members of a team.
     for student in students {
-        let repeat = |attempt: &Attempt| {
-            let upload = *copies.get(&attempt.upload)?;
-            Some(Attempt { upload, ..*attempt })
-        };
-        let repeated: Vec<_> = student.attempts.iter().filter_map(repeat).collect();
-        student.attempts.extend(repeated);
+        for attempt in student.attempts.clone() {
+            if let Some(&copy) = copy_by_original.get(&attempt.upload) {
+                student.attempts.push(Attempt {
+                    upload: copy,
+                    ..attempt
+                });
+            }
+        }
     }
 }
 
-/// Takes the uploads that could not be read out of the attempts, and reports those that matter.
+/// Returns whether the upload of `attempt` is back in the latest download after it was replaced, with
+/// a time in the roster that is later than its own and those of all the attempts after it.
+fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> bool {
+    let upload = &uploads[attempt.upload];
+    let was_replaced = student.attempts.iter().any(|other| {
+        let successor = &uploads[other.upload];
+        successor.name == upload.name
+            && successor.download > upload.download
+            && !successor.is_current
+    });
+    if !upload.is_current || !was_replaced {
+        return false;
+    }
+
+    let Some(new_time) = roster_time(student, attempt) else {
+        return false;
+    };
+    if stored_time(student, attempt, uploads).is_some_and(|own_time| own_time >= new_time) {
+        return false;
+    }
+
+    let mut later_attempts = student
+        .attempts
+        .iter()
+        .filter(|other| other.upload > attempt.upload);
+    later_attempts
+        .all(|later| stored_time(student, later, uploads).is_some_and(|time| time < new_time))
+}
+
+/// Sorts the attempts by arrival, takes out those whose upload could not be read, and reports such an
+/// upload unless a later download brought a readable one.
 fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
     student.attempts.sort_by_key(|attempt| attempt.upload);
-    let is_unreadable = |attempt: &mut Attempt| uploads[attempt.upload].error.is_some();
-    let unreadable: Vec<_> = student.attempts.extract_if(.., is_unreadable).collect();
-    let newest = student
+    let unreadable: Vec<Attempt> = student
+        .attempts
+        .extract_if(.., |attempt| uploads[attempt.upload].error.is_some())
+        .collect();
+    let last_readable_download = student
         .attempts
         .iter()
         .map(|attempt| uploads[attempt.upload].download)
         .max();
-    for upload in unreadable.iter().map(|attempt| &uploads[attempt.upload]) {
-        let concern = match newest.map(|newest| upload.download.cmp(&newest)) {
-            None => {
-                student.upload = Some(upload.clone());
-                continue;
-            }
-            Some(Ordering::Less) => continue,
-            Some(Ordering::Equal) => Concern::Ignored,
-            Some(Ordering::Greater) => Concern::Failed,
+
+    for attempt in unreadable {
+        let upload = &uploads[attempt.upload];
+        let Some(last_readable_download) = last_readable_download else {
+            // The student has no other work, so this error becomes the reason for having no mark.
+            student.upload = Some(upload.clone());
+            continue;
+        };
+
+        let concern = match upload.download.cmp(&last_readable_download) {
+            Ordering::Less => continue,
+            Ordering::Equal => Concern::Ignored,
+            Ordering::Greater => Concern::Failed,
         };
         let reason = upload.error.as_deref().unwrap_or_default();
         let text = format!(

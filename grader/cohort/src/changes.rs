@@ -1,326 +1,204 @@
 //! Finds the settings that differ between two states of a class.
+//!
+//! Each source of settings is turned into a flat map of [`Values`], and the maps are compared. A
+//! comment, a reordering or `50.0` for `50` is therefore no change.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
-use serde::{Deserialize, Serialize};
-use toml::{Table, Value};
+use super::change::{CLASS, Change, ROSTER};
+use super::layout::{ADJUSTMENTS, HAND_MARKS};
+use super::{Manifest, Student, StudentId, hand_marks};
 
-use super::adjustments::ADJUSTMENTS;
-use super::hand_marks::{self, HAND_MARKS};
-use super::{Manifest, Student};
-use moulinette_model::scale::Scale;
+mod values;
 
-/// Values by the name of their setting.
-type Values = BTreeMap<String, String>;
-
-/// The source of the changes to a student's team, upload and dates.
-pub(super) const ROSTER: &str = "roster";
-/// The source of the changes that concern the class as a whole.
-const CLASS: &str = "class";
-
-/// A setting that has a new value.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Change {
-    /// A file's name, [`ROSTER`] or [`CLASS`].
-    pub source: String,
-    /// The setting within the source. For a student or a team, the name and a space come first.
-    pub key: String,
-    pub old: Option<String>,
-    pub new: Option<String>,
-}
-
-impl Change {
-    /// Returns the name under which earlier values are remembered.
-    pub fn setting(&self) -> String {
-        format!("{}: {}", self.source, self.key)
-    }
-
-    /// Returns whether this returns to a `superseded` value, or drops a void, a date or a decision.
-    pub fn undoes(&self, superseded: &BTreeSet<(String, Option<String>)>) -> bool {
-        let is_decision = [ROSTER, ADJUSTMENTS, HAND_MARKS].contains(&self.source.as_str())
-            || self.key.starts_with("void.")
-            || self.key.starts_with("late.exercises.")
-            || self.key.ends_with(".due")
-            || self.key.contains(".sections.");
-        // The program and the compiler change on their own, and the language changes no mark.
-        let is_chosen = self.source != CLASS || self.key == "assignment";
-        is_chosen
-            && ((is_decision && self.new.is_none())
-                || superseded.contains(&(self.setting(), self.new.clone())))
-    }
-
-    /// Returns whether this is a setting of `student` or of their team.
-    pub fn concerns(&self, student: &Student) -> bool {
-        let names = [student.id.as_str(), &format!("team {}", student.team)];
-        let is_about = |name: &&str| {
-            self.key
-                .strip_prefix(name)
-                .is_some_and(|rest| rest.starts_with(' '))
-        };
-        [ROSTER, ADJUSTMENTS, HAND_MARKS].contains(&self.source.as_str())
-            && names.iter().any(is_about)
-    }
-}
-
-impl fmt::Display for Change {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [old, new] = [&self.old, &self.new].map(|value| value.as_deref().unwrap_or("none"));
-        write!(out, "{}: {old} -> {new}", self.setting())
-    }
-}
+use values::Values;
 
 /// Returns the settings that differ.
 pub(super) fn between(old: &Manifest, new: &Manifest) -> Vec<Change> {
-    let mut changes = compare(CLASS, &class_values(old), &class_values(new));
+    let mut changes = compare(CLASS, &values::of_class(old), &values::of_class(new));
+
     for (name, text) in new.rubrics.files() {
         changes.extend(in_rubric(name, old.rubrics.text(name), text, new));
     }
+
     if old.adjustments != new.adjustments {
-        let [old, new] = [old, new].map(|manifest| adjustment_values(&manifest.adjustments));
-        changes.extend(compare(ADJUSTMENTS, &old, &new));
+        let before = values::of_adjustments(&old.adjustments);
+        let after = values::of_adjustments(&new.adjustments);
+        changes.extend(compare(ADJUSTMENTS, &before, &after));
     }
+
     if old.hand_marks != new.hand_marks {
-        let [old, new] = [old, new].map(|manifest| hand_marks::values(&manifest.hand_marks));
-        changes.extend(compare(HAND_MARKS, &old, &new));
+        let before = hand_marks::values(&old.hand_marks);
+        let after = hand_marks::values(&new.hand_marks);
+        changes.extend(compare(HAND_MARKS, &before, &after));
     }
-    let [old_names, new_names] = [old, new].map(|manifest| {
-        let lines = manifest.roster.iter().flat_map(|roster| &roster.lines);
-        BTreeMap::from_iter(lines.map(|line| (&line.student.id, line.upload.as_str())))
-    });
-    let old_students: BTreeMap<_, _> = old
-        .students
-        .iter()
-        .map(|student| (&student.id, student))
-        .collect();
-    for student in &new.students {
-        let Some(earlier) = old_students.get(&student.id) else {
-            continue;
-        };
-        if let Some((before, after)) = old_names.get(&student.id).zip(new_names.get(&student.id)) {
-            changes.extend(compare(
-                ROSTER,
-                &roster_values(earlier, before),
-                &roster_values(student, after),
-            ));
-        }
-        let kept = upload_names(new, student);
-        for name in upload_names(old, earlier)
-            .difference(&kept)
-            .filter(|_| earlier.on_roster)
-        {
-            changes.push(Change {
-                source: ROSTER.to_owned(),
-                key: format!("{} is matched to", student.id),
-                old: Some((*name).to_owned()),
-                new: None,
-            });
-        }
-        for (number, (before, after)) in (1..).zip(earlier.attempts.iter().zip(&student.attempts)) {
-            let is_same = old.uploads[before.upload].key == new.uploads[after.upload].key;
-            if is_same && before.submitted_at != after.submitted_at {
-                changes.push(Change {
-                    source: ROSTER.to_owned(),
-                    key: format!("{} submitted_at of attempt {number}", student.id),
-                    old: before.submitted_at.map(|time| time.to_string()),
-                    new: after.submitted_at.map(|time| time.to_string()),
-                });
-            }
-        }
-    }
+
+    changes.extend(in_students(old, new));
     changes
 }
 
 /// Returns the settings that differ between two texts of a rubric, and that matter to `class`.
 pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &Manifest) -> Vec<Change> {
+    // Concepts change no mark.
     if old == new || name == "concepts.toml" {
         return Vec::new();
     }
-    let is_graded = |id: &str| {
-        class
-            .settings
-            .exercises
-            .keys()
-            .any(|graded| graded.as_str() == id)
-    };
-    let [old, new] = [old, new].map(|text| {
-        let mut table: Table = text.parse().unwrap_or_default();
-        if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
-            assignments.retain(|assignment| {
-                let exercises = assignment.get("exercises").and_then(Value::as_array);
-                exercises
-                    .into_iter()
-                    .flatten()
-                    .filter_map(Value::as_str)
-                    .any(is_graded)
-            });
+    compare(
+        name,
+        &values::of_rubric(old, class),
+        &values::of_rubric(new, class),
+    )
+}
+
+/// Returns the changes to the roster lines, uploads and times of the students who are in both states.
+fn in_students(old: &Manifest, new: &Manifest) -> Vec<Change> {
+    let old_students: BTreeMap<_, _> = old
+        .students
+        .iter()
+        .map(|student| (&student.id, student))
+        .collect();
+    let old_upload_cells = upload_cells(old);
+    let new_upload_cells = upload_cells(new);
+
+    let mut changes = Vec::new();
+    for student in &new.students {
+        let Some(earlier) = old_students.get(&student.id) else {
+            continue;
+        };
+
+        // Only a student who is on both rosters has these cells.
+        if let Some(old_cell) = old_upload_cells.get(&student.id)
+            && let Some(new_cell) = new_upload_cells.get(&student.id)
+        {
+            let before = values::of_roster_line(earlier, old_cell);
+            let after = values::of_roster_line(student, new_cell);
+            changes.extend(compare(ROSTER, &before, &after));
         }
-        let mut values = Values::new();
-        flatten("", &table, &mut values);
-        values.retain(|key, _| {
-            let exercise = key
-                .strip_prefix("weights.")
-                .or(key.strip_prefix("late.exercises."));
-            let is_for_term = key.starts_with("term.")
-                || (key.starts_with("assignment.") && key.ends_with(".weight"));
-            exercise.is_none_or(is_graded) && !is_for_term
+
+        if earlier.on_roster {
+            changes.extend(lost_uploads(old, earlier, new, student));
+        }
+        changes.extend(moved_times(old, earlier, new, student));
+    }
+    changes
+}
+
+/// Returns each student's cell in the `upload` column of the roster.
+fn upload_cells(manifest: &Manifest) -> BTreeMap<&StudentId, &str> {
+    let mut cells = BTreeMap::new();
+    if let Some(roster) = &manifest.roster {
+        for line in &roster.lines {
+            cells.insert(&line.student.id, line.upload.as_str());
+        }
+    }
+    cells
+}
+
+/// Returns a change for each upload that was matched to `earlier` in `old`, and is not matched to
+/// `student`, the same person, in `new`.
+fn lost_uploads(
+    old: &Manifest,
+    earlier: &Student,
+    new: &Manifest,
+    student: &Student,
+) -> Vec<Change> {
+    let old_names = upload_names(old, earlier);
+    let new_names = upload_names(new, student);
+
+    let mut changes = Vec::new();
+    for &name in old_names.difference(&new_names) {
+        changes.push(Change {
+            source: ROSTER.to_owned(),
+            key: format!("{} is matched to", student.id),
+            old: Some(name.to_owned()),
+            new: None,
         });
-        values
-    });
-    compare(name, &old, &new)
-}
-
-/// Lists the adjustments that keep their numbers although the scale changes, a line for each.
-pub(super) fn unconverted_adjustments(old: &Manifest, new: &Manifest) -> Vec<String> {
-    let scales = [old, new].map(|manifest| {
-        let table: Table = manifest
-            .rubrics
-            .text("course.toml")
-            .parse()
-            .unwrap_or_default();
-        table
-            .get("scale")
-            .map_or_else(|| Scale::default().to_string(), show)
-    });
-    let [from, to] = &scales;
-    if from == to {
-        return Vec::new();
     }
-    let [before, after] = [old, new].map(|manifest| adjustment_values(&manifest.adjustments));
-    let line = |(key, effect): (&String, &String)| {
-        let number = effect.split(',').next()?;
-        let is_scaled =
-            matches!(number.split_once(' '), Some(("mark" | "points", value)) if value != "0");
-        let is_kept = before.get(key)?.split(',').next() == Some(number);
-        (is_scaled && is_kept).then(|| format!("  {key}: {number}, out of {from} -> out of {to}"))
-    };
-    after.iter().filter_map(line).collect()
-}
-
-fn compare(source: &str, old: &Values, new: &Values) -> Vec<Change> {
-    let keys: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
-    let changes = keys.into_iter().map(|key| Change {
-        source: source.to_owned(),
-        key: key.clone(),
-        old: old.get(key).cloned(),
-        new: new.get(key).cloned(),
-    });
-    changes.filter(|change| change.old != change.new).collect()
-}
-
-/// Adds the values of `table` under dotted keys. Tables in an array go by name, not by position.
-fn flatten(prefix: &str, table: &Table, values: &mut Values) {
-    for (key, value) in table.iter().filter(|(key, _)| *key != "title") {
-        match value {
-            Value::Table(table) => flatten(&format!("{prefix}{key}."), table, values),
-            Value::Array(items) if items.iter().all(Value::is_table) => {
-                for (index, table) in items.iter().filter_map(Value::as_table).enumerate() {
-                    let name = ["id", "name", "letter"]
-                        .iter()
-                        .find_map(|key| table.get(*key));
-                    let name = name.map_or_else(|| index.to_string(), show);
-                    flatten(&format!("{prefix}{key}.{name}."), table, values);
-                }
-            }
-            value => drop(values.insert(format!("{prefix}{key}"), show(value))),
-        }
-    }
-}
-
-/// Formats a value so that `50` equals `50.0`, and a quoted date equals a bare one.
-fn show(value: &Value) -> String {
-    match value {
-        Value::String(text) => text.clone(),
-        Value::Float(number) => number.to_string(),
-        Value::Datetime(date) => date.to_string(),
-        Value::Array(items) => format!(
-            "[{}]",
-            items.iter().map(show).collect::<Vec<_>>().join(", ")
-        ),
-        value => value.to_string(),
-    }
-}
-
-fn class_values(manifest: &Manifest) -> Values {
-    let settings = &manifest.settings;
-    let mut values = Values::from([
-        (
-            "language of reports".to_owned(),
-            format!("{:?}", manifest.language),
-        ),
-        ("compiler".to_owned(), settings.toolchain.clone()),
-        ("version of moulinette".to_owned(), settings.grader.clone()),
-    ]);
-    values.extend(
-        manifest
-            .assignment
-            .clone()
-            .map(|name| ("assignment".to_owned(), name)),
-    );
-    let checks = settings.exercises.iter();
-    values.extend(checks.map(|(id, digest)| (format!("checks of {id}"), digest.clone())));
-    values
-}
-
-fn adjustment_values(text: &str) -> Values {
-    let (file, mut values): (Table, _) = (text.parse().unwrap_or_default(), Values::new());
-    for (kind, tables) in &file {
-        let mut counts = BTreeMap::new();
-        for table in tables.as_array().into_iter().flatten() {
-            let field = |key| table.get(key).map(show);
-            let team = field("team").map(|team| format!("team {team}"));
-            let words = [
-                field("student").or(team),
-                field("exercise"),
-                Some(kind.clone()),
-            ];
-            let mut key = words.into_iter().flatten().collect::<Vec<_>>().join(" ");
-            // Each has a key of its own, so that dropping one of several is noticed.
-            let count = counts.entry(key.clone()).or_insert(0);
-            *count += 1;
-            if *count > 1 {
-                key += &format!(" {count}");
-            }
-            let effect = ["mark", "points", "attempt", "rule"]
-                .map(|key| Some(format!("{key} {}", field(key)?)));
-            let effect = effect
-                .into_iter()
-                .flatten()
-                .reduce(|first, second| format!("{first}, {second}"));
-            values.insert(key, effect.unwrap_or_else(|| "granted".to_owned()));
-        }
-    }
-    values
+    changes
 }
 
 fn upload_names<'a>(manifest: &'a Manifest, student: &Student) -> BTreeSet<&'a str> {
-    let uploads = student
+    student
         .attempts
         .iter()
-        .map(|attempt| &manifest.uploads[attempt.upload]);
-    uploads.map(|upload| upload.name.as_str()).collect()
+        .map(|attempt| manifest.upload_of(attempt).name.as_str())
+        .collect()
 }
 
-/// `upload` is the student's cell in the roster's column of that name.
-fn roster_values(student: &Student, upload: &str) -> Values {
-    let days = Some(student.extension_days).filter(|days| *days > 0);
-    let values = [
-        ("team", student.team.clone()),
-        ("section", student.section.clone()),
-        ("upload", upload.to_owned()),
-        (
-            "extension_days",
-            days.map(|days| days.to_string()).unwrap_or_default(),
-        ),
-        (
-            "due",
-            student.due.map(|due| due.to_string()).unwrap_or_default(),
-        ),
-    ];
-    let values = values.into_iter().filter(|(_, value)| !value.is_empty());
-    values
-        .map(|(key, value)| (format!("{} {key}", student.id), value))
-        .collect()
+/// Returns a change for each attempt that has the same contents in both states, but another time.
+fn moved_times(
+    old: &Manifest,
+    earlier: &Student,
+    new: &Manifest,
+    student: &Student,
+) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for (index, (before, after)) in earlier.attempts.iter().zip(&student.attempts).enumerate() {
+        let is_same_upload = old.upload_of(before).key == new.upload_of(after).key;
+        if is_same_upload && before.submitted_at != after.submitted_at {
+            changes.push(Change {
+                source: ROSTER.to_owned(),
+                key: format!("{} submitted_at of attempt {}", student.id, index + 1),
+                old: before.submitted_at.map(|time| time.to_string()),
+                new: after.submitted_at.map(|time| time.to_string()),
+            });
+        }
+    }
+    changes
+}
+
+/// Lists the adjustments that keep their numbers although the scale changes, an indented line for
+/// each, such as `ada adjustment: mark 15, out of 20 -> out of 100`.
+pub(super) fn unconverted_adjustments(old: &Manifest, new: &Manifest) -> Vec<String> {
+    let old_scale = values::scale(old);
+    let new_scale = values::scale(new);
+    if old_scale == new_scale {
+        return Vec::new();
+    }
+
+    let old_effects = values::of_adjustments(&old.adjustments);
+    let mut lines = Vec::new();
+    for (key, effect) in values::of_adjustments(&new.adjustments) {
+        let Some(amount) = scaled_amount(&effect) else {
+            continue;
+        };
+        if let Some(old_effect) = old_effects.get(&key)
+            && scaled_amount(old_effect) == Some(amount)
+        {
+            lines.push(format!(
+                "  {key}: {amount}, out of {old_scale} -> out of {new_scale}"
+            ));
+        }
+    }
+    lines
+}
+
+/// Returns the part of an adjustment's effect that depends on the scale: `mark 15` of
+/// `mark 15, attempt 2`. Zero is the same on every scale.
+fn scaled_amount(effect: &str) -> Option<&str> {
+    let amount = effect.split(',').next()?;
+    match amount.split_once(' ')? {
+        ("mark" | "points", number) if number != "0" => Some(amount),
+        _ => None,
+    }
+}
+
+/// Returns a change for each key whose value differs, or that only one side has.
+fn compare(source: &str, old: &Values, new: &Values) -> Vec<Change> {
+    let keys: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
+
+    let mut changes = Vec::new();
+    for key in keys {
+        if old.get(key) != new.get(key) {
+            changes.push(Change {
+                source: source.to_owned(),
+                key: key.clone(),
+                old: old.get(key).cloned(),
+                new: new.get(key).cloned(),
+            });
+        }
+    }
+    changes
 }
 
 #[cfg(test)]

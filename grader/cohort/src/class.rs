@@ -4,24 +4,31 @@
 //! inputs. Processes can therefore share the directory, and can be killed at any time.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::fs::{DirBuilder, File, TryLockError};
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::layout::HISTORY;
+pub(super) use super::layout::MANIFEST;
 use super::storage::{self, Format};
 use super::{CohortError, Manifest, Upload};
 use moulinette_engine::grade::Grading;
 use moulinette_host::signals;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, Submission};
 
-pub(super) const MANIFEST: &str = "class.json";
-pub(super) const HISTORY: &str = "history";
-pub(super) const LOCK: &str = ".moulinette-class.lock";
+const LOCK: &str = ".moulinette-class.lock";
+/// The folder of raw results, which are named by [`Class::results_key`].
+const RESULTS: &str = "results";
+/// The folder of the copies of uploads, which are named by [`Upload::key`].
+const SUBMISSIONS: &str = "submissions";
 
 /// A class directory. Only the manifest is held in memory.
 #[derive(Debug, Clone)]
@@ -51,6 +58,23 @@ struct Stored<T> {
     contents: T,
 }
 
+impl Record {
+    /// Returns the reason why there is no mark, if there is none.
+    pub fn failure(&self) -> Option<String> {
+        let grading = match self {
+            Self::Graded(grading) => grading,
+            Self::Failed(reason) => return Some(reason.clone()),
+        };
+
+        for (id, run) in &grading.exercises {
+            if let RunResults::Unfinished { reason } = &run.results {
+                return Some(format!("{id}: {reason}"));
+            }
+        }
+        None
+    }
+}
+
 impl Class {
     /// Reads the manifest in `dir`.
     pub fn open(dir: &Path) -> Result<Self, CohortError> {
@@ -70,48 +94,34 @@ impl Class {
             dir.display()
         );
         if !path.exists() {
-            return match state_numbers(dir)?.is_empty() {
-                true => Ok(None),
-                false => Err(CohortError::Stored(format!(
+            let has_history = !state_numbers(dir)?.is_empty();
+            if has_history {
+                return Err(CohortError::Stored(format!(
                     "`{}` is missing; {remedy}",
                     path.display()
-                ))),
-            };
+                )));
+            }
+            return Ok(None);
         }
-        let manifest = read_manifest(&path, &remedy)?;
-        let dir = dir.to_owned();
-        Ok(manifest.map(|manifest| Self { dir, manifest }))
+
+        let Some(manifest) = read_manifest(&path, &remedy)? else {
+            return Ok(None);
+        };
+        Ok(Some(Self {
+            dir: dir.to_owned(),
+            manifest,
+        }))
     }
 
     /// Creates `dir` for this user alone, and locks it until the returned file is closed.
     /// Calls `on_wait` first if another process holds the lock.
     pub(super) fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
-        let unusable = |reason: String| {
-            CohortError::Input(format!(
-                "cannot use `{}`: {reason}; give another `--output`",
-                dir.display()
-            ))
-        };
-        let exists = |name: &&str| dir.join(name).exists();
-        if let Some(name) = ["grades.csv", "index.html", "reports", "scorecards"]
-            .into_iter()
-            .find(exists)
-            && !exists(&MANIFEST)
-            && state_numbers(dir)?.is_empty()
-        {
-            return Err(unusable(format!(
-                "it is not a class directory, and its `{name}` would be overwritten"
-            )));
-        }
-        let created = DirBuilder::new().recursive(true).mode(0o700).create(dir);
-        let file = created
-            .and_then(|()| File::create(dir.join(LOCK)))
-            .map_err(|error| unusable(error.to_string()))?;
-        // Some cluster file systems have no locks. Writes are atomic even then.
-        let is_taken = || matches!(file.try_lock(), Err(TryLockError::WouldBlock));
-        if is_taken() {
+        refuse_foreign_directory(dir)?;
+        let file = create_lock_file(dir).map_err(|error| unusable(dir, error))?;
+
+        if !try_lock(&file) {
             on_wait();
-            while is_taken() {
+            while !try_lock(&file) {
                 signals::sleep(Duration::from_millis(50))?;
             }
         }
@@ -123,6 +133,11 @@ impl Class {
         self.manifest.settings.exercises.keys().cloned().collect()
     }
 
+    /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has edited.
+    pub(super) fn edited_rubrics(&self) -> io::Result<Vec<(&str, String)>> {
+        self.manifest.rubrics.read_edits(&self.dir)
+    }
+
     /// Reads the results of `upload`. Returns `None` if it is not graded yet.
     ///
     /// # Errors
@@ -132,18 +147,18 @@ impl Class {
         let dir = self.dir.display();
         let remedy =
             format!("no grade was changed, and `moulinette cohort --output {dir}` grades it again");
-        self.read("results", &self.results_key(upload), &remedy)
+        self.read(RESULTS, &self.results_key(upload), &remedy)
     }
 
     /// Replaces the results of `upload`.
     pub fn store(&self, upload: &Upload, record: &Record) -> io::Result<()> {
         let key = self.results_key(upload);
-        self.write(file_of("results", &key), &encode(&key, record)?)
+        self.write(file_of(RESULTS, &key), &encode(&key, record)?)
     }
 
     /// Returns the path of the results of `upload`, relative to the class directory.
     pub(super) fn results_path(&self, upload: &Upload) -> String {
-        file_of("results", &self.results_key(upload))
+        file_of(RESULTS, &self.results_key(upload))
     }
 
     /// Returns a digest of everything that the results of `upload` depend on. Grading an upload
@@ -157,11 +172,13 @@ impl Class {
     /// Stores a copy of an upload, unless an intact one exists, and returns its key.
     pub fn store_submission(&self, submission: &Submission) -> io::Result<String> {
         let key = storage::digest(&serde_json::to_vec(submission)?);
-        self.store_submission_as(&key, submission).map(|()| key)
+        self.store_submission_as(&key, submission)?;
+        Ok(key)
     }
 
     pub(super) fn store_submission_as(&self, key: &str, submission: &Submission) -> io::Result<()> {
-        let (file, bytes) = (file_of("submissions", key), encode(key, submission)?);
+        let file = file_of(SUBMISSIONS, key);
+        let bytes = encode(key, submission)?;
         match storage::read(&self.dir.join(&file))? {
             Some(stored) if stored == bytes => Ok(()),
             _ => self.write(file, &bytes),
@@ -171,23 +188,27 @@ impl Class {
     /// Reads the stored copy of the upload that has this key.
     pub fn submission(&self, key: &str) -> Result<Submission, CohortError> {
         let remedy = "run `moulinette cohort` on a download that has this upload";
-        self.read("submissions", key, remedy)?.ok_or_else(|| {
-            let path = self.dir.join(file_of("submissions", key));
+        self.read(SUBMISSIONS, key, remedy)?.ok_or_else(|| {
+            let path = self.dir.join(file_of(SUBMISSIONS, key));
             CohortError::Stored(format!("`{}` is missing; {remedy}", path.display()))
         })
     }
 
-    /// Reads the submitted Rust files: text by path, for each exercise.
+    /// Reads the submitted Rust files: text by path, for each exercise. Returns `None` if the stored
+    /// copy cannot be read.
     pub fn sources(
         &self,
         upload: &Upload,
     ) -> Option<BTreeMap<ExerciseId, BTreeMap<String, String>>> {
-        let files = |(id, outcome)| match outcome {
-            LoadOutcome::Received(sources) => Some((id, sources.files)),
-            LoadOutcome::Malformed(_) => None,
-        };
-        let exercises = self.submission(&upload.key).ok()?.exercises;
-        Some(exercises.into_iter().filter_map(files).collect())
+        let submission = self.submission(&upload.key).ok()?;
+
+        let mut files_by_exercise = BTreeMap::new();
+        for (id, outcome) in submission.exercises {
+            if let LoadOutcome::Received(sources) = outcome {
+                files_by_exercise.insert(id, sources.files);
+            }
+        }
+        Some(files_by_exercise)
     }
 
     /// Atomically and durably replaces a file below the class directory, creating its folders.
@@ -195,46 +216,91 @@ impl Class {
         storage::write(&self.dir.join(relative), bytes)
     }
 
-    fn read<T: serde::de::DeserializeOwned>(
+    /// Reads the contents of the [`Stored`] file `key` in `folder`, if it exists.
+    fn read<T: DeserializeOwned>(
         &self,
         folder: &str,
         key: &str,
         remedy: &str,
     ) -> Result<Option<T>, CohortError> {
         let path = self.dir.join(file_of(folder, key));
-        match storage::read_json::<Stored<T>>(&path, remedy)? {
-            Some(stored) if stored.key != key => Err(CohortError::Stored(format!(
+        let Some(stored) = storage::read_json::<Stored<T>>(&path, remedy)? else {
+            return Ok(None);
+        };
+
+        if stored.key != key {
+            return Err(CohortError::Stored(format!(
                 "`{}` belongs to another upload; {remedy}",
                 path.display()
-            ))),
-            stored => Ok(stored.map(|stored| stored.contents)),
+            )));
         }
+        Ok(Some(stored.contents))
     }
+}
+
+/// Fails if `dir` never held a class, but has a file that a class's outputs would overwrite.
+fn refuse_foreign_directory(dir: &Path) -> Result<(), CohortError> {
+    let outputs = ["grades.csv", "index.html", "reports", "scorecards"];
+    let Some(name) = outputs.into_iter().find(|name| dir.join(name).exists()) else {
+        return Ok(());
+    };
+
+    let is_class = dir.join(MANIFEST).exists() || !state_numbers(dir)?.is_empty();
+    if is_class {
+        return Ok(());
+    }
+    let reason = format!("it is not a class directory, and its `{name}` would be overwritten");
+    Err(unusable(dir, reason))
+}
+
+fn unusable(dir: &Path, reason: impl Display) -> CohortError {
+    CohortError::Input(format!(
+        "cannot use `{}`: {reason}; give another `--output`",
+        dir.display()
+    ))
+}
+
+fn create_lock_file(dir: &Path) -> io::Result<File> {
+    DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+    File::create(dir.join(LOCK))
+}
+
+/// Takes the lock if it can. Returns `false` only if another process holds it.
+fn try_lock(file: &File) -> bool {
+    // Some cluster file systems have no locks. Writes are atomic even then.
+    !matches!(file.try_lock(), Err(TryLockError::WouldBlock))
 }
 
 /// Reads `class.json` or a copy of it in the history.
 pub(super) fn read_manifest(path: &Path, remedy: &str) -> Result<Option<Manifest>, CohortError> {
-    let is_consistent = |manifest: &Manifest| {
-        let students = manifest.students.iter().chain(&manifest.removed);
-        let mut attempts = students.flat_map(|student| &student.attempts);
-        attempts.all(|attempt| attempt.upload < manifest.uploads.len())
+    let Some(manifest) = storage::read_json::<Manifest>(path, remedy)? else {
+        return Ok(None);
     };
-    match storage::read_json(path, remedy)? {
-        Some(manifest) if !is_consistent(&manifest) => Err(CohortError::Stored(format!(
-            "`{}` is damaged (an attempt has no upload); {remedy}",
-            path.display()
-        ))),
-        manifest => Ok(manifest),
+
+    // The rest of the crate indexes the uploads without checking.
+    let upload_count = manifest.uploads.len();
+    for student in manifest.everyone() {
+        if student
+            .attempts
+            .iter()
+            .any(|attempt| attempt.upload >= upload_count)
+        {
+            return Err(CohortError::Stored(format!(
+                "`{}` is damaged (an attempt has no upload); {remedy}",
+                path.display()
+            )));
+        }
     }
+    Ok(Some(manifest))
 }
 
 fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {
-    let (format, key) = (Format::V2, key.to_owned());
-    Ok(serde_json::to_vec(&Stored {
-        format,
-        key,
+    let stored = Stored {
+        format: Format::V2,
+        key: key.to_owned(),
         contents,
-    })?)
+    };
+    Ok(serde_json::to_vec(&stored)?)
 }
 
 fn file_of(folder: &str, key: &str) -> String {
@@ -245,14 +311,17 @@ fn file_of(folder: &str, key: &str) -> String {
 /// Returns the numbers of the recorded states of the class in `dir`, in ascending order.
 pub fn state_numbers(dir: &Path) -> io::Result<Vec<u32>> {
     let folder = dir.join(HISTORY);
+    if !folder.is_dir() {
+        return Ok(Vec::new());
+    }
+
     let mut numbers = Vec::new();
-    if folder.is_dir() {
-        for entry in fs_err::read_dir(folder)? {
-            let name = entry?.file_name().to_string_lossy().into_owned();
-            numbers.extend(
-                name.strip_suffix(".json")
-                    .and_then(|stem| stem.parse::<u32>().ok()),
-            );
+    for entry in fs_err::read_dir(folder)? {
+        let name = entry?.file_name();
+        if let Some(stem) = name.to_string_lossy().strip_suffix(".json")
+            && let Ok(number) = stem.parse()
+        {
+            numbers.push(number);
         }
     }
     numbers.sort_unstable();

@@ -6,17 +6,44 @@ use super::{Row, Status, Upload};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 
+const COLUMNS_BEFORE_EXERCISES: [&str; 9] = [
+    "id",
+    "name",
+    "email",
+    "team",
+    "status",
+    "mark",
+    "mark_at_most",
+    "letter",
+    "passed",
+];
+const COLUMNS_AFTER_EXERCISES: [&str; 7] = [
+    "submitted_at",
+    "days_late",
+    "attempt",
+    "attempts",
+    "upload",
+    "attention",
+    "notes",
+];
+
+/// The characters with which a formula starts, and their full-width forms.
+const FORMULA_STARTS: &str = "=+-@＝＋－＠";
+
 /// Returns `text` on one line, in a form that no spreadsheet evaluates as a formula.
 pub fn safe_cell(text: &str) -> String {
     let mut cell = String::new();
     let mut at_start = true;
-    for c in text.chars().map(|c| if c.is_control() { ' ' } else { c }) {
-        if at_start && "=+-@＝＋－＠".contains(c) {
+    for c in text.replace(char::is_control, " ").chars() {
+        if at_start && FORMULA_STARTS.contains(c) {
             cell.push('\'');
         }
-        // Depending on its locale, a spreadsheet starts a new cell at either separator.
-        at_start = ";,".contains(c) || (at_start && (c.is_whitespace() || c == '"'));
         cell.push(c);
+
+        // Depending on its locale, a spreadsheet starts a new cell at either separator.
+        let is_separator = c == ';' || c == ',';
+        let is_padding = c.is_whitespace() || c == '"';
+        at_start = is_separator || (at_start && is_padding);
     }
     cell
 }
@@ -28,57 +55,76 @@ pub(super) fn writer() -> csv::Writer<Vec<u8>> {
 
 /// Returns the cells `attention` and `notes`.
 pub(super) fn attention_cells(row: &Row<'_>) -> [String; 2] {
-    let mut concerns = Vec::from_iter(row.attention.iter().map(|item| item.concern.to_string()));
+    let mut concerns = Vec::new();
+    let mut notes = Vec::new();
+    for item in &row.attention {
+        concerns.push(item.concern.to_string());
+        notes.push(item.text.as_str());
+    }
     concerns.dedup();
-    let notes = Vec::from_iter(row.attention.iter().map(|item| item.text.as_str()));
     [concerns.join(" "), notes.join("; ")]
 }
 
+/// Returns the contents of `grades.csv`, with a column for each of `exercises`.
 pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<Vec<u8>> {
+    let mut header = Vec::from(COLUMNS_BEFORE_EXERCISES);
+    header.extend(exercises.iter().map(ExerciseId::as_str));
+    header.extend(COLUMNS_AFTER_EXERCISES);
+
     let mut csv = writer();
-    let first = "id name email team status mark mark_at_most letter passed".split(' ');
-    let last = "submitted_at days_late attempt attempts upload attention notes".split(' ');
-    csv.write_record(
-        first
-            .chain(exercises.iter().map(ExerciseId::as_str))
-            .chain(last),
-    )?;
-    let number = |points: &Points| format!("{:.2}", points.number());
+    csv.write_record(header)?;
     for row in rows {
-        let student = row.student;
-        let counted =
-            Some(student).filter(|_| ![Status::Absent, Status::Conflict].contains(&row.status));
-        let mut cells = vec![
-            Some(student.id.to_string()),
-            Some(student.name.clone()),
-            Some(student.email.clone()),
-            Some(student.team.clone()),
-            Some(row.status.to_string()),
-            row.mark.as_ref().map(number),
-            row.mark_at_most.as_ref().map(number),
-            row.letter.clone(),
-            row.passed.map(|passed| passed.to_string()),
-        ];
-        cells.extend(exercises.iter().map(|id| row.exercises.get(id).map(number)));
-        cells.extend([
-            counted
-                .and_then(|student| student.submitted_at)
-                .map(|time| time.to_string()),
-            row.mark
-                .and(student.submitted_at)
-                .map(|_| row.days_late.to_string()),
-            row.attempt.map(|number| number.to_string()),
-            Some(student.attempts.len().to_string()),
-            counted
-                .and_then(|student| student.upload.as_ref())
-                .map(Upload::label),
-        ]);
-        cells.extend(attention_cells(row).map(Some));
-        csv.write_record(
-            cells
-                .into_iter()
-                .map(|cell| safe_cell(&cell.unwrap_or_default())),
-        )?;
+        csv.write_record(cells(row, exercises).iter().map(|cell| safe_cell(cell)))?;
     }
     csv.into_inner().map_err(csv::IntoInnerError::into_error)
+}
+
+/// Returns the cells of one student, in the order of the header.
+fn cells(row: &Row<'_>, exercises: &[ExerciseId]) -> Vec<String> {
+    let student = row.student;
+    let mut cells = vec![
+        student.id.to_string(),
+        student.name.clone(),
+        student.email.clone(),
+        student.team.clone(),
+        row.status.to_string(),
+        mark_cell(row.mark),
+        mark_cell(row.mark_at_most),
+        optional_cell(row.letter.as_ref()),
+        optional_cell(row.passed),
+    ];
+
+    for id in exercises {
+        cells.push(mark_cell(row.exercises.get(id).copied()));
+    }
+
+    // No upload of an absentee counts, and in a conflict nobody knows which does.
+    let (submitted_at, upload) = match row.status {
+        Status::Absent | Status::Conflict => (None, None),
+        _ => (student.submitted_at, student.upload.as_ref()),
+    };
+    let is_lateness_known = row.mark.is_some() && student.submitted_at.is_some();
+    cells.extend([
+        optional_cell(submitted_at),
+        optional_cell(is_lateness_known.then_some(row.days_late)),
+        optional_cell(row.attempt),
+        student.attempts.len().to_string(),
+        optional_cell(upload.map(Upload::label)),
+    ]);
+    cells.extend(attention_cells(row));
+    cells
+}
+
+fn mark_cell(mark: Option<Points>) -> String {
+    match mark {
+        Some(mark) => format!("{:.2}", mark.number()),
+        None => String::new(),
+    }
+}
+
+fn optional_cell(value: Option<impl ToString>) -> String {
+    match value {
+        Some(value) => value.to_string(),
+        None => String::new(),
+    }
 }

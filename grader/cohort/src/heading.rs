@@ -2,7 +2,7 @@
 
 use std::io;
 
-use super::{Class, Student, Upload};
+use super::{Class, Student};
 use moulinette_model::locale;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scorecard::{Audience, Scorecard};
@@ -16,7 +16,8 @@ impl Class {
         readers: &[&Student],
         rules: &CourseRules,
     ) -> io::Result<String> {
-        let card = serde_json::from_slice(&fs_err::read(self.dir.join(student.scorecard_path()))?)?;
+        let json = fs_err::read(self.dir.join(student.scorecard_path()))?;
+        let card = serde_json::from_slice(&json)?;
         Ok(self.render_report(&card, readers, rules))
     }
 
@@ -27,29 +28,8 @@ impl Class {
         students: &[&Student],
         rules: &CourseRules,
     ) -> String {
-        let first = students.first();
-        let exercises: Vec<&str> = card
-            .exercises
-            .iter()
-            .map(|exercise| exercise.id.as_str())
-            .collect();
-        let upload = first.and_then(|student| student.upload.as_ref());
-        let time = first.and_then(|student| student.submitted_at);
-        let heading = Heading {
-            students: students.iter().map(|student| student.label()).collect(),
-            assignment: card
-                .assignment
-                .clone()
-                .unwrap_or_else(|| exercises.join(", ")),
-            upload: upload.map(Upload::label).unwrap_or_default(),
-            submitted_at: time.map(|time| {
-                time.to_zoned(rules.time_zone.clone())
-                    .strftime("%F %R %:z")
-                    .to_string()
-            }),
-        };
         let options = Options {
-            heading: Some(heading),
+            heading: Some(heading(card, students, rules)),
             ..Options::default()
         };
         let redacted = card.clone().for_audience(Audience::Student);
@@ -59,13 +39,35 @@ impl Class {
     }
 }
 
-impl Student {
-    /// Returns the name followed by the ID, or the ID alone if the name adds nothing.
-    pub fn label(&self) -> String {
-        if self.name.is_empty() || self.name == self.id.as_str() {
-            self.id.to_string()
-        } else {
-            format!("{} ({})", self.name, self.id)
+/// Returns the heading of a report for `students`. The upload and its time are those of the first.
+fn heading(card: &Scorecard, students: &[&Student], rules: &CourseRules) -> Heading {
+    let assignment = match &card.assignment {
+        Some(name) => name.clone(),
+        None => {
+            let ids: Vec<&str> = card
+                .exercises
+                .iter()
+                .map(|exercise| exercise.id.as_str())
+                .collect();
+            ids.join(", ")
         }
+    };
+    let mut heading = Heading {
+        students: students.iter().map(|student| student.label()).collect(),
+        assignment,
+        upload: String::new(),
+        submitted_at: None,
+    };
+
+    let Some(first) = students.first() else {
+        return heading;
+    };
+    if let Some(upload) = &first.upload {
+        heading.upload = upload.label();
     }
+    if let Some(time) = first.submitted_at {
+        let local_time = time.to_zoned(rules.time_zone.clone());
+        heading.submitted_at = Some(local_time.strftime("%F %R %:z").to_string());
+    }
+    heading
 }

@@ -8,7 +8,7 @@ use std::sync::{Mutex, PoisonError};
 use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
-use super::storage::{self, Format};
+use super::storage::{self, Durability, Format};
 
 const LEDGER: &str = ".outputs.json";
 /// The ledger of the files that only some runs write, and that the others leave alone.
@@ -24,10 +24,10 @@ pub(super) struct Ledger {
 /// Replaces the outputs of a class or a term with a new set.
 pub(super) struct Writer {
     dir: PathBuf,
-    /// The digests of the files that were found.
-    found: BTreeMap<String, String>,
+    /// The digests of the outputs that were on disk at the start.
+    existing: BTreeMap<String, String>,
     written: Mutex<Ledger>,
-    is_synced: bool,
+    durability: Durability,
     /// The files that the instructor had written or edited, each with the path of its copy.
     pub kept: Vec<(String, String)>,
 }
@@ -39,20 +39,24 @@ impl Ledger {
     }
 
     fn read_file(path: &Path) -> Self {
-        storage::read_json(path, "")
-            .ok()
-            .flatten()
-            .unwrap_or_default()
+        match storage::read_json(path, "") {
+            Ok(Some(ledger)) => ledger,
+            Ok(None) | Err(_) => Self::default(),
+        }
     }
 
     /// Returns whether moulinette wrote the file, which now has this digest.
     pub fn is_ours(&self, file: &str, digest: &str) -> bool {
-        let written = self.files.get(file);
-        written.is_some_and(|written| written.as_ref().is_none_or(|written| written == digest))
+        match self.files.get(file) {
+            Some(Some(written)) => written == digest,
+            // A run was stopped while it replaced the file, after it had copied any edits.
+            Some(None) => true,
+            None => false,
+        }
     }
 
-    fn save(&self, dir: &Path) -> io::Result<()> {
-        storage::write(&dir.join(LEDGER), &serde_json::to_vec(self)?)
+    fn save(&self, path: &Path) -> io::Result<()> {
+        storage::write(path, &serde_json::to_vec(self)?)
     }
 }
 
@@ -60,18 +64,22 @@ impl Ledger {
 /// returns a message that names it.
 pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<String>> {
     let mut ledger = Ledger::read_file(&dir.join(EXPORTS));
-    let old = storage::read(&dir.join(file))?;
-    let is_theirs =
-        old.is_some_and(|old| old != bytes && !ledger.is_ours(file, &storage::digest(&old)));
-    let copy = is_theirs
-        .then(|| storage::keep_copy(dir, file))
-        .transpose()?;
+
+    let mut message = None;
+    if let Some(old) = storage::read(&dir.join(file))?
+        && old != bytes
+        && !ledger.is_ours(file, &storage::digest(&old))
+    {
+        let copy = storage::keep_copy(dir, file)?;
+        message = Some(describe_copy(file, &copy));
+    }
+
     storage::write(&dir.join(file), bytes)?;
     ledger
         .files
         .insert(file.to_owned(), Some(storage::digest(bytes)));
-    storage::write(&dir.join(EXPORTS), &serde_json::to_vec(&ledger)?)?;
-    Ok(copy.map(|copy| describe_copy(file, &copy)))
+    ledger.save(&dir.join(EXPORTS))?;
+    Ok(message)
 }
 
 /// Tells the instructor where their version of `file` is now.
@@ -80,40 +88,51 @@ pub(super) fn describe_copy(file: &str, copy: &str) -> String {
 }
 
 impl Writer {
-    /// Prepares to write the `planned` files. Of those in the way that are not ours, it keeps a
-    /// copy unless `is_current` says that their contents stay.
+    /// Prepares to write the `planned` files, and to remove the other outputs of earlier runs. Of
+    /// those in the way that are not ours, it keeps a copy unless `is_current` says that their
+    /// contents stay.
     pub fn begin(
         dir: &Path,
         planned: BTreeSet<String>,
         is_current: impl Fn(&str, &[u8]) -> bool,
     ) -> io::Result<Self> {
         let earlier = Ledger::read(dir);
+        let mut affected = planned;
         // The ledger may come from another machine.
-        let is_inside = |file: &&String| file.split('/').all(|part| !["", ".."].contains(&part));
-        let files: BTreeSet<&String> = earlier
-            .files
-            .keys()
-            .filter(is_inside)
-            .chain(&planned)
-            .collect();
-        let (mut found, mut kept) = (BTreeMap::new(), Vec::new());
-        for &file in &files {
-            if let Some(bytes) = storage::read(&dir.join(file))? {
-                let digest = storage::digest(&bytes);
-                if !earlier.is_ours(file, &digest) && !is_current(file, &bytes) {
-                    kept.push((file.clone(), storage::keep_copy(dir, file)?));
-                }
-                found.insert(file.clone(), digest);
+        affected.extend(
+            earlier
+                .files
+                .keys()
+                .filter(|file| stays_inside(file))
+                .cloned(),
+        );
+
+        let mut existing = BTreeMap::new();
+        let mut kept = Vec::new();
+        for file in &affected {
+            let Some(bytes) = storage::read(&dir.join(file))? else {
+                continue;
+            };
+            let digest = storage::digest(&bytes);
+            if !earlier.is_ours(file, &digest) && !is_current(file, &bytes) {
+                let copy = storage::keep_copy(dir, file)?;
+                kept.push((file.clone(), copy));
             }
+            existing.insert(file.clone(), digest);
         }
-        let files = files.into_iter().map(|file| (file.clone(), None)).collect();
-        let format = Format::V2;
-        Ledger { format, files }.save(dir)?;
+
+        // If this run is killed, the next one must not take the new contents for edits.
+        let mut being_replaced = Ledger::default();
+        for file in affected {
+            being_replaced.files.insert(file, None);
+        }
+        being_replaced.save(&dir.join(LEDGER))?;
+
         Ok(Self {
             dir: dir.to_owned(),
-            found,
+            existing,
             written: Mutex::default(),
-            is_synced: true,
+            durability: Durability::Synced,
             kept,
         })
     }
@@ -122,7 +141,7 @@ impl Writer {
     /// damaged file for an edited one, and so replaces it too.
     pub fn without_sync(self) -> Self {
         Self {
-            is_synced: false,
+            durability: Durability::Unsynced,
             ..self
         }
     }
@@ -130,9 +149,10 @@ impl Writer {
     /// Writes one of the planned files, unless it has these contents already.
     pub fn write(&self, file: &str, bytes: &[u8]) -> io::Result<()> {
         let digest = storage::digest(bytes);
-        if self.found.get(file) != Some(&digest) {
-            storage::replace(&self.dir.join(file), bytes, self.is_synced)?;
+        if self.existing.get(file) != Some(&digest) {
+            storage::replace(&self.dir.join(file), bytes, self.durability)?;
         }
+
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         written.files.insert(file.to_owned(), Some(digest));
         Ok(())
@@ -144,31 +164,42 @@ impl Writer {
             .written
             .into_inner()
             .unwrap_or_else(PoisonError::into_inner);
-        for file in self
-            .found
-            .keys()
-            .filter(|file| !written.files.contains_key(*file))
-        {
-            storage::remove(&self.dir.join(file))?;
-        }
-        let folders = written
-            .files
-            .keys()
-            .filter_map(|file| Path::new(file).parent());
-        for folder in folders.collect::<BTreeSet<_>>() {
-            for entry in fs::read_dir(self.dir.join(folder))? {
-                let entry = entry?;
-                if entry
-                    .file_name()
-                    .to_string_lossy()
-                    .starts_with(storage::TEMPORARY)
-                {
-                    storage::remove(&entry.path())?;
-                }
+        for file in self.existing.keys() {
+            if !written.files.contains_key(file) {
+                storage::remove(&self.dir.join(file))?;
             }
         }
-        written.save(&self.dir)
+
+        let folders: BTreeSet<&Path> = written
+            .files
+            .keys()
+            .filter_map(|file| Path::new(file).parent())
+            .collect();
+        for folder in folders {
+            remove_temporary_files(&self.dir.join(folder))?;
+        }
+
+        written.save(&self.dir.join(LEDGER))
     }
+}
+
+/// Returns whether the path `file` is relative, and never leads to a parent.
+fn stays_inside(file: &str) -> bool {
+    file.split('/').all(|part| !part.is_empty() && part != "..")
+}
+
+fn remove_temporary_files(folder: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        if entry
+            .file_name()
+            .to_string_lossy()
+            .starts_with(storage::TEMPORARY)
+        {
+            storage::remove(&entry.path())?;
+        }
+    }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -1,8 +1,26 @@
-//! Grades a whole class into a class directory. See `docs/cohort.md`.
+//! Grades a whole class: from an LMS download and a roster to marks, reports and gradebooks.
 //!
-//! A class stores the sources and raw results of every upload, and a [`Manifest`] with everything
-//! else that marks depend on. All outputs derive from these, so marks can be recomputed without
-//! compiling. Every change goes through an [`Update`].
+//! Everything about one assignment is kept in a *class directory*, a [`Class`]. It stores the sources
+//! and raw results of every upload, and a [`Manifest`] with everything else that marks depend on. All
+//! outputs derive from these, so marks can be recomputed without compiling. `docs/cohort.md`
+//! describes the same from an instructor's point of view.
+//!
+//! # Where to start
+//!
+//! Read `state.rs` and `student.rs` for the data, then `update.rs`: every change to a class goes
+//! through an [`Update`]. A run of `moulinette cohort` takes these steps:
+//!
+//! | Step | Entry point | Modules |
+//! |---|---|---|
+//! | Read the download and the roster | [`Input`], [`Roster`] | `input`, `roster` |
+//! | Decide whose uploads are whose | [`Manifest::take_in`] | `download`, `matching`, `attempts` |
+//! | Take over the instructor's files | [`Update::prepare`] | `rubrics`, `adjustments`, `hand_marks`, `changes` |
+//! | Grade the new uploads | [`Class::grade`], [`Slurm`] | `local`, `slurm` |
+//! | Score the class and record its marks | [`Update::finish`] | `entry`, `announce`, [`history`] |
+//! | Write the outputs | [`Published`] | `outputs`, `grades`, `page`, `review` |
+//!
+//! Three parts only read graded classes: [`export`] fills in the files that an LMS imports, [`Term`]
+//! combines several assignments, and [`similarity`] looks for copied work.
 
 use std::io;
 
@@ -10,9 +28,11 @@ mod adjustments;
 mod announce;
 mod attempts;
 mod attention;
+mod change;
 mod changes;
 mod class;
 mod download;
+mod enrolment;
 mod entry;
 pub mod export;
 mod grades;
@@ -20,10 +40,10 @@ mod hand_marks;
 mod heading;
 pub mod history;
 mod input;
+mod layout;
 mod ledger;
 mod local;
 mod matching;
-mod merge;
 mod moodle;
 mod outputs;
 mod page;
@@ -35,6 +55,7 @@ mod sheet;
 pub mod similarity;
 mod slurm;
 mod state;
+mod status;
 mod storage;
 mod student;
 mod term;
@@ -47,16 +68,17 @@ mod model_test;
 pub use attention::{Attention, Concern};
 pub use class::{Class, Record, state_numbers};
 pub use download::{Download, random_seed};
-pub use entry::{Row, Status};
+pub use entry::Row;
 pub use grades::safe_cell;
 pub use input::{Author, Found, Input};
-pub use local::{Completion, Partition};
+pub use local::{Completion, InvalidPartition, Partition};
 pub use outputs::Published;
 pub use page::SIMILARITY_FOLDER;
 pub use review::AttentionList;
 pub use roster::{Roster, RosterFiles, write_suggestions};
 pub use slurm::Slurm;
 pub use state::{Manifest, Outcome, Revision, Settings};
+pub use status::Status;
 pub use student::{Attempt, Platform, Student, StudentId, Upload};
 pub use term::{Term, Totals};
 pub use update::Update;

@@ -14,6 +14,9 @@ use moulinette_engine::grade::{Grader, Request};
 use moulinette_host::signals;
 use moulinette_model::run_results::RunResults;
 
+/// Some exercises only sleep or wait for an identical one, so more are started than there are job slots.
+const SPARE_EXERCISES_PER_JOB: usize = 8;
+
 /// The usefulness of stored results. Results are never replaced by less useful ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Completion {
@@ -37,63 +40,75 @@ pub struct Partition {
     count: u32,
 }
 
+/// A text that is not a [`Partition`].
+#[derive(Debug, thiserror::Error)]
+#[error("expected `i/n` with i from 1 to n, as in `2/8`")]
+pub struct InvalidPartition;
+
 impl FromStr for Partition {
-    type Err = &'static str;
+    type Err = InvalidPartition;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let parse = |(index, count): (&str, &str)| {
-            Some(Self {
-                index: index.parse().ok()?,
-                count: count.parse().ok()?,
-            })
-        };
-        let parsed = text.split_once('/').and_then(parse);
-        parsed
-            .filter(|part| (1..=part.count).contains(&part.index))
-            .ok_or("expected `i/n` with i from 1 to n, as in `2/8`")
+        let (index, count) = text.split_once('/').ok_or(InvalidPartition)?;
+        match (index.parse(), count.parse()) {
+            (Ok(index), Ok(count)) if (1..=count).contains(&index) => Ok(Self { index, count }),
+            _ => Err(InvalidPartition),
+        }
     }
 }
 
 impl Partition {
-    /// Goes by the upload's digest, so that a late upload moves no other to a different part.
+    /// Returns whether `upload` is in this part. That depends only on the upload's digest, so a late
+    /// upload moves no other to a different part.
     pub fn contains(self, upload: &Upload) -> bool {
-        let hash = upload
-            .key
-            .get(..8)
-            .and_then(|hex| u32::from_str_radix(hex, 16).ok());
-        hash.unwrap_or(0) % self.count + 1 == self.index
+        let prefix = upload.key.get(..8).unwrap_or_default();
+        let hash = u32::from_str_radix(prefix, 16).unwrap_or(0);
+        hash % self.count + 1 == self.index
     }
 }
 
 impl Record {
+    /// Returns the completion of the least complete exercise.
     fn completion(&self) -> Completion {
         let Self::Graded(grading) = self else {
             return Completion::Failed;
         };
-        let each = grading.exercises.values().map(|run| match &run.results {
-            RunResults::Unfinished { .. } => Completion::Failed,
-            results if results.is_decided() => Completion::Final,
-            _ => Completion::Provisional,
-        });
-        each.min().unwrap_or(Completion::Final)
+
+        let mut least = Completion::Final;
+        for run in grading.exercises.values() {
+            let completion = match &run.results {
+                RunResults::Unfinished { .. } => Completion::Failed,
+                results if results.is_decided() => Completion::Final,
+                _ => Completion::Provisional,
+            };
+            least = least.min(completion);
+        }
+        least
     }
 }
 
 impl Class {
     /// Returns the uploads of all attempts, whether or not they count. Identical ones appear once.
     pub fn uploads(&self) -> Vec<&Upload> {
-        let (manifest, mut keys) = (&self.manifest, BTreeSet::new());
+        let mut uploads = Vec::new();
+        let mut seen_keys = BTreeSet::new();
         // Removed students are graded too, so that `rescore` can reinstate them.
-        let students = manifest.students.iter().chain(&manifest.removed);
-        let attempts = students.flat_map(|student| &student.attempts);
-        let uploads = attempts.map(|attempt| &manifest.uploads[attempt.upload]);
-        uploads.filter(|upload| keys.insert(&upload.key)).collect()
+        for student in self.manifest.everyone() {
+            for attempt in &student.attempts {
+                let upload = self.manifest.upload_of(attempt);
+                if seen_keys.insert(&upload.key) {
+                    uploads.push(upload);
+                }
+            }
+        }
+        uploads
     }
 
     /// Reads the results of `upload` and classifies them.
     pub fn completion(&self, upload: &Upload) -> Completion {
         match self.record(upload) {
-            Ok(record) => record.map_or(Completion::Missing, |record| record.completion()),
+            Ok(Some(record)) => record.completion(),
+            Ok(None) => Completion::Missing,
             Err(_) => Completion::Damaged,
         }
     }
@@ -101,27 +116,30 @@ impl Class {
     /// Makes all attempts of the students with these `ids` need grading again. Their present
     /// results stay, for the history.
     pub fn discard_results(&mut self, ids: &[String]) -> Result<(), CohortError> {
-        let (manifest, mut uploads) = (&self.manifest, Vec::new());
+        let manifest = &self.manifest;
+        let mut uploads = Vec::new();
         for id in ids {
-            let attempts = &manifest.students[manifest.position(id, "--regrade")?].attempts;
-            if attempts.is_empty() {
+            let student = &manifest.students[manifest.position(id, "--regrade")?];
+            if student.attempts.is_empty() {
                 return Err(CohortError::Input(format!(
                     "`{id}` has no upload to grade again; leave out `--regrade {id}`"
                 )));
             }
-            uploads.extend(
-                attempts
-                    .iter()
-                    .map(|attempt| manifest.uploads[attempt.upload].clone()),
-            );
+            for attempt in &student.attempts {
+                uploads.push(manifest.upload_of(attempt).clone());
+            }
         }
+
+        // The number of the grading is part of the results' name. Raise it to one that has no results,
+        // and to at least 1, so that the upload bypasses the cache.
         for upload in uploads {
             while self.completion(&upload) != Completion::Missing || !self.is_regraded(&upload) {
-                *self
+                let grading = self
                     .manifest
                     .regrades
                     .entry(upload.key.clone())
-                    .or_default() += 1;
+                    .or_default();
+                *grading += 1;
             }
         }
         Ok(())
@@ -132,7 +150,7 @@ impl Class {
         self.manifest.regrades.contains_key(&upload.key)
     }
 
-    /// Stores `record`, unless final or more complete results exist.
+    /// Stores `record`, unless final or more complete results exist. Keeps a copy of damaged ones.
     pub(super) fn improve(&self, upload: &Upload, record: &Record) -> io::Result<()> {
         let stored = self.completion(upload);
         if stored == Completion::Damaged {
@@ -156,28 +174,29 @@ impl Class {
         catalog: &Arc<Catalog>,
         progress: impl Fn(usize),
     ) -> io::Result<()> {
-        // Some exercises only sleep or wait for an identical one, so there must be more than slots.
         let jobs = grader.env.scheduler.jobs();
-        let in_flight = jobs + (8 * jobs).div_ceil(catalog.packages.len().max(1));
-        let grade = |upload| {
-            self.grade_one(upload, grader, catalog)
-                .map(move |record| (upload, record))
-        };
-        let mut finished = stream::iter(uploads.iter().copied())
-            .map(grade)
-            .buffer_unordered(in_flight)
-            .enumerate();
-        while let Some((index, (upload, record))) = finished.next().await {
+        let exercises_per_upload = catalog.packages.len().max(1);
+        let uploads_at_once =
+            jobs + (SPARE_EXERCISES_PER_JOB * jobs).div_ceil(exercises_per_upload);
+
+        let mut gradings = stream::iter(uploads.iter().copied())
+            .map(|upload| async move { (upload, self.grade_one(upload, grader, catalog).await) })
+            .buffer_unordered(uploads_at_once);
+
+        let mut finished = 0;
+        while let Some((upload, record)) = gradings.next().await {
             // A batch system signals all processes of a job, which may have affected this result.
             if signals::received().is_some() {
                 return Err(io::ErrorKind::Interrupted.into());
             }
             self.improve(upload, &record)?;
-            progress(index + 1);
+            finished += 1;
+            progress(finished);
         }
         Ok(())
     }
 
+    /// Grades the stored copy of `upload`. An error or a panic gives a failed record.
     async fn grade_one(&self, upload: &Upload, grader: &Grader, catalog: &Arc<Catalog>) -> Record {
         let submission = match self.submission(&upload.key) {
             Ok(submission) => submission,
@@ -188,13 +207,12 @@ impl Class {
             exercises: self.exercises(),
             ..Request::default()
         };
-        match AssertUnwindSafe(grader.run(catalog, &request))
-            .catch_unwind()
-            .await
-        {
+
+        let run = AssertUnwindSafe(grader.run(catalog, &request));
+        match run.catch_unwind().await {
             Ok(Ok(grading)) => Record::Graded(Box::new(grading)),
             Ok(Err(error)) => Record::Failed(error.to_string()),
-            Err(_) => Record::Failed(super::PANICKED.to_owned()),
+            Err(_panic) => Record::Failed(super::PANICKED.to_owned()),
         }
     }
 }

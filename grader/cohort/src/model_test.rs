@@ -50,6 +50,20 @@ struct Sequence {
     log: Vec<String>,
 }
 
+/// The kinds of commands that a sequence draws.
+#[derive(Clone, Copy, PartialEq)]
+enum Kind {
+    Download,
+    Merge,
+    /// A merge whose parts may have different rubrics.
+    UnevenMerge,
+    EditRubrics,
+    EditAdjustments,
+    Regrade,
+    Restore,
+    RemoveOrReinstate,
+}
+
 /// Counts what the sequences did, to show that none of it is dead code.
 type Tally = BTreeMap<&'static str, usize>;
 
@@ -100,7 +114,9 @@ impl Sequence {
         } else {
             &STUDENTS
         };
-        let (certain, mut handed) = (self.pick(owners), Vec::new());
+        let certain = self.pick(owners);
+
+        let mut handed = Vec::new();
         for &owner in owners {
             if !self.lms.contains_key(owner) || self.below(2) == 0 {
                 self.clock += 1;
@@ -110,8 +126,10 @@ impl Sequence {
                 };
                 self.lms.entry(owner).or_default().push(work);
             }
+
             let all = self.lms[owner].clone();
-            let (newest, any) = (all[all.len() - 1], self.pick(&all));
+            let newest = all[all.len() - 1];
+            let any = self.pick(&all);
             let work = self.pick(&[newest, newest, any]);
             if owner == certain || self.below(2) == 0 {
                 handed.push(Handed::Upload(owner, work));
@@ -126,42 +144,69 @@ impl Sequence {
         }
     }
 
-    fn command(&mut self) -> Command {
+    fn kind(&mut self) -> Kind {
+        match self.below(14) {
+            0..=3 => Kind::Download,
+            4 => Kind::UnevenMerge,
+            5 => Kind::Merge,
+            6 | 7 => Kind::EditRubrics,
+            8 | 9 => Kind::EditAdjustments,
+            10 => Kind::Regrade,
+            11 | 12 => Kind::Restore,
+            _ => Kind::RemoveOrReinstate,
+        }
+    }
+
+    fn marked_students(&self) -> Vec<&'static str> {
         let marked = self.model.marks.iter().filter(|(_, mark)| mark.is_some());
-        let marked = Vec::from_iter(marked.map(|(id, _)| *id));
+        marked.map(|(id, _)| *id).collect()
+    }
+
+    /// Draws the next command, and may edit `adjustments.toml` for it.
+    fn command(&mut self) -> Command {
+        let marked = self.marked_students();
         // A user whose run was killed while grading runs `cohort` next.
         let is_grading = self.model.is_unfinished || marked.is_empty();
-        let kind = if is_grading { 0 } else { self.below(14) };
+        let kind = if is_grading {
+            Kind::Download
+        } else {
+            self.kind()
+        };
         let student = if is_grading { "" } else { self.pick(&marked) };
+
         let mut command = match kind {
-            0..=3 => self.download(),
-            4 | 5 => Command {
+            Kind::Download => self.download(),
+            Kind::Merge | Kind::UnevenMerge => Command {
                 name: "merge",
                 ..self.download()
             },
-            10 => Command {
+            Kind::Regrade => Command {
                 regrade: Some((student, 1 + self.below(15) as u8)),
                 ..Command::named("cohort")
             },
-            11 | 12 => {
+            Kind::Restore => {
                 let states = Vec::from_iter(self.model.history.keys().copied());
                 return Command {
                     restore: Some(self.pick(&states)),
                     ..Command::named("history")
                 };
             }
-            _ => Command::named("rescore"),
+            Kind::EditRubrics | Kind::EditAdjustments | Kind::RemoveOrReinstate => {
+                Command::named("rescore")
+            }
         };
-        if [6, 7].contains(&kind) || self.below(5) == 0 {
+
+        // Other kinds of commands sometimes come with edits too.
+        if kind == Kind::EditRubrics || self.below(5) == 0 {
             command.policy = Some(self.policy());
         }
-        if kind == 4 && self.below(3) == 0 {
+        if kind == Kind::UnevenMerge && self.below(3) == 0 {
             command.second_policy = Some(self.policy());
         }
-        if !is_grading && ([8, 9].contains(&kind) || self.below(6) == 0) {
+        if !is_grading && (kind == Kind::EditAdjustments || self.below(6) == 0) {
             self.edit_adjustments(student);
         }
-        if kind == 13 {
+        if kind == Kind::RemoveOrReinstate {
             match self.model.state.removed.first() {
                 Some(removed) => command.reinstate = Some(removed),
                 None => command.remove = Some(student),
@@ -172,9 +217,11 @@ impl Sequence {
     }
 
     fn edit_adjustments(&mut self, student: &'static str) {
-        let (kind, value) = (self.below(6), self.pick(&[15, 55]));
+        let kind = self.below(6);
+        let value = self.pick(&[15, 55]);
         let count = self.model.attempts(student).len();
         let attempt = 1 + self.below(count);
+
         let file = &mut self.model.file;
         match kind {
             0 | 1 => drop(file.adjustments.insert(student, Adjustment::Mark(value))),
@@ -183,37 +230,41 @@ impl Sequence {
             4 => drop(file.adjustments.pop_first()),
             _ => drop(file.choices.pop_first()),
         }
+
         self.log.push(format!("write {file:?}"));
         self.fixture.write("class/adjustments.toml", &file.text());
     }
 
     /// Runs `command` on the class and on the model, and compares them. Returns whether it was killed.
-    fn run(&mut self, command: &Command, fuse: Option<usize>, tally: &mut Tally) -> bool {
-        self.log.push(format!("{command:?}, killed after {fuse:?}"));
+    fn run(&mut self, command: &Command, kill_after: Option<usize>, tally: &mut Tally) -> bool {
+        self.log
+            .push(format!("{command:?}, killed after {kill_after:?}"));
         let expected = self.model.apply(command);
-        let (before, revision) = (
-            self.fixture.read("class/class.json"),
-            self.fixture.revision(),
-        );
+        let before = self.fixture.read("class/class.json");
+        let revision = self.fixture.revision();
+
         let verdicts = expected.as_ref().map(Model::verdicts).unwrap_or_default();
-        let (result, announced) = self.fixture.run(command, &verdicts, fuse);
+        let (result, announced) = self.fixture.run(command, &verdicts, kill_after);
         let is_killed = matches!(&result, Err(CohortError::Host(error)) if error.to_string().ends_with("killed"));
         let is_saved = self.fixture.read("class/class.json") != before;
+
         let Some(next) = expected else {
             assert!(
                 is_killed
                     || matches!(&result, Err(CohortError::Input(text)) if text.contains("--confirm")),
                 "{result:?}"
             );
-            assert!(!is_saved, "a refused command changed the class");
-            *tally.entry("refused").or_default() += 1;
+            assert!(!is_saved, "a rekill_afterd command changed the class");
+            *tally.entry("rekill_afterd").or_default() += 1;
             self.check_files();
             return false;
         };
+
         assert!(is_killed || result.is_ok(), "{result:?}");
         *tally
             .entry(if is_killed { "killed" } else { command.name })
             .or_default() += 1;
+
         if is_saved || !is_killed {
             self.model = next;
             self.model.is_unfinished = true;
@@ -228,9 +279,13 @@ impl Sequence {
                 "moved: {moved:?}\n{announced}"
             );
             *tally.entry("moved marks").or_default() += moved.len();
-            self.shown.retain(|_| is_killed);
+
+            if !is_killed {
+                self.shown.clear();
+            }
             self.shown.push(self.model.marks.clone());
         }
+
         self.check_files();
         if !is_killed {
             self.fixture.check_reports(&self.model.marks);
@@ -254,8 +309,7 @@ impl Sequence {
 
     /// Empties or deletes the results of a student, which must change no grade.
     fn damage(&mut self, tally: &mut Tally) {
-        let mut marked = self.model.marks.iter().filter(|(_, mark)| mark.is_some());
-        let Some((&student, _)) = marked.next() else {
+        let Some(&student) = self.marked_students().first() else {
             return;
         };
         let deletes = self.below(2) == 0;
@@ -263,26 +317,30 @@ impl Sequence {
             "damage the results of {student}, deleting: {deletes}"
         ));
         self.fixture.damage(student, deletes);
+
         let (result, _) = self
             .fixture
             .run(&Command::named("rescore"), &BTreeMap::new(), None);
         assert!(matches!(result, Err(CohortError::Stored(_))), "{result:?}");
         self.check_files();
         self.fixture.check_reports(&self.model.marks);
+
         self.run(&Command::named("cohort"), None, tally);
         *tally.entry("damaged").or_default() += 1;
     }
 
+    /// Runs random commands, a quarter of them with a kill, and then checks the whole history.
     fn play(&mut self, tally: &mut Tally) {
         for _ in 0..=STEPS {
             let command = self.command();
-            let fuse = (self.below(4) == 0).then(|| self.below(14));
+            let kill_after = (self.below(4) == 0).then(|| self.below(14));
             // After a kill, a user repeats the command or goes on with another download.
-            if self.run(&command, fuse, tally)
+            if self.run(&command, kill_after, tally)
                 && (command.name != "cohort" || command.regrade.is_some() || self.below(2) == 0)
             {
                 self.run(&command, None, tally);
             }
+
             let is_settled = !self.model.is_unfinished
                 && self.shown.len() == 1
                 && self.model.file == self.model.state.decisions;
@@ -290,6 +348,7 @@ impl Sequence {
                 self.damage(tally);
             }
         }
+
         for (number, (_, marks)) in &self.model.history {
             assert_eq!(
                 self.fixture.recorded(*number),

@@ -1,10 +1,11 @@
 //! Writes everything that is derived from a recorded state.
 
 use std::collections::BTreeSet;
+use std::io;
 
 use super::entry::{Entry, Marker, stream};
+use super::layout::APPLIED_RUBRICS;
 use super::ledger::{Writer, describe_copy};
-use super::rubrics::APPLIED_RUBRICS;
 use super::{
     Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, grades, page,
     review,
@@ -33,32 +34,38 @@ pub(super) fn publish<'a>(
     notes: &[Attention],
 ) -> Result<Published<'a>, CohortError> {
     let marker = Marker::new(class, catalog)?;
-    let writer = begin(class)?;
-    let (mut rows, mut overview) = (Vec::new(), ClassPage::default());
+    let writer = begin_writing(class)?;
+
+    // Scorecards are large, so each is written and summarised at once, and only its row is kept.
+    let mut rows = Vec::new();
+    let mut class_page = ClassPage::default();
     stream(
         &class.manifest.students,
         |student| write_student(&marker, &writer, student),
-        |entry| {
-            let entry = entry?;
-            page::add(&mut overview, &marker, &entry);
+        |written| -> Result<(), CohortError> {
+            let entry = written?;
+            page::add(&mut class_page, &marker, &entry);
             rows.push(entry.row);
-            Ok::<_, CohortError>(())
+            Ok(())
         },
     )?;
-    let kept = writer.kept.iter();
-    let kept = kept.map(|(file, copy)| describe_copy(file, copy));
-    let kept = kept.map(|text| Attention::new(Concern::Kept, text));
-    let attention = review::list(
-        &marker,
-        &rows,
-        &Vec::from_iter(notes.iter().cloned().chain(kept)),
-    );
+
+    let mut all_notes = notes.to_vec();
+    for (file, copy) in &writer.kept {
+        all_notes.push(Attention::new(Concern::Kept, describe_copy(file, copy)));
+    }
+    let attention = review::list(&marker, &rows, &all_notes);
+
     writer.write(GRADES, &grades::render(&rows, &class.exercises())?)?;
-    writer.write(PAGE, page::render(class, overview, &attention)?.as_bytes())?;
+    writer.write(
+        PAGE,
+        page::render(class, class_page, &attention)?.as_bytes(),
+    )?;
     for (name, text) in class.manifest.rubrics.files() {
         writer.write(&format!("{APPLIED_RUBRICS}/{name}"), text.as_bytes())?;
     }
     writer.finish()?;
+
     Ok(Published {
         class,
         rows,
@@ -66,43 +73,32 @@ pub(super) fn publish<'a>(
     })
 }
 
-impl Student {
-    /// Returns the path of the instructor's scorecard, relative to the class directory.
-    pub fn scorecard_path(&self) -> String {
-        format!("scorecards/{}.json", self.id)
-    }
-
-    /// Returns the path of the student's report, relative to the class directory.
-    pub fn report_path(&self) -> String {
-        format!("reports/{}.html", self.id)
-    }
-}
-
-fn begin(class: &Class) -> Result<Writer, CohortError> {
+/// Returns a writer that is prepared for all the outputs of `class`.
+fn begin_writing(class: &Class) -> io::Result<Writer> {
     let manifest = &class.manifest;
-    let has_report = |student: &&Student| {
-        manifest
-            .marks
-            .get(&student.id)
-            .is_some_and(|mark| mark.status.has_mark() || mark.status == Status::Awaiting)
-    };
-    let marked = manifest.students.iter().filter(has_report);
-    let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
-    planned.extend(marked.flat_map(|student| [student.scorecard_path(), student.report_path()]));
-    planned.extend(
-        manifest
-            .rubrics
-            .files()
-            .map(|(name, _)| format!("{APPLIED_RUBRICS}/{name}")),
-    );
-    // An edit in `applied-rubrics/` has been applied by now.
-    let is_current = |file: &str, bytes: &[u8]| match file.split_once('/') {
+
+    let mut planned = BTreeSet::from([GRADES.to_owned(), PAGE.to_owned()]);
+    for student in &manifest.students {
+        if let Some(outcome) = manifest.marks.get(&student.id)
+            && (outcome.status.has_mark() || outcome.status == Status::Awaiting)
+        {
+            planned.insert(student.scorecard_path());
+            planned.insert(student.report_path());
+        }
+    }
+    for (name, _) in manifest.rubrics.files() {
+        planned.insert(format!("{APPLIED_RUBRICS}/{name}"));
+    }
+
+    // An edit in `applied-rubrics/` has been applied by now, so it needs no copy.
+    let is_applied_rubric = |file: &str, bytes: &[u8]| match file.split_once('/') {
         Some((APPLIED_RUBRICS, name)) => manifest.rubrics.text(name).as_bytes() == bytes,
         _ => false,
     };
-    Ok(Writer::begin(&class.dir, planned, is_current)?)
+    Writer::begin(&class.dir, planned, is_applied_rubric)
 }
 
+/// Scores `student`, and writes the pages of their sources, their scorecard and their report.
 fn write_student<'a>(
     marker: &Marker<'_>,
     writer: &Writer,
@@ -111,9 +107,10 @@ fn write_student<'a>(
     let class = marker.class;
     let mut entry = marker.mark(student)?;
     review::review(marker, &mut entry);
+
     page::write_sources(class, student)?;
     if let Some(card) = &entry.card {
-        let json = serde_json::to_vec(card).map_err(std::io::Error::from)?;
+        let json = serde_json::to_vec(card).map_err(io::Error::from)?;
         writer.write(&student.scorecard_path(), &json)?;
         let html = class.render_report(card, &[student], &marker.catalog.rules);
         writer.write(&student.report_path(), html.as_bytes())?;

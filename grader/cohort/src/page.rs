@@ -5,27 +5,17 @@ use std::io;
 use maud::html;
 
 use super::entry::{Entry, Marker};
-use super::{AttentionList, Class, CohortError, Student, Upload};
+use super::{Attempt, AttentionList, Class, CohortError, Manifest, Student, Upload};
 use moulinette_report::class::{self, ClassPage, layout, sources};
-use moulinette_submission::load::LoadOutcome;
+use moulinette_submission::load::{LoadOutcome, Submission};
 
 /// The folder of the similarity report, relative to the class directory.
 pub const SIMILARITY_FOLDER: &str = "similarity";
 
+/// Adds the student of `entry` to the class page.
 pub(super) fn add(page: &mut ClassPage, marker: &Marker<'_>, entry: &Entry<'_>) {
-    let (row, student) = (&entry.row, entry.row.student);
-    let zone = &marker.catalog.rules.time_zone;
-    let attempts = student.attempts.iter().map(|attempt| {
-        let upload = &marker.class.manifest.uploads[attempt.upload];
-        let time = attempt.submitted_at.map(|time| time.to_zoned(zone.clone()));
-        class::Attempt {
-            upload: upload.label(),
-            time: time
-                .map(|time| time.strftime("%Y-%m-%d %H:%M %Z").to_string())
-                .unwrap_or_default(),
-            sources: sources_path(upload),
-        }
-    });
+    let row = &entry.row;
+    let student = row.student;
     let listed = class::Student {
         id: student.id.to_string(),
         name: display_name(student),
@@ -34,13 +24,34 @@ pub(super) fn add(page: &mut ClassPage, marker: &Marker<'_>, entry: &Entry<'_>) 
         team: student.team.clone(),
         days_late: row.days_late,
         mark_at_most: row.mark_at_most,
-        attempts: attempts.collect(),
+        attempts: student
+            .attempts
+            .iter()
+            .map(|attempt| list_attempt(marker, attempt))
+            .collect(),
         counted: row.attempt,
     };
     page.add(listed, entry.card.as_ref());
 }
 
-/// Returns the text of `index.html`.
+/// Returns `attempt` as the page shows it, with its time in the course's zone.
+fn list_attempt(marker: &Marker<'_>, attempt: &Attempt) -> class::Attempt {
+    let upload = marker.class.manifest.upload_of(attempt);
+    let time = match attempt.submitted_at {
+        Some(time) => {
+            let local_time = time.to_zoned(marker.catalog.rules.time_zone.clone());
+            local_time.strftime("%Y-%m-%d %H:%M %Z").to_string()
+        }
+        None => String::new(),
+    };
+    class::Attempt {
+        upload: upload.label(),
+        time,
+        sources: sources_path(upload),
+    }
+}
+
+/// Returns the text of `index.html`. If there is no similarity report, also writes a page in its place.
 pub(super) fn render(
     class: &Class,
     mut page: ClassPage,
@@ -49,63 +60,82 @@ pub(super) fn render(
     // The link always has a target, so that comparing need not score the class again.
     let similarity = format!("{SIMILARITY_FOLDER}/index.html");
     if !class.dir.join(&similarity).exists() {
-        let hint = html! {
-            nav { a href="../index.html" { "Class results" } }
-            p { "The submissions have not been compared. Run " code { "moulinette similarity DIR" } " on the class directory." }
-        };
-        class.write(
-            &similarity,
-            layout::document("Similarity", &hint).as_bytes(),
-        )?;
+        class.write(&similarity, similarity_placeholder().as_bytes())?;
     }
+
     page.attention = list_attention(attention);
-    let exercises = Vec::from_iter(
-        class
-            .manifest
-            .settings
-            .exercises
-            .keys()
-            .map(|id| id.as_str()),
-    );
-    page.assignment = class
-        .manifest
-        .assignment
-        .clone()
-        .unwrap_or_else(|| exercises.join(", "));
+    page.assignment = name_assignment(&class.manifest);
     Ok(page.render(&similarity))
 }
 
+fn similarity_placeholder() -> String {
+    let hint = html! {
+        nav { a href="../index.html" { "Class results" } }
+        p { "The submissions have not been compared. Run " code { "moulinette similarity DIR" } " on the class directory." }
+    };
+    layout::document("Similarity", &hint)
+}
+
+/// Returns the name of the class's assignment, or else the list of its exercises.
+fn name_assignment(manifest: &Manifest) -> String {
+    if let Some(name) = &manifest.assignment {
+        return name.clone();
+    }
+    let ids: Vec<&str> = manifest
+        .settings
+        .exercises
+        .keys()
+        .map(|id| id.as_str())
+        .collect();
+    ids.join(", ")
+}
+
+/// Returns the list of what needs attention, as a page shows it.
 pub(super) fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attention> {
-    let items = attention.iter().map(|(item, students)| class::Attention {
-        kind: item.concern.to_string(),
-        text: item.text.clone(),
-        students: students
-            .iter()
-            .map(|student| student.id.to_string())
-            .collect(),
-    });
-    items.collect()
+    let mut items = Vec::new();
+    for (item, students) in attention {
+        items.push(class::Attention {
+            kind: item.concern.to_string(),
+            text: item.text.clone(),
+            students: students
+                .iter()
+                .map(|student| student.id.to_string())
+                .collect(),
+        });
+    }
+    items
 }
 
 /// Writes a page with the sources of each attempt. Such a page never changes.
 pub(super) fn write_sources(class: &Class, student: &Student) -> Result<(), CohortError> {
     for attempt in &student.attempts {
-        let upload = &class.manifest.uploads[attempt.upload];
+        let upload = class.manifest.upload_of(attempt);
         let path = sources_path(upload);
         if class.dir.join(&path).exists() {
             continue;
         }
-        let mut files = Vec::new();
-        for (id, outcome) in class.submission(&upload.key)?.exercises {
-            if let LoadOutcome::Received(sources) = outcome {
-                let manifest = sources.manifest.map(|text| ("Cargo.toml".to_owned(), text));
-                let texts = sources.files.into_iter().chain(manifest);
-                files.extend(texts.map(|(path, text)| (format!("{id}/{path}"), text)));
-            }
-        }
+
+        let files = list_files(class.submission(&upload.key)?);
         class.write(path, sources::render(&files).as_bytes())?;
     }
     Ok(())
+}
+
+/// Returns the path, such as `ex00/src/lib.rs`, and the text of each stored file of `submission`.
+fn list_files(submission: Submission) -> Vec<(String, String)> {
+    let mut files = Vec::new();
+    for (id, outcome) in submission.exercises {
+        let LoadOutcome::Received(sources) = outcome else {
+            continue;
+        };
+        for (path, text) in sources.files {
+            files.push((format!("{id}/{path}"), text));
+        }
+        if let Some(text) = sources.manifest {
+            files.push((format!("{id}/Cargo.toml"), text));
+        }
+    }
+    files
 }
 
 fn sources_path(upload: &Upload) -> String {
@@ -113,8 +143,5 @@ fn sources_path(upload: &Upload) -> String {
 }
 
 pub(super) fn display_name(student: &Student) -> String {
-    match student.name.is_empty() {
-        true => student.id.to_string(),
-        false => student.name.clone(),
-    }
+    student.name_or_id().to_owned()
 }

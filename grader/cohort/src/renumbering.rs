@@ -8,20 +8,28 @@ use moulinette_report::escape;
 /// Fails if an ID that had work in `saved` names another person in `new`. Being `confirmed` helps
 /// only if the earlier person is not listed under another ID, and so may just have been renamed.
 pub(super) fn check(saved: &Manifest, new: &Manifest, confirmed: bool) -> Result<(), CohortError> {
-    let (mut lines, mut is_renumbered) = (Vec::new(), false);
-    for old in everyone(saved).filter(|old| !old.attempts.is_empty()) {
-        let Some(now) =
-            everyone(new).find(|now| now.id == old.id && is_same_person(old, now) == Some(false))
-        else {
+    let mut lines = Vec::new();
+    let mut is_renumbered = false;
+    for old in on_roster(saved) {
+        if old.attempts.is_empty() {
+            continue;
+        }
+        let stranger =
+            on_roster(new).find(|now| now.id == old.id && is_same_person(old, now) == Some(false));
+        let Some(stranger) = stranger else {
             continue;
         };
-        is_renumbered |= everyone(new).any(|other| is_same_person(old, other) == Some(true));
-        let line = format!("{}: {} -> {}", old.id, describe(old), describe(now));
+
+        let has_another_id = on_roster(new).any(|other| is_same_person(old, other) == Some(true));
+        is_renumbered |= has_another_id;
+        let line = format!("{}: {} -> {}", old.id, describe(old), describe(stranger));
         lines.push(format!("  {}", escape::line(&line)));
     }
+
     if lines.is_empty() || (confirmed && !is_renumbered) {
         return Ok(());
     }
+
     let remedy = if is_renumbered {
         "Keep each student's `id`, and give newcomers unused ones."
     } else {
@@ -33,21 +41,28 @@ pub(super) fn check(saved: &Manifest, new: &Manifest, confirmed: bool) -> Result
     )))
 }
 
-fn everyone(manifest: &Manifest) -> impl Iterator<Item = &Student> {
-    manifest
-        .students
-        .iter()
-        .chain(&manifest.removed)
-        .filter(|student| student.on_roster)
+fn on_roster(manifest: &Manifest) -> impl Iterator<Item = &Student> {
+    manifest.everyone().filter(|student| student.on_roster)
 }
 
-/// Compares email addresses and names. Returns `None` if neither is known for both.
+/// Returns whether the email addresses or the names agree, or `None` if neither is known for both.
 pub(super) fn is_same_person(a: &Student, b: &Student) -> Option<bool> {
-    [(&a.email, &b.email), (&a.name, &b.name)]
-        .into_iter()
-        .filter(|(a, b)| !a.is_empty() && !b.is_empty())
-        .map(|(a, b)| a.eq_ignore_ascii_case(b))
-        .reduce(|email, name| email || name)
+    match (
+        compare_known(&a.email, &b.email),
+        compare_known(&a.name, &b.name),
+    ) {
+        (None, None) => None,
+        (Some(true), _) | (_, Some(true)) => Some(true),
+        _ => Some(false),
+    }
+}
+
+/// Returns whether two fields are equal, or `None` if one is empty.
+fn compare_known(a: &str, b: &str) -> Option<bool> {
+    if a.is_empty() || b.is_empty() {
+        return None;
+    }
+    Some(a.eq_ignore_ascii_case(b))
 }
 
 fn describe(student: &Student) -> String {

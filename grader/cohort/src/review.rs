@@ -2,60 +2,44 @@
 
 use std::collections::BTreeMap;
 
-use jiff::Timestamp;
-
 use super::entry::{Entry, Marker};
-use super::{Attempt, Attention, Concern, Platform, Row, Status, Student, Upload, attempts};
-use moulinette_model::adjustment::Choice;
+use super::{Attention, Concern, Manifest, Platform, Row, Status, Student};
+use moulinette_course::catalog::Catalog;
 use moulinette_model::points::Points;
-use moulinette_model::rules::AttemptRule;
-use moulinette_model::scorecard::{ExerciseScore, State};
+use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::MISPLACED_ENTRY;
+
+mod attempt;
 
 /// The list of what needs attention, most urgent first, with the students that each entry concerns.
 /// An entry without students concerns the whole class.
 pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
 
-/// Completes the `attention` of a scored student.
+/// Completes the `attention` of a scored student, and sorts it by urgency.
 pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
-    let (student, manifest) = (entry.row.student, &marker.class.manifest);
-    let mut found = student.attention.clone();
-    let is_doubtful = found.iter().any(|item| item.concern == Concern::Doubtful);
-    let concern = match entry.row.status {
-        Status::Graded | Status::Excused => None,
-        Status::Absent => (!is_doubtful).then_some(Concern::Absent),
-        Status::Provisional => Some(Concern::Provisional),
-        Status::Empty => Some(Concern::Empty),
-        Status::Pending => Some(Concern::Pending),
-        Status::Awaiting => Some(Concern::Awaiting),
-        Status::Failed => Some(Concern::Failed),
-        Status::Conflict => Some(Concern::Conflict),
-    };
-    found.extend(concern.map(|concern| Attention::new(concern, &entry.row.reason)));
-    let exercises = entry.card.iter().flat_map(|card| &card.exercises);
-    found.extend(exercises.filter_map(review_files));
-    if let Some(number) = entry.row.attempt.filter(|_| entry.card.is_some()) {
-        found.extend(review_choice(marker, student, number));
-        found.extend(review_time(marker, student, number));
+    let row = &entry.row;
+    let student = row.student;
+
+    // Each of the `review_` functions gives one item or none.
+    let mut items = student.attention.clone();
+    items.extend(review_status(row));
+    if let Some(card) = &entry.card {
+        items.extend(card.exercises.iter().filter_map(review_files));
+        items.extend(review_withholding(card));
+        if let Some(number) = row.attempt {
+            items.extend(attempt::review_choice(marker, student, number));
+            items.extend(attempt::review_time(marker, student, number));
+        }
     }
-    found.extend(
-        review_section(marker, student)
-            .filter(|_| entry.row.attempt.is_some() && !student.unmatched),
-    );
-    let shown = entry
-        .card
-        .as_ref()
-        .and_then(|card| card.before_due.as_ref());
-    if let Some(time) = shown.and_then(|card| card.withheld_until.as_ref()) {
-        let text =
-            format!("the report leaves out hidden checks; run `rescore --apply` after {time}");
-        found.push(Attention::new(Concern::Withheld, text));
+    if row.attempt.is_some() && !student.unmatched {
+        items.extend(review_section(marker.catalog, student));
     }
-    if manifest.unlisted.contains(&student.id) {
+    if marker.class.manifest.unlisted.contains(&student.id) {
         let text = "missing from the latest roster, and kept; `--remove ID` takes a student out of the class";
-        found.push(Attention::new(Concern::Roster, text));
+        items.push(Attention::new(Concern::Roster, text));
     }
-    entry.row.attention.extend(found);
+
+    entry.row.attention.extend(items);
     entry.row.attention.sort();
     entry.row.attention.dedup();
 }
@@ -66,48 +50,14 @@ pub(super) fn list<'a>(
     rows: &[Row<'a>],
     notes: &[Attention],
 ) -> AttentionList<'a> {
-    let (manifest, mut ignored) = (&marker.class.manifest, Vec::new());
-    if !manifest.ignored.is_empty() {
-        ignored.push(format!(
-            "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
-            manifest.ignored.join(", ")
-        ));
+    let mut list = AttentionList::new();
+    for item in review_class(&marker.class.manifest, marker.catalog) {
+        list.insert(item, Vec::new());
     }
-    let mut students = manifest.students.iter();
-    if !has_due_date(marker)
-        && students.any(|student| student.extension_days > 0 || student.due.is_some())
-    {
-        ignored.push("extensions have no effect, because course.toml sets no due date".to_owned());
+    for note in notes {
+        list.insert(note.clone(), Vec::new());
     }
-    for student in &manifest.removed {
-        let is_listed = manifest.roster.is_some()
-            && !student.unmatched
-            && !manifest.unlisted.contains(&student.id);
-        let mut uploads = student
-            .attempts
-            .iter()
-            .map(|attempt| &manifest.uploads[attempt.upload]);
-        if is_listed || uploads.any(|upload| upload.is_current) {
-            let id = &student.id;
-            ignored.push(format!(
-                "{id} was removed, but is in the latest download or roster; `--reinstate {id}` undoes that"
-            ));
-        }
-    }
-    let ignored = ignored
-        .into_iter()
-        .map(|text| Attention::new(Concern::Ignored, text));
-    let warnings = manifest.roster.iter().flat_map(|roster| &roster.warnings);
-    let general = ignored.chain(warnings.map(|text| Attention::new(Concern::Roster, text)));
-    let mut list: AttentionList<'a> = general
-        .chain(notes.iter().cloned())
-        .map(|item| (item, Vec::new()))
-        .collect();
-    if manifest.platform == Platform::Classroom50 {
-        let text = "the submission times of Classroom 50 are commit dates, which students can set; `submitted_at` in \
-                    a roster replaces them";
-        list.insert(Attention::new(Concern::Time, text), Vec::new());
-    }
+
     for row in rows {
         for item in &row.attention {
             list.entry(item.clone()).or_default().push(row.student);
@@ -116,119 +66,143 @@ pub(super) fn list<'a>(
     list
 }
 
+/// Reports what concerns the class as a whole: input that had no effect, the roster's warnings, and
+/// times that cannot be trusted.
+fn review_class(manifest: &Manifest, catalog: &Catalog) -> Vec<Attention> {
+    let mut items = Vec::new();
+    if !manifest.ignored.is_empty() {
+        let text = format!(
+            "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
+            manifest.ignored.join(", ")
+        );
+        items.push(Attention::new(Concern::Ignored, text));
+    }
+
+    let has_extensions = manifest
+        .students
+        .iter()
+        .any(|student| student.extension_days > 0 || student.due.is_some());
+    if has_extensions && !has_due_date(catalog) {
+        let text = "extensions have no effect, because course.toml sets no due date";
+        items.push(Attention::new(Concern::Ignored, text));
+    }
+
+    for student in &manifest.removed {
+        if is_in_latest_input(manifest, student) {
+            let id = &student.id;
+            let text = format!(
+                "{id} was removed, but is in the latest download or roster; `--reinstate {id}` undoes that"
+            );
+            items.push(Attention::new(Concern::Ignored, text));
+        }
+    }
+
+    if let Some(roster) = &manifest.roster {
+        for warning in &roster.warnings {
+            items.push(Attention::new(Concern::Roster, warning));
+        }
+    }
+
+    if manifest.platform == Platform::Classroom50 {
+        let text = "the submission times of Classroom 50 are commit dates, which students can set; `submitted_at` in \
+                    a roster replaces them";
+        items.push(Attention::new(Concern::Time, text));
+    }
+    items
+}
+
+/// Returns whether the latest roster lists `student`, or the latest download has their work.
+fn is_in_latest_input(manifest: &Manifest, student: &Student) -> bool {
+    let is_listed =
+        manifest.roster.is_some() && !student.unmatched && !manifest.unlisted.contains(&student.id);
+    let has_current_upload = student
+        .attempts
+        .iter()
+        .any(|attempt| manifest.upload_of(attempt).is_current);
+    is_listed || has_current_upload
+}
+
+/// Reports a status other than graded or excused, with its reason.
+fn review_status(row: &Row<'_>) -> Option<Attention> {
+    let may_have_upload = row
+        .student
+        .attention
+        .iter()
+        .any(|item| item.concern == Concern::Doubtful);
+    let concern = match row.status {
+        Status::Graded | Status::Excused => return None,
+        Status::Absent if may_have_upload => return None,
+        Status::Absent => Concern::Absent,
+        Status::Provisional => Concern::Provisional,
+        Status::Empty => Concern::Empty,
+        Status::Pending => Concern::Pending,
+        Status::Awaiting => Concern::Awaiting,
+        Status::Failed => Concern::Failed,
+        Status::Conflict => Concern::Conflict,
+    };
+    Some(Attention::new(concern, &row.reason))
+}
+
 /// Reports an exercise whose work was not compiled, or may have been in another file.
 fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
-    let (id, mut findings) = (&exercise.id, exercise.findings.iter());
+    let id = &exercise.id;
     if exercise.state == State::Refused {
-        let reason = findings
-            .next()
+        let reason = exercise
+            .findings
+            .first()
             .map_or("", |finding| finding.message.text.as_str());
         return Some(Attention::new(
             Concern::Refused,
             format!("{id} was not compiled: {reason}"),
         ));
     }
-    let finding = findings
-        .find(|finding| finding.rule == MISPLACED_ENTRY && exercise.percentage < Points::FULL)?;
+
+    if exercise.percentage >= Points::FULL {
+        return None;
+    }
+    let misplaced = exercise
+        .findings
+        .iter()
+        .find(|finding| finding.rule == MISPLACED_ENTRY)?;
     Some(Attention::new(
         Concern::Ignored,
-        format!("{id}: {}", finding.message.text),
+        format!("{id}: {}", misplaced.message.text),
     ))
 }
 
-/// Reports a reason to doubt that attempt `number` is the one that should count.
-fn review_choice(marker: &Marker<'_>, student: &Student, number: usize) -> Option<Attention> {
-    let uploads = &marker.class.manifest.uploads;
-    let attempt = &student.attempts[number - 1];
-    let counted = &uploads[attempt.upload];
-    let all = (1..)
-        .zip(&student.attempts)
-        .map(|(at, other)| (at, other, &uploads[other.upload]));
-    let mut others = all.filter(|(.., upload)| upload.key != counted.key);
-    let is_unknown = |time: &Timestamp| {
-        let mut known = student
-            .attempts
-            .iter()
-            .map(|other| uploads[other.upload].found.submitted_at);
-        known.all(|known| known != Some(*time))
-    };
-    let text = match marker.choice(student) {
-        Choice::Attempt(_) => {
-            let (later, ..) = others.find(|(.., upload)| upload.download > counted.download)?;
-            format!("attempt {number} counts by your choice, although attempt {later} arrived later")
-        }
-        Choice::Rule(AttemptRule::Best) if counted.found.unexported.iter().any(is_unknown) => {
-            "the best attempt counts, but Gradescope has attempts whose files it did not export; to grade one, \
-             activate it and export again"
-                .to_owned()
-        }
-        Choice::Rule(rule) => {
-            let is_back = |(_, other, upload): &(usize, &Attempt, &Upload)| {
-                upload.is_current && !counted.is_current && attempts::order(other, attempt, uploads).is_lt()
-            };
-            let back = others.clone().find(is_back).filter(|_| rule == AttemptRule::Latest);
-            if let Some((earlier, ..)) = back {
-                format!(
-                    "the latest download has the earlier attempt {earlier}, and attempt {number} still counts; a \
-                     `[[choice]]` in adjustments.toml changes that"
-                )
-            } else {
-                others.find(|(.., upload)| !student.team.is_empty() && upload.name != counted.name)?;
-                format!(
-                    "team {} has several uploads, and the {rule} counts: attempt {number} (`{}`)",
-                    student.team,
-                    counted.label()
-                )
-            }
-        }
-    };
-    Some(Attention::new(Concern::Attempts, text))
-}
-
-/// Reports a time of attempt `number` that may give the wrong late deduction.
-fn review_time(marker: &Marker<'_>, student: &Student, number: usize) -> Option<Attention> {
-    let uploads = &marker.class.manifest.uploads;
-    let attempt = &student.attempts[number - 1];
-    let upload = &uploads[attempt.upload];
-    let mut earlier = student.attempts.iter().filter(|other| {
-        let other = &uploads[other.upload];
-        other.download < upload.download && other.key != upload.key
-    });
-    let text = match attempt.submitted_at {
-        None if upload.found.late => {
-            "late according to the LMS, but nothing is deducted without `submitted_at`"
-        }
-        _ if !has_due_date(marker) => return None,
-        None => {
-            "no submission time, so the work counts as on time; give `submitted_at` in a roster"
-        }
-        time if earlier.any(|other| other.submitted_at == time) => {
-            "the attempt that counts has the time of an earlier one; give a roster with its own time"
-        }
-        Some(_) => return None,
-    };
-    Some(Attention::new(Concern::Time, text))
+/// Reports a student's report that lacks the hidden checks, because the work is not due yet.
+fn review_withholding(card: &Scorecard) -> Option<Attention> {
+    let students_card = card.before_due.as_ref()?;
+    let time = students_card.withheld_until.as_ref()?;
+    let text = format!("the report leaves out hidden checks; run `rescore --apply` after {time}");
+    Some(Attention::new(Concern::Withheld, text))
 }
 
 /// Reports a student whose section has no due date, although others have one.
-fn review_section(marker: &Marker<'_>, student: &Student) -> Option<Attention> {
-    let (packages, rules) = (&marker.catalog.packages, &marker.catalog.rules);
-    let mut assignments = packages.keys().filter_map(|id| rules.due_assignment(id));
-    let assignment = assignments
-        .find(|it| !it.sections.is_empty() && it.section_due(&student.section).is_none())?;
-    let problem = match student.section.as_str() {
-        "" => "no `section` in the roster".to_owned(),
-        section => format!("the section `{section}` is not in course.toml"),
-    };
-    let known = Vec::from_iter(assignment.sections.keys().map(String::as_str)).join("`, `");
-    let text = format!(
-        "{problem}, so the assignment's own due date applies; its `sections` are `{known}`"
-    );
-    Some(Attention::new(Concern::Roster, text))
+fn review_section(catalog: &Catalog, student: &Student) -> Option<Attention> {
+    for id in catalog.packages.keys() {
+        let Some(assignment) = catalog.rules.due_assignment(id) else {
+            continue;
+        };
+        if assignment.sections.is_empty() || assignment.section_due(&student.section).is_some() {
+            continue;
+        }
+
+        let problem = match student.section.as_str() {
+            "" => "no `section` in the roster".to_owned(),
+            section => format!("the section `{section}` is not in course.toml"),
+        };
+        let sections: Vec<&str> = assignment.sections.keys().map(String::as_str).collect();
+        let text = format!(
+            "{problem}, so the assignment's own due date applies; its `sections` are `{}`",
+            sections.join("`, `")
+        );
+        return Some(Attention::new(Concern::Roster, text));
+    }
+    None
 }
 
-fn has_due_date(marker: &Marker<'_>) -> bool {
-    let catalog = marker.catalog;
+fn has_due_date(catalog: &Catalog) -> bool {
     catalog
         .packages
         .keys()

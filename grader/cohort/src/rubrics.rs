@@ -9,13 +9,11 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+pub(super) use super::layout::APPLIED_RUBRICS;
 use super::ledger::Ledger;
-use super::{Class, storage};
+use super::storage;
 use moulinette_course::Course;
 use moulinette_model::ids::ExerciseId;
-
-/// The folder with a copy of the rubrics, relative to the class directory.
-pub(super) const APPLIED_RUBRICS: &str = "applied-rubrics";
 
 /// The rubric files of a class, by names such as `course.toml`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,24 +30,40 @@ struct File {
 impl Rubrics {
     /// Returns the rubrics with which `course` scores `exercises`, as the successors of these.
     pub(super) fn succeed(&self, course: &Course, exercises: &[ExerciseId]) -> Self {
-        let stems = ["course", "concepts"].into_iter();
-        let names = stems.chain(exercises.iter().map(ExerciseId::as_str));
-        let file = |name: String| {
-            let text = course.text(&format!("rubrics/{name}"))?.into_owned();
-            let original = course.original_rubric(&name);
-            let replaces = (original != text).then(|| {
-                let unchanged = self.0.get(&name).filter(|file| file.text == text);
-                let earlier = unchanged.and_then(|file| file.replaces.clone());
-                earlier.unwrap_or_else(|| storage::digest(original.as_bytes()))
-            });
-            Some((name, File { text, replaces }))
-        };
-        Self(
-            names
-                .map(|stem| format!("{stem}.toml"))
-                .filter_map(file)
-                .collect(),
-        )
+        let mut names = vec!["course.toml".to_owned(), "concepts.toml".to_owned()];
+        names.extend(exercises.iter().map(|id| format!("{id}.toml")));
+
+        let mut files = BTreeMap::new();
+        for name in names {
+            let Some(text) = course.text(&format!("rubrics/{name}")) else {
+                continue;
+            };
+            let replaces = self.replaced_digest(&name, &text, &course.original_rubric(&name));
+            files.insert(
+                name,
+                File {
+                    text: text.into_owned(),
+                    replaces,
+                },
+            );
+        }
+        Self(files)
+    }
+
+    /// Returns the [`File::replaces`] of the file `name` when it has `text` and the course has `original`.
+    fn replaced_digest(&self, name: &str, text: &str, original: &str) -> Option<String> {
+        if text == original {
+            return None;
+        }
+
+        // An unchanged file keeps its digest, so that later changes to the course's show.
+        if let Some(earlier) = self.0.get(name)
+            && earlier.text == text
+            && let Some(digest) = &earlier.replaces
+        {
+            return Some(digest.clone());
+        }
+        Some(storage::digest(original.as_bytes()))
     }
 
     /// Returns the names and texts of all files.
@@ -67,8 +81,10 @@ impl Rubrics {
     /// Puts the class's own files into `course`, except where it has a replacement already.
     /// `dir` is the class directory.
     pub fn apply_own(&self, course: &mut Course, dir: &Path) {
-        for (name, file) in self.0.iter().filter(|(_, file)| file.replaces.is_some()) {
-            course.offer_rubric(name, &file.text, dir.join(APPLIED_RUBRICS).join(name));
+        for (name, file) in &self.0 {
+            if file.replaces.is_some() {
+                course.offer_rubric(name, &file.text, dir.join(APPLIED_RUBRICS).join(name));
+            }
         }
     }
 
@@ -83,30 +99,32 @@ impl Rubrics {
 
     /// Names the class's own files whose counterpart in `course` has changed, to no effect.
     pub(super) fn outdated(&self, course: &Course) -> Vec<&str> {
-        let is_outdated = |name: &str, file: &File| {
-            let differs = |digest: &String| {
-                *digest != storage::digest(course.original_rubric(name).as_bytes())
-            };
-            file.replaces.as_ref().is_some_and(differs)
-        };
-        let files = self.0.iter().filter(|(name, file)| is_outdated(name, file));
-        files.map(|(name, _)| name.as_str()).collect()
+        let mut names = Vec::new();
+        for (name, file) in &self.0 {
+            if let Some(replaced) = &file.replaces
+                && *replaced != storage::digest(course.original_rubric(name).as_bytes())
+            {
+                names.push(name.as_str());
+            }
+        }
+        names
     }
-}
 
-impl Class {
     /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has edited.
-    pub(super) fn edited_rubrics(&self) -> io::Result<Vec<(&str, String)>> {
-        let (ledger, mut edited) = (Ledger::read(&self.dir), Vec::new());
-        for (name, text) in self.manifest.rubrics.files() {
+    /// `dir` is the class directory.
+    pub(super) fn read_edits(&self, dir: &Path) -> io::Result<Vec<(&str, String)>> {
+        let ledger = Ledger::read(dir);
+
+        let mut edits = Vec::new();
+        for (name, text) in self.files() {
             let file = format!("{APPLIED_RUBRICS}/{name}");
-            if let Some(bytes) = storage::read(&self.dir.join(&file))?
+            if let Some(bytes) = storage::read(&dir.join(&file))?
                 && bytes != text.as_bytes()
                 && !ledger.is_ours(&file, &storage::digest(&bytes))
             {
-                edited.push((name, String::from_utf8_lossy(&bytes).into_owned()));
+                edits.push((name, String::from_utf8_lossy(&bytes).into_owned()));
             }
         }
-        Ok(edited)
+        Ok(edits)
     }
 }

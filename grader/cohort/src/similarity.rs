@@ -3,30 +3,50 @@
 //! This module writes only below [`SIMILARITY_FOLDER`], so it cannot change a mark.
 
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use fs_err as fs;
 
 use crate::{Class, SIMILARITY_FOLDER};
 use moulinette_course::Course;
+use moulinette_course::translation::TranslationError;
 use moulinette_model::ids::ExerciseId;
 
 mod copydetect;
 mod corpus;
 mod pages;
 
+pub use copydetect::ScriptError;
 use copydetect::{Comparison, Copydetect};
-use corpus::Corpus;
+use corpus::{Author, Corpus};
 
 /// A failure to compare a class. An earlier report is kept.
 #[derive(Debug, thiserror::Error)]
 pub enum SimilarityError {
     /// Python or copydetect is not installed.
     #[error(
-        "{0}; install it with `pipx install copydetect==0.5.0`, or name a Python that has it with `--python`"
+        "cannot run copydetect with `{}`: {error}; install it with `pipx install copydetect==0.5.0`, or name a \
+         Python that has it with `--python`",
+        python.display()
     )]
-    Missing(String),
-    /// The host or copydetect failed.
+    Missing {
+        /// The interpreter that was tried.
+        python: PathBuf,
+        /// The reason.
+        error: ScriptError,
+    },
+    /// Copydetect failed on one exercise.
+    #[error("cannot compare the submissions: copydetect failed on {exercise}: {error}")]
+    Failed {
+        /// That exercise.
+        exercise: ExerciseId,
+        /// The reason.
+        error: ScriptError,
+    },
+    /// A translation of the starter code is invalid.
+    #[error("cannot compare the submissions: {0}")]
+    Translation(#[from] TranslationError),
+    /// The host failed.
     #[error("cannot compare the submissions: {0}")]
     Host(#[from] io::Error),
 }
@@ -50,13 +70,32 @@ struct Compared {
 
 impl Compared {
     /// Returns the authors of each document that has several and is more than the starter code.
-    fn identical(&self) -> impl Iterator<Item = &[corpus::Author]> {
-        let documents = self.corpus.authors.iter().enumerate();
-        documents
-            .filter(|(number, authors)| {
-                authors.len() > 1 && !self.comparison.trivial.contains(number)
-            })
-            .map(|(_, authors)| authors.as_slice())
+    fn identical(&self) -> Vec<&[Author]> {
+        let mut groups = Vec::new();
+        for (number, authors) in self.corpus.authors.iter().enumerate() {
+            if authors.len() > 1 && !self.comparison.trivial.contains(&number) {
+                groups.push(authors.as_slice());
+            }
+        }
+        groups
+    }
+
+    /// Writes the page of each ranked pair into `folder`.
+    fn write_pairs(&self, folder: &Path) -> io::Result<()> {
+        for (rank, pair) in self.comparison.pairs.iter().enumerate() {
+            let page = pages::pair(&self.corpus, pair)?;
+            fs::write(folder.join(pages::pair_file(&self.corpus, rank)), page)?;
+        }
+        Ok(())
+    }
+
+    fn summarize(&self) -> String {
+        format!(
+            "{}: ranked pairs: {}, groups of identical sources: {}",
+            self.corpus.exercise,
+            self.comparison.pairs.len(),
+            self.identical().len()
+        )
     }
 }
 
@@ -68,45 +107,32 @@ pub fn write_report(
     options: &Options<'_>,
     progress: impl Fn(&str),
 ) -> Result<(), SimilarityError> {
+    // The report is built next to its final place, so that a failure leaves the earlier one intact.
     let scratch = tempfile::Builder::new()
         .prefix(".similarity-")
         .tempdir_in(&class.dir)?;
-    let tool = Copydetect::locate(options.python, scratch.path())?;
-    let (corpora, unread) = corpus::collect(
-        class,
-        course,
-        options.exercises,
-        &scratch.path().join("sources"),
-    )?;
-    let report = scratch.path().join("new");
-    fs::create_dir(&report)?;
+    let copydetect = Copydetect::locate(options.python, scratch.path())?;
+    let sources = scratch.path().join("sources");
+    let (corpora, unread) = corpus::collect(class, course, options.exercises, &sources)?;
+
+    let new_report = scratch.path().join("new");
+    fs::create_dir(&new_report)?;
     let mut results = Vec::new();
     for corpus in corpora {
-        let comparison = tool.compare(&corpus, options.pairs)?;
-        for (rank, pair) in comparison.pairs.iter().enumerate() {
-            fs::write(
-                report.join(pages::pair_file(&corpus, rank)),
-                pages::pair(&corpus, pair)?,
-            )?;
-        }
+        let comparison = copydetect.compare(&corpus, options.pairs)?;
         let compared = Compared { corpus, comparison };
-        let (pairs, identical) = (
-            compared.comparison.pairs.len(),
-            compared.identical().count(),
-        );
-        progress(&format!(
-            "{}: ranked pairs: {pairs}, groups of identical sources: {identical}",
-            compared.corpus.exercise
-        ));
+        compared.write_pairs(&new_report)?;
+        progress(&compared.summarize());
         results.push(compared);
     }
-    fs::write(
-        report.join("index.html"),
-        pages::index(&results, &unread, options.pairs),
-    )?;
+    let index = pages::index(&results, &unread, options.pairs);
+    fs::write(new_report.join("index.html"), index)?;
+
+    // The earlier report is deleted with the scratch directory.
     let target = class.dir.join(SIMILARITY_FOLDER);
     if target.exists() {
         fs::rename(&target, scratch.path().join("old"))?;
     }
-    Ok(fs::rename(report, target)?)
+    fs::rename(new_report, target)?;
+    Ok(())
 }

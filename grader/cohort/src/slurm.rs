@@ -5,7 +5,7 @@
 
 use std::ffi::OsString;
 use std::io;
-use std::path::Path;
+use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
@@ -42,6 +42,36 @@ pub struct Slurm<'a> {
     pub notify: &'a dyn Fn(&str),
 }
 
+/// A failure to grade with Slurm.
+#[derive(Debug, thiserror::Error)]
+enum SlurmError {
+    #[error("cannot run `{program}`: {error}; `--engine slurm` needs a login node of a cluster")]
+    CannotRun { program: String, error: io::Error },
+    #[error("`{program}` failed: {stderr}")]
+    Failed { program: String, stderr: String },
+    #[error("Slurm tasks keep failing for {uploads} uploads (logs: `{}/slurm`)", dir.display())]
+    KeepsFailing { uploads: usize, dir: PathBuf },
+    #[error("{TASKS} has no task {0}")]
+    NoSuchTask(usize),
+}
+
+/// Callers treat these like any other failure of the host.
+impl From<SlurmError> for io::Error {
+    fn from(error: SlurmError) -> Self {
+        Self::other(error)
+    }
+}
+
+/// The grading of one class, which may take several arrays.
+struct Job<'a> {
+    class: &'a Class,
+    uploads: &'a [&'a Upload],
+    /// The class directory as an absolute path, for the compute nodes.
+    dir: PathBuf,
+    /// The name of all its arrays.
+    name: String,
+}
+
 impl Slurm<'_> {
     /// Submits arrays until all `uploads` have a mark. SIGINT and SIGTERM cancel the tasks.
     ///
@@ -51,138 +81,141 @@ impl Slurm<'_> {
     pub fn grade(&self, class: &Class, uploads: &[&Upload]) -> io::Result<()> {
         let dir = fs::canonicalize(&class.dir)?;
         // The name lets a later run find the tasks of one that was killed.
-        let name = format!(
-            "moulinette-{:.12}",
-            blake3::hash(dir.as_os_str().as_encoded_bytes()).to_hex()
-        );
-        let result = self.resubmit(class, uploads, &dir, &name);
-        if signals::received().is_some()
-            && let Err(error) = run(Command::new("scancel").args(selection(&name)))
-        {
-            (self.notify)(&format!(
-                "the tasks named {name} may still be running: {error}"
-            ));
+        let digest = blake3::hash(dir.as_os_str().as_encoded_bytes());
+        let name = format!("moulinette-{:.12}", digest.to_hex());
+        let job = Job {
+            class,
+            uploads,
+            dir,
+            name,
+        };
+
+        let result = self.submit_until_graded(&job);
+        if signals::received().is_some() {
+            self.cancel(&job.name);
         }
         result
     }
 
-    fn resubmit(
-        &self,
-        class: &Class,
-        uploads: &[&Upload],
-        dir: &Path,
-        name: &str,
-    ) -> io::Result<()> {
-        let mut missing = uploads.to_vec();
-        if is_queued(name)? {
-            (self.notify)("waiting for the Slurm tasks of an earlier run");
-            self.follow(class, uploads, name)?;
-            missing.retain(|upload| class.completion(upload) < Completion::Final);
-        }
-        let mut fruitless = 0;
-        while !missing.is_empty() {
-            let count = missing.len();
-            if fruitless == MAX_FRUITLESS_ARRAYS {
-                return Err(io::Error::other(format!(
-                    "Slurm tasks keep failing for {count} uploads (logs: `{}/slurm`)",
-                    dir.display()
-                )));
-            }
-            let job = self.submit(class, &missing, dir, name)?;
+    fn cancel(&self, name: &str) {
+        let mut scancel = Command::new("scancel");
+        scancel.args(selection(name));
+        if let Err(error) = run(&mut scancel) {
             (self.notify)(&format!(
-                "submitted Slurm job {} for {count} of {} uploads",
-                job.trim(),
-                uploads.len()
+                "the tasks named {name} may still be running: {error}"
             ));
-            self.follow(class, uploads, name)?;
-            missing.retain(|upload| class.completion(upload) < Completion::Provisional);
-            fruitless = if missing.len() < count {
-                0
+        }
+    }
+
+    /// Waits for the tasks of an earlier run, then submits one array after another for the uploads that
+    /// still have no mark. Gives up after [`MAX_FRUITLESS_ARRAYS`] in a row that bring no new one.
+    fn submit_until_graded(&self, job: &Job<'_>) -> io::Result<()> {
+        let mut remaining = job.uploads.to_vec();
+        if is_queued(&job.name)? {
+            (self.notify)("waiting for the Slurm tasks of an earlier run");
+            self.wait_for_tasks(job)?;
+            remaining.retain(|upload| job.class.completion(upload) < Completion::Final);
+        }
+
+        let mut fruitless_arrays = 0;
+        while !remaining.is_empty() {
+            let submitted = remaining.len();
+            if fruitless_arrays == MAX_FRUITLESS_ARRAYS {
+                return Err(SlurmError::KeepsFailing {
+                    uploads: submitted,
+                    dir: job.dir.clone(),
+                }
+                .into());
+            }
+
+            let id = self.submit_array(job, &remaining)?;
+            let total = job.uploads.len();
+            (self.notify)(&format!(
+                "submitted Slurm job {id} for {submitted} of {total} uploads"
+            ));
+            self.wait_for_tasks(job)?;
+
+            // A provisional mark is a mark, so this run does not try it again.
+            remaining.retain(|upload| job.class.completion(upload) < Completion::Provisional);
+            if remaining.len() < submitted {
+                fruitless_arrays = 0;
             } else {
-                fruitless + 1
-            };
+                fruitless_arrays += 1;
+            }
         }
         Ok(())
     }
 
-    fn submit(
-        &self,
-        class: &Class,
-        uploads: &[&Upload],
-        dir: &Path,
-        name: &str,
-    ) -> io::Result<String> {
-        let count = self.tasks.min(uploads.len());
-        let share = |task| {
-            uploads
-                .iter()
-                .skip(task)
-                .step_by(count)
-                .map(|upload| &upload.key)
-                .collect()
-        };
-        let tasks: Vec<Vec<&String>> = (0..count).map(share).collect();
-        class.write(TASKS, &serde_json::to_vec(&tasks)?)?;
-        class.write(SCRIPT, SCRIPT_TEXT.as_bytes())?;
+    /// Deals `uploads` to the tasks of a new array, submits it, and returns Slurm's ID for it.
+    fn submit_array(&self, job: &Job<'_>, uploads: &[&Upload]) -> io::Result<String> {
+        let task_count = self.tasks.min(uploads.len());
+        let mut keys_by_task = vec![Vec::new(); task_count];
+        for (index, upload) in uploads.iter().enumerate() {
+            keys_by_task[index % task_count].push(&upload.key);
+        }
+        job.class
+            .write(TASKS, &serde_json::to_vec(&keys_by_task)?)?;
+        job.class.write(SCRIPT, SCRIPT_TEXT.as_bytes())?;
+
         let mut sbatch = Command::new("sbatch");
         // A requeued task would wait two minutes and lose its log. Login nodes have low limits.
-        sbatch.args([
-            "--no-requeue",
-            "--propagate=NONE",
-            "--export=ALL",
-            "--output=%A_%a.log",
-        ]);
-        sbatch
-            .arg(format!("--cpus-per-task={}", self.cpus))
-            .args(self.options);
-        sbatch.args([
-            "--parsable",
-            "--job-name",
-            name,
-            &format!("--array=0-{}", count - 1),
-        ]);
-        run(sbatch
-            .arg("--chdir")
-            .arg(dir.join("slurm"))
-            .arg(dir.join(SCRIPT))
-            .args(&self.command))
+        sbatch.args(["--no-requeue", "--propagate=NONE"]);
+        sbatch.args(["--export=ALL", "--output=%A_%a.log"]);
+        sbatch.arg(format!("--cpus-per-task={}", self.cpus));
+
+        // The user's options may override those above, but not those below.
+        sbatch.args(self.options);
+        sbatch.args(["--parsable", "--job-name", &job.name]);
+        sbatch.arg(format!("--array=0-{}", task_count - 1));
+        sbatch.arg("--chdir").arg(job.dir.join("slurm"));
+        sbatch.arg(job.dir.join(SCRIPT)).args(&self.command);
+
+        Ok(run(&mut sbatch)?.trim().to_owned())
     }
 
-    /// Waits until no task is pending or running.
-    fn follow(&self, class: &Class, uploads: &[&Upload], name: &str) -> io::Result<()> {
-        let (started, mut answered) = (Instant::now(), Instant::now());
+    /// Waits until no task is pending or running, and reports the progress meanwhile. Fails if the
+    /// controller gives no answer for [`MAX_OUTAGE`].
+    fn wait_for_tasks(&self, job: &Job<'_>) -> io::Result<()> {
+        let started = Instant::now();
+        let mut last_answer = started;
         loop {
             // Long jobs are polled less often, to spare a shared controller.
-            signals::sleep(
-                (started.elapsed() / 20).clamp(Duration::from_secs(1), Duration::from_secs(30)),
-            )?;
-            let queued = is_queued(name);
-            let stored = uploads
-                .iter()
-                .filter(|upload| class.dir.join(class.results_path(upload)).exists());
-            (self.progress)(stored.count());
+            let pause =
+                (started.elapsed() / 20).clamp(Duration::from_secs(1), Duration::from_secs(30));
+            signals::sleep(pause)?;
+
+            let queued = is_queued(&job.name);
+            (self.progress)(job.count_stored_results());
             match queued {
                 Ok(false) => return Ok(()),
-                Ok(true) => answered = Instant::now(),
-                Err(error) if answered.elapsed() > MAX_OUTAGE => return Err(error),
+                Ok(true) => last_answer = Instant::now(),
+                Err(error) if last_answer.elapsed() > MAX_OUTAGE => return Err(error.into()),
                 Err(error) => tracing::debug!("{error}"),
             }
         }
     }
 }
 
+impl Job<'_> {
+    fn count_stored_results(&self) -> usize {
+        let class = self.class;
+        self.uploads
+            .iter()
+            .filter(|upload| class.dir.join(class.results_path(upload)).exists())
+            .count()
+    }
+}
+
 impl Class {
     /// Returns the uploads of one task of the current array.
     pub fn task_uploads(&self, task: usize) -> io::Result<Vec<&Upload>> {
-        let tasks: Vec<Vec<String>> = serde_json::from_slice(&fs::read(self.dir.join(TASKS))?)?;
-        let keys = tasks
-            .get(task)
-            .ok_or_else(|| io::Error::other(format!("{TASKS} has no task {task}")))?;
-        Ok(self
-            .uploads()
-            .into_iter()
-            .filter(|upload| keys.contains(&upload.key))
-            .collect())
+        let json = fs::read(self.dir.join(TASKS))?;
+        let keys_by_task: Vec<Vec<String>> = serde_json::from_slice(&json)?;
+        let keys = keys_by_task.get(task).ok_or(SlurmError::NoSuchTask(task))?;
+
+        let mut uploads = self.uploads();
+        uploads.retain(|upload| keys.contains(&upload.key));
+        Ok(uploads)
     }
 }
 
@@ -194,34 +227,35 @@ fn selection(name: &str) -> [String; 2] {
     ]
 }
 
-fn is_queued(name: &str) -> io::Result<bool> {
+/// Returns whether this user has a pending or running task called `name`.
+fn is_queued(name: &str) -> Result<bool, SlurmError> {
     let mut squeue = Command::new("squeue");
+    squeue.args(["--all", "--noheader", "--format=%i"]);
+    squeue.args(selection(name));
+
     // A user's default filters would hide tasks or list finished ones.
-    for (variable, _) in
-        std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"SQUEUE_"))
-    {
-        squeue.env_remove(variable);
+    for (variable, _) in std::env::vars_os() {
+        if variable.as_encoded_bytes().starts_with(b"SQUEUE_") {
+            squeue.env_remove(variable);
+        }
     }
-    Ok(!run(squeue
-        .args(["--all", "--noheader", "--format=%i"])
-        .args(selection(name)))?
-    .trim()
-    .is_empty())
+
+    let task_ids = run(&mut squeue)?;
+    Ok(!task_ids.trim().is_empty())
 }
 
-fn run(command: &mut Command) -> io::Result<String> {
+/// Runs one of Slurm's programs, and returns its standard output.
+fn run(command: &mut Command) -> Result<String, SlurmError> {
     tracing::debug!("running {command:?}");
     let program = command.get_program().display().to_string();
-    let output = command.output().map_err(|error| {
-        io::Error::other(format!(
-            "cannot run `{program}`: {error}; `--engine slurm` needs a login node of a cluster"
-        ))
-    })?;
+    let output = match command.output() {
+        Ok(output) => output,
+        Err(error) => return Err(SlurmError::CannotRun { program, error }),
+    };
+
     if !output.status.success() {
-        return Err(io::Error::other(format!(
-            "`{program}` failed: {}",
-            String::from_utf8_lossy(&output.stderr).trim()
-        )));
+        let stderr = String::from_utf8_lossy(&output.stderr).trim().to_owned();
+        return Err(SlurmError::Failed { program, stderr });
     }
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }

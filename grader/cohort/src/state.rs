@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::changes::Change;
+use super::change::Change;
 use super::rubrics::Rubrics;
 use super::storage::Format;
-use super::{Platform, Roster, Status, Student, StudentId, Upload};
+use super::{Attempt, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
 use moulinette_model::ids::ExerciseId;
@@ -114,15 +114,32 @@ pub struct Settings {
 }
 
 impl Manifest {
-    /// Sets each student's `upload` and `submitted_at` to those of the attempt that counts.
+    /// Returns the students, and then the removed ones.
+    pub(super) fn everyone(&self) -> impl Iterator<Item = &Student> {
+        self.students.iter().chain(&self.removed)
+    }
+
+    /// Returns the upload that `attempt` refers to.
+    pub(super) fn upload_of(&self, attempt: &Attempt) -> &Upload {
+        &self.uploads[attempt.upload]
+    }
+
+    /// Sets each student's `upload` and `submitted_at` to those of the attempt that counts: the one of
+    /// the recorded mark, or else the last.
     pub(super) fn select_attempts(&mut self) {
         for student in self.students.iter_mut().chain(&mut self.removed) {
             let recorded = self
                 .marks
                 .get(&student.id)
                 .and_then(|outcome| outcome.attempt);
-            let counted = recorded.and_then(|number| student.attempts.get(number.checked_sub(1)?));
-            if let Some(attempt) = counted.or(student.attempts.last()) {
+            let counted = match recorded {
+                Some(number) if (1..=student.attempts.len()).contains(&number) => {
+                    Some(student.attempt(number))
+                }
+                _ => student.attempts.last(),
+            };
+
+            if let Some(&attempt) = counted {
                 student.upload = Some(self.uploads[attempt.upload].clone());
                 student.submitted_at = attempt.submitted_at;
             }
@@ -133,13 +150,15 @@ impl Manifest {
 impl Settings {
     /// Returns the settings with which `grader` grades the exercises of `catalog`.
     pub fn of(grader: &Grader, catalog: &Catalog) -> Self {
-        let packages = catalog.packages.iter();
+        let mut exercises = BTreeMap::new();
+        for (id, package) in &catalog.packages {
+            exercises.insert(id.clone(), package.key.clone());
+        }
+
         let toolchain = grader.env.toolchain.version().lines().next();
         Self {
             seed: grader.options.seed,
-            exercises: packages
-                .map(|(id, package)| (id.clone(), package.key.clone()))
-                .collect(),
+            exercises,
             grader: format!("{:.16}-{}", grader.env.engine_digest, grader.env.kit.key()),
             toolchain: toolchain.unwrap_or_default().to_owned(),
         }
@@ -147,23 +166,26 @@ impl Settings {
 
     /// Names the first setting that differs from `other`, without revealing a seed.
     pub fn difference(&self, other: &Self) -> Option<String> {
-        let changed = self
-            .exercises
-            .keys()
-            .find(|id| self.exercises.get(*id) != other.exercises.get(*id));
         if self.seed != other.seed {
-            Some("the seed".to_owned())
-        } else if !self.exercises.keys().eq(other.exercises.keys()) {
-            Some("the selection of exercises".to_owned())
-        } else if let Some(id) = changed {
-            Some(format!("the course version (the checks of {id})"))
-        } else if self.toolchain != other.toolchain {
-            Some(format!(
+            return Some("the seed".to_owned());
+        }
+        if !self.exercises.keys().eq(other.exercises.keys()) {
+            return Some("the selection of exercises".to_owned());
+        }
+        for (id, digest) in &self.exercises {
+            if *digest != other.exercises[id] {
+                return Some(format!("the course version (the checks of {id})"));
+            }
+        }
+        if self.toolchain != other.toolchain {
+            return Some(format!(
                 "the compiler ({} and {})",
                 self.toolchain, other.toolchain
-            ))
-        } else {
-            (self.grader != other.grader).then(|| "the version of moulinette".to_owned())
+            ));
         }
+        if self.grader != other.grader {
+            return Some("the version of moulinette".to_owned());
+        }
+        None
     }
 }

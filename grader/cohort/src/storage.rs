@@ -23,38 +23,48 @@ pub enum Format {
     V2,
 }
 
-/// Replaces a file atomically, creating its folders. It is on disk when this returns.
-pub(super) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    replace(path, bytes, true)
+/// Whether a write waits for the disk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Durability {
+    /// The file survives a power cut once it is written.
+    Synced,
+    /// A power cut may lose or damage the file.
+    Unsynced,
 }
 
-/// Like [`write()`], but waits for the disk only if `is_synced`.
-pub(super) fn replace(path: &Path, bytes: &[u8], is_synced: bool) -> io::Result<()> {
-    let write = || {
-        let folder = path.parent().unwrap_or(Path::new("."));
-        create_folder(folder)?;
-        let mut file = tempfile::Builder::new()
-            .prefix(TEMPORARY)
-            .tempfile_in(folder)?;
-        file.write_all(bytes)?;
-        if is_synced {
-            file.as_file().sync_all()?;
-        }
-        #[cfg(test)]
-        super::model_test::count_operation()?;
-        file.persist(path)?;
-        if is_synced {
-            sync_folder(folder)
-        } else {
-            Ok(())
-        }
-    };
-    write().map_err(|error| {
-        io::Error::new(
-            error.kind(),
-            format!("cannot write `{}`: {error}", path.display()),
-        )
+/// Replaces a file atomically, creating its folders. It is on disk when this returns.
+pub(super) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    replace(path, bytes, Durability::Synced)
+}
+
+/// Like [`write()`], but need not wait for the disk.
+pub(super) fn replace(path: &Path, bytes: &[u8], durability: Durability) -> io::Result<()> {
+    write_and_rename(path, bytes, durability).map_err(|error| {
+        let message = format!("cannot write `{}`: {error}", path.display());
+        io::Error::new(error.kind(), message)
     })
+}
+
+/// Writes a temporary file next to `path` and renames it, so that nobody ever sees half a file.
+fn write_and_rename(path: &Path, bytes: &[u8], durability: Durability) -> io::Result<()> {
+    let folder = path.parent().unwrap_or(Path::new("."));
+    create_folder(folder)?;
+
+    let mut file = tempfile::Builder::new()
+        .prefix(TEMPORARY)
+        .tempfile_in(folder)?;
+    file.write_all(bytes)?;
+    if durability == Durability::Synced {
+        file.as_file().sync_all()?;
+    }
+
+    #[cfg(test)]
+    super::model_test::count_operation()?;
+    file.persist(path)?;
+    if durability == Durability::Synced {
+        sync_folder(folder)?;
+    }
+    Ok(())
 }
 
 /// Removes a file, if it exists.
@@ -73,47 +83,64 @@ pub(super) fn keep_copy(dir: &Path, relative: &str) -> io::Result<String> {
     let mut number = 1;
     loop {
         let target = format!("{KEPT}/{number}/{relative}");
-        match read(&dir.join(&target))? {
-            Some(other) if other != bytes => number += 1,
-            _ => return write(&dir.join(&target), &bytes).map(|()| target),
+        let is_taken = read(&dir.join(&target))?.is_some_and(|other| other != bytes);
+        if !is_taken {
+            write(&dir.join(&target), &bytes)?;
+            return Ok(target);
         }
+        number += 1;
     }
 }
 
 /// Reads a file. Only a file that does not exist gives `None`.
 pub(super) fn read(path: &Path) -> io::Result<Option<Vec<u8>>> {
     match fs::read(path) {
+        Ok(bytes) => Ok(Some(bytes)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        bytes => bytes.map(Some),
+        Err(error) => Err(error),
     }
 }
 
-/// Reads a JSON file that has a [`Format`]. `remedy` says what to do if it is damaged.
+/// Reads a JSON file that has a [`Format`], if it exists. `remedy` says what to do if it is damaged.
 pub(super) fn read_json<T: DeserializeOwned>(
     path: &Path,
     remedy: &str,
 ) -> Result<Option<T>, CohortError> {
+    let bytes = match read(path) {
+        Ok(Some(bytes)) => bytes,
+        Ok(None) => return Ok(None),
+        Err(error) => return Err(CohortError::Stored(format!("{error}; {remedy}"))),
+    };
+
+    let error = match serde_json::from_slice(&bytes) {
+        Ok(contents) => return Ok(Some(contents)),
+        Err(error) => error,
+    };
+    let problem = match foreign_format(&bytes) {
+        Some(format) => format!(
+            "has a format that this version cannot read ({format}); use the version of moulinette that wrote it"
+        ),
+        None => format!("is damaged ({error}); {remedy}"),
+    };
+    Err(CohortError::Stored(format!(
+        "`{}` {problem}",
+        path.display()
+    )))
+}
+
+/// Names the format of a file that is well-formed JSON, but was not written in our [`Format`].
+fn foreign_format(bytes: &[u8]) -> Option<String> {
     #[derive(Deserialize)]
     struct Header {
         format: Option<String>,
     }
 
-    let Some(bytes) =
-        read(path).map_err(|error| CohortError::Stored(format!("{error}; {remedy}")))?
-    else {
-        return Ok(None);
+    let header: Header = serde_json::from_slice(bytes).ok()?;
+    let Some(format) = header.format else {
+        return Some("none is given".to_owned());
     };
-    serde_json::from_slice(&bytes).map(Some).map_err(|error| {
-        let is_ours = |format: &str| serde_json::from_value::<Format>(format.into()).is_ok();
-        let problem = match serde_json::from_slice(&bytes) {
-            Ok(Header { format }) if !format.as_deref().is_some_and(is_ours) => format!(
-                "has a format that this version cannot read ({}); use the version of moulinette that wrote it",
-                format.as_deref().unwrap_or("none is given")
-            ),
-            _ => format!("is damaged ({error}); {remedy}"),
-        };
-        CohortError::Stored(format!("`{}` {problem}", path.display()))
-    })
+    let is_ours = serde_json::from_value::<Format>(format.as_str().into()).is_ok();
+    if is_ours { None } else { Some(format) }
 }
 
 /// Returns the digest that names or identifies `bytes` in a class directory.
@@ -121,29 +148,29 @@ pub(super) fn digest(bytes: &[u8]) -> String {
     blake3::hash(bytes).to_hex()[..32].to_owned()
 }
 
+/// Creates `folder` and its missing ancestors, one at a time, so that each new name is made durable.
 fn create_folder(folder: &Path) -> io::Result<()> {
     if folder.is_dir() {
         return Ok(());
     }
-    let parent = folder
-        .parent()
-        .filter(|parent| !parent.as_os_str().is_empty());
-    parent.map_or(Ok(()), create_folder)?;
+
+    let parent = match folder.parent() {
+        Some(parent) if !parent.as_os_str().is_empty() => {
+            create_folder(parent)?;
+            parent
+        }
+        _ => Path::new("."),
+    };
     fs::create_dir_all(folder)?;
-    sync_folder(parent.unwrap_or(Path::new(".")))
+    sync_folder(parent)
 }
 
 /// Makes new names durable. Some network file systems cannot sync a folder.
 fn sync_folder(folder: &Path) -> io::Result<()> {
+    use io::ErrorKind::{InvalidInput, Unsupported};
+
     match std::fs::File::open(folder)?.sync_all() {
-        Err(error)
-            if matches!(
-                error.kind(),
-                io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported
-            ) =>
-        {
-            Ok(())
-        }
+        Err(error) if matches!(error.kind(), InvalidInput | Unsupported) => Ok(()),
         result => result,
     }
 }

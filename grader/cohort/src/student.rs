@@ -92,13 +92,51 @@ pub struct Student {
 }
 
 impl Student {
-    /// Returns the due date of `exercise` in the student's section, with any extension.
+    /// Returns the name followed by the ID, or the ID alone if the name adds nothing.
+    pub fn label(&self) -> String {
+        if self.name.is_empty() || self.name == self.id.as_str() {
+            self.id.to_string()
+        } else {
+            format!("{} ({})", self.name, self.id)
+        }
+    }
+
+    /// Returns the path of the instructor's scorecard, relative to the class directory.
+    pub fn scorecard_path(&self) -> String {
+        format!("scorecards/{}.json", self.id)
+    }
+
+    /// Returns the path of the student's report, relative to the class directory.
+    pub fn report_path(&self) -> String {
+        format!("reports/{}.html", self.id)
+    }
+
+    /// Returns the name, or the ID if the name is unknown.
+    pub(super) fn name_or_id(&self) -> &str {
+        if self.name.is_empty() {
+            self.id.as_str()
+        } else {
+            &self.name
+        }
+    }
+
+    /// Returns the attempt with this `number`, from 1. Panics if there is none.
+    pub(super) fn attempt(&self, number: usize) -> &Attempt {
+        &self.attempts[number - 1]
+    }
+
+    /// Returns the due date of `exercise` in the student's section, with any extension. A personal due
+    /// date counts only if it is later.
     pub(super) fn due_date(&self, rules: &CourseRules, exercise: &ExerciseId) -> Option<Timestamp> {
-        let due = rules
-            .section_due(&self.section, exercise)?
-            .to_zoned(rules.time_zone.clone());
-        let extended = due.saturating_add(Span::new().days(i64::from(self.extension_days)));
-        Some(extended.timestamp()).max(self.due)
+        let section_due = rules.section_due(&self.section, exercise)?;
+        let local_due = section_due.to_zoned(rules.time_zone.clone());
+        let extension = Span::new().days(i64::from(self.extension_days));
+        let extended = local_due.saturating_add(extension).timestamp();
+
+        match self.due {
+            Some(personal) => Some(extended.max(personal)),
+            None => Some(extended),
+        }
     }
 }
 
@@ -152,11 +190,13 @@ impl Upload {
 
     /// Returns whether `other` is the same upload, seen in another download.
     pub(super) fn is_same(&self, other: &Self) -> bool {
-        let (ours, theirs) = (&self.found, &other.found);
-        (&self.name, &self.key, &ours.authors, ours.submitted_at)
-            == (&other.name, &other.key, &theirs.authors, theirs.submitted_at)
-            // Only Canvas's numbers are the same in every download.
-            && (ours.platform != Platform::Canvas || ours.sequence == theirs.sequence)
+        let has_same_contents = self.name == other.name && self.key == other.key;
+        let has_same_origin = self.found.authors == other.found.authors
+            && self.found.submitted_at == other.found.submitted_at;
+        // Only Canvas's numbers are the same in every download.
+        let has_other_number =
+            self.found.platform == Platform::Canvas && self.found.sequence != other.found.sequence;
+        has_same_contents && has_same_origin && !has_other_number
     }
 }
 

@@ -6,37 +6,42 @@ use crate::{Attempt, StudentId};
 const HEADER: &str = "id,team,attempt,ex00/design (max 20),ex00/design comment\n";
 
 fn students() -> Vec<Student> {
-    let student = |(id, team): (&str, &str)| Student {
-        id: StudentId::new(id),
-        team: team.to_owned(),
-        attempts: vec![Attempt::of(0)],
-        ..Student::default()
-    };
-    [
+    let mut students = Vec::new();
+    for (id, team) in [
         ("007", ""),
         ("ada", "none"),
         ("bob", "=red"),
         ("cy", "=red"),
-    ]
-    .map(student)
-    .into()
+    ] {
+        students.push(Student {
+            id: StudentId::new(id),
+            team: team.to_owned(),
+            attempts: vec![Attempt::of(0)],
+            ..Student::default()
+        });
+    }
+    students
 }
 
-fn parse(text: &str, criteria: &[&str]) -> Result<HandSheet, Vec<String>> {
-    let manual = |id: &&str| Manual {
-        exercise: "ex00".parse().unwrap(),
-        id: (*id).to_owned().try_into().unwrap(),
-        maximum: Points::from_hundredths(2000),
-    };
-    sheet::parse(
-        text,
-        criteria.iter().map(manual).collect(),
-        &Vec::from_iter(&students()),
-    )
+/// Parses a sheet for these criteria of `ex00`, each of 20 points. Fails with the messages.
+fn parse(text: &str, criterion_ids: &[&str]) -> Result<HandSheet, Vec<String>> {
+    let mut criteria = Vec::new();
+    for id in criterion_ids {
+        criteria.push(Manual {
+            exercise: "ex00".parse().unwrap(),
+            id: id.parse().unwrap(),
+            maximum: Points::from_hundredths(2000),
+        });
+    }
+
+    let students = students();
+    parse::parse(text, criteria, &Vec::from_iter(&students))
+        .map_err(|problems| problems.iter().map(Problem::to_string).collect())
 }
 
-fn extend(text: &str, criteria: &[&str]) -> String {
-    sheet::extend(text, &parse(text, criteria).unwrap(), &students()).unwrap()
+fn extend(text: &str, criterion_ids: &[&str]) -> String {
+    let parsed = parse(text, criterion_ids).unwrap();
+    super::extend(text, &parsed, &students()).unwrap()
 }
 
 #[test]
@@ -59,15 +64,17 @@ fn extending_keeps_every_cell_and_the_dialect() {
         longer.strip_prefix(text),
         Some("\r\n;;ada;;\r\n;;;'=red;\r\n")
     );
+
     let wider = extend(&longer, &["design", "essay"]);
     assert!(
         wider.contains("(max 20);ex00/essay (max 20);ex00/essay comment\r\nme;"),
         "{wider}"
     );
-    let cell = (
-        Some(Points::from_hundredths(1250)),
-        "Clear;\n\"short\"".to_owned(),
-    );
+
+    let cell = Cells {
+        points: Some(Points::from_hundredths(1250)),
+        comment: "Clear;\n\"short\"".to_owned(),
+    };
     assert_eq!(
         parse(&wider, &["design"]).unwrap().lines["007"].cells,
         [cell]
@@ -100,6 +107,7 @@ fn bad_cells_are_reported_with_row_and_column() {
             "{text}"
         );
     }
+
     for (rows, start) in [
         (
             "adam,,,1,",

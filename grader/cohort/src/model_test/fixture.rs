@@ -16,7 +16,7 @@ use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::listing::{Listed, Listing, TargetKind};
 use moulinette_engine::grade::{ExerciseRun, Grading};
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scorecard::ExerciseDigests;
 use moulinette_model::verdict::Verdict;
 use moulinette_score::testing::{check_id, exercise_id, record, session};
@@ -42,14 +42,13 @@ pub static COURSE: LazyLock<Course> = LazyLock::new(|| {
     for (name, text) in rubric_files(Policy::COURSE) {
         fixture.write(&format!("rubrics/{name}"), &text);
     }
-    let (mut course, id) = (
-        Course::read(
-            fixture.0.path(),
-            moulinette_course::embedded::Blob::default(),
-        )
-        .unwrap(),
-        exercise_id("ex"),
-    );
+
+    let mut course = Course::read(
+        fixture.0.path(),
+        moulinette_course::embedded::Blob::default(),
+    )
+    .unwrap();
+    let id = exercise_id("ex");
     let mut listing = Package::unlisted(&course, &id).unwrap().suite.listing;
     listing.programs.push(Listed {
         kind: TargetKind::Test,
@@ -142,17 +141,18 @@ impl Fixture {
         let text = self.read("class/grades.csv");
         let mut reader = csv::Reader::from_reader(text.as_bytes());
         let headings = reader.headers().unwrap().clone();
-        let line = |line: csv::Result<csv::StringRecord>| {
-            let line = line.unwrap();
-            let cell = |name: &&str| {
-                &line[headings
-                    .iter()
-                    .position(|heading| heading == *name)
-                    .unwrap()]
-            };
-            Vec::from_iter(names.iter().map(cell)).join(" ")
-        };
-        reader.records().map(line).collect()
+
+        let mut lines = Vec::new();
+        for record in reader.records() {
+            let record = record.unwrap();
+            let mut cells = Vec::new();
+            for name in names {
+                let column = headings.iter().position(|heading| heading == *name);
+                cells.push(&record[column.unwrap()]);
+            }
+            lines.push(cells.join(" "));
+        }
+        lines
     }
 
     pub fn grades(&self) -> Vec<String> {
@@ -161,71 +161,71 @@ impl Fixture {
 
     /// Returns the marks of a state of the history, like [`Self::grades`].
     pub fn recorded(&self, number: u32) -> Vec<String> {
-        let marks = history::read(&self.path("class"), number)
-            .unwrap()
-            .marks
-            .into_iter();
-        let line = |(id, outcome): (_, crate::Outcome)| {
-            let mark = serde_json::to_value(outcome.marks).unwrap()["overall"].as_f64();
-            format!(
-                "{id} {}",
-                mark.map(|mark| format!("{mark:.2}")).unwrap_or_default()
-            )
-        };
-        marks.map(line).collect()
+        let state = history::read(&self.path("class"), number).unwrap();
+
+        let mut lines = Vec::new();
+        for (id, outcome) in state.marks {
+            let marks = serde_json::to_value(outcome.marks).unwrap();
+            lines.push(match marks["overall"].as_f64() {
+                Some(mark) => format!("{id} {mark:.2}"),
+                None => format!("{id} "),
+            });
+        }
+        lines
     }
 
     /// Asserts that exactly the students with a mark have a report, and a scorecard of their work.
     pub fn check_reports(&self, marks: &Marks) {
         for id in STUDENTS {
+            let mark = marks.get(id).copied().flatten();
+            let has_report = self.path(&format!("class/reports/{id}.html")).exists();
+            assert_eq!(has_report, mark.is_some(), "{id}");
+
             let card = self.read(&format!("class/scorecards/{id}.json"));
-            let work = marks
-                .get(id)
-                .copied()
-                .flatten()
-                .map(|(_, work)| format!("\"work {work}\""));
-            assert_eq!(
-                self.path(&format!("class/reports/{id}.html")).exists(),
-                work.is_some(),
-                "{id}"
-            );
-            assert!(
-                work.as_ref()
-                    .map_or(card.is_empty(), |work| card.contains(work)),
-                "{id} should have {work:?}"
-            );
+            match mark {
+                Some((_, work)) => assert!(
+                    card.contains(&format!("\"work {work}\"")),
+                    "{id} should have work {work}"
+                ),
+                None => assert!(card.is_empty(), "{id} should have no scorecard"),
+            }
         }
     }
 
-    pub fn damage(&self, student: &str, deletes: bool) {
+    /// Deletes or empties the results of the upload that counts for the student `id`.
+    pub fn damage(&self, id: &str, deletes: bool) {
         let class = Class::open(&self.path("class")).unwrap();
-        let student = &class.manifest.students[class.manifest.position(student, "").unwrap()];
-        let path = class
-            .dir
-            .join(class.results_path(student.upload.as_ref().unwrap()));
+        let student = &class.manifest.students[class.manifest.position(id, "").unwrap()];
+        let upload = student.upload.as_ref().unwrap();
+
+        let path = class.dir.join(class.results_path(upload));
         if deletes {
-            fs::remove_file(path)
+            fs::remove_file(path).unwrap();
         } else {
-            fs::write(path, "")
+            fs::write(path, "").unwrap();
         }
-        .unwrap();
     }
 
-    /// Runs `command`, and kills it after `fuse` file operations. Also returns what it announced.
+    /// Runs `command`, and kills it after `kill_after` file operations. Also returns what it announced.
     ///
     /// The work that `verdicts` names passes these checks instead of its own.
     pub fn run(
         &self,
         command: &Command,
         verdicts: &BTreeMap<u32, u8>,
-        fuse: Option<usize>,
+        kill_after: Option<usize>,
     ) -> (Result<(), CohortError>, String) {
-        let parts = (1..=2).filter(|_| command.name == "merge");
-        let parts = Vec::from_iter(parts.map(|index| self.grade_part(command, index)));
+        let parts = if command.name == "merge" {
+            vec![self.grade_part(command, 1), self.grade_part(command, 2)]
+        } else {
+            Vec::new()
+        };
+
         let mut announced = String::new();
-        OPERATIONS_LEFT.set(fuse);
+        OPERATIONS_LEFT.set(kill_after);
         let result = self.update(command, &parts, verdicts, &mut announced);
         OPERATIONS_LEFT.set(None);
+
         if self.revision() > 0 && self.read("own file was written").is_empty() {
             self.write(OWN_FILE, "Example");
             self.write("own file was written", "yes");
@@ -246,16 +246,19 @@ impl Fixture {
         };
         update.confirmed = command.confirm;
         update.merge(parts)?;
-        let catalog = prepare(
-            &mut update,
-            command,
-            command.policy.filter(|_| parts.is_empty()),
-            parts,
-        )?;
+
+        // In a merge, the command's rubrics are those of the parts.
+        let policy = if parts.is_empty() {
+            command.policy
+        } else {
+            None
+        };
+        let catalog = prepare(&mut update, command, policy, parts)?;
         if command.name == "cohort" {
             update.save()?;
             grade(&update.class, None, verdicts)?;
         }
+
         let announce = |text: &str| {
             announced.push_str(text);
             Ok(())
@@ -267,10 +270,11 @@ impl Fixture {
         let dir = self.path(&format!("part-{index}"));
         let _ = fs::remove_dir_all(&dir);
         let mut update = Update::begin(&dir, || {}).unwrap();
-        let policy = command
-            .second_policy
-            .filter(|_| index == 2)
-            .or(command.policy);
+        let policy = match command.second_policy {
+            Some(second) if index == 2 => Some(second),
+            _ => command.policy,
+        };
+
         let command = Command {
             name: "cohort",
             ..command.clone()
@@ -294,43 +298,58 @@ fn prepare(
     parts: &[Class],
 ) -> Result<Arc<Catalog>, CohortError> {
     let mut course = COURSE.clone();
-    let own = command.course.clone().map(|text| ("course.toml", text));
-    for (name, text) in own
-        .into_iter()
-        .chain(policy.into_iter().flat_map(rubric_files))
-    {
-        course.offer_rubric(name, &text, Path::new("edited").join(name));
+    if let Some(text) = &command.course {
+        course.offer_rubric("course.toml", text, Path::new("edited").join("course.toml"));
     }
+    if let Some(policy) = policy {
+        for (name, text) in rubric_files(policy) {
+            course.offer_rubric(name, &text, Path::new("edited").join(name));
+        }
+    }
+
     let course = update.apply_rubrics(course, parts)?;
     let mut catalog = read_catalog(&course);
     if let Some(name) = command.assignment {
         Arc::make_mut(&mut catalog).rules.selected_assignment = Some(name.to_owned());
     }
+
     if command.name == "cohort" {
-        let packages = catalog.packages.iter();
-        update.set_settings(Settings {
-            exercises: packages
-                .map(|(id, package)| (id.clone(), package.key.clone()))
-                .collect(),
-            ..Settings::default()
-        })?;
-        let download =
-            (!command.handed.is_empty()).then(|| copy_in(&update.class, &command.handed));
-        let roster = command
-            .roster
-            .clone()
-            .or_else(|| command.has_roster.then(|| roster(&command.handed)));
-        let roster = roster.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
-        update.class.manifest.take_in(download.transpose()?, roster);
-        let regrade = command.regrade.map(|(student, _)| student.to_owned());
-        update.class.discard_results(regrade.as_slice())?;
+        take_in(update, command, &catalog)?;
     }
-    let [remove, reinstate] = [command.remove, command.reinstate].map(|id| id.map(str::to_owned));
+    let remove = command.remove.map(str::to_owned);
+    let reinstate = command.reinstate.map(str::to_owned);
     update
         .class
         .manifest
         .enrol(remove.as_slice(), reinstate.as_slice())?;
-    update.prepare(&course, &catalog).map(|()| catalog)
+
+    update.prepare(&course, &catalog)?;
+    Ok(catalog)
+}
+
+/// Gives the class the settings, the download and the roster of a `cohort` command.
+fn take_in(update: &mut Update, command: &Command, catalog: &Catalog) -> Result<(), CohortError> {
+    let mut settings = Settings::default();
+    for (id, package) in &catalog.packages {
+        settings.exercises.insert(id.clone(), package.key.clone());
+    }
+    update.set_settings(settings)?;
+
+    let download = if command.handed.is_empty() {
+        None
+    } else {
+        Some(copy_in(&update.class, &command.handed)?)
+    };
+    let roster_text = match &command.roster {
+        Some(text) => Some(text.clone()),
+        None if command.has_roster => Some(roster(&command.handed)),
+        None => None,
+    };
+    let roster = roster_text.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
+    update.class.manifest.take_in(download, roster);
+
+    let regrade = command.regrade.map(|(student, _)| student.to_owned());
+    update.class.discard_results(regrade.as_slice())
 }
 
 pub fn read_catalog(course: &Course) -> Arc<Catalog> {
@@ -350,6 +369,7 @@ pub fn rubric_files(policy: Policy) -> [(&'static str, String); 2] {
          [late]\ngrace_minutes = 0\npercent_per_day = 10\nmax_days = 99\nfloor = 50\n{}",
         due.unwrap_or_default()
     );
+
     let mut exercise = "exercise = 'ex'\n".to_owned();
     for (points, [first, second]) in [
         (policy.points, ["a", "b"]),
@@ -360,12 +380,10 @@ pub fn rubric_files(policy: Policy) -> [(&'static str, String); 2] {
         );
     }
     exercise += "[void]\n";
-    for (check, _) in ["a", "c"]
-        .iter()
-        .zip(policy.voids)
-        .filter(|(_, is_void)| *is_void)
-    {
-        exercise += &format!("'spec/{check}' = 'Unclear'\n");
+    for (check, is_void) in ["a", "c"].iter().zip(policy.voids) {
+        if is_void {
+            exercise += &format!("'spec/{check}' = 'Unclear'\n");
+        }
     }
     [("course.toml", course), ("ex.toml", exercise)]
 }
@@ -414,6 +432,22 @@ fn copy_in(class: &Class, handed: &[Handed]) -> Result<Download, CohortError> {
     Ok(download)
 }
 
+/// Returns a record for each check, from the bits of [`Work::passes`].
+fn records(passes: u8) -> Vec<CheckRecord> {
+    let mut records = Vec::new();
+    for (bit, name) in CHECKS.iter().enumerate() {
+        let verdict = if passes >> bit & 1 == 1 {
+            Verdict::Passed
+        } else if passes >> CHECKS.len() == 1 {
+            Verdict::Inconclusive
+        } else {
+            Verdict::Failed
+        };
+        records.push(record(&check_id(&format!("spec/{name}")), verdict));
+    }
+    records
+}
+
 /// Reads each verdict from the stored copy of the upload.
 fn grade(
     class: &Class,
@@ -431,25 +465,16 @@ fn grade(
         else {
             unreachable!("each upload has the exercise");
         };
-        let (work, passes) = sources.manifest.as_ref().unwrap().split_once(' ').unwrap();
-        let passes = verdicts
-            .get(&work.parse().unwrap())
-            .copied()
-            .unwrap_or_else(|| passes.parse().unwrap());
-        let checks = CHECKS.iter().enumerate().map(|(bit, name)| {
-            let verdict = if passes >> bit & 1 == 1 {
-                Verdict::Passed
-            } else if passes >> CHECKS.len() == 1 {
-                Verdict::Inconclusive
-            } else {
-                Verdict::Failed
-            };
-            record(&check_id(&format!("spec/{name}")), verdict)
-        });
+        let (work, own_passes) = sources.manifest.as_ref().unwrap().split_once(' ').unwrap();
+        let passes = match verdicts.get(&work.parse().unwrap()) {
+            Some(&passes) => passes,
+            None => own_passes.parse().unwrap(),
+        };
+
         let run = ExerciseRun {
             folder: String::new(),
             results: RunResults::Graded {
-                checks: checks.collect(),
+                checks: records(passes),
                 findings: Vec::new(),
             },
             digests: ExerciseDigests {

@@ -89,23 +89,26 @@ impl Policy {
 
 impl Decisions {
     pub fn text(&self) -> String {
-        let adjustments = self.adjustments.iter().map(|(id, adjustment)| {
+        let mut text = String::new();
+        for (id, adjustment) in &self.adjustments {
             let change = match adjustment {
                 Adjustment::Mark(mark) => format!("mark = {mark}"),
                 Adjustment::Points(points) => format!("points = -{points}"),
             };
-            format!("[[adjustment]]\nstudent = '{id}'\n{change}\nreason = 'Example'\n")
-        });
-        let choices = self.choices.iter();
-        let choices = choices
-            .map(|(id, number)| format!("[[choice]]\nstudent = '{id}'\nattempt = {number}\n"));
-        adjustments.chain(choices).collect()
+            text += &format!("[[adjustment]]\nstudent = '{id}'\n{change}\nreason = 'Example'\n");
+        }
+        for (id, number) in &self.choices {
+            text += &format!("[[choice]]\nstudent = '{id}'\nattempt = {number}\n");
+        }
+        text
     }
 }
 
 impl State {
     fn settings(&self) -> BTreeMap<String, String> {
-        let (policy, decisions) = (self.policy, &self.decisions);
+        let policy = self.policy;
+        let decisions = &self.decisions;
+
         let mut settings = BTreeMap::from([
             ("points".to_owned(), policy.points.to_string()),
             ("first void".to_owned(), policy.voids[0].to_string()),
@@ -169,12 +172,14 @@ impl Model {
         } else {
             next.change(command)?;
         }
-        let (old, new) = (self.state.settings(), next.state.settings());
-        for (name, value) in new.into_iter().filter(|(name, value)| old[name] != *value) {
-            if self.earlier.contains(&(name.clone(), value))
-                && !command.confirm
-                && command.restore.is_none()
-            {
+
+        let old = self.state.settings();
+        let may_undo = command.confirm || command.restore.is_some();
+        for (name, value) in next.state.settings() {
+            if old[&name] == value {
+                continue;
+            }
+            if self.earlier.contains(&(name.clone(), value)) && !may_undo {
                 return None;
             }
             next.earlier.insert((name.clone(), old[&name].clone()));
@@ -186,71 +191,89 @@ impl Model {
     pub fn record(&mut self, number: u32) -> BTreeSet<&'static str> {
         let students = self.state.enrolled.difference(&self.state.removed);
         let marks: Marks = students.map(|&id| (id, self.mark(id))).collect();
-        let shown =
-            |marks: &Marks, id: &str| marks.get(id).copied().flatten().map(|(mark, _)| mark);
-        let moved = STUDENTS
-            .into_iter()
-            .filter(|id| shown(&marks, id) != shown(&self.marks, id));
-        let moved = moved.collect();
+
+        let mut moved = BTreeSet::from(STUDENTS);
+        moved.retain(|id| mark_in(&marks, id) != mark_in(&self.marks, id));
+
         self.history
             .insert(number, (self.state.clone(), marks.clone()));
-        (self.marks, self.is_unfinished) = (marks, false);
+        self.marks = marks;
+        self.is_unfinished = false;
         moved
     }
 
+    /// Applies any command but a restore. Returns `None` if it must be refused.
     fn change(&mut self, command: &Command) -> Option<()> {
-        let mut policy = command.policy.unwrap_or(self.state.policy);
-        if command.name == "merge" {
-            // A file of the parts that equals the course's does not replace the class's own.
-            let (parts, own, course) = (
-                command.policy.unwrap_or(Policy::COURSE),
-                self.state.policy,
-                Policy::COURSE,
-            );
-            if command.second_policy.is_some_and(|second| second != parts) && !command.confirm {
-                return None;
-            }
-            if (parts.points, parts.voids) == (course.points, course.voids) {
-                (policy.points, policy.voids) = (own.points, own.voids);
-            }
-            if (parts.due, parts.best) == (course.due, course.best) {
-                (policy.due, policy.best) = (own.due, own.best);
-            }
-        }
-        self.state.policy = policy;
-        for handed in &command.handed {
-            let (Handed::Upload(owner, work) | Handed::Listed(owner, work)) = *handed;
-            let is_upload = matches!(handed, Handed::Upload(..));
-            let members = STUDENTS.map(|id| {
-                (self.owner(id) == owner && (is_upload || self.has_roster)).then_some(id)
-            });
-            self.state.enrolled.extend(members.into_iter().flatten());
-            let attempts = self.state.attempts.entry(owner).or_default();
-            if is_upload && attempts.iter().all(|known| known.id != work.id) {
-                attempts.push(work);
-            }
+        self.state.policy = if command.name == "merge" {
+            self.merged_policy(command)?
+        } else {
+            command.policy.unwrap_or(self.state.policy)
+        };
+
+        for &handed in &command.handed {
+            self.receive(handed);
         }
         if let Some((student, flipped)) = command.regrade {
             let owner = self.owner(student);
-            self.state
-                .attempts
-                .get_mut(owner)?
-                .iter_mut()
-                .for_each(|work| work.passes ^= flipped);
+            for work in self.state.attempts.get_mut(owner)? {
+                work.passes ^= flipped;
+            }
         }
-        self.state.removed.extend(command.remove);
-        self.state
-            .removed
-            .retain(|id| Some(*id) != command.reinstate);
+
+        if let Some(id) = command.remove {
+            self.state.removed.insert(id);
+        }
+        if let Some(id) = command.reinstate {
+            self.state.removed.remove(id);
+        }
+
         for (id, adjustment) in &self.file.adjustments {
-            if self.state.decisions.adjustments.get(id) != Some(adjustment) {
-                self.state
-                    .adjusted
-                    .insert(id, self.marks[id].expect("it is written for a mark").1);
+            let is_new = self.state.decisions.adjustments.get(id) != Some(adjustment);
+            if is_new {
+                let (_, work) = self.marks[id].expect("it is written for a mark");
+                self.state.adjusted.insert(id, work);
             }
         }
         self.state.decisions = self.file.clone();
         Some(())
+    }
+
+    /// Returns the rubrics after a merge, or `None` if the parts disagree without confirmation.
+    fn merged_policy(&self, command: &Command) -> Option<Policy> {
+        let course = Policy::COURSE;
+        let own = self.state.policy;
+        let parts = command.policy.unwrap_or(course);
+        if command.second_policy.is_some_and(|second| second != parts) && !command.confirm {
+            return None;
+        }
+
+        // A file of the parts that equals the course's does not replace the class's own.
+        let mut merged = parts;
+        if parts.points == course.points && parts.voids == course.voids {
+            merged.points = own.points;
+            merged.voids = own.voids;
+        }
+        if parts.due == course.due && parts.best == course.best {
+            merged.due = own.due;
+            merged.best = own.best;
+        }
+        Some(merged)
+    }
+
+    /// Enrols the students whom `handed` makes known, and adds an upload that is new.
+    fn receive(&mut self, handed: Handed) {
+        let (Handed::Upload(owner, work) | Handed::Listed(owner, work)) = handed;
+        let is_upload = matches!(handed, Handed::Upload(..));
+        for id in STUDENTS {
+            if self.owner(id) == owner && (is_upload || self.has_roster) {
+                self.state.enrolled.insert(id);
+            }
+        }
+
+        let attempts = self.state.attempts.entry(owner).or_default();
+        if is_upload && attempts.iter().all(|known| known.id != work.id) {
+            attempts.push(work);
+        }
     }
 
     fn owner<'a>(&self, student: &'a str) -> &'a str {
@@ -276,22 +299,24 @@ impl Model {
 
     fn score(&self, student: &str, work: Work) -> u32 {
         let policy = self.state.policy;
-        let criterion = |at: usize, points: u32| {
-            let [first, second] =
-                [0, 1].map(|check| u32::from(work.passes >> (2 * at + check) & 1));
-            if policy.voids[at] {
-                points * second
+        let mut earned = 0;
+        for (criterion, points) in [policy.points, 100 - policy.points].into_iter().enumerate() {
+            let first = u32::from(work.passes >> (2 * criterion) & 1);
+            let second = u32::from(work.passes >> (2 * criterion + 1) & 1);
+            if policy.voids[criterion] {
+                earned += points * second;
             } else {
-                points * (first + second) / 2
+                earned += points * (first + second) / 2;
             }
+        }
+
+        // Only a roster gives submission times.
+        let days_late = match policy.due {
+            Some(due) if self.has_roster => work.day().saturating_sub(due),
+            _ => 0,
         };
-        let days = policy
-            .due
-            .filter(|_| self.has_roster)
-            .map_or(0, |due| work.day().saturating_sub(due));
-        let mark = (criterion(0, policy.points) + criterion(1, 100 - policy.points))
-            * (10 - days.min(5))
-            / 10;
+        let mark = earned * (10 - days_late.min(5)) / 10;
+
         match self.state.decisions.adjustments.get(student) {
             Some(Adjustment::Mark(manual)) if self.state.adjusted[student] == work.id => *manual,
             Some(Adjustment::Points(points)) => mark.saturating_sub(*points),
@@ -300,11 +325,19 @@ impl Model {
     }
 }
 
+fn mark_in(marks: &Marks, student: &str) -> Option<u32> {
+    let (mark, _) = (*marks.get(student)?)?;
+    Some(mark)
+}
+
 /// Returns the marks as the lines `ID MARK`, with two decimals.
 pub fn describe(marks: &Marks) -> Vec<String> {
-    let line = |(id, mark): (&&str, &Option<(u32, u32)>)| match mark {
-        Some((mark, _)) => format!("{id} {mark}.00"),
-        None => format!("{id} "),
-    };
-    marks.iter().map(line).collect()
+    let mut lines = Vec::new();
+    for (id, mark) in marks {
+        lines.push(match mark {
+            Some((mark, _)) => format!("{id} {mark}.00"),
+            None => format!("{id} "),
+        });
+    }
+    lines
 }

@@ -65,6 +65,7 @@ fn a_newer_worksheet_does_not_make_a_stored_upload_late() {
     let fixture = Fixture::new();
     fixture.succeed(&cohort(&[("7", GOOD)], &worksheet("Friday, 1")));
     assert_eq!(fixture.summary(), ["7 100.00 1"]);
+
     fixture.succeed(&cohort(&[("7", GOOD)], &worksheet("Sunday, 3")));
     assert_eq!(fixture.summary(), ["7 100.00 1 time"]);
 }
@@ -86,6 +87,7 @@ fn an_id_does_not_pass_to_another_person() {
             .fail(&roster("id,name\n1,Ada Renamed", false))
             .contains("--confirm")
     );
+
     fixture.succeed(&roster("id,name\n1,Ada Renamed", true));
 }
 
@@ -115,6 +117,7 @@ fn earlier_work_counts_again_only_with_a_later_time() {
         announced.contains("attempt 3 counts, days late 1 -> 2"),
         "{announced}"
     );
+
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(1)));
     assert_eq!(fixture.summary(), ["ada 80.00 3"]);
 }
@@ -125,6 +128,7 @@ fn a_roster_dates_only_the_uploads_that_it_describes() {
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
     fixture.succeed(&cohort(&[("bob", GOOD)], &(on_day(4) + "\nbob,2027-01-01")));
     assert_eq!(fixture.summary()[0], "ada 90.00 1 time");
+
     fixture.succeed(&cohort(&[], &on_day(4)));
     assert_eq!(fixture.summary()[0], "ada 70.00 1");
     assert!(
@@ -132,6 +136,7 @@ fn a_roster_dates_only_the_uploads_that_it_describes() {
             .fail(&cohort(&[("ada", GOOD)], &on_day(2)))
             .contains("submitted_at of attempt 1")
     );
+
     // Without a new roster, a resubmission is at least as late as the attempt before it.
     fixture.succeed(&cohort(&[("ada", POOR)], ""));
     assert_eq!(fixture.summary()[0], "ada 28.00 2 time");
@@ -150,6 +155,7 @@ fn dropping_an_extension_needs_confirmation() {
             .fail(&stale)
             .contains("roster: ada extension_days: 2 -> none")
     );
+
     stale.confirm = true;
     assert!(
         fixture
@@ -166,6 +172,7 @@ fn a_corrected_roster_matches_stored_uploads() {
         "id,upload\nada,\nbbo,other",
     ));
     assert_eq!(fixture.grades(), ["ada ", "bbo 40.00", "misc 100.00"]);
+
     let announced = fixture.succeed(&cohort(&[], "id,upload\nada,misc\nbob,other"));
     assert_eq!(fixture.grades(), ["ada 100.00", "bob 40.00"]);
     assert!(
@@ -212,6 +219,7 @@ fn a_team_with_unordered_uploads_has_no_mark_until_one_is_chosen() {
         "id,team\nada,red\nbob,red",
     ));
     assert_eq!(fixture.summary(), ["ada   conflict", "bob   conflict"]);
+
     fixture.write(
         "class/adjustments.toml",
         "[[choice]]\nteam = 'red'\nattempt = 1",
@@ -222,10 +230,8 @@ fn a_team_with_unordered_uploads_has_no_mark_until_one_is_chosen() {
 
 #[test]
 fn the_later_upload_of_a_team_counts_for_all_members() {
-    let (fixture, roster) = (
-        Fixture::new(),
-        "id,team,submitted_at\nada,red,2027-01-02 12:00\nbob,red,2027-01-01 12:00",
-    );
+    let fixture = Fixture::new();
+    let roster = "id,team,submitted_at\nada,red,2027-01-02 12:00\nbob,red,2027-01-01 12:00";
     fixture.succeed(&cohort(&[("ada", GOOD), ("bob", POOR)], roster));
     assert_eq!(
         fixture.summary(),
@@ -235,14 +241,13 @@ fn the_later_upload_of_a_team_counts_for_all_members() {
 
 #[test]
 fn a_manual_mark_that_meets_a_newer_upload_is_reported() {
-    let (fixture, manual) = (
-        Fixture::new(),
-        "[[adjustment]]\nstudent = 'ada'\nmark = 55\nreason = 'Example'\n",
-    );
+    let fixture = Fixture::new();
+    let manual = "[[adjustment]]\nstudent = 'ada'\nmark = 55\nreason = 'Example'\n";
     fixture.succeed(&cohort(&[("ada", POOR)], &on_day(1)));
     fixture.write("class/adjustments.toml", manual);
     fixture.succeed(&cohort(&[("ada", GOOD)], &on_day(2)));
     assert_eq!(fixture.summary(), ["ada 90.00 2 adjustment"]);
+
     for (attempt, expected) in [(1, "ada 90.00 2"), (2, "ada 55.00 2")] {
         fixture.write(
             "class/adjustments.toml",
@@ -258,9 +263,9 @@ fn edits_to_outputs_are_applied_or_kept() {
     let fixture = Fixture::new();
     fixture.succeed(&cohort(&[("ada", POOR)], ""));
     let edited = ["grades.csv", "reports/ada.html", "reports/bob.html"];
-    edited
-        .iter()
-        .for_each(|file| fixture.write(&format!("class/{file}"), "Mine"));
+    for file in edited {
+        fixture.write(&format!("class/{file}"), "Mine");
+    }
     let rubric = fixture.read("class/applied-rubrics/ex.toml");
     fixture.write(
         "class/applied-rubrics/ex.toml",
@@ -311,16 +316,15 @@ fn a_lost_manifest_is_an_error_until_it_is_restored() {
 
 #[test]
 fn a_provisional_mark_is_a_range_until_a_run_decides_it() {
-    let (fixture, open) = (
-        Fixture::new(),
-        Work {
-            id: 3,
-            passes: 0b1_0011,
-        },
-    );
+    let fixture = Fixture::new();
+    let open = Work {
+        id: 3,
+        passes: 0b1_0011,
+    };
     fixture.succeed(&cohort(&[("ada", open)], &on_day(1)));
     let columns = ["mark", "mark_at_most", "passed", "attention"];
     assert_eq!(fixture.columns(&columns), ["40.00 100.00  provisional"]);
+
     let page = fixture.read("class/index.html");
     assert!(page.contains("40.00–100.00*") && page.contains("Undecided"));
 

@@ -3,6 +3,7 @@
 use std::ffi::OsStr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use std::process::ExitStatus;
 use std::{env, io};
 
 use serde::Deserialize;
@@ -33,6 +34,23 @@ pub(super) struct Side {
     pub passages: Vec<Range<usize>>,
 }
 
+/// A failure to run `compare.py`.
+#[derive(Debug, thiserror::Error)]
+pub enum ScriptError {
+    /// Python did not start, or was interrupted.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// The script failed. The last line of its standard error names Python's exception.
+    #[error("{last_line}")]
+    Exception {
+        /// That line.
+        last_line: String,
+    },
+    /// The script failed without a message.
+    #[error("{0}")]
+    Silent(ExitStatus),
+}
+
 pub(super) struct Copydetect {
     python: PathBuf,
     script: PathBuf,
@@ -41,60 +59,77 @@ pub(super) struct Copydetect {
 impl Copydetect {
     /// Writes the script into `scratch`, and checks that it can import copydetect.
     pub fn locate(python: Option<&Path>, scratch: &Path) -> Result<Self, SimilarityError> {
-        let tool = Self {
-            python: python.map_or_else(default_python, Path::to_owned),
-            // With `python -c`, modules would be imported from the working directory.
-            script: scratch.join("compare.py"),
+        let python = match python {
+            Some(python) => python.to_owned(),
+            None => default_python(),
         };
-        fs_err::write(&tool.script, include_str!("compare.py"))?;
+        // With `python -c`, modules would be imported from the working directory.
+        let script = scratch.join("compare.py");
+        fs_err::write(&script, include_str!("compare.py"))?;
+
+        let tool = Self { python, script };
         match tool.run(&[]) {
             Ok(_) => Ok(tool),
-            Err(error) => Err(SimilarityError::Missing(format!(
-                "cannot run copydetect with `{}`: {error}",
-                tool.python.display()
-            ))),
+            Err(error) => Err(SimilarityError::Missing {
+                python: tool.python,
+                error,
+            }),
         }
     }
 
-    pub fn compare(&self, corpus: &Corpus, pairs: u16) -> io::Result<Comparison> {
-        let (count, pairs) = (corpus.authors.len().to_string(), pairs.to_string());
-        let output = self
-            .run(&[corpus.folder.as_ref(), count.as_ref(), pairs.as_ref()])
-            .map_err(|error| {
-                io::Error::other(format!("copydetect failed on {}: {error}", corpus.exercise))
+    /// Finds the most similar pairs of documents in `corpus`, up to `max_pairs` of them.
+    pub fn compare(&self, corpus: &Corpus, max_pairs: u16) -> Result<Comparison, SimilarityError> {
+        let documents = corpus.authors.len().to_string();
+        let pairs = max_pairs.to_string();
+        let json = self
+            .run(&[corpus.folder.as_ref(), documents.as_ref(), pairs.as_ref()])
+            .map_err(|error| SimilarityError::Failed {
+                exercise: corpus.exercise.clone(),
+                error,
             })?;
-        Ok(serde_json::from_slice(&output)?)
+
+        let comparison = serde_json::from_slice(&json).map_err(io::Error::from)?;
+        Ok(comparison)
     }
 
-    fn run(&self, args: &[&OsStr]) -> io::Result<Vec<u8>> {
+    /// Runs the script and returns its standard output. A signal kills it.
+    fn run(&self, args: &[&OsStr]) -> Result<Vec<u8>, ScriptError> {
         let mut command = Command::new(&self.python);
+        command.arg(&self.script).args(args).kill_on_drop(true);
         // Fingerprints use Python's `hash`, which is random by default.
-        command
-            .arg(&self.script)
-            .args(args)
-            .env("PYTHONHASHSEED", "0");
-        let finished = async { command.kill_on_drop(true).output().await };
-        let output = scheduler::block_on(signals::token().run_until_cancelled(finished));
-        let output = output.ok_or(io::ErrorKind::Interrupted)??;
+        command.env("PYTHONHASHSEED", "0");
+
+        // Tokio must start the process inside its runtime.
+        let run = async { command.output().await };
+        let Some(finished) = scheduler::block_on(signals::token().run_until_cancelled(run)) else {
+            return Err(ScriptError::Io(io::ErrorKind::Interrupted.into()));
+        };
+        let output = finished?;
         if output.status.success() {
             return Ok(output.stdout);
         }
-        let reason = String::from_utf8_lossy(&output.stderr)
-            .lines()
-            .last()
-            .map(str::to_owned);
-        Err(io::Error::other(
-            reason.unwrap_or_else(|| output.status.to_string()),
-        ))
+
+        match String::from_utf8_lossy(&output.stderr).lines().last() {
+            Some(line) => Err(ScriptError::Exception {
+                last_line: line.to_owned(),
+            }),
+            None => Err(ScriptError::Silent(output.status)),
+        }
     }
 }
 
 /// Returns the interpreter next to the `copydetect` program, where pipx and virtual environments
 /// put it, or else `python3`.
 fn default_python() -> PathBuf {
-    env::split_paths(&env::var_os("PATH").unwrap_or_default())
-        .filter_map(|folder| folder.join("copydetect").canonicalize().ok())
-        .map(|program| program.with_file_name("python3"))
-        .find(|python| python.is_file())
-        .unwrap_or_else(|| "python3".into())
+    let search_path = env::var_os("PATH").unwrap_or_default();
+    for folder in env::split_paths(&search_path) {
+        let Ok(program) = folder.join("copydetect").canonicalize() else {
+            continue;
+        };
+        let python = program.with_file_name("python3");
+        if python.is_file() {
+            return python;
+        }
+    }
+    PathBuf::from("python3")
 }

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 
 use fs_err as fs;
 
-use crate::Class;
-use moulinette_course::translation::Translation;
+use super::SimilarityError;
+use crate::{Class, Student, Upload};
+use moulinette_course::translation::{Translation, TranslationError};
 use moulinette_course::{Course, hash_file};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
@@ -29,12 +30,13 @@ pub(super) struct Corpus {
     pub folder: PathBuf,
     /// The authors of each document.
     pub authors: Vec<Vec<Author>>,
+    /// The number of each document, by its [`digest`].
     numbers: HashMap<blake3::Hash, usize>,
 }
 
 impl Corpus {
-    /// Creates a corpus with the starter code and the reference.
-    fn new(course: &Course, exercise: &ExerciseId, parent: &Path) -> io::Result<Self> {
+    /// Creates a corpus in a new folder below `parent`, with the starter code and the reference.
+    fn new(course: &Course, exercise: &ExerciseId, parent: &Path) -> Result<Self, SimilarityError> {
         let mut corpus = Self {
             exercise: exercise.clone(),
             folder: parent.join(exercise.as_str()),
@@ -42,49 +44,41 @@ impl Corpus {
             numbers: HashMap::new(),
         };
         fs::create_dir_all(&corpus.folder)?;
-        let original = library(course.texts(&format!("templates/{exercise}")));
-        let mut starter = original.clone();
-        for language in Language::ALL {
-            let translation =
-                Translation::read(course, exercise.as_str(), language).map_err(io::Error::other)?;
-            let mut translated = translation.apply_all(original.clone());
-            translated.retain(|path, text| original[path] != *text);
-            starter.extend(
-                translated
-                    .into_iter()
-                    .map(|(path, text)| (format!("{language}/{path}"), text)),
-            );
-        }
+
         // Students often paste the public tests into their library. Nothing in the starter is ever
         // shown, but the reference is, so its tests must stay out of it: they may be secret.
-        let (mut reference, mut tests) = (
-            course.texts(&format!("reference/{exercise}")),
-            Document::new(),
-        );
-        tests.extend(reference.extract_if(.., |path, _| !path.starts_with("src/")));
-        tests.retain(|path, _| path.starts_with("tests/") && path.ends_with(".rs"));
-        let spec = format!("exercises/{exercise}/spec.rs");
-        tests.extend(course.text(&spec).map(|text| (spec, text.into_owned())));
-        starter.extend(tests);
-        fs::write(
-            corpus.folder.join("starter.json"),
-            serde_json::to_vec(&starter)?,
-        )?;
+        let mut starter = read_starter(course, exercise)?;
+        let mut reference = Document::new();
+        for (path, text) in course.texts(&format!("reference/{exercise}")) {
+            if path.starts_with("src/") {
+                reference.insert(path, text);
+            } else if path.starts_with("tests/") && path.ends_with(".rs") {
+                starter.insert(path, text);
+            }
+        }
+        let spec_path = format!("exercises/{exercise}/spec.rs");
+        if let Some(spec) = course.text(&spec_path) {
+            starter.insert(spec_path, spec.into_owned());
+        }
+
+        write(&corpus.folder.join("starter.json"), &starter)?;
         corpus.add(Author::Reference, reference)?;
         Ok(corpus)
     }
 
+    /// Adds the library among `files` as a document, or only adds `author` if the corpus has it.
     fn add(&mut self, author: Author, files: Document) -> io::Result<()> {
         let document = library(files);
-        let number = *self
-            .numbers
-            .entry(digest(&document))
-            .or_insert(self.authors.len());
-        if number == self.authors.len() {
-            fs::write(self.path(number), serde_json::to_vec(&document)?)?;
-            self.authors.push(Vec::new());
+        let digest = digest(&document);
+        if let Some(&known) = self.numbers.get(&digest) {
+            self.authors[known].push(author);
+            return Ok(());
         }
-        self.authors[number].push(author);
+
+        let number = self.authors.len();
+        write(&self.path(number), &document)?;
+        self.numbers.insert(digest, number);
+        self.authors.push(vec![author]);
         Ok(())
     }
 
@@ -97,6 +91,28 @@ impl Corpus {
     }
 }
 
+fn write(path: &Path, document: &Document) -> io::Result<()> {
+    fs::write(path, serde_json::to_vec(document)?)
+}
+
+/// Returns the library of an exercise's starter, with each translated file under a path such as
+/// `fr/src/lib.rs`.
+fn read_starter(course: &Course, exercise: &ExerciseId) -> Result<Document, TranslationError> {
+    let original = library(course.texts(&format!("templates/{exercise}")));
+
+    let mut starter = original.clone();
+    for language in Language::ALL {
+        let translation = Translation::read(course, exercise.as_str(), language)?;
+        for (path, text) in translation.apply_all(original.clone()) {
+            if original[&path] != text {
+                starter.insert(format!("{language}/{path}"), text);
+            }
+        }
+    }
+    Ok(starter)
+}
+
+/// Keeps the Rust files other than tests and the build script.
 fn library(mut files: Document) -> Document {
     files.retain(|path, _| {
         path.ends_with(".rs") && path != "build.rs" && !path.starts_with("tests/")
@@ -108,6 +124,7 @@ fn library(mut files: Document) -> Document {
 fn digest(document: &Document) -> blake3::Hash {
     let mut texts: Vec<&String> = document.values().collect();
     texts.sort();
+
     let mut hasher = blake3::Hasher::new();
     for text in texts {
         hash_file(&mut hasher, "", text.as_bytes());
@@ -121,33 +138,14 @@ pub(super) fn collect(
     course: &Course,
     exercises: &[ExerciseId],
     folder: &Path,
-) -> io::Result<(Vec<Corpus>, Vec<Author>)> {
-    let corpora = exercises.iter().map(|id| Corpus::new(course, id, folder));
-    let mut corpora = corpora.collect::<io::Result<Vec<_>>>()?;
-    let mut uploads = BTreeMap::new();
-    for student in &class.manifest.students {
-        let Some(upload) = &student.upload else {
-            continue;
-        };
-        // Some platforms give each member of a team a copy of the upload.
-        let owner = if student.team.is_empty() {
-            &upload.name
-        } else {
-            &student.team
-        };
-        let (_, names) = uploads
-            .entry((owner, &upload.key))
-            .or_insert((upload, Vec::new()));
-        names.push(
-            if student.name.is_empty() || student.name == student.id.as_str() {
-                student.id.to_string()
-            } else {
-                format!("{} ({})", student.name, student.id)
-            },
-        );
+) -> Result<(Vec<Corpus>, Vec<Author>), SimilarityError> {
+    let mut corpora = Vec::new();
+    for exercise in exercises {
+        corpora.push(Corpus::new(course, exercise, folder)?);
     }
+
     let mut unread = Vec::new();
-    for (upload, names) in uploads.into_values() {
+    for (upload, names) in counted_uploads(&class.manifest.students) {
         let author = Author::Upload(names.join(" + "));
         let Some(mut sources) = class.sources(upload) else {
             unread.push(author);
@@ -160,4 +158,26 @@ pub(super) fn collect(
         }
     }
     Ok((corpora, unread))
+}
+
+/// Returns each upload that counts, once, with the names of the students for whom it counts.
+fn counted_uploads(students: &[Student]) -> Vec<(&Upload, Vec<String>)> {
+    let mut uploads = BTreeMap::new();
+    for student in students {
+        let Some(upload) = &student.upload else {
+            continue;
+        };
+
+        // Some platforms give each member of a team a copy of the upload.
+        let owner = if student.team.is_empty() {
+            &upload.name
+        } else {
+            &student.team
+        };
+        let (_, names) = uploads
+            .entry((owner, &upload.key))
+            .or_insert((upload, Vec::new()));
+        names.push(student.label());
+    }
+    uploads.into_values().collect()
 }

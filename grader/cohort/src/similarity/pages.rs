@@ -11,7 +11,11 @@ use moulinette_report::class::layout::{column, document, share, text};
 
 /// The number of authors named for one side of a pair.
 const NAMED: usize = 3;
+/// The limit with which [`names`] lists every author.
+const ALL: usize = usize::MAX;
 
+/// Renders the front page. `unread` are the uploads that could not be compared, and `limit` is the
+/// maximum number of pairs per exercise.
 pub(super) fn index(results: &[Compared], unread: &[Author], limit: u16) -> String {
     let exercises: Vec<&str> = results
         .iter()
@@ -27,19 +31,11 @@ pub(super) fn index(results: &[Compared], unread: &[Author], limit: u16) -> Stri
             "Compared " (exercises.join(", ")) " on " (jiff::Timestamp::now().strftime("%F at %R UTC"))
             ". Later uploads are not included. For the course staff only: these pages show solutions."
         }
-        @if !unread.is_empty() {
-            p.warning { "Not compared, because they have not been graded: " (names(unread, usize::MAX)) }
-        }
-        @for Compared { corpus, comparison } in results {
-            @for &number in &comparison.skipped {
-                p.warning {
-                    "Too expensive to compare, read by hand: " (corpus.exercise) " of "
-                    (names(&corpus.authors[number], usize::MAX))
-                }
-            }
-        }
+        (omissions(results, unread))
+
         h2 { "Identical sources" }
         (identical(results))
+
         h2 { "Most similar pairs" }
         p.faint {
             "Up to " (limit) " per exercise, however low they score. Look for pairs that stand out. "
@@ -50,83 +46,155 @@ pub(super) fn index(results: &[Compared], unread: &[Author], limit: u16) -> Stri
     document("Similarity", &body)
 }
 
-fn identical(results: &[Compared]) -> Markup {
-    if results
-        .iter()
-        .all(|result| result.identical().next().is_none())
-    {
-        return html! { p { "None, apart from starter code." } };
-    }
+/// Renders a warning for each piece of work that was not compared.
+fn omissions(results: &[Compared], unread: &[Author]) -> Markup {
     html! {
-        div.scroll.short { table id="identical" {
-            thead { tr { (column("Exercise")) (column("Copies")) (column("Authors")) } }
-            tbody { @for result in results { @for authors in result.identical() { tr {
-                td { (result.corpus.exercise) }
-                td data-value=(authors.len()) { (authors.len()) }
-                td { (names(authors, usize::MAX)) }
-            } } } }
-        } }
-    }
-}
-
-fn ranking(results: &[Compared]) -> Markup {
-    let mut rows = Vec::new();
-    for Compared { corpus, comparison } in results {
-        for (rank, pair) in comparison.pairs.iter().enumerate() {
-            rows.push((pair[0].share.midpoint(pair[1].share), corpus, rank, pair));
+        @if !unread.is_empty() {
+            p.warning { "Not compared, because they have not been graded: " (names(unread, ALL)) }
+        }
+        @for Compared { corpus, comparison } in results {
+            @for &number in &comparison.skipped {
+                p.warning {
+                    "Too expensive to compare, read by hand: " (corpus.exercise) " of "
+                    (names(&corpus.authors[number], ALL))
+                }
+            }
         }
     }
-    rows.sort_by(|a, b| b.0.total_cmp(&a.0));
+}
+
+/// Renders a table with a row for each document that several authors handed in.
+fn identical(results: &[Compared]) -> Markup {
+    if results.iter().all(|result| result.identical().is_empty()) {
+        return html! { p { "None, apart from starter code." } };
+    }
+
     html! {
-        input type="search" data-filter="pairs" placeholder="Filter pairs" aria-label="Filter pairs";
-        div.scroll { table id="pairs" {
-            thead { tr { (column("Similarity")) (column("Exercise")) (column("First")) (column("Second")) th { "Code" } } }
-            tbody { @for (similarity, corpus, rank, pair) in rows { tr {
-                (share(similarity, ""))
-                td { (corpus.exercise) }
-                @for side in pair { td { (names(&corpus.authors[side.document], NAMED)) } }
-                td { a href=(pair_file(corpus, rank)) { "Passages" } }
-            } } }
-        } }
+        div.scroll.short {
+            table id="identical" {
+                thead { tr { (column("Exercise")) (column("Copies")) (column("Authors")) } }
+                tbody {
+                    @for result in results {
+                        @for authors in result.identical() {
+                            tr {
+                                td { (result.corpus.exercise) }
+                                td data-value=(authors.len()) { (authors.len()) }
+                                td { (names(authors, ALL)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
     }
 }
 
+/// A pair in the ranking of all exercises.
+struct RankedPair<'a> {
+    /// The mean of the shares of its two sides.
+    similarity: f64,
+    corpus: &'a Corpus,
+    sides: &'a [Side; 2],
+    /// The name of its page.
+    file: String,
+}
+
+/// Renders a table of the pairs of all exercises, the most similar first.
+fn ranking(results: &[Compared]) -> Markup {
+    let mut pairs = Vec::new();
+    for Compared { corpus, comparison } in results {
+        for (rank, sides) in comparison.pairs.iter().enumerate() {
+            pairs.push(RankedPair {
+                similarity: sides[0].share.midpoint(sides[1].share),
+                corpus,
+                sides,
+                file: pair_file(corpus, rank),
+            });
+        }
+    }
+    pairs.sort_by(|a, b| b.similarity.total_cmp(&a.similarity));
+
+    html! {
+        input type="search" data-filter="pairs" placeholder="Filter pairs" aria-label="Filter pairs";
+        div.scroll {
+            table id="pairs" {
+                thead {
+                    tr { (column("Similarity")) (column("Exercise")) (column("First")) (column("Second")) th { "Code" } }
+                }
+                tbody {
+                    @for pair in pairs {
+                        tr {
+                            (share(pair.similarity, ""))
+                            td { (pair.corpus.exercise) }
+                            @for side in pair.sides {
+                                td { (names(&pair.corpus.authors[side.document], NAMED)) }
+                            }
+                            td { a href=(pair.file) { "Passages" } }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Returns the name of the page of a pair. `rank` counts from 0.
 pub(super) fn pair_file(corpus: &Corpus, rank: usize) -> String {
     format!("{}.{}.html", corpus.exercise, rank + 1)
 }
 
+/// Renders the page that shows both sides of a pair.
 pub(super) fn pair(corpus: &Corpus, pair: &[Side; 2]) -> io::Result<String> {
     let body = html! {
         nav { a href="index.html" { "All pairs" } }
         div.sides { @for side in pair { (listing(corpus, side)?) } }
     };
-    Ok(document(
-        &format!("Matching passages in {}", corpus.exercise),
-        &body,
-    ))
+    let title = format!("Matching passages in {}", corpus.exercise);
+    Ok(document(&title, &body))
 }
 
+/// Renders the authors and all files of one side of a pair.
 fn listing(corpus: &Corpus, side: &Side) -> io::Result<Markup> {
-    let mut matches = (0..).map(|line| side.passages.iter().any(|passage| passage.contains(&line)));
-    Ok(html! { section {
-        h2 { (names(&corpus.authors[side.document], NAMED)) }
-        p { (format!("{:.0}%", side.share * 100.0)) " of this code " mark { "also appears on the other side" } "." }
-        div.scroll { @for (path, source) in corpus.read(side.document)? {
-            h3 { code { (text(&path)) } }
-            pre { @for ((at, line), is_match) in source.split('\n').enumerate().zip(&mut matches) {
-                span.faint { (format!("{:>4} ", at + 1)) }
-                // A passage can span comments, which were not compared.
-                @if is_match && !line.trim_start().starts_with("//") { mark { (text(line)) } } @else { (text(line)) }
-                "\n"
-            } }
-        } }
-    } })
+    let mut files = Vec::new();
+    let mut first_line = 0;
+    for (path, source) in corpus.read(side.document)? {
+        files.push(highlight(&path, &source, first_line, side));
+        first_line += source.split('\n').count();
+    }
+
+    Ok(html! {
+        section {
+            h2 { (names(&corpus.authors[side.document], NAMED)) }
+            p { (format!("{:.0}%", side.share * 100.0)) " of this code " mark { "also appears on the other side" } "." }
+            div.scroll { @for file in files { (file) } }
+        }
+    })
 }
 
+/// Renders one file with line numbers, and marks the matching passages of `side`. Those count their
+/// lines through all files, and this file starts at `first_line`.
+fn highlight(path: &str, source: &str, first_line: usize, side: &Side) -> Markup {
+    html! {
+        h3 { code { (text(path)) } }
+        pre {
+            @for (index, line) in source.split('\n').enumerate() {
+                @let is_in_passage = side.passages.iter().any(|passage| passage.contains(&(first_line + index)));
+                // A passage can span comments, which were not compared.
+                @let is_comment = line.trim_start().starts_with("//");
+
+                span.faint { (format!("{:>4} ", index + 1)) }
+                @if is_in_passage && !is_comment { mark { (text(line)) } } @else { (text(line)) }
+                "\n"
+            }
+        }
+    }
+}
+
+/// Renders the first `limit` of `authors`, and counts the others.
 fn names(authors: &[Author], limit: usize) -> Markup {
     html! {
-        @for (at, author) in authors.iter().take(limit).enumerate() {
-            @if at > 0 { " · " }
+        @for (index, author) in authors.iter().take(limit).enumerate() {
+            @if index > 0 { " · " }
             @match author {
                 Author::Reference => strong { "Reference solution" },
                 Author::Upload(names) => (text(names)),

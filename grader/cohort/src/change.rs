@@ -1,0 +1,78 @@
+//! A setting that differs between two states of a class.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::Student;
+use super::layout::{ADJUSTMENTS, HAND_MARKS};
+
+/// The source of the changes to a student's team, upload and dates.
+pub(super) const ROSTER: &str = "roster";
+/// The source of the changes that concern the class as a whole.
+pub(super) const CLASS: &str = "class";
+
+/// A setting that has a new value.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Change {
+    /// A file's name, [`ROSTER`] or [`CLASS`].
+    pub source: String,
+    /// The setting within the source. For a student or a team, the name and a space come first.
+    pub key: String,
+    pub old: Option<String>,
+    pub new: Option<String>,
+}
+
+impl Change {
+    /// Returns the name under which earlier values are remembered.
+    pub fn setting(&self) -> String {
+        format!("{}: {}", self.source, self.key)
+    }
+
+    /// Returns whether this returns to a `superseded` value, or drops a void, a date or a decision.
+    pub fn undoes(&self, superseded: &BTreeSet<(String, Option<String>)>) -> bool {
+        // The program and the compiler change on their own, and the language changes no mark.
+        if self.source == CLASS && self.key != "assignment" {
+            return false;
+        }
+
+        let is_decision = self.is_personal()
+            || self.is_void()
+            || self.is_due_date()
+            || self.key.starts_with("late.exercises.");
+        let drops_decision = is_decision && self.new.is_none();
+        let returns_to_earlier_value = superseded.contains(&(self.setting(), self.new.clone()));
+        drops_decision || returns_to_earlier_value
+    }
+
+    /// Returns whether this is a setting of `student` or of their team.
+    pub fn concerns(&self, student: &Student) -> bool {
+        let is_theirs = self.key.starts_with(&format!("{} ", student.id));
+        let is_their_teams = self.key.starts_with(&format!("team {} ", student.team));
+        self.is_personal() && (is_theirs || is_their_teams)
+    }
+
+    /// Returns whether this is a setting of one student or team.
+    pub fn is_personal(&self) -> bool {
+        matches!(self.source.as_str(), ROSTER | ADJUSTMENTS | HAND_MARKS)
+    }
+
+    /// Returns whether this voids a check of a rubric, or stops doing so.
+    pub fn is_void(&self) -> bool {
+        self.key.starts_with("void.")
+    }
+
+    /// Returns whether this is the due date of the course, an assignment or a section.
+    pub fn is_due_date(&self) -> bool {
+        self.key.ends_with(".due") || self.key.contains(".sections.")
+    }
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let old = self.old.as_deref().unwrap_or("none");
+        let new = self.new.as_deref().unwrap_or("none");
+        write!(out, "{}: {old} -> {new}", self.setting())
+    }
+}

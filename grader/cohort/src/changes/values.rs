@@ -1,0 +1,215 @@
+//! Turns the sources of a class's settings into flat maps of text, which can be compared.
+
+use std::collections::BTreeMap;
+
+use toml::{Table, Value};
+
+use crate::{Manifest, Student};
+use moulinette_model::scale::Scale;
+
+/// Values by the name of their setting.
+pub(super) type Values = BTreeMap<String, String>;
+
+/// Returns the settings of the class as a whole.
+pub(super) fn of_class(manifest: &Manifest) -> Values {
+    let settings = &manifest.settings;
+
+    let mut values = Values::new();
+    values.insert(
+        "language of reports".to_owned(),
+        format!("{:?}", manifest.language),
+    );
+    values.insert("compiler".to_owned(), settings.toolchain.clone());
+    values.insert("version of moulinette".to_owned(), settings.grader.clone());
+    if let Some(name) = &manifest.assignment {
+        values.insert("assignment".to_owned(), name.clone());
+    }
+    for (id, digest) in &settings.exercises {
+        values.insert(format!("checks of {id}"), digest.clone());
+    }
+    values
+}
+
+/// Returns the filled cells of a student's roster line, under keys such as `ada team`. `upload` is the
+/// cell in the column of that name.
+pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
+    let id = &student.id;
+
+    let mut values = Values::new();
+    values.insert(format!("{id} team"), student.team.clone());
+    values.insert(format!("{id} section"), student.section.clone());
+    values.insert(format!("{id} upload"), upload.to_owned());
+    values.retain(|_, cell| !cell.is_empty());
+
+    if student.extension_days > 0 {
+        values.insert(
+            format!("{id} extension_days"),
+            student.extension_days.to_string(),
+        );
+    }
+    if let Some(due) = student.due {
+        values.insert(format!("{id} due"), due.to_string());
+    }
+    values
+}
+
+/// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Those that
+/// concern only other exercises than those of `class`, or only the term, are left out.
+pub(super) fn of_rubric(text: &str, class: &Manifest) -> Values {
+    let mut table: Table = text.parse().unwrap_or_default();
+    if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
+        assignments.retain(|assignment| has_graded_exercise(assignment, class));
+    }
+
+    let mut values = Values::new();
+    flatten("", &table, &mut values);
+    values.retain(|key, _| !is_for_other_exercise(key, class) && !is_for_term(key));
+    values
+}
+
+fn has_graded_exercise(assignment: &Value, class: &Manifest) -> bool {
+    let Some(Value::Array(exercises)) = assignment.get("exercises") else {
+        return false;
+    };
+    exercises
+        .iter()
+        .filter_map(Value::as_str)
+        .any(|id| is_graded(id, class))
+}
+
+fn is_for_other_exercise(key: &str, class: &Manifest) -> bool {
+    let exercise = key
+        .strip_prefix("weights.")
+        .or(key.strip_prefix("late.exercises."));
+    exercise.is_some_and(|id| !is_graded(id, class))
+}
+
+fn is_for_term(key: &str) -> bool {
+    let is_weight_of_assignment = key.starts_with("assignment.") && key.ends_with(".weight");
+    key.starts_with("term.") || is_weight_of_assignment
+}
+
+fn is_graded(exercise: &str, class: &Manifest) -> bool {
+    class
+        .settings
+        .exercises
+        .keys()
+        .any(|id| id.as_str() == exercise)
+}
+
+/// Returns the scale that the class's `course.toml` sets, or else the default.
+pub(super) fn scale(manifest: &Manifest) -> String {
+    let course: Table = manifest
+        .rubrics
+        .text("course.toml")
+        .parse()
+        .unwrap_or_default();
+    match course.get("scale") {
+        Some(scale) => show(scale),
+        None => Scale::default().to_string(),
+    }
+}
+
+/// Returns the effect of each entry in the `text` of `adjustments.toml`, by its name. For example,
+/// `ada ex00 adjustment` has the effect `mark 15, attempt 2`.
+pub(super) fn of_adjustments(text: &str) -> Values {
+    let file: Table = text.parse().unwrap_or_default();
+
+    let mut values = Values::new();
+    for (kind, entries) in &file {
+        let Value::Array(entries) = entries else {
+            continue;
+        };
+
+        let mut counts = BTreeMap::new();
+        for entry in entries {
+            let name = name_entry(kind, entry);
+            let count = counts.entry(name.clone()).or_insert(0);
+            *count += 1;
+
+            // Each has a key of its own, so that dropping one of several is noticed.
+            let key = if *count == 1 {
+                name
+            } else {
+                format!("{name} {count}")
+            };
+            values.insert(key, describe_effect(entry));
+        }
+    }
+    values
+}
+
+/// Names an entry of `adjustments.toml` by its student or team, its exercise and its `kind`.
+fn name_entry(kind: &str, entry: &Value) -> String {
+    let mut words = Vec::new();
+    if let Some(student) = entry.get("student") {
+        words.push(show(student));
+    } else if let Some(team) = entry.get("team") {
+        words.push(format!("team {}", show(team)));
+    }
+    if let Some(exercise) = entry.get("exercise") {
+        words.push(show(exercise));
+    }
+    words.push(kind.to_owned());
+    words.join(" ")
+}
+
+/// Lists the fields of an entry that affect a mark. An entry without any, such as an excuse, is `granted`.
+fn describe_effect(entry: &Value) -> String {
+    let mut fields = Vec::new();
+    for key in ["mark", "points", "attempt", "rule"] {
+        if let Some(value) = entry.get(key) {
+            fields.push(format!("{key} {}", show(value)));
+        }
+    }
+
+    if fields.is_empty() {
+        return "granted".to_owned();
+    }
+    fields.join(", ")
+}
+
+/// Adds the values of `table`, apart from titles, under dotted keys that start with `prefix`.
+fn flatten(prefix: &str, table: &Table, values: &mut Values) {
+    for (key, value) in table {
+        if key == "title" {
+            continue;
+        }
+        match value {
+            Value::Table(inner) => flatten(&format!("{prefix}{key}."), inner, values),
+            Value::Array(items) if items.iter().all(Value::is_table) => {
+                for (index, item) in items.iter().filter_map(Value::as_table).enumerate() {
+                    let name = name_item(item, index);
+                    flatten(&format!("{prefix}{key}.{name}."), item, values);
+                }
+            }
+            _ => {
+                values.insert(format!("{prefix}{key}"), show(value));
+            }
+        }
+    }
+}
+
+/// Names a table in an array. It goes by position only if it has no name, so that reordering is no change.
+fn name_item(item: &Table, index: usize) -> String {
+    for key in ["id", "name", "letter"] {
+        if let Some(name) = item.get(key) {
+            return show(name);
+        }
+    }
+    index.to_string()
+}
+
+/// Formats a value so that `50` equals `50.0`, and a quoted date equals a bare one.
+fn show(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Float(number) => number.to_string(),
+        Value::Datetime(date) => date.to_string(),
+        Value::Array(items) => {
+            let shown: Vec<String> = items.iter().map(show).collect();
+            format!("[{}]", shown.join(", "))
+        }
+        value => value.to_string(),
+    }
+}

@@ -1,0 +1,224 @@
+//! Scores students from their stored results, and selects the attempt that counts.
+
+use jiff::Timestamp;
+
+use super::Entry;
+use crate::hand_marks::HandSheet;
+use crate::{Class, CohortError, Record, Status, Student, adjustments, attempts};
+use moulinette_course::catalog::Catalog;
+use moulinette_engine::grade::Grading;
+use moulinette_model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
+use moulinette_model::rules::{AttemptRule, CourseRules};
+use moulinette_model::scorecard::Scorecard;
+
+mod manual;
+
+/// Scores the students of a class. Nothing is compiled or written.
+pub(crate) struct Marker<'a> {
+    pub class: &'a Class,
+    pub catalog: &'a Catalog,
+    decisions: Decisions,
+    sheet: HandSheet,
+}
+
+impl<'a> Marker<'a> {
+    /// Fails if the adjustments or the hand marks of `class` are invalid.
+    pub fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
+        Ok(Self {
+            class,
+            catalog,
+            decisions: adjustments::parse(class, catalog.rules.scale)?,
+            sheet: HandSheet::of(class, catalog)?,
+        })
+    }
+
+    /// Returns the instructor's choice for `student`, or else the course's rule.
+    pub fn choice(&self, student: &Student) -> Choice {
+        let own = self.decisions.choices.get(student.id.as_str()).copied();
+        own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
+    }
+
+    /// Scores the attempt that counts. Fails if stored results cannot be read.
+    pub fn mark<'s>(&self, student: &'s Student) -> Result<Entry<'s>, CohortError> {
+        self.mark_with_free_days(student, 0)
+    }
+
+    /// Like [`Self::mark`], but the first `free_days` days late cost nothing.
+    pub fn mark_with_free_days<'s>(
+        &self,
+        student: &'s Student,
+        free_days: u32,
+    ) -> Result<Entry<'s>, CohortError> {
+        if let Some(excuse) = self.decisions.excused.get(student.id.as_str()) {
+            let reason = format!("excused: {excuse}");
+            return Ok(Entry::unmarked(student, Status::Excused, reason));
+        }
+
+        let rules = self.rules_of(student, free_days);
+        let automatic = self.mark_automatically(student, &rules)?;
+        self.add_hand_marks(automatic, &rules)
+    }
+
+    /// Selects the attempt that counts, and scores it without hand marks.
+    fn mark_automatically<'s>(
+        &self,
+        student: &'s Student,
+        rules: &CourseRules,
+    ) -> Result<Entry<'s>, CohortError> {
+        let choice = self.choice(student);
+        let mut candidates = Vec::new();
+        for number in self.candidate_numbers(student, choice) {
+            candidates.push(self.mark_attempt(student, number, rules)?);
+        }
+
+        // Until all candidates have a mark, nobody knows which of them counts.
+        if let Some(unmarked) = candidates.iter().rposition(|entry| entry.card.is_none()) {
+            return Ok(candidates.swap_remove(unmarked));
+        }
+
+        // Several attempts may be the latest, which matters only if their marks differ.
+        if choice == Choice::Rule(AttemptRule::Latest) && !have_same_marks(&candidates) {
+            let reason = self.describe_conflict(student, &candidates);
+            return Ok(Entry::unmarked(student, Status::Conflict, reason));
+        }
+
+        match take_best(candidates) {
+            Some(best) => Ok(best),
+            None => Ok(without_attempts(student)),
+        }
+    }
+
+    /// Returns the numbers, from 1, of the attempts that may count under `choice`.
+    fn candidate_numbers(&self, student: &Student, choice: Choice) -> Vec<usize> {
+        match choice {
+            Choice::Attempt(number) => vec![number],
+            Choice::Rule(AttemptRule::Latest) => {
+                attempts::latest(&student.attempts, &self.class.manifest.uploads)
+            }
+            Choice::Rule(AttemptRule::Best) => (1..=student.attempts.len()).collect(),
+        }
+    }
+
+    /// Scores attempt `number` with its adjustments. Without usable results it is pending or failed.
+    fn mark_attempt<'s>(
+        &self,
+        student: &'s Student,
+        number: usize,
+        rules: &CourseRules,
+    ) -> Result<Entry<'s>, CohortError> {
+        let attempt = student.attempt(number);
+        let upload = self.class.manifest.upload_of(attempt);
+        let record = self.class.record(upload)?;
+
+        let mut entry = if let Some(reason) = record.as_ref().and_then(Record::failure) {
+            Entry::unmarked(student, Status::Failed, reason)
+        } else if let Some(Record::Graded(grading)) = record {
+            let (applied, attention) =
+                adjustments::select(self.class, &self.decisions, student, &upload.key)?;
+            let card = self.score(rules, attempt.submitted_at, *grading, None, &applied);
+            let mut graded = Entry::marked(student, card);
+            graded.row.attention = attention;
+            graded
+        } else {
+            Entry::unmarked(student, Status::Pending, "not graded yet".to_owned())
+        };
+
+        entry.row.attempt = Some(number);
+        Ok(entry)
+    }
+
+    /// Returns the course's rules with the student's own due dates.
+    fn rules_of(&self, student: &Student, free_days: u32) -> CourseRules {
+        let mut rules = self.catalog.rules.clone();
+        for id in self.catalog.packages.keys() {
+            if let Some(due) = student.due_date(&self.catalog.rules, id) {
+                rules.late.exercises.insert(id.clone(), due);
+            }
+        }
+        rules.late.free_days = free_days;
+        rules
+    }
+
+    /// Scores raw results as one student's work: with their time, hand marks and adjustments.
+    fn score(
+        &self,
+        rules: &CourseRules,
+        submitted_at: Option<Timestamp>,
+        mut grading: Grading,
+        hand_marks: Option<HandMarks>,
+        adjustments: &[Adjustment],
+    ) -> Scorecard {
+        grading.session.submitted_at = submitted_at;
+        grading.session.hand_marks = hand_marks;
+
+        let mut card = grading.score(self.catalog, rules);
+        if !adjustments.is_empty() {
+            moulinette_score::adjust(&mut card, adjustments, &self.catalog.rules);
+        }
+        card
+    }
+
+    /// Asks the instructor to choose among `candidates`, each of which may be the latest attempt.
+    fn describe_conflict(&self, student: &Student, candidates: &[Entry<'_>]) -> String {
+        let mut options = Vec::new();
+        for Entry { row, .. } in candidates {
+            if let (Some(number), Some(mark)) = (row.attempt, row.mark) {
+                let upload = self.class.manifest.upload_of(student.attempt(number));
+                options.push(format!(
+                    "attempt {number} (`{}`, mark {})",
+                    upload.label(),
+                    mark.number()
+                ));
+            }
+        }
+
+        let owner = if student.team.is_empty() {
+            String::new()
+        } else {
+            format!(" of team {}", student.team)
+        };
+        format!(
+            "the latest upload{owner} may be {}; add a `[[choice]]` to adjustments.toml",
+            options.join(" or ")
+        )
+    }
+}
+
+fn have_same_marks(entries: &[Entry<'_>]) -> bool {
+    let Some((first, others)) = entries.split_first() else {
+        return true;
+    };
+    others.iter().all(|other| {
+        other.row.mark == first.row.mark && other.row.mark_at_most == first.row.mark_at_most
+    })
+}
+
+/// Returns the candidate with the highest mark; of equal ones, the last. It becomes provisional if
+/// the upper bound of another candidate is higher still.
+fn take_best(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
+    let highest_bound = candidates
+        .iter()
+        .filter_map(|entry| entry.row.mark_at_most)
+        .max();
+    let mut best = candidates.into_iter().max_by_key(|entry| entry.row.mark)?;
+
+    let own_bound = best.row.mark_at_most.or(best.row.mark);
+    if highest_bound > own_bound {
+        best.row.status = Status::Provisional;
+        best.row.mark_at_most = highest_bound;
+        best.row.reason =
+            "a check of another attempt was inconclusive, and that attempt may be the best"
+                .to_owned();
+    }
+    Some(best)
+}
+
+/// Returns the entry of a student who has no attempt: an absentee, unless an upload could not be read.
+fn without_attempts(student: &Student) -> Entry<'_> {
+    if let Some(upload) = &student.upload
+        && let Some(reason) = &upload.error
+    {
+        return Entry::unmarked(student, Status::Failed, reason.clone());
+    }
+    Entry::unmarked(student, Status::Absent, "no upload".to_owned())
+}

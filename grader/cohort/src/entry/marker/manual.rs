@@ -1,0 +1,159 @@
+//! Completes a student's automatic mark with hand marks, and gives an absentee a mark by hand.
+
+use super::Marker;
+use crate::adjustments::{self, NO_UPLOAD};
+use crate::entry::Entry;
+use crate::layout::HAND_MARKS;
+use crate::{Attention, CohortError, Concern, Record, Row, Status, Student};
+use moulinette_engine::grade::Grading;
+use moulinette_model::adjustment::{Adjustment, HandMarks};
+use moulinette_model::rules::CourseRules;
+use moulinette_model::scorecard::Scorecard;
+
+impl Marker<'_> {
+    /// Scores the attempt of `automatic` again with its hand marks, or says which are missing. An
+    /// absentee gets a mark only if there are hand marks or adjustments for them.
+    pub(super) fn add_hand_marks<'s>(
+        &self,
+        automatic: Entry<'s>,
+        rules: &CourseRules,
+    ) -> Result<Entry<'s>, CohortError> {
+        let student = automatic.row.student;
+        let attempt = automatic.row.attempt;
+        let is_absent = automatic.row.status == Status::Absent;
+        let needs_hand_marks = automatic.card.is_some() && self.sheet.has_criteria();
+        if !is_absent && !needs_hand_marks {
+            return Ok(automatic);
+        }
+
+        let key = match attempt {
+            Some(number) => &self.class.manifest.upload_of(student.attempt(number)).key,
+            None => NO_UPLOAD,
+        };
+        let (marks, doubts_about_marks) = self.sheet.select(self.class, student, key)?;
+        let (applied, mut attention) =
+            adjustments::select(self.class, &self.decisions, student, key)?;
+        attention.extend(doubts_about_marks);
+
+        let awaited = match &automatic.card {
+            Some(card) => awaited_criteria(card, &marks, &applied),
+            None => Vec::new(),
+        };
+        let mut entry = if !awaited.is_empty() {
+            awaiting(automatic, &awaited)
+        } else if !is_absent {
+            let card = self.score_attempt_again(&automatic.row, rules, marks, &applied)?;
+            keep_doubt_about_best(Entry::marked(student, card), automatic)
+        } else if marks.is_empty() && applied.is_empty() {
+            automatic
+        } else {
+            let text = "no upload, so the mark is the one that you gave";
+            attention.push(Attention::new(Concern::Absent, text));
+            self.mark_absentee(student, rules, marks, &applied)
+        };
+
+        entry.row.attempt = attempt;
+        entry.row.attention = attention;
+        Ok(entry)
+    }
+
+    /// Reads the results of the attempt of `row` again, and scores them with hand marks.
+    fn score_attempt_again(
+        &self,
+        row: &Row<'_>,
+        rules: &CourseRules,
+        marks: HandMarks,
+        adjustments: &[Adjustment],
+    ) -> Result<Scorecard, CohortError> {
+        let number = row
+            .attempt
+            .expect("an automatic mark comes from an attempt");
+        let attempt = row.student.attempt(number);
+        let upload = self.class.manifest.upload_of(attempt);
+
+        // The results were usable a moment ago, but other processes share the directory.
+        let Some(Record::Graded(grading)) = self.class.record(upload)? else {
+            return Err(CohortError::Stored(format!(
+                "the results of {} changed; run this again",
+                row.student.id
+            )));
+        };
+        Ok(self.score(
+            rules,
+            attempt.submitted_at,
+            *grading,
+            Some(marks),
+            adjustments,
+        ))
+    }
+
+    /// Scores an absentee as if all exercises were missing, so that only what the instructor gave counts.
+    fn mark_absentee<'s>(
+        &self,
+        student: &'s Student,
+        rules: &CourseRules,
+        marks: HandMarks,
+        adjustments: &[Adjustment],
+    ) -> Entry<'s> {
+        let settings = &self.class.manifest.settings;
+        let grading = Grading::of_nothing(self.catalog, settings.seed, &settings.toolchain);
+        let card = self.score(rules, None, grading, Some(marks), adjustments);
+
+        let mut entry = Entry::marked(student, card);
+        entry.row.status = Status::Graded;
+        entry.row.reason = String::new();
+        entry
+    }
+}
+
+/// Names the criteria of `card` that lack hand marks, unless an adjustment replaces their mark.
+fn awaited_criteria(
+    card: &Scorecard,
+    marks: &HandMarks,
+    adjustments: &[Adjustment],
+) -> Vec<String> {
+    let mut names = Vec::new();
+    for exercise in &card.exercises {
+        let is_replaced = adjustments
+            .iter()
+            .any(|adjustment| adjustment.replaces(&exercise.id));
+        if is_replaced {
+            continue;
+        }
+
+        let given = marks.get(&exercise.id);
+        for criterion in &exercise.criteria {
+            let is_marked = given.is_some_and(|given| given.contains_key(&criterion.id));
+            if criterion.awaiting && !is_marked {
+                names.push(format!("{}/{}", exercise.id, criterion.id));
+            }
+        }
+    }
+    names
+}
+
+/// Takes the mark away from `automatic` until the `awaited` criteria are marked. It keeps its scorecard.
+fn awaiting<'s>(automatic: Entry<'s>, awaited: &[String]) -> Entry<'s> {
+    let reason = format!(
+        "awaiting hand marks: fill in {} in {HAND_MARKS}, then run `moulinette rescore --apply`",
+        awaited.join(", ")
+    );
+    let mut row = Row::unmarked(automatic.row.student, Status::Awaiting, reason);
+    row.days_late = automatic.row.days_late;
+    Entry {
+        row,
+        card: automatic.card,
+    }
+}
+
+/// Makes `entry` provisional if another attempt than that of `automatic` may still be the best.
+fn keep_doubt_about_best<'s>(mut entry: Entry<'s>, automatic: Entry<'s>) -> Entry<'s> {
+    // The row's upper bound exceeds the scorecard's only if it comes from another attempt.
+    let own_bound = automatic.card.and_then(|card| card.mark_at_most);
+    if automatic.row.mark_at_most > own_bound {
+        entry.row.status = Status::Provisional;
+        entry.row.reason = automatic.row.reason;
+        entry.row.mark_at_most = entry.row.mark_at_most.or(entry.row.mark);
+    }
+    entry
+}

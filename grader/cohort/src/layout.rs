@@ -1,0 +1,12 @@
+//! The names of the files in a class directory that several modules know, relative to that directory.
+
+/// The current state of the class.
+pub(super) const MANIFEST: &str = "class.json";
+/// The folder with a copy of each earlier state.
+pub(super) const HISTORY: &str = "history";
+/// The instructor's adjustments, choices of attempts and excuses.
+pub(super) const ADJUSTMENTS: &str = "adjustments.toml";
+/// The instructor's points for the criteria that are marked by hand.
+pub(super) const HAND_MARKS: &str = "hand-marks.csv";
+/// The folder with a copy of the rubrics, which the instructor may edit.
+pub(super) const APPLIED_RUBRICS: &str = "applied-rubrics";

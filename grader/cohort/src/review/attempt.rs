@@ -1,0 +1,163 @@
+//! Finds reasons to doubt the attempt that counts, or its time.
+
+use super::has_due_date;
+use crate::entry::Marker;
+use crate::{Attempt, Attention, Concern, Manifest, Student, Upload, attempts};
+use moulinette_model::adjustment::Choice;
+use moulinette_model::rules::AttemptRule;
+
+/// An attempt with its number, from 1, and its upload.
+struct Numbered<'a> {
+    number: usize,
+    attempt: &'a Attempt,
+    upload: &'a Upload,
+}
+
+impl<'a> Numbered<'a> {
+    fn new(manifest: &'a Manifest, student: &'a Student, number: usize) -> Self {
+        let attempt = student.attempt(number);
+        Self {
+            number,
+            attempt,
+            upload: manifest.upload_of(attempt),
+        }
+    }
+
+    /// Returns the student's attempts whose contents differ from this one's.
+    fn alternatives(&self, manifest: &'a Manifest, student: &'a Student) -> Vec<Self> {
+        let mut alternatives = Vec::new();
+        for number in 1..=student.attempts.len() {
+            let other = Self::new(manifest, student, number);
+            if other.upload.key != self.upload.key {
+                alternatives.push(other);
+            }
+        }
+        alternatives
+    }
+}
+
+/// Reports a reason to doubt that attempt `number` is the one that should count.
+pub(super) fn review_choice(
+    marker: &Marker<'_>,
+    student: &Student,
+    number: usize,
+) -> Option<Attention> {
+    let manifest = &marker.class.manifest;
+    let counted = Numbered::new(manifest, student, number);
+    let others = counted.alternatives(manifest, student);
+
+    let doubt = match marker.choice(student) {
+        Choice::Attempt(_) => describe_later_arrival(&counted, &others),
+        Choice::Rule(rule @ AttemptRule::Best) => {
+            describe_unexported(manifest, student, counted.upload)
+                .or_else(|| describe_team_uploads(student, rule, &counted, &others))
+        }
+        Choice::Rule(rule @ AttemptRule::Latest) => {
+            describe_returned_attempt(manifest, &counted, &others)
+                .or_else(|| describe_team_uploads(student, rule, &counted, &others))
+        }
+    }?;
+    Some(Attention::new(Concern::Attempts, doubt))
+}
+
+/// Describes an attempt that arrived after the one that the instructor chose.
+fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Option<String> {
+    let later = others
+        .iter()
+        .find(|other| other.upload.download > chosen.upload.download)?;
+    Some(format!(
+        "attempt {} counts by your choice, although attempt {} arrived later",
+        chosen.number, later.number
+    ))
+}
+
+/// Warns if Gradescope lists an attempt next to `counted` whose files no download has brought.
+fn describe_unexported(manifest: &Manifest, student: &Student, counted: &Upload) -> Option<String> {
+    for &time in &counted.found.unexported {
+        let is_known = student
+            .attempts
+            .iter()
+            .any(|attempt| manifest.upload_of(attempt).found.submitted_at == Some(time));
+        if !is_known {
+            let text = "the best attempt counts, but Gradescope has attempts whose files it did not export; to grade \
+                        one, activate it and export again";
+            return Some(text.to_owned());
+        }
+    }
+    None
+}
+
+/// Describes an earlier attempt that the latest download has in place of the one that counts.
+fn describe_returned_attempt(
+    manifest: &Manifest,
+    counted: &Numbered<'_>,
+    others: &[Numbered<'_>],
+) -> Option<String> {
+    if counted.upload.is_current {
+        return None;
+    }
+
+    let earlier = others.iter().find(|other| {
+        other.upload.is_current
+            && attempts::order(other.attempt, counted.attempt, &manifest.uploads).is_lt()
+    })?;
+    Some(format!(
+        "the latest download has the earlier attempt {}, and attempt {} still counts; a \
+         `[[choice]]` in adjustments.toml changes that",
+        earlier.number, counted.number
+    ))
+}
+
+/// Says which upload counts, if the student's team handed in different work under several names.
+fn describe_team_uploads(
+    student: &Student,
+    rule: AttemptRule,
+    counted: &Numbered<'_>,
+    others: &[Numbered<'_>],
+) -> Option<String> {
+    let has_several_names = others
+        .iter()
+        .any(|other| other.upload.name != counted.upload.name);
+    if student.team.is_empty() || !has_several_names {
+        return None;
+    }
+    Some(format!(
+        "team {} has several uploads, and the {rule} counts: attempt {} (`{}`)",
+        student.team,
+        counted.number,
+        counted.upload.label()
+    ))
+}
+
+/// Reports a time of attempt `number` that may give the wrong late deduction.
+pub(super) fn review_time(
+    marker: &Marker<'_>,
+    student: &Student,
+    number: usize,
+) -> Option<Attention> {
+    let manifest = &marker.class.manifest;
+    let counted = Numbered::new(manifest, student, number);
+    let time = counted.attempt.submitted_at;
+
+    if time.is_none() && counted.upload.found.late {
+        let text = "late according to the LMS, but nothing is deducted without `submitted_at`";
+        return Some(Attention::new(Concern::Time, text));
+    }
+    if !has_due_date(marker.catalog) {
+        return None;
+    }
+    if time.is_none() {
+        let text =
+            "no submission time, so the work counts as on time; give `submitted_at` in a roster";
+        return Some(Attention::new(Concern::Time, text));
+    }
+
+    for other in counted.alternatives(manifest, student) {
+        let arrived_earlier = other.upload.download < counted.upload.download;
+        if arrived_earlier && other.attempt.submitted_at == time {
+            let text = "the attempt that counts has the time of an earlier one; give a roster with its own time";
+            return Some(Attention::new(Concern::Time, text));
+        }
+    }
+    None
+}

@@ -1,0 +1,173 @@
+//! The second half of an update: scores the class, and previews or records the new marks.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use jiff::Timestamp;
+
+use super::{Update, encode};
+use crate::entry::{Marker, stream};
+use crate::layout::MANIFEST;
+use crate::{CohortError, Outcome, Published, Revision, Status, StudentId, state_numbers};
+use crate::{announce, history, outputs, storage};
+use moulinette_course::catalog::Catalog;
+use moulinette_host::signals;
+
+impl Update {
+    /// Describes what [`Self::finish`] would change, and counts the students that it would leave
+    /// without a mark for their work.
+    pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
+        let marks = self.compute_marks(catalog)?;
+
+        let mut text = announce::describe(&self.class.manifest, &marks, &self.changes).details;
+        for note in &self.notes {
+            text += &format!("\nNote: {}.", note.text);
+        }
+        if !self.undone.is_empty() {
+            let undone = announce::list(&self.undone);
+            text += &format!("\nThese undo applied changes, so they need `--confirm`:\n{undone}");
+        }
+        if !self.unconverted.is_empty() {
+            text += &format!("\n{}", self.describe_unconverted());
+        }
+
+        let gaps = self.describe_gaps(&marks);
+        if !gaps.is_empty() {
+            text += &format!("\nNeeds attention:\n{}", gaps.join("\n"));
+        }
+        Ok((text, gaps.len()))
+    }
+
+    /// Returns an indented line, such as `pending: ada`, for each student whose work has no mark.
+    fn describe_gaps(&self, marks: &BTreeMap<StudentId, Outcome>) -> Vec<String> {
+        let mut lines = Vec::new();
+        for student in &self.class.manifest.students {
+            let status = marks[&student.id].status;
+            if status.is_gap_for(student) {
+                // With a mark, the gap is another upload that could not be read.
+                let shown = if status.has_mark() {
+                    Status::Failed
+                } else {
+                    status
+                };
+                lines.push(format!("  {shown}: {}", student.id));
+            }
+        }
+        lines
+    }
+
+    /// Scores the class, passes a description of the changes to `announce`, records the new state
+    /// as the work of `command`, and writes the outputs.
+    ///
+    /// # Errors
+    ///
+    /// Fails without changing a mark if stored results are damaged, or if a student would lose a
+    /// mark for lack of results and that is not confirmed.
+    pub fn finish(
+        &mut self,
+        catalog: &Catalog,
+        command: &str,
+        announce: impl FnOnce(&str) -> io::Result<()>,
+    ) -> Result<Published<'_>, CohortError> {
+        let marks = self.compute_marks(catalog)?;
+        if signals::received().is_some() {
+            return Err(CohortError::Host(io::ErrorKind::Interrupted.into()));
+        }
+
+        let description = announce::describe(&self.class.manifest, &marks, &self.changes);
+        let has_earlier_marks = self.class.manifest.revision.number > 0;
+        if has_earlier_marks {
+            announce(&description.details)?;
+        }
+
+        if self.is_restoring() {
+            self.restore_adjustments()?;
+        }
+        if self.saved.is_none() {
+            // A history without `class.json` would look like a class that has lost it.
+            self.save()?;
+        }
+        self.extend_hand_marks(catalog)?;
+
+        self.class.manifest.marks = marks;
+        self.class.manifest.unannounced = None;
+        self.class.manifest.select_attempts();
+        if self.has_unsaved_changes() {
+            self.record_state(command, description)?;
+        }
+
+        outputs::publish(&self.class, catalog, &self.notes)
+    }
+
+    /// Writes the manifest as the next state of the history, and then as `class.json`.
+    fn record_state(
+        &mut self,
+        command: &str,
+        description: announce::Description,
+    ) -> io::Result<()> {
+        let dir = &self.class.dir;
+        let manifest = &mut self.class.manifest;
+
+        // The history is ahead of `class.json` if a run was killed between the two writes below.
+        let last_in_history = state_numbers(dir)?.last().copied().unwrap_or(0);
+        let number = last_in_history.max(manifest.revision.number) + 1;
+        manifest.revision = Revision {
+            number,
+            time: Timestamp::now(),
+            command: command.to_owned(),
+            summary: description.summary,
+            details: description.details,
+        };
+
+        let bytes = encode(manifest);
+        storage::write(&history::path(dir, number), &bytes)?;
+        storage::write(&dir.join(MANIFEST), &bytes)
+    }
+
+    /// Scores every student. Without confirmation, fails if one would lose a mark for lack of results.
+    fn compute_marks(
+        &self,
+        catalog: &Catalog,
+    ) -> Result<BTreeMap<StudentId, Outcome>, CohortError> {
+        let class = &self.class;
+        let marker = Marker::new(class, catalog)?;
+
+        let mut marks = BTreeMap::new();
+        let mut withdrawn = Vec::new();
+        stream(
+            &class.manifest.students,
+            |student| -> Result<_, CohortError> {
+                let entry = marker.mark(student)?;
+                Ok((entry.outcome(class), entry.row))
+            },
+            |scored| -> Result<(), CohortError> {
+                let (outcome, row) = scored?;
+                let id = &row.student.id;
+                if let Some(recorded) = class.manifest.marks.get(id)
+                    && is_withdrawal(recorded, &outcome)
+                {
+                    withdrawn.push(format!("  {id}: {}", row.reason));
+                }
+                marks.insert(id.clone(), outcome);
+                Ok(())
+            },
+        )?;
+
+        if withdrawn.is_empty() || self.confirmed {
+            return Ok(marks);
+        }
+        Err(CohortError::Stored(format!(
+            "these students would lose their marks, because their uploads lack results:\n{}\nNo grade was changed. \
+             Run `moulinette cohort --output {}` to grade them, or add `--confirm` to withdraw the marks.",
+            withdrawn.join("\n"),
+            class.dir.display()
+        )))
+    }
+}
+
+/// Returns whether work that had a mark loses it for lack of results. A new upload may fail.
+fn is_withdrawal(old: &Outcome, new: &Outcome) -> bool {
+    let lacks_results = matches!(new.status, Status::Pending | Status::Failed);
+    let is_known_attempt = new.attempt.is_some_and(|number| number <= old.attempts);
+    old.status.has_mark() && lacks_results && is_known_attempt
+}

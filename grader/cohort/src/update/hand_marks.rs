@@ -1,0 +1,85 @@
+//! Reads `hand-marks.csv` at the start of an update, and extends it at the end.
+
+use super::Update;
+use crate::hand_marks::{self, HandSheet, Problem};
+use crate::layout::HAND_MARKS;
+use crate::sheet::SheetError;
+use crate::{CohortError, Concern, ledger, storage};
+use moulinette_course::catalog::Catalog;
+
+/// Restoring a state writes its sheet here, and leaves the instructor's alone.
+const RESTORED: &str = "restored-hand-marks.csv";
+
+impl Update {
+    /// Reads the sheet into the manifest, and ties new points to the uploads that they judge. If the
+    /// file is gone, the class keeps the applied one.
+    pub(super) fn read_hand_marks(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
+        if !self.is_restoring()
+            && let Some(bytes) = storage::read(&self.class.dir.join(HAND_MARKS))?
+        {
+            let Ok(text) = String::from_utf8(bytes) else {
+                let problem = Problem::Unreadable(SheetError::NotUtf8);
+                return Err(hand_marks::invalid(&self.class, &[problem]));
+            };
+            self.class.manifest.hand_marks = text;
+        }
+
+        let sheet = HandSheet::of(&self.class, catalog)?;
+        self.class.manifest.hand_marked_uploads = sheet.bind(&self.class.manifest);
+
+        for heading in sheet.unused {
+            let text = format!(
+                "the column `{heading}` of {HAND_MARKS} is not a criterion with `manual = true`"
+            );
+            self.note(Concern::Ignored, text);
+        }
+        Ok(())
+    }
+
+    /// Adds the rows and columns that the sheet lacks. No cell of the instructor's changes: a file that
+    /// differs from the applied sheet is left alone, with a note.
+    pub(super) fn extend_hand_marks(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
+        let sheet = HandSheet::of(&self.class, catalog)?;
+        let manifest = &self.class.manifest;
+        let on_disk = storage::read(&self.class.dir.join(HAND_MARKS))?;
+
+        let differs_from_applied = on_disk
+            .as_deref()
+            .is_some_and(|bytes| bytes != manifest.hand_marks.as_bytes());
+        if differs_from_applied {
+            if self.is_restoring() {
+                return self.write_restored_sheet(&sheet);
+            }
+            let text = format!(
+                "{HAND_MARKS} was saved during this run; `moulinette rescore --apply` applies it"
+            );
+            self.note(Concern::Ignored, text);
+            return Ok(());
+        }
+        if !sheet.has_criteria() {
+            return Ok(());
+        }
+
+        let extended = hand_marks::extend(&manifest.hand_marks, &sheet, &manifest.students)?;
+        if on_disk.as_deref() != Some(extended.as_bytes()) {
+            self.class.write(HAND_MARKS, extended.as_bytes())?;
+        }
+        self.class.manifest.hand_marks = extended;
+        Ok(())
+    }
+
+    /// Writes the `sheet` of a restored state next to the instructor's, and says how to use it.
+    fn write_restored_sheet(&mut self, sheet: &HandSheet) -> Result<(), CohortError> {
+        let manifest = &self.class.manifest;
+        let extended = hand_marks::extend(&manifest.hand_marks, sheet, &manifest.students)?;
+        if let Some(kept) = ledger::write_export(&self.class.dir, RESTORED, extended.as_bytes())? {
+            self.note(Concern::Kept, kept);
+        }
+
+        let text = format!(
+            "the next run applies {HAND_MARKS} again, unless you replace it with {RESTORED}"
+        );
+        self.note(Concern::Ignored, text);
+        Ok(())
+    }
+}

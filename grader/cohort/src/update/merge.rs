@@ -1,0 +1,226 @@
+//! Combines the class directories that `--partition` produced.
+//!
+//! The parts are added to the output as a download would be, so it keeps what it had.
+
+use std::io;
+
+use super::Update;
+use crate::layout::{ADJUSTMENTS, HAND_MARKS};
+use crate::{Class, CohortError, Concern, Download, Manifest, Upload};
+use crate::{announce, changes, hand_marks, storage};
+use moulinette_course::Course;
+
+impl Update {
+    /// Adds the uploads, the roster and the results of `parts`. The class may be one of them.
+    ///
+    /// # Errors
+    ///
+    /// Fails before writing anything if their settings, downloads or rosters differ.
+    pub fn merge(&mut self, parts: &[Class]) -> Result<(), CohortError> {
+        let Some((first, others)) = parts.split_first() else {
+            return Ok(());
+        };
+        for other in others {
+            require_same_input(first, other)?;
+        }
+
+        // The parts agree, so the first one speaks for all.
+        self.set_settings(first.manifest.settings.clone())?;
+        let merged = &mut self.class.manifest;
+        let is_new_class = self.saved.is_none();
+        if is_new_class {
+            merged.language = first.manifest.language;
+            merged.removed = first.manifest.removed.clone();
+        }
+
+        for part in parts {
+            add_earlier_uploads(merged, &part.manifest);
+            add_regrades(merged, &part.manifest);
+        }
+        let download = Download {
+            uploads: current_uploads(&first.manifest).cloned().collect(),
+            ignored: first.manifest.ignored.clone(),
+        };
+        merged.take_in(Some(download), first.manifest.latest_roster());
+
+        for part in parts {
+            copy_results(part, &self.class)?;
+            self.note_unused_files(part)?;
+        }
+        Ok(())
+    }
+
+    /// Puts the rubrics of `parts` into `course`, where it has no replacement yet. Without
+    /// confirmation, fails if the parts disagree on one of those.
+    pub(super) fn apply_rubrics_of_parts(
+        &self,
+        course: &mut Course,
+        parts: &[Class],
+    ) -> Result<(), CohortError> {
+        let Some((first, others)) = parts.split_first() else {
+            return Ok(());
+        };
+        if !self.confirmed {
+            for other in others {
+                require_same_rubrics(first, other, course)?;
+            }
+        }
+
+        first.manifest.rubrics.apply_own(course, &first.dir);
+        // Where the parts only followed a course, the class's own files come first.
+        self.class
+            .manifest
+            .rubrics
+            .apply_own(course, &self.class.dir);
+        first.manifest.rubrics.apply_all(course, &first.dir);
+        Ok(())
+    }
+
+    /// Notes the adjustments and hand marks of `part` that differ from the class's, and are not merged.
+    fn note_unused_files(&mut self, part: &Class) -> io::Result<()> {
+        let sheet_path = part.dir.join(HAND_MARKS);
+        let their_sheet = storage::read(&sheet_path)?.unwrap_or_default();
+        let is_filled_in = !hand_marks::values(&String::from_utf8_lossy(&their_sheet)).is_empty();
+        let is_sheet_unused =
+            is_filled_in && storage::read(&self.class.dir.join(HAND_MARKS))? != Some(their_sheet);
+
+        let adjustments_path = part.dir.join(ADJUSTMENTS);
+        let own_adjustments = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
+        if let Some(their_adjustments) = storage::read(&adjustments_path)?
+            && their_adjustments != own_adjustments
+        {
+            let text = format!(
+                "`{}` is not used; move its entries to the {ADJUSTMENTS} of the merged class",
+                adjustments_path.display()
+            );
+            self.note(Concern::Ignored, text);
+        }
+
+        if is_sheet_unused {
+            let text = format!(
+                "`{}` is not used; copy its rows to that of the merged class",
+                sheet_path.display()
+            );
+            self.note(Concern::Ignored, text);
+        }
+        Ok(())
+    }
+}
+
+/// Fails unless two parts have the same settings, assignment, latest download and latest roster.
+fn require_same_input(first: &Class, other: &Class) -> Result<(), CohortError> {
+    let Some(difference) = first_difference(&first.manifest, &other.manifest) else {
+        return Ok(());
+    };
+    Err(CohortError::Input(format!(
+        "`{}` and `{}` differ in {difference}; grade all parts with the same program, input and options",
+        first.dir.display(),
+        other.dir.display()
+    )))
+}
+
+/// Names the first thing in which the inputs of two parts differ.
+fn first_difference(ours: &Manifest, theirs: &Manifest) -> Option<String> {
+    if let Some(setting) = ours.settings.difference(&theirs.settings) {
+        return Some(setting);
+    }
+    if ours.assignment != theirs.assignment {
+        return Some("the assignment".to_owned());
+    }
+
+    for upload in current_uploads(ours).chain(current_uploads(theirs)) {
+        if !has_current_upload(ours, upload) || !has_current_upload(theirs, upload) {
+            return Some(format!("the upload `{}`", upload.name));
+        }
+    }
+
+    let our_lines = ours.latest_roster().unwrap_or_default().lines;
+    let their_lines = theirs.latest_roster().unwrap_or_default().lines;
+    for line in our_lines.iter().chain(&their_lines) {
+        if !our_lines.contains(line) || !their_lines.contains(line) {
+            return Some(format!("the roster line of {}", line.student.id));
+        }
+    }
+    None
+}
+
+/// Fails if two parts differ in a rubric for which `course` has no replacement yet.
+fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result<(), CohortError> {
+    let mut differences = Vec::new();
+    for (name, text) in first.manifest.rubrics.files() {
+        if !course.has_replaced_rubric(name) {
+            let other_text = other.manifest.rubrics.text(name);
+            differences.extend(changes::in_rubric(name, text, other_text, &first.manifest));
+        }
+    }
+    if differences.is_empty() {
+        return Ok(());
+    }
+
+    let first_dir = first.dir.display();
+    let other_dir = other.dir.display();
+    Err(CohortError::Input(format!(
+        "`{first_dir}` and `{other_dir}` have different rubrics:\n{}\nNothing was changed. Give the right ones \
+         with `--rubrics`, or add `--confirm` to use those of `{first_dir}`.",
+        announce::list(&differences)
+    )))
+}
+
+/// Adds the uploads that `part` has from earlier downloads, unless `merged` has them. Their downloads
+/// get new numbers, after those of `merged`.
+fn add_earlier_uploads(merged: &mut Manifest, part: &Manifest) {
+    let mut number_in_merged = merged.next_download() - 1;
+    let mut number_in_part = None;
+    for upload in &part.uploads {
+        if upload.is_current || upload.error.is_some() {
+            continue;
+        }
+        if merged.uploads.iter().any(|known| known.is_same(upload)) {
+            continue;
+        }
+
+        let starts_another_download = number_in_part != Some(upload.download);
+        if starts_another_download {
+            number_in_part = Some(upload.download);
+            number_in_merged += 1;
+        }
+        merged.uploads.push(Upload {
+            download: number_in_merged,
+            ..upload.clone()
+        });
+    }
+}
+
+/// Makes the latest grading of each upload count, whichever of the two has it.
+fn add_regrades(merged: &mut Manifest, part: &Manifest) {
+    for (key, &grading) in &part.regrades {
+        let latest = merged.regrades.entry(key.clone()).or_default();
+        *latest = grading.max(*latest);
+    }
+}
+
+/// Copies the uploads of `part`, and those of its results that are valid for `merged` and improve on
+/// what it has.
+fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
+    for upload in &part.manifest.uploads {
+        if upload.error.is_some() {
+            continue;
+        }
+        merged.store_submission_as(&upload.key, &part.submission(&upload.key)?)?;
+
+        let is_same_grading = part.results_key(upload) == merged.results_key(upload);
+        if is_same_grading && let Some(record) = part.record(upload)? {
+            merged.improve(upload, &record)?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the uploads of the latest download.
+fn current_uploads(manifest: &Manifest) -> impl Iterator<Item = &Upload> {
+    manifest.uploads.iter().filter(|upload| upload.is_current)
+}
+
+fn has_current_upload(manifest: &Manifest, upload: &Upload) -> bool {
+    current_uploads(manifest).any(|current| current.is_same(upload))
+}

@@ -1,0 +1,184 @@
+//! The first half of an update: takes over the instructor's files, and checks that the change is safe.
+
+use super::Update;
+use crate::change::Change;
+use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
+use crate::{
+    Attention, CohortError, Concern, adjustments, announce, changes, renumbering, storage,
+};
+use moulinette_course::Course;
+use moulinette_course::catalog::Catalog;
+
+impl Update {
+    /// Takes over the rubrics of `course`, the assignment of `catalog`, the adjustments and the hand marks.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the adjustments or hand marks are invalid, if the class was graded with other checks, if an ID
+    /// passes to another person, or if, without confirmation, an applied change would be undone or
+    /// an adjustment would be read on another scale.
+    pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
+        if !self.is_restoring()
+            && let Some(saved) = &self.saved
+        {
+            renumbering::check(saved, &self.class.manifest, self.confirmed)?;
+        }
+        self.require_same_checks(catalog)?;
+        self.require_clear_due_dates(catalog)?;
+
+        self.class.manifest.assignment = catalog.rules.selected_assignment.clone();
+        self.take_over_rubrics(course);
+        if !self.is_restoring() {
+            self.read_adjustments()?;
+        }
+        adjustments::bind(&mut self.class, catalog.rules.scale)?;
+        self.read_hand_marks(catalog)?;
+
+        self.compare_with_saved(course);
+        let is_preview = self.lock.is_none();
+        if self.confirmed || self.is_restoring() || is_preview {
+            return Ok(());
+        }
+        self.refuse_unconfirmed_changes()
+    }
+
+    /// Fails if the stored results come from other checks than those of `catalog`.
+    fn require_same_checks(&self, catalog: &Catalog) -> Result<(), CohortError> {
+        let graded_with = &self.class.manifest.settings.exercises;
+        for (id, package) in &catalog.packages {
+            if graded_with.get(id) != Some(&package.key) {
+                return Err(CohortError::Input(format!(
+                    "the class was graded with other checks for {id}; use the same program, `--course` and \
+                     `extensions` setting, or grade again with `moulinette cohort`"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if an exercise has several due dates, unless no attempt has a time to compare with them.
+    fn require_clear_due_dates(&self, catalog: &Catalog) -> Result<(), CohortError> {
+        let students = &self.class.manifest.students;
+        let mut attempts = students.iter().flat_map(|student| &student.attempts);
+        let has_times = attempts.any(|attempt| attempt.submitted_at.is_some());
+        if !has_times {
+            return Ok(());
+        }
+
+        for id in self.class.exercises() {
+            if let Err(error) = catalog.rules.require_one_due_date(&id) {
+                // The message ends with the name of an option, which this completes.
+                return Err(CohortError::Input(format!(
+                    "{error} of `moulinette cohort`"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// Stores the rubrics of `course` in the class, and notes the course's changes that have no effect.
+    fn take_over_rubrics(&mut self, course: &Course) {
+        let exercises = self.class.exercises();
+        let rubrics = &mut self.class.manifest.rubrics;
+        *rubrics = rubrics.succeed(course, &exercises);
+
+        for name in rubrics.outdated(course) {
+            let text = format!(
+                "the course's {name} has changed, but the class keeps its own; `--rubrics` replaces it"
+            );
+            self.notes.push(Attention::new(Concern::Ignored, text));
+        }
+    }
+
+    /// Copies the text of `adjustments.toml` into the manifest. A missing file counts as empty.
+    fn read_adjustments(&mut self) -> Result<(), CohortError> {
+        let bytes = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
+        let Ok(text) = String::from_utf8(bytes) else {
+            return Err(CohortError::Input(format!(
+                "{ADJUSTMENTS} is not UTF-8; save it in that encoding"
+            )));
+        };
+        self.class.manifest.adjustments = text;
+        Ok(())
+    }
+
+    /// Finds the settings that differ from those in `class.json`, and which of them need confirmation.
+    /// Remembers the values that they replace, so that a later return to one is noticed.
+    fn compare_with_saved(&mut self, course: &Course) {
+        let manifest = &self.class.manifest;
+        let new_changes = match &self.saved {
+            Some(saved) => changes::between(saved, manifest),
+            None => Vec::new(),
+        };
+
+        self.undone = new_changes
+            .iter()
+            .filter(|change| change.undoes(&manifest.superseded))
+            .cloned()
+            .collect();
+        self.unconverted = match &self.saved {
+            Some(saved) if !self.is_restoring() => {
+                changes::unconverted_adjustments(saved, manifest)
+            }
+            _ => Vec::new(),
+        };
+
+        // A class's own rubric is an applied change too, even on the first run.
+        let departures = self.find_departures_from(course);
+        for change in new_changes.iter().chain(&departures) {
+            let old_value = (change.setting(), change.old.clone());
+            self.class.manifest.superseded.insert(old_value);
+        }
+
+        // An earlier run may have saved its changes without announcing them.
+        self.changes = self.class.manifest.unannounced.clone().unwrap_or_default();
+        self.changes.extend(new_changes);
+    }
+
+    /// Returns how the rubrics that are new to the class differ from the originals in `course`.
+    fn find_departures_from(&self, course: &Course) -> Vec<Change> {
+        let manifest = &self.class.manifest;
+        let mut departures = Vec::new();
+        for (name, text) in manifest.rubrics.files() {
+            let is_new = self
+                .saved
+                .as_ref()
+                .is_none_or(|saved| saved.rubrics.text(name) != text);
+            if is_new {
+                let original = course.original_rubric(name);
+                departures.extend(changes::in_rubric(name, &original, text, manifest));
+            }
+        }
+        departures
+    }
+
+    /// Fails with a list of the changes that need `--confirm`, if there are any.
+    fn refuse_unconfirmed_changes(&self) -> Result<(), CohortError> {
+        let mut problems = Vec::new();
+        if !self.unconverted.is_empty() {
+            problems.push(self.describe_unconverted());
+        }
+        if !self.undone.is_empty() {
+            problems.push(format!(
+                "this would undo changes that were applied to the class:\n{}\nNothing was changed. To go ahead, add \
+                 `--confirm`. Otherwise correct the file; the rubrics in force are in `{}`. \
+                 Another assignment needs another `--output`.",
+                announce::list(&self.undone),
+                self.class.dir.join(APPLIED_RUBRICS).display()
+            ));
+        }
+
+        if problems.is_empty() {
+            return Ok(());
+        }
+        Err(CohortError::Input(problems.join("\n")))
+    }
+
+    pub(super) fn describe_unconverted(&self) -> String {
+        format!(
+            "`scale` changes, but these numbers in {ADJUSTMENTS} do not:\n{}\nConvert them to the new scale, or \
+             add `--confirm` to use them as they are.",
+            self.unconverted.join("\n")
+        )
+    }
+}

@@ -1,0 +1,74 @@
+//! Returns a class to an earlier state of its history.
+
+use std::io;
+use std::path::Path;
+
+use super::Update;
+use crate::layout::{ADJUSTMENTS, MANIFEST};
+use crate::{Class, CohortError, Concern, Manifest, history, state_numbers, storage};
+
+impl Update {
+    /// Locks the class in `dir`, and begins to return it to state `number`. This adds a state to
+    /// the history, and works even if `class.json` is lost.
+    pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
+        let target = history::read(dir, number)?;
+        let lock = Class::lock(dir, on_wait)?;
+        let current = match Class::open(dir) {
+            Ok(class) => class.manifest,
+            Err(_) => recover_manifest(dir, &target)?,
+        };
+
+        // The recorded marks stay the current ones, so that the step back is announced like any change.
+        let manifest = Manifest {
+            revision: current.revision.clone(),
+            unannounced: current.unannounced.clone(),
+            marks: current.marks.clone(),
+            superseded: current.superseded.clone(),
+            ..target
+        };
+        let class = Class {
+            dir: dir.to_owned(),
+            manifest,
+        };
+        let mut update = Self::new(class, Some(current), Some(lock));
+        update.restored = Some(number);
+        Ok(update)
+    }
+
+    /// Gives `adjustments.toml` the text of the restored state, and keeps a copy of the file.
+    pub(super) fn restore_adjustments(&mut self) -> io::Result<()> {
+        let dir = &self.class.dir;
+        let restored = self.class.manifest.adjustments.as_bytes();
+        let on_disk = storage::read(&dir.join(ADJUSTMENTS))?;
+        if on_disk.as_deref().unwrap_or_default() == restored {
+            return Ok(());
+        }
+        if on_disk.is_none() {
+            return self.class.write(ADJUSTMENTS, restored);
+        }
+
+        let copy = storage::keep_copy(dir, ADJUSTMENTS)?;
+        self.class.write(ADJUSTMENTS, restored)?;
+        self.note(
+            Concern::Kept,
+            format!("{ADJUSTMENTS} was restored; your file is now `{copy}`"),
+        );
+        Ok(())
+    }
+}
+
+/// Returns a stand-in for a lost or damaged `class.json`: the latest readable state of the history,
+/// or else `fallback`. Keeps a copy of a damaged file.
+fn recover_manifest(dir: &Path, fallback: &Manifest) -> io::Result<Manifest> {
+    if dir.join(MANIFEST).exists() {
+        storage::keep_copy(dir, MANIFEST)?;
+    }
+
+    let mut newest_first = state_numbers(dir)?.into_iter().rev();
+    let latest = newest_first.find_map(|number| history::read(dir, number).ok());
+    let mut manifest = latest.unwrap_or_else(|| fallback.clone());
+
+    // No finished state has this, so finishing writes `class.json` even if nothing else changes.
+    manifest.unannounced = Some(Vec::new());
+    Ok(manifest)
+}
