@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::diagram::Diagram;
 use crate::property::Violation;
 use crate::replay::StoredScript;
-pub(crate) use crate::sanitize::sanitize;
+use crate::sanitize::sanitize;
 use crate::subject::Transcript;
 
 mod call;

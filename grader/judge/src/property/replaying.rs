@@ -4,8 +4,9 @@ use runner::Protocol;
 
 use super::failure::Fault;
 use super::{Property, PropertyRunner, Verdict};
-use crate::counterexample::{sanitize, show};
+use crate::counterexample::show;
 use crate::replay::{ReplayedCall, StoredScript, attach_output};
+use crate::sanitize::sanitize;
 use crate::subject::Transcript;
 
 /// A detailed replay repeats a passing script, because a failure may depend on chance.

@@ -2,8 +2,8 @@
 
 use std::fmt::{Debug, Display};
 
-use crate::counterexample::sanitize;
 use crate::diagram::Diagram;
+use crate::sanitize::sanitize;
 
 /// Two values up to this many characters are shown in full.
 const MAX_VALUE_CHARS: usize = 160;

@@ -5,9 +5,9 @@ use runner::schedule::{End, Log, Schedule, Turn};
 
 use super::race::{Race, log_of};
 use super::schedules::is_sequential;
-use crate::counterexample::sanitize;
 use crate::property::failure::Failure;
 use crate::property::{Property, PropertyRunner, Verdict};
+use crate::sanitize::sanitize;
 
 /// The number of turns that a report shows.
 const MAX_TURNS: usize = 12;
