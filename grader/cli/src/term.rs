@@ -40,7 +40,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     let (course, edited) = (session::course(&without_rubrics)?, session::course(common)?);
     read_rules(&edited)?;
     let read = |course: &Course, exercises: &[ExerciseId]| {
-        selection::catalog(course, exercises, common).map_err(|error| error.message().to_owned())
+        selection::catalog(course, exercises, common).map_err(|error| error.message().into())
     };
     let mut term = Term::open(&args.classes, &course, &edited, &read)?;
     term.language = common.lang.unwrap_or(term.language);

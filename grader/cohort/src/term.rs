@@ -3,10 +3,11 @@
 //! Classes are only read. Their recorded marks count, except that work on which free late days are
 //! spent is scored again from its stored results.
 
+use std::error::Error;
 use std::path::PathBuf;
 
 use super::entry::{self, Marker};
-use super::{Attention, AttentionList, CohortError, Concern, Row, Status};
+use super::{Attention, AttentionList, CohortError, Concern, Manifest, Row, Status};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
@@ -23,8 +24,8 @@ mod settings;
 use assignment::Graded;
 use people::Person;
 
-/// Reads these exercises of a course as they are graded, or describes what is wrong with them.
-pub type ReadCatalog<'a> = dyn Fn(&Course, &[ExerciseId]) -> Result<Catalog, String> + 'a;
+/// Reads these exercises of a course as they are graded, or says what is wrong with them.
+pub type ReadCatalog<'a> = dyn Fn(&Course, &[ExerciseId]) -> Result<Catalog, Box<dyn Error>> + 'a;
 
 /// The classes of a term, with each student found in all of them.
 pub struct Term {
@@ -64,35 +65,32 @@ impl Term {
         edited: &Course,
         read: &ReadCatalog<'_>,
     ) -> Result<Self, CohortError> {
-        let assignments = dirs.iter().map(|dir| Graded::open(dir, course));
-        let mut assignments = assignments.collect::<Result<Vec<_>, _>>()?;
+        let mut assignments = Vec::new();
+        for dir in dirs {
+            assignments.push(Graded::open(dir, course)?);
+        }
         let (rules, mut notes) = settings::resolve(&assignments, edited)?;
-        assignments.sort_by_cached_key(|graded| {
-            let position = rules
-                .assignments
-                .iter()
-                .position(|known| known.name == graded.name);
-            (
-                graded.due().is_none(),
-                graded.due(),
-                position,
-                graded.name.clone(),
-            )
-        });
+        sort_by_due_date(&mut assignments, &rules);
+
         for graded in &mut assignments {
             notes.extend(graded.review()?);
             if rules.term.free_late_days > 0 {
                 graded.prepare_scoring(read)?;
             }
         }
-        let manifests = Vec::from_iter(assignments.iter().map(|graded| &graded.class.manifest));
+
+        let manifests: Vec<&Manifest> = assignments
+            .iter()
+            .map(|graded| &graded.class.manifest)
+            .collect();
         let people = people::join(&manifests, &mut notes);
+        let language = manifests
+            .last()
+            .map(|last| last.language)
+            .unwrap_or_default();
         Ok(Self {
             rules,
-            language: manifests
-                .last()
-                .map(|last| last.language)
-                .unwrap_or_default(),
+            language,
             assignments,
             people,
             notes,
@@ -101,16 +99,14 @@ impl Term {
 
     /// Returns one line with the settings in force.
     pub fn describe(&self) -> String {
-        let weight = |graded: &Graded| {
-            format!(
-                "{} {}",
-                graded.name,
-                self.rules.assignment_weight(&graded.name).number()
-            )
-        };
+        let mut weights = Vec::new();
+        for graded in &self.assignments {
+            let weight = self.rules.assignment_weight(&graded.name);
+            weights.push(format!("{} {}", graded.name, weight.number()));
+        }
         format!(
             "Weights: {}. Lowest marks dropped: {}. Free late days: {}.",
-            Vec::from_iter(self.assignments.iter().map(weight)).join(", "),
+            weights.join(", "),
             self.rules.term.drop_lowest,
             self.rules.term.free_late_days
         )
@@ -118,79 +114,98 @@ impl Term {
 
     /// Computes every student's total. Fails if stored results are needed and cannot be read.
     pub fn totals(&self) -> Result<Totals<'_>, CohortError> {
-        let markers = self.assignments.iter().map(Graded::marker);
-        let markers = markers.collect::<Result<Vec<_>, _>>()?;
-        let mut totals = Totals {
-            rows: Vec::new(),
-            statements: Vec::new(),
-            attention: self
-                .notes
-                .iter()
-                .map(|note| (note.clone(), Vec::new()))
-                .collect(),
-        };
+        let mut markers = Vec::new();
+        for graded in &self.assignments {
+            markers.push(graded.marker()?);
+        }
+
+        let mut totals = Totals::new(&self.notes);
         entry::stream(
             &self.people,
             |person| self.total(person, &markers),
-            |result| {
+            |result| -> Result<(), CohortError> {
                 let (row, statement) = result?;
-                for item in &row.attention {
-                    totals
-                        .attention
-                        .entry(item.clone())
-                        .or_default()
-                        .push(row.student);
-                }
-                totals.rows.push(row);
-                totals.statements.push(statement);
-                Ok::<_, CohortError>(())
+                totals.add(row, statement);
+                Ok(())
             },
         )?;
         Ok(totals)
     }
 
+    /// Computes the total of one student. `markers` has an element for each assignment.
     fn total<'a>(
         &self,
         person: &'a Person,
         markers: &[Option<Marker<'_>>],
     ) -> Result<(Row<'a>, Statement), CohortError> {
         let mut attention = person.student.attention.clone();
-        let mut entries: Vec<TermEntry> = Vec::new();
-        for (graded, place) in self.assignments.iter().zip(&person.places) {
-            let mut notes = Vec::new();
-            let mut entry = graded.entry(
-                *place,
-                self.rules.assignment_weight(&graded.name),
-                &mut notes,
-            );
-            if person.is_doubtful && place.is_none() {
-                entry.work = Work::Pending;
-            } else {
-                attention.extend(notes);
-            }
-            entries.push(entry);
-        }
+        let mut entries = self.recorded_entries(person, &mut attention);
+
         // Pending work may need free days that later work would take.
         let is_pending = entries.iter().any(|entry| entry.work == Work::Pending);
-        let mut left = if is_pending {
-            0
-        } else {
-            self.rules.term.free_late_days
-        };
-        let mut order = Vec::from_iter(0..entries.len());
-        order.sort_by_key(|at| entries[*at].due_order());
-        for at in order {
-            if let (1.., Some(marker), Some(place)) = (left, &markers[at], person.places[at]) {
-                let work = &mut entries[at].work;
-                attention.extend(self.assignments[at].spend(marker, place, left, work)?);
-                left -= work.free_days();
-            }
+        if !is_pending {
+            self.spend_free_days(person, markers, &mut entries, &mut attention)?;
         }
+
         let statement = score::term::total(entries, self.rules.term.drop_lowest);
         attention.sort();
         Ok((self.row(person, &statement, attention), statement))
     }
 
+    /// Returns the student's work on each assignment as its class recorded it, and adds remarks on
+    /// missing and pending work to `attention`.
+    fn recorded_entries(&self, person: &Person, attention: &mut Vec<Attention>) -> Vec<TermEntry> {
+        let mut entries = Vec::new();
+        for (graded, &place) in self.assignments.iter().zip(&person.places) {
+            let weight = self.rules.assignment_weight(&graded.name);
+            let (mut entry, remark) = graded.entry(place, weight);
+
+            let may_have_other_identity = person.is_doubtful && place.is_none();
+            if may_have_other_identity {
+                // The student already has a remark that says so.
+                entry.work = Work::Pending;
+            } else if let Some(remark) = remark {
+                attention.push(remark);
+            }
+            entries.push(entry);
+        }
+        entries
+    }
+
+    /// Spends the student's free late days on `entries`, in the order of their own due dates.
+    fn spend_free_days(
+        &self,
+        person: &Person,
+        markers: &[Option<Marker<'_>>],
+        entries: &mut [TermEntry],
+        attention: &mut Vec<Attention>,
+    ) -> Result<(), CohortError> {
+        let mut by_due_date: Vec<usize> = (0..entries.len()).collect();
+        by_due_date.sort_by_key(|&index| entries[index].due_order());
+
+        let mut days_left = self.rules.term.free_late_days;
+        for index in by_due_date {
+            if days_left == 0 {
+                break;
+            }
+            // A class has no marker if free days can change none of its marks.
+            let Some(marker) = &markers[index] else {
+                continue;
+            };
+            let Some(place) = person.places[index] else {
+                continue;
+            };
+
+            let work = &mut entries[index].work;
+            if let Some(remark) = self.assignments[index].spend(marker, place, days_left, work)? {
+                attention.push(remark);
+            }
+            days_left -= work.free_days();
+        }
+        Ok(())
+    }
+
+    /// Returns the student's line of `grades.csv`. Without a total, it is pending or excused.
     fn row<'a>(
         &self,
         person: &'a Person,
@@ -199,18 +214,11 @@ impl Term {
     ) -> Row<'a> {
         let (status, reason) = match statement.total {
             Some(_) => (Status::Graded, String::new()),
-            None if statement.is_pending() => {
-                let pending = attention
-                    .iter()
-                    .filter(|item| item.concern == Concern::Pending);
-                (
-                    Status::Pending,
-                    Vec::from_iter(pending.map(|item| item.text.as_str())).join("; "),
-                )
-            }
+            None if statement.is_pending() => (Status::Pending, reasons_for_pending(&attention)),
             None => (Status::Excused, "all work is excused".to_owned()),
         };
         let pass_mark = self.rules.scale.threshold(self.rules.pass_mark);
+
         Row {
             mark: statement.total,
             letter: statement
@@ -223,4 +231,48 @@ impl Term {
             ..Row::unmarked(&person.student, status, reason)
         }
     }
+}
+
+impl<'a> Totals<'a> {
+    /// Starts with no students, and with `notes` that concern nobody in particular.
+    fn new(notes: &[Attention]) -> Self {
+        Self {
+            rows: Vec::new(),
+            statements: Vec::new(),
+            attention: notes
+                .iter()
+                .map(|note| (note.clone(), Vec::new()))
+                .collect(),
+        }
+    }
+
+    fn add(&mut self, row: Row<'a>, statement: Statement) {
+        for item in &row.attention {
+            let students = self.attention.entry(item.clone()).or_default();
+            students.push(row.student);
+        }
+        self.rows.push(row);
+        self.statements.push(statement);
+    }
+}
+
+/// Sorts by due date, with undated assignments last. Ties follow `course.toml`, and then the names.
+fn sort_by_due_date(assignments: &mut [Graded], rules: &CourseRules) {
+    assignments.sort_by_cached_key(|graded| {
+        let due = graded.due();
+        let position_in_rules = rules
+            .assignments
+            .iter()
+            .position(|known| known.name == graded.name);
+        (due.is_none(), due, position_in_rules, graded.name.clone())
+    });
+}
+
+fn reasons_for_pending(attention: &[Attention]) -> String {
+    let reasons: Vec<&str> = attention
+        .iter()
+        .filter(|item| item.concern == Concern::Pending)
+        .map(|item| item.text.as_str())
+        .collect();
+    reasons.join("; ")
 }

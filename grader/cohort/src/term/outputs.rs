@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs::DirBuilder;
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
-use std::path::{self, Component, Path};
+use std::path::{self, Component, Path, PathBuf};
 
 use super::{Term, Totals};
 use crate::class::MANIFEST;
@@ -13,9 +13,35 @@ use crate::outputs::{GRADES, PAGE};
 use crate::{Attention, CohortError, Concern, Row, Student, entry, grades, page, safe_cell};
 use moulinette_model::locale;
 use moulinette_model::points::Points;
-use moulinette_model::term::{Statement, TermEntry, Work};
+use moulinette_model::term::{Statement, Work};
 use moulinette_report::class::term::{TermAssignment, TermPage};
 use moulinette_report::{class, statement};
+
+/// The headings of `grades.csv` before those of the assignments.
+const LEADING_HEADINGS: [&str; 8] = [
+    "id", "name", "email", "section", "status", "mark", "letter", "passed",
+];
+/// The headings of `grades.csv` after those of the assignments.
+const TRAILING_HEADINGS: [&str; 5] = [
+    "dropped",
+    "excused",
+    "free_late_days_used",
+    "attention",
+    "notes",
+];
+
+/// The reason why a directory cannot take the outputs.
+#[derive(Debug, thiserror::Error)]
+enum OutputDirError {
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    #[error("none of its folders can be read")]
+    Unreadable,
+    #[error("`..` follows a folder that does not exist")]
+    ParentOfMissingFolder,
+    #[error("it would change the class in `{class}`")]
+    InClass { class: PathBuf },
+}
 
 impl Term {
     /// Replaces the outputs in `dir`. Adds the files of the instructor's that were in the way to the
@@ -25,108 +51,139 @@ impl Term {
     ///
     /// Fails without writing if `dir` is a class directory or lies in one.
     pub fn publish(&self, totals: &mut Totals<'_>, dir: &Path) -> Result<(), CohortError> {
-        create(dir)?;
+        create_output_dir(dir).map_err(|reason| {
+            CohortError::Input(format!(
+                "cannot use `{}`: {reason}; give another `--output`",
+                dir.display()
+            ))
+        })?;
+
         let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
-        planned.extend(totals.rows.iter().map(|row| row.student.statement_path()));
+        for row in &totals.rows {
+            planned.insert(row.student.statement_path());
+        }
         let writer = Writer::begin(dir, planned, |_, _| false)?.without_sync();
         for (file, copy) in &writer.kept {
             let note = Attention::new(Concern::Kept, describe_copy(file, copy));
             totals.attention.insert(note, Vec::new());
         }
-        let lines = Vec::from_iter(totals.rows.iter().zip(&totals.statements));
-        let write = |(row, marks): &(&Row<'_>, &Statement)| {
-            let html = locale::with(self.language, || {
-                statement::render(&row.student.label(), marks, &self.rules)
-            });
-            writer.write(&row.student.statement_path(), html.as_bytes())
-        };
-        entry::stream(&lines, write, |written| written)?;
+
+        self.write_statements(totals, &writer)?;
         writer.write(GRADES, &self.render_grades(totals)?)?;
         writer.write(PAGE, self.render_page(totals).as_bytes())?;
         Ok(writer.finish()?)
     }
 
-    fn render_grades(&self, totals: &Totals<'_>) -> io::Result<Vec<u8>> {
-        let mut csv = grades::writer();
-        let first = Vec::from_iter("id name email section status mark letter passed".split(' '));
-        let last = Vec::from_iter("dropped excused free_late_days_used attention notes".split(' '));
-        let names = self
-            .assignments
-            .iter()
-            .map(|graded| match graded.name.as_str() {
-                name if first.contains(&name) || last.contains(&name) => {
-                    format!("{name} (assignment)")
-                }
-                name => safe_cell(name),
+    /// Renders and writes each student's statement, on several threads if there are many.
+    fn write_statements(&self, totals: &Totals<'_>, writer: &Writer) -> io::Result<()> {
+        let students: Vec<_> = totals.rows.iter().zip(&totals.statements).collect();
+        let write_statement = |(row, marks): &(&Row<'_>, &Statement)| {
+            let html = locale::with(self.language, || {
+                statement::render(&row.student.label(), marks, &self.rules)
             });
-        let names = Vec::from_iter(names);
-        csv.write_record(
-            [
-                &first[..],
-                &Vec::from_iter(names.iter().map(String::as_str)),
-                &last,
-            ]
-            .concat(),
-        )?;
-        let number = |mark: Option<Points>| {
-            mark.map(|mark| format!("{:.2}", mark.number()))
-                .unwrap_or_default()
+            writer.write(&row.student.statement_path(), html.as_bytes())
         };
+        entry::stream(&students, write_statement, |result| result)
+    }
+
+    fn render_grades(&self, totals: &Totals<'_>) -> io::Result<Vec<u8>> {
+        let mut headings = Vec::from(LEADING_HEADINGS.map(str::to_owned));
+        for graded in &self.assignments {
+            headings.push(assignment_heading(&graded.name));
+        }
+        headings.extend(TRAILING_HEADINGS.map(str::to_owned));
+
+        let mut csv = grades::writer();
+        csv.write_record(headings)?;
         for (row, statement) in totals.rows.iter().zip(&totals.statements) {
-            let list = |select: fn(&TermEntry) -> bool| {
-                let entries = statement.entries.iter().filter(|entry| select(entry));
-                Vec::from_iter(entries.map(|entry| entry.assignment.as_str())).join("|")
-            };
-            let mut cells = vec![
-                row.student.id.to_string(),
-                row.student.name.clone(),
-                row.student.email.clone(),
-                row.student.section.clone(),
-                row.status.to_string(),
-                number(row.mark),
-                row.letter.clone().unwrap_or_default(),
-                row.passed
-                    .map(|passed| passed.to_string())
-                    .unwrap_or_default(),
-            ];
-            cells.extend(
-                statement
-                    .entries
-                    .iter()
-                    .map(|entry| number(entry.work.mark())),
-            );
-            cells.extend([
-                list(|entry| entry.is_dropped),
-                list(|entry| matches!(entry.work, Work::Excused(_))),
-                statement.free_days().to_string(),
-            ]);
-            cells.extend(grades::attention_cells(row));
+            let cells = grade_cells(row, statement);
             csv.write_record(cells.iter().map(|cell| safe_cell(cell)))?;
         }
         csv.into_inner().map_err(csv::IntoInnerError::into_error)
     }
 
+    /// Returns the HTML page for the course staff.
     fn render_page(&self, totals: &Totals<'_>) -> String {
-        let assignments = self.assignments.iter().map(|graded| TermAssignment {
-            name: graded.name.clone(),
-            due: graded.due(),
-            class: graded.class.dir.display().to_string(),
-            state: graded.class.manifest.revision.number,
-        });
-        let students = totals.rows.iter().map(|row| class::Student {
-            id: row.student.id.to_string(),
-            name: page::display_name(row.student),
-            report: row.student.statement_path(),
-            note: row.reason.clone(),
-            ..class::Student::default()
-        });
+        let mut assignments = Vec::new();
+        for graded in &self.assignments {
+            assignments.push(TermAssignment {
+                name: graded.name.clone(),
+                due: graded.due(),
+                class: graded.class.dir.display().to_string(),
+                state: graded.class.manifest.revision.number,
+            });
+        }
+
+        let mut students = Vec::new();
+        for (row, statement) in totals.rows.iter().zip(&totals.statements) {
+            let student = class::Student {
+                id: row.student.id.to_string(),
+                name: page::display_name(row.student),
+                report: row.student.statement_path(),
+                note: row.reason.clone(),
+                ..class::Student::default()
+            };
+            students.push((student, statement));
+        }
+
         let page = TermPage {
             rules: &self.rules,
-            assignments: assignments.collect(),
-            students: students.zip(&totals.statements).collect(),
+            assignments,
+            students,
             attention: page::list_attention(&totals.attention),
         };
         page.render()
+    }
+}
+
+/// Returns the heading of an assignment's column, which must differ from the fixed headings.
+fn assignment_heading(name: &str) -> String {
+    if LEADING_HEADINGS.contains(&name) || TRAILING_HEADINGS.contains(&name) {
+        format!("{name} (assignment)")
+    } else {
+        safe_cell(name)
+    }
+}
+
+/// Returns a student's cells of `grades.csv`, not yet escaped: those of [`LEADING_HEADINGS`], the
+/// mark of each assignment, and those of [`TRAILING_HEADINGS`].
+fn grade_cells(row: &Row<'_>, statement: &Statement) -> Vec<String> {
+    let mut cells = vec![
+        row.student.id.to_string(),
+        row.student.name.clone(),
+        row.student.email.clone(),
+        row.student.section.clone(),
+        row.status.to_string(),
+        mark_cell(row.mark),
+        row.letter.clone().unwrap_or_default(),
+        row.passed
+            .map(|passed| passed.to_string())
+            .unwrap_or_default(),
+    ];
+
+    let mut dropped = Vec::new();
+    let mut excused = Vec::new();
+    for entry in &statement.entries {
+        cells.push(mark_cell(entry.work.mark()));
+        if entry.is_dropped {
+            dropped.push(entry.assignment.as_str());
+        }
+        if matches!(entry.work, Work::Excused(_)) {
+            excused.push(entry.assignment.as_str());
+        }
+    }
+
+    cells.push(dropped.join("|"));
+    cells.push(excused.join("|"));
+    cells.push(statement.free_days().to_string());
+    cells.extend(grades::attention_cells(row));
+    cells
+}
+
+fn mark_cell(mark: Option<Points>) -> String {
+    match mark {
+        Some(mark) => format!("{:.2}", mark.number()),
+        None => String::new(),
     }
 }
 
@@ -138,37 +195,38 @@ impl Student {
 }
 
 /// Creates `dir` for this user alone, unless that would change a class.
-fn create(dir: &Path) -> Result<(), CohortError> {
-    let unusable = |reason: String| {
-        CohortError::Input(format!(
-            "cannot use `{}`: {reason}; give another `--output`",
-            dir.display()
-        ))
-    };
-    let absolute = path::absolute(dir).map_err(|error| unusable(error.to_string()))?;
-    let (existing, new) = absolute
-        .ancestors()
-        .find_map(|folder| {
-            Some((
-                folder.canonicalize().ok()?,
-                absolute.strip_prefix(folder).ok()?,
-            ))
-        })
-        .ok_or_else(|| unusable("none of its folders can be read".to_owned()))?;
-    if new.components().any(|part| part == Component::ParentDir) {
-        return Err(unusable(
-            "`..` follows a folder that does not exist".to_owned(),
-        ));
-    }
-    if let Some(class) = existing
-        .ancestors()
-        .find(|folder| folder.join(MANIFEST).exists())
+fn create_output_dir(dir: &Path) -> Result<(), OutputDirError> {
+    let absolute = path::absolute(dir)?;
+    let (existing_part, new_part) =
+        split_at_existing(&absolute).ok_or(OutputDirError::Unreadable)?;
+
+    // `new/../class` would lead into a class without being seen by the check below.
+    if new_part
+        .components()
+        .any(|part| part == Component::ParentDir)
     {
-        return Err(unusable(format!(
-            "it would change the class in `{}`",
-            class.display()
-        )));
+        return Err(OutputDirError::ParentOfMissingFolder);
     }
-    let created = DirBuilder::new().recursive(true).mode(0o700).create(dir);
-    created.map_err(|error| unusable(error.to_string()))
+    for folder in existing_part.ancestors() {
+        if folder.join(MANIFEST).exists() {
+            return Err(OutputDirError::InClass {
+                class: folder.to_owned(),
+            });
+        }
+    }
+
+    DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+    Ok(())
+}
+
+/// Splits `path` into its longest ancestor that exists, in canonical form, and the rest.
+fn split_at_existing(path: &Path) -> Option<(PathBuf, &Path)> {
+    for ancestor in path.ancestors() {
+        if let Ok(canonical) = ancestor.canonicalize()
+            && let Ok(rest) = path.strip_prefix(ancestor)
+        {
+            return Some((canonical, rest));
+        }
+    }
+    None
 }

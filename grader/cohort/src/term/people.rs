@@ -2,11 +2,12 @@
 //!
 //! IDs alone are not enough: Moodle gives a student another participant number in each assignment.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use crate::matching::spellings;
-use crate::renumbering::is_same_person;
 use crate::{Attention, Concern, Manifest, Platform, Student, StudentId};
+
+mod linking;
+mod lookalikes;
 
 /// A student of the term.
 pub(super) struct Person {
@@ -18,231 +19,141 @@ pub(super) struct Person {
     pub is_doubtful: bool,
 }
 
-/// For each class, the person's record and its index. A removed student has no index.
-type Records<'a> = Vec<Option<(&'a Student, Option<usize>)>>;
-
-/// The things that identify a student, most reliable first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Key {
-    Email,
-    Id,
-    Name,
+/// A student as one class knows them.
+#[derive(Clone, Copy)]
+struct Record<'a> {
+    student: &'a Student,
+    /// The index among the students of the class, or `None` if the student was removed from it.
+    place: Option<usize>,
 }
 
-const KEYS: [Key; 3] = [Key::Email, Key::Id, Key::Name];
-
-impl Key {
-    fn value(self, student: &Student) -> Option<(Self, String)> {
-        let value = match self {
-            Self::Email => Some(student.email.to_lowercase()).filter(|email| email.contains('@')),
-            Self::Id => Some(student.id.to_string()),
-            Self::Name => Some(student.name.clone()).filter(|name| !name.is_empty()),
-        };
-        Some((self, value?))
-    }
-
-    /// Returns whether two records with the same value of this key are one person's.
-    fn proves(self, a: &Student, b: &Student) -> bool {
-        // A folder's name and Canvas's form of a name differ from that in a roster.
-        let has_name = |it: &Student| {
-            it.on_roster || matches!(it.lms_platform, Platform::Moodle | Platform::Gradescope)
-        };
-        match self {
-            Self::Email => true,
-            Self::Id if !has_name(a) || !has_name(b) => is_numbered(a) == is_numbered(b),
-            Self::Id => is_same_person(a, b).unwrap_or(is_numbered(a) == is_numbered(b)),
-            Self::Name => (is_numbered(a) || is_numbered(b)) && !have_other_emails(a, b),
-        }
-    }
-}
+/// One person's record in each class that has one.
+type Records<'a> = Vec<Option<Record<'a>>>;
 
 /// Returns the students of `classes`, sorted by ID. One who was removed from the last class that
 /// has them has left the course, and gets an entry in `notes` instead.
 pub(super) fn join(classes: &[&Manifest], notes: &mut Vec<Attention>) -> Vec<Person> {
-    let mut people = link(classes);
-    people.retain(|records| {
-        let Some((student, None)) = records.iter().flatten().next_back() else {
-            return true;
-        };
-        let text = format!(
-            "{} was removed from their last class, and is left out",
-            student.label()
-        );
-        notes.push(Attention::new(Concern::Ignored, text));
-        false
-    });
-    // If an ID has passed to another person, its last holder keeps it.
-    people.sort_by_key(|records| records.iter().rev().position(Option::is_some));
-    let (doubts, mut ids) = (find_doubts(&people), BTreeSet::new());
-    let mut joined = Vec::new();
-    for (records, doubt) in people.iter().zip(doubts) {
-        let mut student = merge(records);
-        let (base, mut number) = (student.id.clone(), 1);
-        while !ids.insert(student.id.as_str().to_lowercase()) {
-            number += 1;
-            student.id = StudentId::new(&format!("{:.25}-{number}", base.as_str()));
+    let mut enrolled = Vec::new();
+    for records in linking::link(classes) {
+        if let Some(last) = records.iter().flatten().next_back()
+            && last.place.is_none()
+        {
+            let text = format!(
+                "{} was removed from their last class, and is left out",
+                last.student.label()
+            );
+            notes.push(Attention::new(Concern::Ignored, text));
+        } else {
+            enrolled.push(records);
         }
+    }
+
+    // If an ID has passed to another person, its last holder keeps it. So those with a record in a
+    // later class come first.
+    enrolled.sort_by_key(|records| records.iter().rev().position(Option::is_some));
+    let doubts = lookalikes::find(&enrolled);
+
+    let mut used_ids = BTreeSet::new();
+    let mut people = Vec::new();
+    for (records, doubt) in enrolled.iter().zip(doubts) {
+        let mut student = merge(records);
+        student.id = reserve_id(&student.id, &mut used_ids);
+
         let is_doubtful = doubt.is_some();
-        student.attention.extend(doubt);
-        joined.push(Person {
+        if let Some(remark) = doubt {
+            student.attention.push(remark);
+        }
+        let places = records
+            .iter()
+            .map(|record| record.as_ref()?.place)
+            .collect();
+        people.push(Person {
             student,
-            places: records
-                .iter()
-                .map(|record| record.and_then(|(_, place)| place))
-                .collect(),
+            places,
             is_doubtful,
         });
     }
-    joined.sort_by(|a, b| a.student.id.cmp(&b.student.id));
-    joined
-}
-
-/// Groups the records that certainly belong together.
-fn link<'a>(classes: &[&'a Manifest]) -> Vec<Records<'a>> {
-    let members = |class: &'a Manifest| {
-        let current = class
-            .students
-            .iter()
-            .enumerate()
-            .map(|(at, student)| (student, Some(at)));
-        let all = current.chain(class.removed.iter().map(|student| (student, None)));
-        all.filter(|(student, _)| !student.unmatched)
-    };
-    let values = |student: &'a Student| KEYS.into_iter().filter_map(move |key| key.value(student));
-    // A value that two students of one class share identifies nobody.
-    let mut shared = BTreeSet::new();
-    for class in classes {
-        let mut seen = BTreeSet::new();
-        let all = members(class).flat_map(|(student, _)| values(student));
-        shared.extend(all.filter(|value| !seen.insert(value.clone())));
-    }
-    let (mut people, mut index) = (Vec::<Records<'a>>::new(), BTreeMap::<_, usize>::new());
-    for (at, class) in classes.iter().enumerate() {
-        let mut open = Vec::from_iter(members(class));
-        for key in KEYS {
-            open.retain(|&(student, place)| {
-                let known = key
-                    .value(student)
-                    .and_then(|value| index.get(&value).copied());
-                let is_free = |records: &Records<'a>| {
-                    records[at].is_none()
-                        && records
-                            .iter()
-                            .flatten()
-                            .all(|(old, _)| key.proves(old, student))
-                };
-                let person = known.filter(|person| is_free(&people[*person]));
-                person
-                    .map(|person| people[person][at] = Some((student, place)))
-                    .is_none()
-            });
-        }
-        for record in open {
-            people.push(
-                (0..classes.len())
-                    .map(|class| (class == at).then_some(record))
-                    .collect(),
-            );
-        }
-        for (person, records) in people.iter().enumerate() {
-            let own = records[at]
-                .into_iter()
-                .flat_map(|(student, _)| values(student));
-            index.extend(
-                own.filter(|value| !shared.contains(value))
-                    .map(|value| (value, person)),
-            );
-        }
-    }
+    people.sort_by(|a, b| a.student.id.cmp(&b.student.id));
     people
 }
 
-/// Reports each person who resembles another one with whom they share no class.
-fn find_doubts(people: &[Records<'_>]) -> Vec<Option<Attention>> {
-    let mut groups: BTreeMap<(Key, String), BTreeMap<usize, &Student>> = BTreeMap::new();
-    for (at, records) in people.iter().enumerate() {
-        if records.iter().all(Option::is_some) {
-            continue;
-        }
-        for (student, _) in records.iter().flatten() {
-            let name = spellings::rotations(&student.name).into_iter().min();
-            let name = name.or_else(|| is_numbered(student).then(String::new));
-            let id = (!is_numbered(student)).then(|| spellings::fold(student.id.as_str()));
-            for value in [
-                id.map(|id| (Key::Id, id)),
-                name.map(|name| (Key::Name, name)),
-            ]
-            .into_iter()
-            .flatten()
-            {
-                groups.entry(value).or_default().insert(at, student);
-            }
-        }
+/// Returns `wanted`, or else a numbered form such as `ada-2`, and adds it to the IDs in use, which
+/// are in lower case.
+fn reserve_id(wanted: &StudentId, used_ids: &mut BTreeSet<String>) -> StudentId {
+    let mut id = wanted.clone();
+    let mut number = 1;
+    while !used_ids.insert(id.as_str().to_lowercase()) {
+        number += 1;
+        id = StudentId::new(&format!("{:.25}-{number}", wanted.as_str()));
     }
-    let mut doubts = vec![None; people.len()];
-    for ((key, _), group) in &groups {
-        for (&at, student) in group {
-            let is_rival = |(other, record): &(&usize, &&Student)| {
-                let is_apart = people[at]
-                    .iter()
-                    .zip(&people[**other])
-                    .all(|(a, b)| a.is_none() || b.is_none());
-                is_apart && (*key == Key::Id || !have_other_emails(student, record))
-            };
-            if let Some((_, other)) = group.iter().find(is_rival) {
-                let text = format!(
-                    "may be the same person as {} of another class; give these classes a roster with the same \
-                     `id`, `name` and `email` for each student",
-                    other.label()
-                );
-                doubts[at] = Some(Attention::new(Concern::Pending, text));
-            }
-        }
-    }
-    doubts
+    id
 }
 
-/// Returns the identity that the records give, preferring rosters and then later classes.
+/// Returns the identity that one person's records give. Each of the name, address and section comes
+/// from the most reliable record that has it, and the rest from the most reliable of all.
 fn merge(records: &Records<'_>) -> Student {
-    let mut all = Vec::from_iter(records.iter().rev().flatten().map(|(student, _)| *student));
-    all.sort_by_key(|student| (is_numbered(student), !student.on_roster));
-    let first = |field: fn(&Student) -> &String| {
-        let mut values = all.iter().map(|student| field(student));
-        values
-            .find(|value| !value.is_empty())
-            .cloned()
-            .unwrap_or_default()
-    };
+    let sources = by_reliability(records);
+    let best = sources[0];
     let mut student = Student {
-        id: all[0].id.clone(),
-        name: first(|student| &student.name),
-        email: first(|student| &student.email),
-        section: first(|student| &student.section),
-        identifiers: all[0].identifiers.clone(),
-        on_roster: all[0].on_roster,
+        id: best.id.clone(),
+        name: first_value(&sources, |source| &source.name),
+        email: first_value(&sources, |source| &source.email),
+        section: first_value(&sources, |source| &source.section),
+        identifiers: best.identifiers.clone(),
+        on_roster: best.on_roster,
         ..Student::default()
     };
-    if is_numbered(all[0]) && all.iter().any(|other| other.id != student.id) {
-        student.id = StudentId::new(if student.email.is_empty() {
+
+    // A participant number that differs between the classes is no ID for the term.
+    let has_several_ids = sources.iter().any(|source| source.id != best.id);
+    if is_numbered(best) && has_several_ids {
+        let lasting_id = if student.email.is_empty() {
             &student.name
         } else {
             &student.email
-        });
+        };
+        student.id = StudentId::new(lasting_id);
     }
+
     // Moodle's number means nothing in the worksheet of another assignment.
-    if all[0].lms_platform != Platform::Moodle {
-        (student.lms_id, student.lms_platform) = (all[0].lms_id.clone(), all[0].lms_platform);
-        student.upload.clone_from(&all[0].upload);
+    if best.lms_platform != Platform::Moodle {
+        student.lms_id.clone_from(&best.lms_id);
+        student.lms_platform = best.lms_platform;
+        student.upload.clone_from(&best.upload);
     }
-    if all
-        .iter()
-        .flat_map(|it| &it.attention)
-        .any(|item| item.concern == Concern::Draft)
-    {
+
+    if sources.iter().copied().any(has_draft) {
         let text = "some work is a draft in Moodle, so the total is exported only with `--export-anyway drafts`";
         student.attention.push(Attention::new(Concern::Draft, text));
     }
     student
+}
+
+/// Orders a person's records: those with an ID other than a Moodle number first, then those from a
+/// roster, and then those of later classes.
+fn by_reliability<'a>(records: &Records<'a>) -> Vec<&'a Student> {
+    let latest_first = records.iter().rev().flatten();
+    let mut students: Vec<&Student> = latest_first.map(|record| record.student).collect();
+    students.sort_by_key(|student| (is_numbered(student), !student.on_roster));
+    students
+}
+
+/// Returns the first value of `field` that is not empty, or else an empty text.
+fn first_value(students: &[&Student], field: fn(&Student) -> &String) -> String {
+    for student in students {
+        let value = field(student);
+        if !value.is_empty() {
+            return value.clone();
+        }
+    }
+    String::new()
+}
+
+fn has_draft(student: &Student) -> bool {
+    student
+        .attention
+        .iter()
+        .any(|item| item.concern == Concern::Draft)
 }
 
 /// Returns whether the student's ID is a Moodle participant number.
@@ -250,6 +161,7 @@ fn is_numbered(student: &Student) -> bool {
     student.lms_platform == Platform::Moodle && student.id.as_str() == student.lms_id
 }
 
+/// Returns whether both have an email address, and these differ.
 fn have_other_emails(a: &Student, b: &Student) -> bool {
     !a.email.is_empty() && !b.email.is_empty() && !a.email.eq_ignore_ascii_case(&b.email)
 }

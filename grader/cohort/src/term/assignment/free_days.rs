@@ -1,0 +1,159 @@
+//! Scores late work again from its stored results, with free late days.
+
+use super::{Graded, final_mark, is_replaced, wrong_course};
+use crate::entry::{Entry, Marker};
+use crate::term::ReadCatalog;
+use crate::{Attention, CohortError, Concern, Student};
+use moulinette_model::adjustment::Choice;
+use moulinette_model::rules::AttemptRule;
+use moulinette_model::term::Work;
+
+impl Graded {
+    /// Reads the exercises and their rubrics, unless no attempt that could count was late.
+    ///
+    /// Fails if their checks are not those that the stored results come from.
+    pub fn prepare_scoring(&mut self, read: &ReadCatalog<'_>) -> Result<(), CohortError> {
+        let dir = &self.class.dir;
+        let manifest = &self.class.manifest;
+        let is_needed = manifest
+            .students
+            .iter()
+            .any(|student| self.may_use_free_days(student));
+        if !is_needed {
+            return Ok(());
+        }
+
+        let mut catalog = read(&self.course, &self.class.exercises())
+            .map_err(|error| wrong_course(dir, &error))?;
+        for (id, graded_key) in &manifest.settings.exercises {
+            let has_same_checks = catalog
+                .packages
+                .get(id)
+                .is_some_and(|package| package.key == *graded_key);
+            if !has_same_checks {
+                let dir = dir.display();
+                return Err(CohortError::Input(format!(
+                    "`{dir}` was graded with other checks for {id}, so free late days cannot be applied to it; use \
+                     the same program and `--course`, or grade again with `moulinette cohort --output {dir}`"
+                )));
+            }
+        }
+
+        catalog
+            .rules
+            .selected_assignment
+            .clone_from(&manifest.assignment);
+        self.catalog = Some(catalog);
+        Ok(())
+    }
+
+    /// Returns the scorer of the class, if [`Self::prepare_scoring`] found a use for it.
+    pub fn marker(&self) -> Result<Option<Marker<'_>>, CohortError> {
+        match &self.catalog {
+            Some(catalog) => Ok(Some(Marker::new(&self.class, catalog)?)),
+            None => Ok(None),
+        }
+    }
+
+    /// Returns whether the attempt that counts was late, or another one could become the best.
+    fn may_use_free_days(&self, student: &Student) -> bool {
+        let Some(outcome) = self.class.manifest.marks.get(&student.id) else {
+            return false;
+        };
+        let personal_choice = self.decisions.choices.get(student.id.as_str()).copied();
+        let choice = personal_choice.unwrap_or(Choice::Rule(self.rules.attempts));
+        let best_attempt_counts = choice == Choice::Rule(AttemptRule::Best);
+        outcome.days_late > 0 || (best_attempt_counts && outcome.attempts > 1)
+    }
+
+    /// Spends up to `days_left` free days on the `work` of the student at `place`. If its mark is
+    /// then undecided, makes it pending and returns the reason.
+    pub fn spend(
+        &self,
+        marker: &Marker<'_>,
+        place: usize,
+        days_left: u32,
+        work: &mut Work,
+    ) -> Result<Option<Attention>, CohortError> {
+        let student = &self.class.manifest.students[place];
+        let Work::Marked { before, .. } = *work else {
+            return Ok(None);
+        };
+        if !self.may_use_free_days(student) {
+            return Ok(None);
+        }
+
+        let (entry, offered_days) = self.rescore(marker, student, days_left)?;
+        let row = &entry.row;
+        let Some(mark) = final_mark(row.status, row.mark, row.mark_at_most) else {
+            *work = Work::Pending;
+            let text = format!(
+                "with free late days, the status is `{}`: {}",
+                row.status, row.reason
+            );
+            return Ok(Some(self.note(Concern::Pending, &text)));
+        };
+
+        let charged_days = self.charged_days(&entry)?;
+        let free_days = offered_days.min(charged_days);
+        *work = Work::Marked {
+            before,
+            mark,
+            days_late: row.days_late,
+            free_days,
+            kept_percent: self.kept_percent(charged_days - free_days),
+            adjustments: self.applied_adjustments(student, row.attempt)?,
+        };
+        Ok(None)
+    }
+
+    /// Scores the student's work with free days. Returns the result, and the number of days that it
+    /// was offered.
+    ///
+    /// That is all of `days_left`, unless they make another attempt the best. The student then
+    /// spends more than the recorded attempt needs only as far as that raises the mark.
+    fn rescore<'s>(
+        &self,
+        marker: &Marker<'_>,
+        student: &'s Student,
+        days_left: u32,
+    ) -> Result<(Entry<'s>, u32), CohortError> {
+        let with_all_days = marker.mark_with_free_days(student, days_left)?;
+        let best = &with_all_days.row;
+        let recorded_attempt = self.class.manifest.marks[&student.id].attempt;
+        if best.attempt == recorded_attempt {
+            return Ok((with_all_days, days_left));
+        }
+
+        let days_for_recorded = self.charged_days(&marker.mark_with_free_days(student, 0)?)?;
+        let days_for_best = best.days_late.min(days_left);
+        for days in days_for_recorded..days_for_best {
+            let entry = marker.mark_with_free_days(student, days)?;
+            let is_as_good =
+                entry.row.mark == best.mark && entry.row.mark_at_most == best.mark_at_most;
+            if is_as_good {
+                return Ok((entry, days));
+            }
+        }
+        Ok((with_all_days, days_left))
+    }
+
+    /// Returns the days late of the latest exercise whose mark no adjustment replaces.
+    fn charged_days(&self, entry: &Entry<'_>) -> Result<u32, CohortError> {
+        let row = &entry.row;
+        let adjustments = self.applied_adjustments(row.student, row.attempt)?;
+        let Some(card) = &entry.card else {
+            return Ok(0);
+        };
+
+        let mut most_days = 0;
+        for exercise in &card.exercises {
+            let is_charged = row.exercises.contains_key(&exercise.id)
+                && !is_replaced(&adjustments, &exercise.id);
+            if is_charged && let Some(late) = &exercise.late {
+                most_days = most_days.max(late.days);
+            }
+        }
+        Ok(most_days)
+    }
+}

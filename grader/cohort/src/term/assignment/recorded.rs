@@ -1,0 +1,133 @@
+//! Reads a student's work on an assignment from the marks that its class recorded.
+
+use std::path::PathBuf;
+
+use super::{Graded, final_mark, is_replaced};
+use crate::hand_marks::HAND_MARKS;
+use crate::outputs::PAGE;
+use crate::{Attention, CohortError, Concern, Outcome, Status, Student};
+use moulinette_model::points::{Points, Weight};
+use moulinette_model::term::{TermEntry, Work};
+
+/// The reason why a student's mark is not final, with the class's directory or page.
+#[derive(Debug, thiserror::Error)]
+enum NotFinal {
+    #[error("grading did not finish; run `moulinette cohort --output {dir}`")]
+    Unfinished { dir: PathBuf },
+    #[error(
+        "awaiting hand marks; fill in `{dir}/{HAND_MARKS}`, then run `moulinette rescore {dir} --apply`"
+    )]
+    AwaitingHandMarks { dir: PathBuf },
+    #[error("an upload could not be read; see `{page}`")]
+    UnreadableUpload { page: PathBuf },
+    #[error("an upload may be this student's; see `{page}`")]
+    DoubtfulUpload { page: PathBuf },
+    #[error("the LMS shows work that the class lacks; see `{page}`")]
+    MissingUpload { page: PathBuf },
+    #[error("the status is `{status}`; see `{page}`")]
+    OtherStatus { status: Status, page: PathBuf },
+    #[error(transparent)]
+    Adjustments(#[from] CohortError),
+}
+
+impl Graded {
+    /// Returns the recorded work of the student at `place` in the class, with a remark if it is
+    /// missing or pending. `place` is `None` if the class lacks the student.
+    pub fn entry(&self, place: Option<usize>, weight: Weight) -> (TermEntry, Option<Attention>) {
+        let mut entry = TermEntry {
+            assignment: self.name.clone(),
+            weight,
+            due: None,
+            work: Work::Missing,
+            is_dropped: false,
+        };
+        let Some(place) = place else {
+            entry.due = self.due();
+            let text = "not in this class, which counts as 0; to excuse the work, add the student to its roster";
+            return (entry, Some(self.note(Concern::Roster, text)));
+        };
+
+        let student = &self.class.manifest.students[place];
+        entry.due = self.due_of(student);
+        let remark = match self.recorded_work(student) {
+            Ok(Work::Missing) => Some(self.note(Concern::Absent, "no upload, which counts as 0")),
+            Ok(work) => {
+                entry.work = work;
+                None
+            }
+            Err(reason) => {
+                entry.work = Work::Pending;
+                Some(self.note(Concern::Pending, &reason.to_string()))
+            }
+        };
+        (entry, remark)
+    }
+
+    /// Returns the work of `student` as excused, missing or marked, or else the reason why its mark
+    /// is not final.
+    fn recorded_work(&self, student: &Student) -> Result<Work, NotFinal> {
+        let manifest = &self.class.manifest;
+        let dir = self.class.dir.clone();
+        let page = dir.join(PAGE);
+
+        let is_run_finished = manifest.unannounced.is_none();
+        let outcome = match manifest.marks.get(&student.id) {
+            Some(outcome) if is_run_finished => outcome,
+            _ => return Err(NotFinal::Unfinished { dir }),
+        };
+        if let Some(reason) = self.decisions.excused.get(student.id.as_str()) {
+            return Ok(Work::Excused(reason.clone()));
+        }
+        if has_concern(student, Concern::Failed) {
+            return Err(NotFinal::UnreadableUpload { page });
+        }
+
+        let status = outcome.status;
+        if status == Status::Absent {
+            // Absence counts as 0, so nothing may point to work that was overlooked.
+            if has_concern(student, Concern::Doubtful) {
+                return Err(NotFinal::DoubtfulUpload { page });
+            }
+            if has_concern(student, Concern::Conflict) {
+                return Err(NotFinal::MissingUpload { page });
+            }
+            return Ok(Work::Missing);
+        }
+
+        match final_mark(status, outcome.marks.overall, outcome.marks.at_most) {
+            Some(mark) => Ok(self.marked_work(student, outcome, mark)?),
+            None if status == Status::Awaiting => Err(NotFinal::AwaitingHandMarks { dir }),
+            None => Err(NotFinal::OtherStatus { status, page }),
+        }
+    }
+
+    /// Returns work with this final `mark`, on which no free days are spent yet.
+    fn marked_work(
+        &self,
+        student: &Student,
+        outcome: &Outcome,
+        mark: Points,
+    ) -> Result<Work, CohortError> {
+        let adjustments = self.applied_adjustments(student, outcome.attempt)?;
+        let mut exercises = self.class.manifest.settings.exercises.keys();
+        let is_all_replaced = exercises.all(|id| is_replaced(&adjustments, id));
+        let charged_days = if is_all_replaced {
+            0
+        } else {
+            outcome.days_late
+        };
+
+        Ok(Work::Marked {
+            before: mark,
+            mark,
+            days_late: outcome.days_late,
+            free_days: 0,
+            kept_percent: self.kept_percent(charged_days),
+            adjustments,
+        })
+    }
+}
+
+fn has_concern(student: &Student, concern: Concern) -> bool {
+    student.attention.iter().any(|item| item.concern == concern)
+}

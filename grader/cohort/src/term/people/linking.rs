@@ -1,0 +1,180 @@
+//! Links the records that different classes certainly have of the same person.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Record, Records, have_other_emails, is_numbered};
+use crate::renumbering::is_same_person;
+use crate::{Manifest, Platform, Student};
+
+/// A thing that identifies a student.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Key {
+    Email,
+    Id,
+    Name,
+}
+
+/// All keys, most reliable first.
+const KEYS: [Key; 3] = [Key::Email, Key::Id, Key::Name];
+
+/// A key with a student's value of it.
+type KeyValue = (Key, String);
+
+impl Key {
+    /// Returns the student's value of this key, if they have one.
+    fn value_of(self, student: &Student) -> Option<KeyValue> {
+        let value = match self {
+            Self::Email if student.email.contains('@') => student.email.to_lowercase(),
+            Self::Id => student.id.to_string(),
+            Self::Name if !student.name.is_empty() => student.name.clone(),
+            _ => return None,
+        };
+        Some((self, value))
+    }
+
+    /// Returns whether two records with the same value of this key are one person's.
+    fn proves(self, a: &Student, b: &Student) -> bool {
+        match self {
+            Self::Email => true,
+            Self::Id => {
+                let are_comparable = has_real_name(a) && has_real_name(b);
+                if are_comparable && let Some(is_same) = is_same_person(a, b) {
+                    return is_same;
+                }
+                // A participant number may equal an ID of another kind by chance.
+                is_numbered(a) == is_numbered(b)
+            }
+            // A name serves only in place of a participant number, which is no lasting ID.
+            Self::Name => (is_numbered(a) || is_numbered(b)) && !have_other_emails(a, b),
+        }
+    }
+}
+
+/// A folder's name and Canvas's form of a name differ from that in a roster.
+fn has_real_name(student: &Student) -> bool {
+    student.on_roster
+        || matches!(
+            student.lms_platform,
+            Platform::Moodle | Platform::Gradescope
+        )
+}
+
+fn key_values(student: &Student) -> Vec<KeyValue> {
+    KEYS.iter()
+        .filter_map(|key| key.value_of(student))
+        .collect()
+}
+
+/// Groups the records of `classes` by person.
+///
+/// The records of each class are linked to the people of the earlier classes, by one key after the
+/// other. Each record that is left over is a new person.
+pub(super) fn link<'a>(classes: &[&'a Manifest]) -> Vec<Records<'a>> {
+    let mut linker = Linker {
+        people: Vec::new(),
+        person_by_value: BTreeMap::new(),
+        ambiguous: ambiguous_values(classes),
+    };
+
+    for (class, manifest) in classes.iter().enumerate() {
+        let mut unlinked = records_of(manifest);
+        for key in KEYS {
+            unlinked = linker.link_by(key, class, unlinked);
+        }
+
+        for record in unlinked {
+            let mut new_person = vec![None; classes.len()];
+            new_person[class] = Some(record);
+            linker.people.push(new_person);
+        }
+        linker.learn_values(class);
+    }
+    linker.people
+}
+
+/// Returns the current and the removed students of a class, without the authors of unmatched uploads.
+fn records_of(class: &Manifest) -> Vec<Record<'_>> {
+    let mut records = Vec::new();
+    for (place, student) in class.students.iter().enumerate() {
+        records.push(Record {
+            student,
+            place: Some(place),
+        });
+    }
+    for student in &class.removed {
+        records.push(Record {
+            student,
+            place: None,
+        });
+    }
+    records.retain(|record| !record.student.unmatched);
+    records
+}
+
+/// Returns the values that two students of one class share. These identify nobody.
+fn ambiguous_values(classes: &[&Manifest]) -> BTreeSet<KeyValue> {
+    let mut ambiguous = BTreeSet::new();
+    for class in classes {
+        let mut seen = BTreeSet::new();
+        for record in records_of(class) {
+            for value in key_values(record.student) {
+                if !seen.insert(value.clone()) {
+                    ambiguous.insert(value);
+                }
+            }
+        }
+    }
+    ambiguous
+}
+
+/// The people of the classes that have been linked so far. Classes are given by their indices.
+struct Linker<'a> {
+    people: Vec<Records<'a>>,
+    /// The index in `people` of the last person who had each value.
+    person_by_value: BTreeMap<KeyValue, usize>,
+    ambiguous: BTreeSet<KeyValue>,
+}
+
+impl<'a> Linker<'a> {
+    /// Adds each of the `records` of `class` to the person whom `key` shows it to be, and returns
+    /// the other records.
+    fn link_by(&mut self, key: Key, class: usize, records: Vec<Record<'a>>) -> Vec<Record<'a>> {
+        let mut unlinked = Vec::new();
+        for record in records {
+            match self.find_person(key, class, record.student) {
+                Some(person) => self.people[person][class] = Some(record),
+                None => unlinked.push(record),
+            }
+        }
+        unlinked
+    }
+
+    /// Returns the person with the student's value of `key`, if they have no record in `class` yet
+    /// and all their records agree with `student`.
+    fn find_person(&self, key: Key, class: usize, student: &Student) -> Option<usize> {
+        let person = *self.person_by_value.get(&key.value_of(student)?)?;
+        let records = &self.people[person];
+        if records[class].is_some() {
+            return None;
+        }
+        let all_agree = records
+            .iter()
+            .flatten()
+            .all(|record| key.proves(record.student, student));
+        all_agree.then_some(person)
+    }
+
+    /// Lets later classes find people by the values that they have in `class`.
+    fn learn_values(&mut self, class: usize) {
+        for (person, records) in self.people.iter().enumerate() {
+            let Some(record) = records[class] else {
+                continue;
+            };
+            for value in key_values(record.student) {
+                if !self.ambiguous.contains(&value) {
+                    self.person_by_value.insert(value, person);
+                }
+            }
+        }
+    }
+}

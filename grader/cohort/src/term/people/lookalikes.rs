@@ -1,0 +1,89 @@
+//! Finds people who could not be linked across classes, but may be the same.
+
+use std::collections::BTreeMap;
+
+use super::{Records, have_other_emails, is_numbered};
+use crate::matching::spellings;
+use crate::{Attention, Concern, Student};
+
+/// An ID or a name, reduced so that similar ones are equal.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Likeness {
+    Id(String),
+    Name(String),
+}
+
+/// Returns, for each of `people`, a remark if they resemble another with whom they share no class.
+///
+/// A similar name is no resemblance if the email addresses differ.
+pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
+    let mut remarks = vec![None; people.len()];
+    for (likeness, group) in group_by_likeness(people) {
+        let is_by_name = matches!(likeness, Likeness::Name(_));
+
+        for (&person, student) in &group {
+            for (&other_person, other) in &group {
+                // This also skips the person themselves.
+                if share_a_class(&people[person], &people[other_person]) {
+                    continue;
+                }
+                if is_by_name && have_other_emails(student, other) {
+                    continue;
+                }
+                let text = format!(
+                    "may be the same person as {} of another class; give these classes a roster with the same \
+                     `id`, `name` and `email` for each student",
+                    other.label()
+                );
+                remarks[person] = Some(Attention::new(Concern::Pending, text));
+                break;
+            }
+        }
+    }
+    remarks
+}
+
+/// Groups the people whom some class lacks. A group has each one's index and last such record.
+fn group_by_likeness<'a>(
+    people: &[Records<'a>],
+) -> BTreeMap<Likeness, BTreeMap<usize, &'a Student>> {
+    let mut groups: BTreeMap<Likeness, BTreeMap<usize, &Student>> = BTreeMap::new();
+    for (person, records) in people.iter().enumerate() {
+        let is_in_every_class = records.iter().all(Option::is_some);
+        if is_in_every_class {
+            continue;
+        }
+        for record in records.iter().flatten() {
+            for likeness in likenesses(record.student) {
+                groups
+                    .entry(likeness)
+                    .or_default()
+                    .insert(person, record.student);
+            }
+        }
+    }
+    groups
+}
+
+/// Returns the student's folded ID, unless it is a participant number, and their folded name.
+fn likenesses(student: &Student) -> Vec<Likeness> {
+    let mut likenesses = Vec::new();
+    if !is_numbered(student) {
+        likenesses.push(Likeness::Id(spellings::fold(student.id.as_str())));
+    }
+
+    // The least rotation is the same whichever word comes first.
+    if let Some(name) = spellings::rotations(&student.name).into_iter().min() {
+        likenesses.push(Likeness::Name(name));
+    } else if is_numbered(student) {
+        // All participants without a name look alike.
+        likenesses.push(Likeness::Name(String::new()));
+    }
+    likenesses
+}
+
+fn share_a_class(a: &Records<'_>, b: &Records<'_>) -> bool {
+    a.iter()
+        .zip(b)
+        .any(|(in_a, in_b)| in_a.is_some() && in_b.is_some())
+}
