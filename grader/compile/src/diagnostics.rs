@@ -84,6 +84,17 @@ pub struct CallSite {
     pub line: u32,
 }
 
+/// The location of a [`Span`] itself, or of one of its [`CallSite`]s.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Place<'a> {
+    /// The file, as the compiler names it.
+    pub file: &'a str,
+    /// The byte range in the file.
+    pub bytes: Range<usize>,
+    /// The first line, from 1.
+    pub line: u32,
+}
+
 impl Message {
     /// Whether this stops the build.
     pub fn is_error(&self) -> bool {
@@ -98,14 +109,19 @@ impl Message {
 }
 
 impl Span {
-    /// Returns the file, byte range and line of this span, then those of each enclosing macro call.
-    pub fn places(&self) -> impl Iterator<Item = (&str, Range<usize>, u32)> {
-        let own = std::iter::once((self.file.as_str(), self.bytes.clone(), self.line));
-        own.chain(
-            self.expanded_at
-                .iter()
-                .map(|place| (place.file.as_str(), place.bytes.clone(), place.line)),
-        )
+    /// Returns the place of this span, then that of each enclosing macro call.
+    pub(crate) fn places(&self) -> impl Iterator<Item = Place<'_>> {
+        let own = Place {
+            file: &self.file,
+            bytes: self.bytes.clone(),
+            line: self.line,
+        };
+        let calls = self.expanded_at.iter().map(|call| Place {
+            file: &call.file,
+            bytes: call.bytes.clone(),
+            line: call.line,
+        });
+        std::iter::once(own).chain(calls)
     }
 }
 
@@ -113,18 +129,20 @@ impl Span {
 pub fn read(printed: &[u8]) -> Vec<Message> {
     printed
         .split(|byte| *byte == b'\n')
-        .filter(|line| line.first() == Some(&b'{'))
-        .filter_map(wire::message)
-        .filter(|message| !(message.spans.is_empty() && is_summary(&message.text)))
+        .filter(|line| line.starts_with(b"{"))
+        .filter_map(wire::parse_line)
+        .filter(|message| !is_summary(message))
         .take(MAX_MESSAGES)
         .collect()
 }
 
 /// Returns whether a message is the final count of errors or warnings.
-fn is_summary(text: &str) -> bool {
-    text.starts_with("aborting due to")
+fn is_summary(message: &Message) -> bool {
+    let text = &message.text;
+    let is_count = text.starts_with("aborting due to")
         || text.ends_with("warning emitted")
-        || text.ends_with("warnings emitted")
+        || text.ends_with("warnings emitted");
+    is_count && message.spans.is_empty()
 }
 
 #[cfg(test)]

@@ -1,17 +1,57 @@
 //! Keeps a submission's macros from replacing those that the course's tests call.
 //!
 //! A `macro_rules!` definition shadows the standard macro of that name in all code after it, and
-//! `#[macro_use] extern crate` does so in a whole crate.
+//! `#[macro_use] extern crate` does so in a whole crate. A student could thus make `assert_eq!`
+//! accept anything. There are four defences, shown here with `h` as the alias of the harness:
+//!
+//! - [`qualify`] turns `assert_eq!(..)` in the tests into `::h::std::assert_eq!(..)`.
+//! - [`restore`] defines `assert_eq!` once more, between the submission's code and the tests.
+//! - [`import_standard`] imports the standard macros after those of the submission's crate.
+//! - [`rename`] turns the submission's `check!` into `check_h!`, if the tests call another `check!`.
 
 use std::collections::BTreeSet;
 
-use moulinette_course::source_edit::patch;
+use moulinette_course::source_edit::{Patch, patch};
 use moulinette_submission::tokens::{Tokens, with_lexer};
 
 /// The macros of the standard prelude.
-const STANDARD: &str = "assert assert_eq assert_ne cfg column compile_error concat dbg debug_assert debug_assert_eq \
-    debug_assert_ne env eprint eprintln file format format_args include include_bytes include_str line matches \
-    module_path option_env panic print println stringify thread_local todo unimplemented unreachable vec write writeln";
+const STANDARD: &[&str] = &[
+    "assert",
+    "assert_eq",
+    "assert_ne",
+    "cfg",
+    "column",
+    "compile_error",
+    "concat",
+    "dbg",
+    "debug_assert",
+    "debug_assert_eq",
+    "debug_assert_ne",
+    "env",
+    "eprint",
+    "eprintln",
+    "file",
+    "format",
+    "format_args",
+    "include",
+    "include_bytes",
+    "include_str",
+    "line",
+    "matches",
+    "module_path",
+    "option_env",
+    "panic",
+    "print",
+    "println",
+    "stringify",
+    "thread_local",
+    "todo",
+    "unimplemented",
+    "unreachable",
+    "vec",
+    "write",
+    "writeln",
+];
 
 /// The names of the macros that some source texts mention.
 #[derive(Debug, Default)]
@@ -30,48 +70,55 @@ impl Macros {
         let texts: Vec<_> = texts.into_iter().collect();
         with_lexer(|| {
             let mut macros = Self::default();
-            for tokens in texts.iter().map(|text| Tokens::read(text)) {
-                let mut in_import = false;
-                for at in 0..tokens.len() {
-                    in_import &= !tokens.punct(at, ';');
-                    let Some(word) = tokens.word(at) else {
-                        continue;
-                    };
-                    if word == "use" {
-                        in_import = !tokens.punct(at + 1, '<')
-                            && !matches!(tokens.word(at + 1), Some("std" | "core"));
-                    } else if is_definition(&tokens, at) {
-                        macros.defined.insert(word.to_owned());
-                    } else if is_call(&tokens, at) {
-                        macros.called.insert(word.to_owned());
-                    } else if in_import && !tokens.separator(at + 1)
-                        || at > 0 && tokens.keyword(at - 1) == Some("as")
-                    {
-                        macros.imported.insert(word.to_owned());
-                    }
-                }
+            for text in &texts {
+                macros.add(&Tokens::read(text));
             }
             macros
         })
     }
 
+    /// Adds the names in the tokens of one text.
+    fn add(&mut self, tokens: &Tokens) {
+        let mut in_foreign_import = false;
+        for at in 0..tokens.len() {
+            if tokens.punct(at, ';') {
+                in_foreign_import = false;
+            }
+            let Some(word) = tokens.word(at) else {
+                continue;
+            };
+
+            let ends_path = !tokens.separator(at + 1);
+            let follows_as = at > 0 && tokens.keyword(at - 1) == Some("as");
+            if word == "use" {
+                in_foreign_import = starts_foreign_import(tokens, at);
+            } else if is_definition(tokens, at) {
+                self.defined.insert(word.to_owned());
+            } else if is_call(tokens, at) {
+                self.called.insert(word.to_owned());
+            } else if (in_foreign_import && ends_path) || follows_as {
+                self.imported.insert(word.to_owned());
+            }
+        }
+    }
+
     /// Returns the standard macros that the texts define anew.
     pub fn redefined(&self) -> BTreeSet<String> {
-        &Self::default().standard(&BTreeSet::new()) & &self.defined
+        let mut names = self.defined.clone();
+        names.retain(|name| STANDARD.contains(&name.as_str()));
+        names
     }
 
     /// Returns the standard macros whose names the texts give no other meaning, except `tested`.
     pub fn standard(&self, tested: &BTreeSet<String>) -> BTreeSet<String> {
-        let is_free = |name: &String| {
-            [&self.defined, &self.imported, tested]
-                .iter()
-                .all(|names| !names.contains(name))
-        };
-        STANDARD
-            .split(' ')
-            .map(str::to_owned)
-            .filter(is_free)
-            .collect()
+        let mut names = BTreeSet::new();
+        for &name in STANDARD {
+            let has_other_meaning = self.defined.contains(name) || self.imported.contains(name);
+            if !has_other_meaning && !tested.contains(name) {
+                names.insert(name.to_owned());
+            }
+        }
+        names
     }
 }
 
@@ -79,45 +126,60 @@ impl Macros {
 ///
 /// Attributes are left alone, because test-case and rstest make test names from their text.
 pub fn qualify(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
-    let patches = with_lexer(|| {
-        let tokens = Tokens::read(text);
-        let (mut patches, mut at) = (Vec::new(), 0);
-        while at < tokens.len() {
-            if let Some((_, end)) = tokens.attribute(at) {
-                at = end;
+    let offsets = with_lexer(|| unqualified_calls(&Tokens::read(text), names));
+
+    let mut patches: Vec<Patch> = Vec::new();
+    for offset in offsets {
+        // Without a space, `field:vec![]` would get three colons in a row.
+        let space = if text[..offset].ends_with(':') {
+            " "
+        } else {
+            ""
+        };
+        patches.push((offset..offset, format!("{space}::{alias}::std::")));
+    }
+    patch(text, patches)
+}
+
+/// Returns the byte offsets of the calls of the macros `names` that have no path. Skips attributes
+/// and the arguments of `stringify!`, whose text must not change.
+fn unqualified_calls(tokens: &Tokens, names: &BTreeSet<String>) -> Vec<usize> {
+    let mut offsets = Vec::new();
+    let mut at = 0;
+    while at < tokens.len() {
+        if let Some((_, after_attribute)) = tokens.attribute(at) {
+            at = after_attribute;
+            continue;
+        }
+
+        if let Some(name) = tokens.word(at)
+            && is_call(tokens, at)
+        {
+            if names.contains(name) && !has_path(tokens, at) {
+                offsets.push(tokens.span(at).byte_range().start);
+            }
+            if name == "stringify" {
+                let arguments = at + 2;
+                at = tokens.after(arguments);
                 continue;
             }
-            let name = tokens.word(at).filter(|_| is_call(&tokens, at));
-            if name.is_some_and(|name| names.contains(name)) && !has_path(&tokens, at) {
-                let start = tokens.span(at).byte_range().start;
-                let space = if text[..start].ends_with(':') {
-                    " "
-                } else {
-                    ""
-                };
-                patches.push((start..start, format!("{space}::{alias}::std::")));
-            }
-            at = if name == Some("stringify") {
-                tokens.after(at + 2)
-            } else {
-                at + 1
-            };
         }
-        patches
-    });
-    patch(text, patches)
+        at += 1;
+    }
+    offsets
 }
 
 /// Returns definitions, on one line, that give the standard macros `names` their meaning back.
 ///
 /// These reach the calls that [`qualify`] cannot: in attributes and in the macros of other crates.
 pub fn restore<'n>(names: impl Iterator<Item = &'n String>, alias: &str) -> String {
-    let define = |name| {
-        format!(
+    let mut definitions = String::new();
+    for name in names {
+        definitions += &format!(
             "macro_rules! {name} {{ ($($t:tt)*) => {{ ::{alias}::std::{name}! {{ $($t)* }} }} }} "
-        )
-    };
-    names.map(define).collect()
+        );
+    }
+    definitions
 }
 
 /// Returns the last item for a crate root whose `#[macro_use]` may import a submission's macros.
@@ -133,15 +195,23 @@ pub fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
     if names.is_empty() {
         return text.to_owned();
     }
+
     let patches = with_lexer(|| {
         let tokens = Tokens::read(text);
-        let ends = (0..tokens.len())
-            .filter(|at| tokens.word(*at).is_some_and(|word| names.contains(word)))
-            .filter(|at| {
-                is_definition(&tokens, *at) || is_call(&tokens, *at) && !has_path(&tokens, *at)
-            })
-            .map(|at| tokens.span(at).byte_range().end);
-        ends.map(|end| (end..end, format!("_{alias}"))).collect()
+        let mut patches: Vec<Patch> = Vec::new();
+        for at in 0..tokens.len() {
+            if !tokens.word(at).is_some_and(|word| names.contains(word)) {
+                continue;
+            }
+
+            // A call with a path, such as `dependency::name!`, may mean another crate's macro.
+            let is_local_call = is_call(&tokens, at) && !has_path(&tokens, at);
+            if is_local_call || is_definition(&tokens, at) {
+                let end = tokens.span(at).byte_range().end;
+                patches.push((end..end, format!("_{alias}")));
+            }
+        }
+        patches
     });
     patch(text, patches)
 }
@@ -151,10 +221,19 @@ pub fn is_call(tokens: &Tokens, at: usize) -> bool {
     tokens.punct(at + 1, '!') && tokens.group(at + 2).is_some()
 }
 
+/// Returns whether the token `at` follows `macro_rules!`.
 fn is_definition(tokens: &Tokens, at: usize) -> bool {
     at >= 2 && tokens.word(at - 2) == Some("macro_rules") && tokens.punct(at - 1, '!')
 }
 
+/// Returns whether the `use` at `at` imports from outside the standard library.
+fn starts_foreign_import(tokens: &Tokens, at: usize) -> bool {
+    let is_capture_bound = tokens.punct(at + 1, '<'); // `impl Trait + use<'a>`
+    let is_standard = matches!(tokens.word(at + 1), Some("std" | "core"));
+    !is_capture_bound && !is_standard
+}
+
+/// Returns whether the token `at` follows `::`.
 fn has_path(tokens: &Tokens, at: usize) -> bool {
     at >= 2 && tokens.separator(at - 2)
 }
@@ -164,11 +243,8 @@ mod tests {
     use super::*;
 
     fn qualified(text: &str) -> String {
-        qualify(
-            text,
-            &Macros::of([&text.to_owned()]).standard(&BTreeSet::new()),
-            "h",
-        )
+        let macros = Macros::of([&text.to_owned()]);
+        qualify(text, &macros.standard(&BTreeSet::new()), "h")
     }
 
     #[test]

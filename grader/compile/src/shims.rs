@@ -4,6 +4,12 @@
 //! so statements ask for a public field or an accessor instead. When a submission has neither, the
 //! missing items from the exercise's `shims.rs` are added to a copy of its sources, on existing
 //! lines. Nothing else becomes visible, so a forgotten `pub` is still an error.
+//!
+//! With shims for the field `Node::data` and the method `Node::len`:
+//!
+//! ```text
+//! struct Node { data: u8 }    =>    struct Node { pub data: u8 } impl Node { pub fn len(..) {..} }
+//! ```
 
 use std::collections::BTreeMap;
 
@@ -37,59 +43,81 @@ pub fn apply<T, E>(
     if shims.is_empty() {
         return Ok(None);
     }
-    let edits = with_lexer(|| plan(shims, files));
-    let mut attempt = |edits: &[Edit<'_>]| match edits {
-        [] => Ok(None),
-        _ => compile(edited(files, edits)),
+    let edits_by_shim = with_lexer(|| plan(shims, files));
+    let mut compile_with = |edits: &[Edit<'_>]| {
+        if edits.is_empty() {
+            return Ok(None);
+        }
+        compile(apply_edits(files, edits))
     };
-    if let Some(output) = attempt(&edits.concat())? {
+
+    if let Some(output) = compile_with(&edits_by_shim.concat())? {
         return Ok(Some(output));
     }
+
+    // Some shim does not compile. Try each alone, and keep those that do.
     let mut accepted = Vec::new();
-    for shim in edits {
-        if attempt(&shim)?.is_some() {
-            accepted.extend(shim);
+    for edits in edits_by_shim {
+        if compile_with(&edits)?.is_some() {
+            accepted.extend(edits);
         }
     }
-    attempt(&accepted)
+    compile_with(&accepted)
 }
 
 /// Returns the edits for each shim. The list of a shim that is not needed is empty.
 fn plan<'a>(shims: &[Shim], files: &'a Files) -> Vec<Vec<Edit<'a>>> {
     let index = Index::of(files);
-    let edits = |shim: &Shim| match shim {
-        Shim::Field { owner, name } => index
-            .structs(owner)
-            .filter_map(|found| {
-                let visibility = found.private_fields.get(name)?.clone();
-                let public = instead(files[found.file].get(visibility.clone())?, "pub ", "");
-                Some((found.file, (visibility, public)))
-            })
-            .collect(),
-        Shim::Method { owner, name, .. } if index.has_method(owner, name) => Vec::new(),
-        // Placed next to the struct, the method sees its private fields in any module layout.
-        Shim::Method { owner, code, .. } => index
-            .structs(owner)
-            .map(|found| {
-                (
-                    found.file,
-                    (found.end..found.end, format!(" impl {owner} {{ {code} }}")),
-                )
-            })
-            .collect(),
-    };
-    shims.iter().map(edits).collect()
+
+    let mut edits_by_shim = Vec::new();
+    for shim in shims {
+        edits_by_shim.push(match shim {
+            Shim::Field { owner, name } => publish_field(&index, files, owner, name),
+            Shim::Method { owner, name, .. } if index.has_method(owner, name) => Vec::new(),
+            Shim::Method { owner, code, .. } => add_method(&index, owner, code),
+        });
+    }
+    edits_by_shim
 }
 
-fn edited(files: &Files, edits: &[Edit<'_>]) -> Files {
-    let edit = |(path, text): (&String, &String)| {
-        let patches = edits.iter().filter(|(file, _)| file == path);
-        (
-            path.clone(),
-            patch(text, patches.map(|(_, patch)| patch.clone()).collect()),
-        )
-    };
-    files.iter().map(edit).collect()
+/// Returns the edits that make `field` public in each struct called `owner` where it is not.
+fn publish_field<'a>(index: &Index<'a>, files: &Files, owner: &str, field: &str) -> Vec<Edit<'a>> {
+    let mut edits = Vec::new();
+    for declaration in index.structs(owner) {
+        if let Some(visibility) = declaration.private_fields.get(field)
+            && let Some(old_text) = files[declaration.file].get(visibility.clone())
+        {
+            let public = instead(old_text, "pub ", "");
+            edits.push((declaration.file, (visibility.clone(), public)));
+        }
+    }
+    edits
+}
+
+/// Returns the edits that add a method with this `code` to each struct called `owner`.
+fn add_method<'a>(index: &Index<'a>, owner: &str, code: &str) -> Vec<Edit<'a>> {
+    let mut edits = Vec::new();
+    // Placed next to the struct, the method sees its private fields in any module layout.
+    for declaration in index.structs(owner) {
+        let after_struct = declaration.end..declaration.end;
+        let impl_block = format!(" impl {owner} {{ {code} }}");
+        edits.push((declaration.file, (after_struct, impl_block)));
+    }
+    edits
+}
+
+/// Returns a copy of `files` with the `edits` made.
+fn apply_edits(files: &Files, edits: &[Edit<'_>]) -> Files {
+    let mut edited = Files::new();
+    for (path, text) in files {
+        let patches = edits
+            .iter()
+            .filter(|(file, _)| file == path)
+            .map(|(_, patch)| patch.clone())
+            .collect();
+        edited.insert(path.clone(), patch(text, patches));
+    }
+    edited
 }
 
 #[cfg(test)]

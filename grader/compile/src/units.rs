@@ -1,10 +1,18 @@
 //! Unit tests: copies them out of the reference, and puts them into a submission in place of its
 //! own.
+//!
+//! Unit tests read private items, so they must be compiled inside the student's crate.
+//!
+//! 1. When the tests are listed, [`extract()`] copies the reference's `#[cfg(test)]` code, without
+//!    any of the solution.
+//! 2. When a submission is graded, a [`Merge`] blanks the student's own tests and includes the
+//!    course's in the modules that have the same paths.
 
 mod extract;
+mod layout;
 mod merge;
 
-pub use extract::{check_complete, extract};
+pub use extract::{ExtractError, check_complete, extract};
 pub use merge::{Merge, Merged, clean, missing_module};
 
 #[cfg(test)]

@@ -1,4 +1,16 @@
 //! Trims a rendered compiler message to the student's own files.
+//!
+//! A message may quote several files, and those of the checks may be secret. Each excerpt starts
+//! with a header, and ends before the first line that is not quoted source:
+//!
+//! ```text
+//! error[E0308]: mismatched types        kept
+//!  --> /course/tests/hidden.rs:3:5      removed
+//! 3 |     double("secret");             removed
+//! note: function defined here           kept
+//!  --> src/lib.rs:1:8                   kept
+//! 1 | pub fn double(x: u8) -> u8 {      kept
+//! ```
 
 use std::path::Path;
 
@@ -13,50 +25,64 @@ const MAX_BYTES: usize = 4096;
 
 /// Removes excerpts of files outside `directory`, then escapes and truncates the rest.
 pub(super) fn trim(rendered: &str, directory: &Path) -> String {
-    let mut out = String::new();
-    let mut foreign = false;
-    let own = rendered.lines().filter(|line| {
-        if let Some(place) = place(line) {
-            foreign = own_file(place, directory).is_none();
-        } else if !in_excerpt(line) {
-            foreign = false;
-        }
-        !foreign
-    });
-    for (count, line) in own.enumerate() {
-        let line = escape(&without_directory(line, directory));
-        if count == MAX_LINES || out.len() + line.len() > MAX_BYTES {
-            out.push_str("...\n");
+    let mut trimmed = String::new();
+    for (count, line) in own_lines(rendered, directory).into_iter().enumerate() {
+        let shown = escape(&without_directory(line, directory));
+        if count == MAX_LINES || trimmed.len() + shown.len() > MAX_BYTES {
+            trimmed.push_str("...\n");
             break;
         }
-        out.push_str(line.trim_end());
-        out.push('\n');
+        trimmed.push_str(shown.trim_end());
+        trimmed.push('\n');
     }
-    out.truncate(out.trim_end().len());
-    out
+
+    trimmed.truncate(trimmed.trim_end().len());
+    trimmed
+}
+
+/// Returns the lines of a message, without the excerpts of files outside `directory`.
+fn own_lines<'r>(rendered: &'r str, directory: &Path) -> Vec<&'r str> {
+    let mut lines = Vec::new();
+    let mut in_foreign_excerpt = false;
+    for line in rendered.lines() {
+        if let Some(file) = file_in_header(line) {
+            in_foreign_excerpt = own_file(file, directory).is_none();
+        } else if !in_excerpt(line) {
+            in_foreign_excerpt = false;
+        }
+
+        if !in_foreign_excerpt {
+            lines.push(line);
+        }
+    }
+    lines
 }
 
 /// Returns `file` relative to `directory`, or `None` if it is outside.
 pub(super) fn own_file(file: &str, directory: &Path) -> Option<String> {
     let path = Path::new(file);
-    if path.is_absolute() {
-        path.strip_prefix(directory).ok()?.to_str()
+    let relative = if path.is_absolute() {
+        path.strip_prefix(directory).ok()?.to_str()?
     } else {
-        Some(file)
-    }
-    .and_then(normalize)
-    .filter(|name| !name.is_empty() && !name.starts_with('<'))
+        file
+    };
+
+    let name = normalize(relative)?;
+    // The compiler gives code without a file a name such as `<anon>`.
+    let is_real_file = !name.is_empty() && !name.starts_with('<');
+    is_real_file.then_some(name)
 }
 
 /// Returns the file named by an excerpt header such as `--> src/lib.rs:3:5`.
-fn place(line: &str) -> Option<&str> {
-    let line = line.trim_start();
-    let place = line
+fn file_in_header(line: &str) -> Option<&str> {
+    let header = line.trim_start();
+    let location = header
         .strip_prefix("--> ")
-        .or_else(|| line.strip_prefix("::: "))?;
-    let mut parts = place.rsplitn(3, ':');
-    let (_, _, file) = (parts.next(), parts.next(), parts.next());
-    Some(file.unwrap_or(place))
+        .or(header.strip_prefix("::: "))?;
+
+    // From the right come the column, the line and the file, which may itself contain colons.
+    let file = location.rsplitn(3, ':').nth(2);
+    Some(file.unwrap_or(location))
 }
 
 /// Returns whether a line is quoted source (`12 | ...`) or the ellipsis between such lines.

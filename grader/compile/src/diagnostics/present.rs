@@ -1,6 +1,5 @@
 //! Converts compiler messages to the errors and findings of a scorecard.
 
-use std::iter::repeat;
 use std::path::Path;
 
 use super::excerpt::{own_file, trim, without_directory};
@@ -55,17 +54,20 @@ pub fn errors(messages: &[Message], directory: &Path) -> Vec<CompileError> {
         .iter()
         .filter(|message| message.is_error())
         .take(MAX_ERRORS)
-        .map(|message| {
-            let (file, line, _) = own_location(message, directory).unwrap_or_default();
-            CompileError {
-                file,
-                line,
-                code: message.code.clone(),
-                message: without_directory(&message.text, directory),
-                rendered: trim(&message.rendered, directory),
-            }
-        })
+        .map(|error| compile_error(error, directory))
         .collect()
+}
+
+/// Converts an error. One that is not in the student's files gets no file, and line 0.
+fn compile_error(error: &Message, directory: &Path) -> CompileError {
+    let (file, line, _column) = own_location(error, directory).unwrap_or_default();
+    CompileError {
+        file,
+        line,
+        code: error.code.clone(),
+        message: without_directory(&error.text, directory),
+        rendered: trim(&error.rendered, directory),
+    }
 }
 
 /// Returns the warnings in the student's own files. Paths are relative to `directory`.
@@ -75,14 +77,17 @@ pub fn findings(messages: &[Message], directory: &Path) -> Vec<Finding> {
         .filter(|message| message.level == Level::Warning)
         .filter_map(|message| finding(message, directory))
         .collect();
+
     findings.sort();
     findings.dedup();
     findings.truncate(MAX_FINDINGS);
     findings
 }
 
+/// Converts a warning, and appends advice. Returns `None` if it is not in the student's files.
 fn finding(message: &Message, directory: &Path) -> Option<Finding> {
     let (file, line, column) = own_location(message, directory)?;
+
     let rule = if message.code.is_empty() {
         "warning"
     } else {
@@ -92,6 +97,7 @@ fn finding(message: &Message, directory: &Path) -> Option<Finding> {
         "missing_docs" => FindingKind::MissingDocs,
         _ => FindingKind::Warning,
     };
+
     let text = format!("{}: {}", message.text, remedy(message));
     Some(Finding {
         kind,
@@ -105,28 +111,28 @@ fn finding(message: &Message, directory: &Path) -> Option<Finding> {
 
 /// Returns our advice for the lint, or else the compiler's suggestion.
 fn remedy(message: &Message) -> String {
-    let known = REMEDIES.iter().find(|(lint, _)| *lint == message.code);
-    match (known, message.help.first()) {
-        (Some((_, remedy)), _) => (*remedy).to_owned(),
-        (None, Some(help)) => help.clone(),
-        (None, None) if message.code.is_empty() => "fix this warning".to_owned(),
-        (None, None) => format!("see the documentation of the lint `{}`", message.code),
+    if let Some((_, advice)) = REMEDIES.iter().find(|(lint, _)| *lint == message.code) {
+        (*advice).to_owned()
+    } else if let Some(help) = message.help.first() {
+        help.clone()
+    } else if message.code.is_empty() {
+        "fix this warning".to_owned()
+    } else {
+        format!("see the documentation of the lint `{}`", message.code)
     }
 }
 
 /// Returns the first file, line and column of a message in the student's code. The column is 0 for
 /// a macro call.
 pub fn own_location(message: &Message, directory: &Path) -> Option<(String, u32, u32)> {
-    let spans = message.spans_by_weight();
-    spans
-        .iter()
-        .flatten()
-        .flat_map(|span| {
-            span.places()
-                .zip([span.column].into_iter().chain(repeat(0)))
-        })
-        .find_map(|((file, _, line), column)| {
-            let file = own_file(file, directory)?;
-            Some((file, line, column))
-        })
+    for span in message.spans_by_weight().into_iter().flatten() {
+        for (depth, place) in span.places().enumerate() {
+            if let Some(file) = own_file(place.file, directory) {
+                let is_macro_call = depth > 0;
+                let column = if is_macro_call { 0 } else { span.column };
+                return Some((file, place.line, column));
+            }
+        }
+    }
+    None
 }

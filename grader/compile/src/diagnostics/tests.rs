@@ -26,31 +26,32 @@ fn read_one(line: &str) -> Message {
     messages.remove(0)
 }
 
+/// Reads an error that has no rendered text.
+fn error(code: &str, text: &str, file: &str) -> Message {
+    read_one(&line("error", code, text, file, ""))
+}
+
+/// Reads a warning that has no rendered text.
+fn warning(lint: &str, text: &str, file: &str) -> Message {
+    read_one(&line("warning", lint, text, file, ""))
+}
+
 #[test]
 fn a_message_is_read_with_its_location() {
-    let message = read_one(&line(
-        "error",
-        "E0599",
-        "no method `x`",
-        "src/lib.rs",
-        "error\n",
-    ));
+    let printed = line("error", "E0599", "no method `x`", "src/lib.rs", "error\n");
+
+    let message = read_one(&printed);
+
     assert!(message.is_error());
-    assert_eq!(
-        (message.code.as_str(), message.text.as_str()),
-        ("E0599", "no method `x`")
-    );
+    assert_eq!(message.code, "E0599");
+    assert_eq!(message.text, "no method `x`");
+
     let span = &message.spans[0];
-    assert_eq!(
-        (
-            span.file.as_str(),
-            span.bytes.clone(),
-            span.line,
-            span.column
-        ),
-        ("src/lib.rs", 10..12, 2, 3)
-    );
-    assert_eq!((span.primary, span.label.as_str()), (true, "here"));
+    assert_eq!(span.file, "src/lib.rs");
+    assert_eq!(span.bytes, 10..12);
+    assert_eq!((span.line, span.column), (2, 3));
+    assert!(span.primary);
+    assert_eq!(span.label, "here");
     assert_eq!(message.help, ["try this"]);
 }
 
@@ -73,6 +74,7 @@ fn invalid_lines_are_skipped() {
         &error[..error.len() - 1],
     ]
     .join("\n");
+
     assert_eq!(read(text.as_bytes()).len(), 1);
 }
 
@@ -81,6 +83,7 @@ fn a_crash_of_the_compiler_is_an_error() {
     let message = read_one(
         r#"{"message":"it broke","code":null,"level":"error: internal compiler error","spans":[],"children":[],"rendered":"x"}"#,
     );
+
     assert!(message.is_error());
 }
 
@@ -102,8 +105,9 @@ fn calls_of_macros_are_listed_from_the_inside_out() {
     let message = read_one(&text.to_string());
     let files: Vec<_> = message.spans[0]
         .places()
-        .map(|(file, ..)| file.to_owned())
+        .map(|place| place.file.to_owned())
         .collect();
+
     assert_eq!(files, ["0.rs", "1.rs", "2.rs"]);
 }
 
@@ -119,6 +123,7 @@ fn a_long_expansion_chain_is_dropped() {
     let message = read_one(&format!(
         r#"{{"message":"recursion","level":"error","code":null,"rendered":"r","spans":[{span}],"children":[]}}"#
     ));
+
     assert_eq!(message.spans[0].line, 7);
     assert!(message.spans[0].expanded_at.is_empty());
 }
@@ -127,14 +132,15 @@ fn a_long_expansion_chain_is_dropped() {
 fn everything_is_bounded() {
     let long = "x".repeat(100_000);
     let message = read_one(&line("error", &long, &long, &long, &long));
-    assert!(
-        message.text.len() < 2000
-            && message.code.len() < 2000
-            && message.spans[0].file.len() < 2000
-    );
+
+    assert!(message.text.len() < 2000);
+    assert!(message.code.len() < 2000);
+    assert!(message.spans[0].file.len() < 2000);
     assert!(message.rendered.len() <= 64 << 10);
+
     let huge = "x".repeat(2 << 20);
     assert_eq!(read(line("error", "", &huge, "", "").as_bytes()), []);
+
     let many = line("warning", "w", "w", "src/lib.rs", "") + "\n";
     assert_eq!(read(many.repeat(5000).as_bytes()).len(), 2000);
 }
@@ -177,6 +183,7 @@ help: consider this
 1   + #[derive(Clone)]
     |
     = note: the last word";
+
     assert_eq!(text, expected);
 }
 
@@ -184,6 +191,7 @@ help: consider this
 fn excerpts_are_bounded() {
     let many = "error: x\n".repeat(1000);
     let text = excerpt::trim(&many, Path::new("/sub"));
+
     assert_eq!(text.lines().count(), 41);
     assert!(text.ends_with("..."));
     assert!(excerpt::trim(&"x".repeat(1 << 16), Path::new("/sub")).len() <= 4096 + 4);
@@ -199,21 +207,16 @@ fn errors_name_the_students_file() {
             "/home/me/sub/src/clock.rs",
             RENDERED,
         )),
-        read_one(&line("error", "E0432", "unresolved", "src/lib.rs", "")),
-        read_one(&line("error", "E0080", "overflow", "/rustc/1/core.rs", "")),
-        read_one(&line(
-            "warning",
-            "dead_code",
-            "never used",
-            "src/lib.rs",
-            "",
-        )),
+        error("E0432", "unresolved", "src/lib.rs"),
+        error("E0080", "overflow", "/rustc/1/core.rs"),
+        warning("dead_code", "never used", "src/lib.rs"),
     ];
     let errors = errors(&messages, Path::new("/home/me/sub/"));
     let places: Vec<_> = errors
         .iter()
         .map(|error| (error.file.as_str(), error.line, error.code.as_str()))
         .collect();
+
     assert_eq!(
         places,
         [
@@ -222,6 +225,7 @@ fn errors_name_the_students_file() {
             ("", 0, "E0080")
         ]
     );
+
     let many = vec![messages[0].clone(); 100];
     assert_eq!(super::errors(&many, Path::new("/")).len(), 8);
 }
@@ -229,30 +233,24 @@ fn errors_name_the_students_file() {
 #[test]
 fn warnings_become_findings_that_say_what_to_do() {
     let messages = [
-        read_one(&line(
-            "warning",
+        warning(
             "unused_mut",
             "variable does not need to be mutable",
             "src/lib.rs",
-            "",
-        )),
-        read_one(&line(
-            "warning",
+        ),
+        warning(
             "missing_docs",
             "missing documentation for a function",
             "src/lib.rs",
-            "",
-        )),
-        read_one(&line("warning", "some_lint", "strange", "src/lib.rs", "")),
-        read_one(&line(
-            "warning",
+        ),
+        warning("some_lint", "strange", "src/lib.rs"),
+        warning(
             "unused_mut",
             "variable does not need to be mutable",
             "src/lib.rs",
-            "",
-        )),
-        read_one(&line("warning", "far", "away", "/rustc/x.rs", "")),
-        read_one(&line("error", "E0001", "no", "src/lib.rs", "")),
+        ),
+        warning("far", "away", "/rustc/x.rs"),
+        error("E0001", "no", "src/lib.rs"),
     ];
     let findings = findings(&messages, Path::new("/sub"));
     let shown: Vec<_> = findings
@@ -266,6 +264,7 @@ fn warnings_become_findings_that_say_what_to_do() {
             )
         })
         .collect();
+
     assert_eq!(
         shown,
         [

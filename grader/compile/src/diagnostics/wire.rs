@@ -1,5 +1,7 @@
 //! Deserializes the compiler's JSON into messages of bounded size.
 
+use std::ops::Range;
+
 use serde::Deserialize;
 use serde::de::{Deserializer, IgnoredAny};
 
@@ -14,19 +16,23 @@ const MAX_RENDERED_BYTES: usize = 64 << 10;
 /// Maximum number of `help:` lines per message.
 const MAX_HELPS: usize = 8;
 
-/// Parses one line of output.
-pub(super) fn message(line: &[u8]) -> Option<Message> {
+/// Parses one line of output. Returns `None` if it is too long, invalid or of no use.
+pub(super) fn parse_line(line: &[u8]) -> Option<Message> {
     if line.len() > MAX_LINE_BYTES {
         return None;
     }
-    let line = String::from_utf8_lossy(line);
-    let raw = serde_json::from_str::<RawMessage<RawExpansion>>(&line).map(RawMessage::build);
+
+    let json = String::from_utf8_lossy(line);
+    if let Ok(raw) = serde_json::from_str::<RawMessage<RawExpansion>>(&json) {
+        return raw.build();
+    }
+
     // A recursive macro can exceed serde_json's depth limit. Retry without the expansions.
-    raw.or_else(|_| serde_json::from_str::<RawMessage<Skipped>>(&line).map(RawMessage::build))
-        .ok()
-        .flatten()
+    let raw: RawMessage<Skipped> = serde_json::from_str(&json).ok()?;
+    raw.build()
 }
 
+/// A message as the compiler prints it. `E` is the [`Expansion`] that reads macro calls.
 #[derive(Deserialize)]
 #[serde(bound = "E: Deserialize<'de>")]
 struct RawMessage<E> {
@@ -45,6 +51,7 @@ struct RawCode {
     code: String,
 }
 
+/// A `note:` or `help:` below a message.
 #[derive(Deserialize)]
 #[serde(bound = "E: Deserialize<'de>")]
 struct RawChild<E> {
@@ -67,6 +74,7 @@ struct RawSpan<E> {
     expansion: Option<E>,
 }
 
+/// The macro call that produced a span. It may itself come from another call.
 #[derive(Deserialize)]
 struct RawExpansion {
     span: Box<RawSpan<RawExpansion>>,
@@ -84,90 +92,91 @@ impl<'de> Deserialize<'de> for Skipped {
 /// The macro calls that produced a span.
 trait Expansion: Sized {
     /// Returns the call sites, innermost first.
-    fn places(self) -> Vec<CallSite>;
+    fn call_sites(self) -> Vec<CallSite>;
 }
 
 impl Expansion for Skipped {
-    fn places(self) -> Vec<CallSite> {
+    fn call_sites(self) -> Vec<CallSite> {
         Vec::new()
     }
 }
 
 impl Expansion for RawExpansion {
-    fn places(self) -> Vec<CallSite> {
-        let mut places = Vec::new();
+    fn call_sites(self) -> Vec<CallSite> {
+        let mut calls = Vec::new();
         let mut next = Some(self);
-        while let Some(RawExpansion { span }) = next {
-            if places.len() == MAX_SPANS {
-                break;
-            }
-            places.push(CallSite {
+        while let Some(RawExpansion { span }) = next
+            && calls.len() < MAX_SPANS
+        {
+            calls.push(CallSite {
                 file: plain(&span.file_name, MAX_TEXT),
-                bytes: span.byte_start..span.byte_end.max(span.byte_start),
+                bytes: span.bytes(),
                 line: span.line_start,
             });
             next = span.expansion;
         }
-        places
+        calls
     }
 }
 
 impl<E: Expansion> RawMessage<E> {
+    /// Converts this to a message whose texts and lists are within the limits. Returns `None` for
+    /// the note that only points to `rustc --explain`.
     fn build(self) -> Option<Message> {
-        // This level only points to `rustc --explain`.
-        if self.level == "failure-note" {
-            return None;
-        }
-        let (mut related, mut help) = (Vec::new(), Vec::new());
+        let level = match self.level.as_str() {
+            "failure-note" => return None,
+            "warning" => Level::Warning,
+            // A crash has the level `error: internal compiler error`.
+            level if level.starts_with("error") => Level::Error,
+            _ => Level::Note,
+        };
+        let code = match self.code {
+            Some(RawCode { code }) => plain(&code, MAX_TEXT),
+            None => String::new(),
+        };
+
+        let mut help = Vec::new();
+        let mut related = Vec::new();
         for child in self.children {
             if child.level == "help" && help.len() < MAX_HELPS {
                 help.push(plain(&child.message, MAX_TEXT));
             }
-            related.extend(
-                child
-                    .spans
-                    .into_iter()
-                    .take(MAX_SPANS - related.len())
-                    .map(RawSpan::build),
-            );
+            let room = MAX_SPANS - related.len();
+            related.extend(build_spans(child.spans, room));
         }
+
         Some(Message {
-            level: match self.level.as_str() {
-                "warning" => Level::Warning,
-                level if level.starts_with("error") => Level::Error,
-                _ => Level::Note,
-            },
-            code: self
-                .code
-                .map(|code| plain(&code.code, MAX_TEXT))
-                .unwrap_or_default(),
+            level,
+            code,
             text: plain(&self.message, MAX_TEXT),
             rendered: cut(self.rendered.unwrap_or_default(), MAX_RENDERED_BYTES),
-            spans: self
-                .spans
-                .into_iter()
-                .take(MAX_SPANS)
-                .map(RawSpan::build)
-                .collect(),
+            spans: build_spans(self.spans, MAX_SPANS),
             related,
             help,
         })
     }
 }
 
+/// Converts the first `limit` of `spans`.
+fn build_spans<E: Expansion>(spans: Vec<RawSpan<E>>, limit: usize) -> Vec<Span> {
+    spans.into_iter().take(limit).map(RawSpan::build).collect()
+}
+
 impl<E: Expansion> RawSpan<E> {
+    /// Returns the byte range. One that ends before it starts becomes empty.
+    fn bytes(&self) -> Range<usize> {
+        self.byte_start..self.byte_end.max(self.byte_start)
+    }
+
     fn build(self) -> Span {
         Span {
             file: plain(&self.file_name, MAX_TEXT),
-            bytes: self.byte_start..self.byte_end.max(self.byte_start),
+            bytes: self.bytes(),
             line: self.line_start,
             column: self.column_start,
             primary: self.is_primary,
-            label: self
-                .label
-                .map(|label| plain(&label, MAX_TEXT))
-                .unwrap_or_default(),
-            expanded_at: self.expansion.map(Expansion::places).unwrap_or_default(),
+            label: plain(&self.label.unwrap_or_default(), MAX_TEXT),
+            expanded_at: self.expansion.map(E::call_sites).unwrap_or_default(),
         }
     }
 }

@@ -1,12 +1,11 @@
 //! Edits all source files of one program together.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::macros::Definition;
-use super::names::Module;
 use super::outline::Outline;
 use super::scopes::Scopes;
-use super::{Editor, Losses, Progress, Role};
+use super::{Editor, Losses, Module, Progress, Role};
 use crate::diagnostics::Message;
 
 /// The sources of a program that may be edited.
@@ -32,7 +31,18 @@ pub struct Editors<'a> {
     sources: Editable<'a>,
     editors: Vec<Editor>,
     scopes: Scopes,
+    /// The macros that the open files define.
     macros: Vec<Definition>,
+}
+
+/// A file that may hold a module of the program.
+struct ModuleFile {
+    /// The path below [`Editable::folder`].
+    path: String,
+    module: Module,
+    /// Whether the files of its submodules are beside it, as for a crate's root and `mod.rs`. Those
+    /// of `name.rs` are in `name/`.
+    owns_folder: bool,
 }
 
 impl<'a> Editors<'a> {
@@ -50,135 +60,190 @@ impl<'a> Editors<'a> {
     /// parts of their files. Returns the path and the text of each file that changed.
     pub fn apply(&mut self, messages: &[Message], everything: bool) -> Vec<(&str, &str)> {
         self.open_files(messages);
-        let before = Vec::from_iter(self.editors.iter().map(|editor| editor.text.clone()));
+        let old_texts: Vec<String> = self
+            .editors
+            .iter()
+            .map(|editor| editor.text.clone())
+            .collect();
+
         for editor in &mut self.editors {
-            if everything || matches!(editor.apply(messages), Progress::Stuck(_)) {
+            if everything {
+                editor.take_out_everything(messages);
+            } else if let Progress::Stuck(_) = editor.apply(messages) {
                 editor.take_out_everything(messages);
             }
         }
-        while self.sources.role != Role::Driver && self.follow_removals() {}
-        // An item removed from one file causes errors in others in the next round. Share the
-        // causes so that those errors name the original one.
-        let causes = Vec::from_iter(self.editors.iter().map(|editor| editor.causes.clone()));
-        for editor in &mut self.editors {
-            causes.iter().for_each(|causes| editor.learn(causes));
+        if self.sources.role != Role::Driver {
+            // Disabling the users of a name may remove further names.
+            while self.follow_removals() {}
         }
-        let changed = self
-            .editors
-            .iter()
-            .zip(before)
-            .filter(|(editor, before)| editor.text != *before);
+        self.share_causes();
+
+        let mut changed = Vec::new();
+        for (editor, old_text) in self.editors.iter().zip(old_texts) {
+            if editor.text != old_text {
+                changed.push((editor.file.as_str(), editor.text()));
+            }
+        }
         changed
-            .map(|(editor, _)| (editor.file.as_str(), editor.text()))
-            .collect()
     }
 
     /// Returns the parts that were disabled.
     pub fn finish(self) -> Losses {
-        Losses {
-            first: self.editors.iter().find_map(|editor| editor.first.clone()),
-            parts: self
-                .editors
-                .into_iter()
-                .flat_map(|editor| editor.lost)
-                .collect(),
+        let mut losses = Losses::default();
+        for editor in self.editors {
+            losses.parts.extend(editor.lost);
+            if losses.first.is_none() {
+                losses.first = editor.first_loss;
+            }
         }
+        losses
     }
 
-    /// Opens the modules of the program, and any other file that has an error.
+    /// Opens the modules of the program, and any other file that has an error. Without an entry
+    /// file, opens all files.
     fn open_files(&mut self, messages: &[Message]) {
-        let Editable { files, entry, .. } = self.sources;
-        let mut next = Vec::from_iter(entry.map(|entry| (entry.to_owned(), Module::new(), true)));
-        let mut others = files.iter();
-        loop {
-            let is_module = !next.is_empty();
-            // The module of an included file is unknown, so it gets one of its own.
-            let other = || {
-                others
-                    .next()
-                    .map(|(file, _)| (file.clone(), vec![file.clone()], true))
-            };
-            let Some((file, module, owns_folder)) = next.pop().or_else(other) else {
-                break;
-            };
-            let Some((_, text)) = files.iter().find(|(name, _)| *name == file) else {
-                continue;
-            };
-            if self.editors.iter().any(|editor| editor.file == file) {
+        if let Some(entry) = self.sources.entry {
+            self.open_with_submodules(ModuleFile {
+                path: entry.to_owned(),
+                module: Module::new(),
+                owns_folder: true,
+            });
+        }
+
+        for (path, text) in self.sources.files {
+            if self.is_open(path) {
                 continue;
             }
-            let editor = Editor::new(&self.sources, &file, text, module);
-            let has_error = messages
-                .iter()
-                .any(|message| message.is_error() && editor.concerns(message));
-            if !is_module && !has_error && entry.is_some() {
-                continue;
-            }
-            if let Some(outline) = editor.outline() {
-                next.extend(submodules(&editor, &outline, owns_folder));
-                self.scopes.update([&outline].into_iter());
-                self.macros.extend(outline.macros);
-                self.editors.push(editor);
+            if self.sources.entry.is_none() || self.has_error(path, text, messages) {
+                // The module of an included file is unknown, so it gets one of its own.
+                self.open_with_submodules(ModuleFile {
+                    path: path.clone(),
+                    module: vec![path.clone()],
+                    owns_folder: true,
+                });
             }
         }
-        self.editors
-            .iter_mut()
-            .for_each(|editor| editor.macros.clone_from(&self.macros));
+
+        for editor in &mut self.editors {
+            editor.macros.clone_from(&self.macros);
+        }
     }
 
-    /// Disables the code that would compile with another meaning. Returns whether there was any.
-    fn follow_removals(&mut self) -> bool {
-        let removed = Vec::from_iter(
-            self.editors
+    /// Opens `root` and the files that its `mod name;` items lead to. Skips files that do not
+    /// exist, are already open or have a syntax error.
+    fn open_with_submodules(&mut self, root: ModuleFile) {
+        let mut pending = vec![root];
+        while let Some(file) = pending.pop() {
+            let source = self
+                .sources
+                .files
                 .iter()
-                .flat_map(|editor| editor.removed.clone()),
-        );
+                .find(|(path, _)| *path == file.path);
+            let Some((_, text)) = source else {
+                continue;
+            };
+            if self.is_open(&file.path) {
+                continue;
+            }
+            let editor = Editor::new(&self.sources, &file.path, text, file.module.clone());
+            let Some(outline) = editor.outline() else {
+                continue;
+            };
+
+            pending.extend(file.submodules(&outline));
+            // The scopes must see how names are used before edits remove those uses.
+            self.scopes.update([&outline]);
+            self.macros.extend(outline.macros);
+            self.editors.push(editor);
+        }
+    }
+
+    fn is_open(&self, path: &str) -> bool {
+        self.editors.iter().any(|editor| editor.file == path)
+    }
+
+    /// Returns whether an error among `messages` points into the file with this `path` and `text`.
+    fn has_error(&self, path: &str, text: &str, messages: &[Message]) -> bool {
+        let editor = Editor::new(&self.sources, path, text, Module::new());
+        messages
+            .iter()
+            .any(|message| message.is_error() && editor.concerns(message))
+    }
+
+    /// Disables, in all files, the code that would compile with another meaning without the names
+    /// that were removed so far. Returns whether there was any.
+    fn follow_removals(&mut self) -> bool {
+        let mut removed = Vec::new();
+        for editor in &self.editors {
+            removed.extend_from_slice(&editor.removed);
+        }
         if removed.is_empty() {
             return false;
         }
-        let outlines = self.editors.iter().map(|editor| editor.outline());
-        let outlines = Vec::from_iter(outlines);
+
+        let outlines: Vec<Option<Outline>> = self.editors.iter().map(Editor::outline).collect();
         self.scopes.update(outlines.iter().flatten());
+
         let mut has_changed = false;
         for (editor, outline) in self.editors.iter_mut().zip(outlines) {
-            has_changed |=
-                outline.is_some_and(|outline| editor.follow(outline, &removed, &self.scopes));
+            if let Some(outline) = outline {
+                has_changed |= editor.follow(outline, &removed, &self.scopes);
+            }
         }
         has_changed
     }
-}
 
-/// Returns the possible files of the `mod name;` items in `outline`, each with its module and
-/// whether its own submodules are beside it.
-fn submodules(
-    editor: &Editor,
-    outline: &Outline,
-    owns_folder: bool,
-) -> Vec<(String, Module, bool)> {
-    let file = Path::new(&editor.file);
-    let beside = file.parent().unwrap_or(file);
-    let folder = if owns_folder {
-        beside.to_owned()
-    } else {
-        file.with_extension("")
-    };
-    let mut found = Vec::new();
-    for (module, path) in &outline.files {
-        let stem = folder.join(module[editor.module.len()..].join("/"));
-        let candidates = match path {
-            Some(path) => vec![(beside.join(path), true)],
-            None => vec![
-                (stem.with_extension("rs"), false),
-                (stem.join("mod.rs"), true),
-            ],
-        };
-        for (path, owns_folder) in candidates {
-            found.push((
-                path.to_string_lossy().into_owned(),
-                module.clone(),
-                owns_folder,
-            ));
+    /// Tells each editor why the others removed names. An item removed from one file causes errors
+    /// in others in the next round, which must name the original error.
+    fn share_causes(&mut self) {
+        let causes_by_file: Vec<_> = self
+            .editors
+            .iter()
+            .map(|editor| editor.causes.clone())
+            .collect();
+        for editor in &mut self.editors {
+            for causes in &causes_by_file {
+                editor.learn(causes);
+            }
         }
     }
-    found
+}
+
+impl ModuleFile {
+    fn new(path: &Path, module: &Module, owns_folder: bool) -> Self {
+        Self {
+            path: path.to_string_lossy().into_owned(),
+            module: module.clone(),
+            owns_folder,
+        }
+    }
+
+    /// Returns the files that the `mod name;` items of this file, whose outline is given, may refer
+    /// to. For `mod trees;` in `common.rs`, they are `common/trees.rs` and `common/trees/mod.rs`.
+    fn submodules(&self, outline: &Outline) -> Vec<Self> {
+        let own_path = Path::new(&self.path);
+        let own_folder = own_path.parent().unwrap_or(own_path);
+        let submodule_folder: PathBuf = if self.owns_folder {
+            own_folder.to_owned()
+        } else {
+            own_path.with_extension("")
+        };
+
+        let mut candidates = Vec::new();
+        for declared in &outline.file_modules {
+            let module = &declared.module;
+            if let Some(path) = &declared.path_attribute {
+                candidates.push(Self::new(&own_folder.join(path), module, true));
+                continue;
+            }
+
+            // The declaration may be inside inline modules, each of which adds a folder.
+            let relative_module = &module[self.module.len()..];
+            let stem = submodule_folder.join(relative_module.join("/"));
+            candidates.push(Self::new(&stem.with_extension("rs"), module, false));
+            candidates.push(Self::new(&stem.join("mod.rs"), module, true));
+        }
+        candidates
+    }
 }

@@ -1,10 +1,19 @@
 //! Removes individual names from `use` items.
+//!
+//! An item is read as a tree, which branches at each pair of braces:
+//!
+//! ```text
+//! use demo::{Stack, extra::{Deep, Flat as Level}};
+//! ```
+//!
+//! has the leaves `Stack`, `Deep` and `Level`. An error marks the smallest subtrees that it touches
+//! as lost: one at `Deep` marks that leaf, and one at `extra` marks both leaves below it.
 
 use std::ops::Range;
 
 use syn::{ItemUse, UseTree};
 
-use super::names::Module;
+use super::Module;
 use moulinette_course::source_edit::{Patch, blank, bytes};
 
 /// One `use` item.
@@ -16,7 +25,7 @@ pub(super) struct Import {
     tree: Node,
 }
 
-/// A node of a `use` tree.
+/// A node of a `use` tree: a path that ends in a name, a glob or a group.
 #[derive(Debug)]
 struct Node {
     bytes: Range<usize>,
@@ -24,9 +33,10 @@ struct Node {
     comma: Option<Range<usize>>,
     /// The imported name, if the node has no children.
     leaf: Leaf,
+    /// The members of its group.
     children: Vec<Node>,
-    /// Whether it cannot be resolved.
-    lost: bool,
+    /// Whether an error says that it cannot be resolved.
+    is_marked: bool,
 }
 
 /// A name that a `use` item brings into scope.
@@ -34,8 +44,24 @@ struct Node {
 pub(super) struct Leaf {
     /// The name in this file; empty for a glob or `_`.
     pub name: String,
-    /// The whole path of what is imported.
+    /// The whole path of what is imported, such as `demo::extra::Flat` or `demo::*`.
     pub path: String,
+}
+
+impl Leaf {
+    /// Returns the first segment of the path.
+    pub fn root(&self) -> &str {
+        self.path.split("::").next().unwrap_or_default()
+    }
+
+    /// Returns the last segment of the path, which is the name before any `as`.
+    pub fn original_name(&self) -> &str {
+        self.path.rsplit("::").next().unwrap_or_default()
+    }
+
+    pub fn is_glob(&self) -> bool {
+        self.path.ends_with('*')
+    }
 }
 
 impl Import {
@@ -48,138 +74,136 @@ impl Import {
         }
     }
 
-    /// Returns whether the item contains `bytes`.
+    /// Returns whether the item contains the start of `bytes`.
     pub fn contains(&self, bytes: &Range<usize>) -> bool {
-        self.whole.start <= bytes.start && bytes.start < self.whole.end
+        self.whole.contains(&bytes.start)
     }
 
     /// Returns whether the item imports from one of our crates. The submission cannot break those.
     pub fn is_ours(&self) -> bool {
-        let root = self.tree.root();
+        let root = self.tree.first_leaf().root();
         ["std", "core", "alloc", "runner"].contains(&root) || root.ends_with("_protocol")
     }
 
     /// Returns all imported names.
     pub fn leaves(&self) -> Vec<&Leaf> {
-        let mut leaves = Vec::new();
-        self.tree.leaves(&mut leaves);
-        leaves
+        self.tree.leaves()
     }
 
-    /// Marks the subtree at `bytes` as unresolved and returns its names.
-    pub fn lose(&mut self, bytes: &Range<usize>) -> Vec<Leaf> {
-        let mut lost = Vec::new();
-        self.tree.lose(bytes, &mut lost);
-        lost
+    /// Marks the subtrees at `bytes` as unresolved, and returns their names.
+    pub fn mark_lost(&mut self, bytes: &Range<usize>) -> Vec<Leaf> {
+        self.tree.mark_lost(bytes)
     }
 
-    /// Returns the patches that remove the marked subtrees.
+    /// Returns the patches that remove the marked subtrees from `text`, the item's file.
     pub fn patches(&self, text: &str) -> Vec<Patch> {
         if self.tree.is_lost() {
             return vec![(self.whole.clone(), blank(&text[self.whole.clone()]))];
         }
-        let mut patches = Vec::new();
-        self.tree.patches(text, &mut patches);
-        patches
+        self.tree.patches(text)
     }
 }
 
 impl Node {
+    /// Reads `tree`. `prefix` is the path in front of the braces around it.
     fn of(tree: &UseTree, comma: Option<Range<usize>>, prefix: &[String]) -> Self {
-        let whole = bytes(tree);
         let mut path = prefix.to_vec();
-        let mut rest = tree;
-        while let UseTree::Path(step) = rest {
-            path.push(step.ident.to_string());
-            rest = &step.tree;
+        let mut end = tree;
+        while let UseTree::Path(segment) = end {
+            path.push(segment.ident.to_string());
+            end = &segment.tree;
         }
-        let (mut name, mut children) = (String::new(), Vec::new());
-        match rest {
+
+        let mut name = String::new();
+        let mut children = Vec::new();
+        match end {
+            // `use std::fmt::{self}` imports `fmt`.
             UseTree::Name(leaf) if leaf.ident == "self" => {
-                name = path.last().cloned().unwrap_or_default()
+                name = path.last().cloned().unwrap_or_default();
             }
             UseTree::Name(leaf) => {
                 name = leaf.ident.to_string();
                 path.push(name.clone());
             }
             UseTree::Rename(leaf) => {
-                name = leaf.rename.to_string();
+                if leaf.rename != "_" {
+                    name = leaf.rename.to_string();
+                }
                 path.push(leaf.ident.to_string());
             }
             UseTree::Group(group) => {
-                children.extend(group.items.pairs().map(|pair| {
-                    let comma = pair.punct().map(|comma| bytes(*comma));
-                    Self::of(pair.value(), comma, &path)
-                }));
+                for member in group.items.pairs() {
+                    let member_comma = member.punct().map(|comma| bytes(*comma));
+                    children.push(Self::of(member.value(), member_comma, &path));
+                }
             }
             _ => path.push("*".to_owned()),
         }
-        if name == "_" {
-            name.clear();
-        }
+
         Self {
-            bytes: whole,
+            bytes: bytes(tree),
             comma,
             leaf: Leaf {
                 name,
                 path: path.join("::"),
             },
             children,
-            lost: false,
+            is_marked: false,
         }
     }
 
-    fn leaves<'a>(&'a self, leaves: &mut Vec<&'a Leaf>) {
+    fn leaves(&self) -> Vec<&Leaf> {
         if self.children.is_empty() {
-            leaves.push(&self.leaf);
+            return vec![&self.leaf];
         }
-        for child in &self.children {
-            child.leaves(leaves);
+        self.children.iter().flat_map(Self::leaves).collect()
+    }
+
+    fn first_leaf(&self) -> &Leaf {
+        match self.children.first() {
+            Some(child) => child.first_leaf(),
+            None => &self.leaf,
         }
     }
 
-    /// Returns the first segment of the path.
-    fn root(&self) -> &str {
-        let mut node = self;
-        while let Some(first) = node.children.first() {
-            node = first;
+    /// Marks the innermost nodes that overlap `bytes`, or this one if no child does. Returns the
+    /// leaves of the nodes that were not lost before.
+    fn mark_lost(&mut self, bytes: &Range<usize>) -> Vec<Leaf> {
+        let mut lost = Vec::new();
+        let mut is_in_child = false;
+        for child in &mut self.children {
+            let overlaps = child.bytes.start < bytes.end && bytes.start < child.bytes.end;
+            if overlaps {
+                is_in_child = true;
+                lost.extend(child.mark_lost(bytes));
+            }
         }
-        node.leaf.path.split("::").next().unwrap_or_default()
+
+        if !is_in_child && !self.is_lost() {
+            self.is_marked = true;
+            lost.extend(self.leaves().into_iter().cloned());
+        }
+        lost
     }
 
-    fn lose(&mut self, bytes: &Range<usize>, lost: &mut Vec<Leaf>) {
-        let touches = |node: &Self| node.bytes.start < bytes.end && bytes.start < node.bytes.end;
-        let within: Vec<_> = self
-            .children
-            .iter_mut()
-            .filter(|child| touches(child))
-            .collect();
-        if !within.is_empty() {
-            within.into_iter().for_each(|child| child.lose(bytes, lost));
-        } else if !self.is_lost() {
-            self.lost = true;
-            let mut leaves = Vec::new();
-            self.leaves(&mut leaves);
-            lost.extend(leaves.into_iter().cloned());
-        }
-    }
-
+    /// Returns whether this node is marked, or is a group whose members are all lost.
     fn is_lost(&self) -> bool {
-        self.lost || (!self.children.is_empty() && self.children.iter().all(Self::is_lost))
+        self.is_marked || (!self.children.is_empty() && self.children.iter().all(Self::is_lost))
     }
 
-    fn patches(&self, text: &str, patches: &mut Vec<Patch>) {
+    /// Returns the patches that blank the lost nodes of this subtree, and their commas.
+    fn patches(&self, text: &str) -> Vec<Patch> {
+        let mut patches = Vec::new();
         if self.is_lost() {
             patches.push((self.bytes.clone(), blank(&text[self.bytes.clone()])));
-            patches.extend(
-                self.comma
-                    .iter()
-                    .map(|comma| (comma.clone(), " ".to_owned())),
-            );
+            if let Some(comma) = &self.comma {
+                patches.push((comma.clone(), " ".to_owned()));
+            }
         } else {
-            self.children
-                .iter()
-                .for_each(|child| child.patches(text, patches));
+            for child in &self.children {
+                patches.extend(child.patches(text));
+            }
         }
+        patches
     }
 }

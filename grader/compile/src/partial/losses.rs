@@ -1,9 +1,62 @@
-//! The record of the parts of a program that were disabled.
+//! The record of the parts of a program that were disabled, and of the reasons.
 
 use std::collections::BTreeSet;
+use std::fmt;
 
-use super::Loss;
-use super::outline::{Kind, Outline};
+use super::Module;
+use super::outline::{Kind, Outline, Part};
+use crate::diagnostics::{Message, plain};
+
+/// Maximum length of a [`Loss`] message, in characters.
+pub(super) const MAX_MESSAGE_CHARS: usize = 300;
+
+/// The reason why a part of a source file was disabled.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Loss {
+    /// The compiler's original error message.
+    pub message: String,
+    /// The error code, such as `E0599`. May be empty.
+    pub code: String,
+}
+
+impl Loss {
+    /// Creates a loss from a compiler error.
+    pub(super) fn of(error: &Message) -> Self {
+        let labelled = error
+            .spans
+            .iter()
+            .find(|span| span.primary && !span.label.is_empty());
+
+        // `mismatched types` is useless without its label, `expected u64, found u32`.
+        let quotes_code = error.text.contains('`');
+        let text = match labelled {
+            Some(span) if !quotes_code => format!("{}: {}", error.text, span.label),
+            _ => error.text.clone(),
+        };
+        Self {
+            message: plain(&text, MAX_MESSAGE_CHARS),
+            code: error.code.clone(),
+        }
+    }
+
+    /// Appends the offending source line to the message.
+    pub(super) fn seen_in(self, line: &str) -> Self {
+        let text = format!("{}, in `{}`", self.message, line.trim());
+        Self {
+            message: plain(&text, MAX_MESSAGE_CHARS),
+            ..self
+        }
+    }
+}
+
+impl fmt::Display for Loss {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.code.as_str() {
+            "" => f.write_str(&self.message),
+            code => write!(f, "{} [{code}]", self.message),
+        }
+    }
+}
 
 /// The edits that a program needed.
 #[derive(Debug, Clone, Default)]
@@ -12,6 +65,33 @@ pub struct Losses {
     pub parts: Vec<Disabled>,
     /// An error in the unedited program.
     pub first: Option<Loss>,
+}
+
+impl Losses {
+    /// Returns why the part `name` of `file` was disabled, if it was.
+    pub fn get(&self, file: &str, name: &str) -> Option<&Loss> {
+        let part = self
+            .parts
+            .iter()
+            .find(|part| part.file == file && part.name == name)?;
+        Some(&part.loss)
+    }
+
+    /// Returns the likeliest reason why the program lacks the test with the path `test`.
+    ///
+    /// Macros make up the names of tests, so no disabled part need have that very name.
+    pub fn reason(&self, test: &str) -> Option<&Loss> {
+        // `max_by_key` returns the last of equals, and the earliest part is wanted.
+        let closest = self
+            .parts
+            .iter()
+            .rev()
+            .max_by_key(|part| part.resemblance_to(test));
+        match closest {
+            Some(part) => Some(&part.loss),
+            None => self.first.as_ref(),
+        }
+    }
 }
 
 /// One part that was disabled.
@@ -27,91 +107,119 @@ pub struct Disabled {
     pub is_assertion: bool,
     /// Whether it is a test whose body was replaced, so that the program still lists it.
     pub is_listed: bool,
-    module: Vec<String>,
+    module: Module,
     /// The position of a case in its list.
     case: Option<usize>,
     /// The words of its identifiers, from which a macro may have made the names of tests.
     words: BTreeSet<String>,
 }
 
+/// The signs that a test came from a disabled part. An earlier field outweighs all later ones.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Resemblance {
+    /// Whether the part's name is in the test's path, or the part has no name, like a macro call.
+    name_is_possible: bool,
+    /// The number of the part's modules that are in the test's path.
+    shared_modules: usize,
+    /// Whether the part's name is in the test's path.
+    name_is_in_path: bool,
+    /// Whether the test's path has the number of the case, or the part is not a case.
+    case_is_possible: bool,
+    /// The number of words of the test's path that the part's code has too.
+    shared_words: usize,
+}
+
 impl Disabled {
-    /// Describes the part `index` of `outline`.
+    /// Describes a `part` of `outline` that was replaced by a stub, or else removed.
     pub(super) fn of(
         file: &str,
         outline: &Outline,
-        index: usize,
+        part: &Part,
         is_replaced: bool,
         loss: &Loss,
     ) -> Self {
-        let part = &outline.parts[index];
-        let names = || outline.names.within(&part.whole);
-        let is_public = names()
-            .take_while(|name| name.text != part.name)
-            .any(|name| name.text == "pub");
-        let is_unused = match part.kind {
-            Kind::Call(_) => true,
-            _ => {
-                part.name == "_"
-                    || (!is_public
-                        && outline
-                            .names
-                            .all()
-                            .filter(|it| it.text == part.name)
-                            .count()
-                            == 1)
-            }
+        let mut own_words = BTreeSet::new();
+        for identifier in outline.identifiers.within(&part.whole) {
+            own_words.extend(words(&identifier.text));
+        }
+        let case = match &part.kind {
+            Kind::Case(case) => Some(case.number),
+            _ => None,
         };
+        let is_item = part.parent.is_none();
+
         Self {
             file: file.to_owned(),
-            name: part.key.clone(),
+            name: part.qualified_name.clone(),
             loss: loss.clone(),
-            is_assertion: is_unused && !part.is_test && part.parent.is_none(),
-            is_listed: is_replaced && part.is_test && part.parent.is_none(),
+            is_assertion: is_item && !part.is_test && is_unused(outline, part),
+            is_listed: is_item && part.is_test && is_replaced,
             module: part.module.clone(),
-            case: match &part.kind {
-                Kind::Case(case) => Some(case.number),
-                _ => None,
-            },
-            words: names().flat_map(|name| words(&name.text)).collect(),
+            case,
+            words: own_words,
+        }
+    }
+
+    /// Compares this part with the path of a test, such as `stack::pushes::case_2_empty`.
+    fn resemblance_to(&self, test: &str) -> Resemblance {
+        let segments: Vec<&str> = test.split("::").collect();
+        let name_position = segments.iter().position(|segment| *segment == self.name);
+
+        let after_name = match name_position {
+            Some(position) => &segments[position + 1..],
+            None => &segments[..],
+        };
+        let case_is_possible = match self.case {
+            Some(case) => after_name
+                .iter()
+                .any(|segment| first_number(segment) == Some(case)),
+            None => true,
+        };
+
+        let shared_modules = self
+            .module
+            .iter()
+            .filter(|module| segments.contains(&module.as_str()))
+            .count();
+        let shared_words = words(test).filter(|word| self.words.contains(word)).count();
+
+        Resemblance {
+            name_is_possible: name_position.is_some() || self.name.is_empty(),
+            shared_modules,
+            name_is_in_path: name_position.is_some(),
+            case_is_possible,
+            shared_words,
         }
     }
 }
 
-impl Losses {
-    /// Returns why the part `name` of `file` was disabled, if it was.
-    pub fn get(&self, file: &str, name: &str) -> Option<&Loss> {
-        let part = self
-            .parts
-            .iter()
-            .find(|part| part.file == file && part.name == name);
-        part.map(|part| &part.loss)
+/// Returns whether no code can refer to `part`: it is a macro call, is named `_`, or is private and
+/// its name occurs only in its declaration.
+fn is_unused(outline: &Outline, part: &Part) -> bool {
+    if part.is_call() || part.name == "_" {
+        return true;
     }
 
-    /// Returns the likeliest reason why the program lacks the test with the path `test`.
-    pub fn reason(&self, test: &str) -> Option<&Loss> {
-        let segments = Vec::from_iter(test.split("::"));
-        let closeness = |part: &&Disabled| {
-            let own = segments.iter().position(|segment| *segment == part.name);
-            let below = segments[own.map_or(0, |own| own + 1)..].iter();
-            let mut numbers =
-                below.filter_map(|segment| words(segment).find_map(|word| word.parse().ok()));
-            (
-                own.is_some() || part.name.is_empty(),
-                part.module
-                    .iter()
-                    .filter(|name| segments.contains(&name.as_str()))
-                    .count(),
-                own.is_some(),
-                part.case
-                    .is_none_or(|case| numbers.any(|number: usize| number == case)),
-                words(test).filter(|word| part.words.contains(word)).count(),
-            )
-        };
-        let closest = self.parts.iter().rev().max_by_key(closeness);
-        closest.map(|part| &part.loss).or(self.first.as_ref())
-    }
+    let is_public = outline
+        .identifiers
+        .within(&part.whole)
+        .take_while(|identifier| identifier.text != part.name)
+        .any(|identifier| identifier.text == "pub");
+    let occurrences = outline
+        .identifiers
+        .all()
+        .iter()
+        .filter(|identifier| identifier.text == part.name)
+        .count();
+    !is_public && occurrences == 1
 }
 
+/// Returns the first word of `name` that is a number: 2 for `case_2_empty`.
+fn first_number(name: &str) -> Option<usize> {
+    words(name).find_map(|word| word.parse().ok())
+}
+
+/// Splits a name or path into lowercase words: `Stack::is_empty` has `stack`, `is` and `empty`.
 fn words(text: &str) -> impl Iterator<Item = String> + use<'_> {
     text.split(['_', ':'])
         .filter(|word| !word.is_empty())

@@ -2,17 +2,35 @@
 //!
 //! One call may generate many tests, and the compiler does not say which of them has an error.
 //! Dropping a row of the call could weaken a test that covers all rows. So a call with an error is
-//! replaced by its expansion, whose items are then edited like any others.
+//! replaced by its expansion, whose items are then edited like any others:
+//!
+//! ```text
+//! macro_rules! table { ($($name:ident: $given:expr),*) => { $(#[test] fn $name() { assert!($given); })* } }
+//!
+//! table!(even: is_even(2), odd: is_odd(1));
+//! #[test] fn even() { assert!((is_even(2))); } #[test] fn odd() { assert!((is_odd(1))); }
+//! ```
+//!
+//! The steps follow "Macros by example" of the Rust Reference: `pieces` parses both sides of a
+//! rule, `matching` finds the rule for a call, and `transcription` fills in that rule. An expansion
+//! is plain text, so hygiene is imitated by renaming variables.
 
 use std::collections::BTreeSet;
 
-use proc_macro2::{Delimiter, Literal, Spacing, TokenStream, TokenTree};
-use syn::{Item, ItemMacro, Lit};
+use proc_macro2::TokenStream;
+use syn::{Attribute, Ident, Item, ItemMacro};
 
-use super::names::{Module, Name, Names, Usage, is_distinctive};
+use super::Module;
+use super::identifiers::{Identifiers, Usage, is_capitalized};
+use super::token_text::{first_segment, last_segment, one_line};
 use moulinette_course::source_edit::{bytes, patch};
 
-mod rules;
+mod matching;
+mod pieces;
+mod transcription;
+
+use matching::select_rule;
+use transcription::transcribe;
 
 /// Maximum depth of nested calls, which is rustc's default.
 const MAX_DEPTH: usize = 128;
@@ -26,25 +44,42 @@ pub(super) struct Definition {
     name: String,
     module: Module,
     line: usize,
+    /// Whether it has a `#[cfg]`, so that it may not exist.
     is_conditional: bool,
     /// The text between its braces.
     rules: String,
 }
 
 impl Definition {
-    /// Returns the definition that `item` is, if it is one.
-    pub fn of(item: &ItemMacro, module: &Module) -> Option<Self> {
-        let name = item.ident.as_ref()?;
-        Some(Self {
+    /// Reads `item`, which defines the macro `name` in `module`.
+    pub fn of(name: &Ident, item: &ItemMacro, module: &Module) -> Self {
+        Self {
             name: name.to_string(),
             module: module.clone(),
             line: name.span().start().line,
-            is_conditional: item
-                .attrs
-                .iter()
-                .any(|attribute| attribute.path().is_ident("cfg")),
+            is_conditional: item.attrs.iter().any(is_cfg),
             rules: one_line(item.mac.tokens.clone()),
-        })
+        }
+    }
+
+    /// Returns whether `path` may name this macro, rather than one of another crate.
+    fn may_be_named_by(&self, path: &syn::Path) -> bool {
+        if last_segment(path) != self.name {
+            return false;
+        }
+        let root = first_segment(path);
+        path.get_ident().is_some()
+            || ["crate", "self", "super"].contains(&root.as_str())
+            || self.module.contains(&root)
+    }
+
+    /// Returns whether this is in a module around `module`, or in `module` itself up to `line`.
+    fn is_in_scope_at(&self, module: &Module, line: usize) -> bool {
+        if self.module == *module {
+            self.line <= line
+        } else {
+            module.starts_with(&self.module)
+        }
     }
 }
 
@@ -56,157 +91,170 @@ pub(super) fn expand(
     module: &Module,
     line: usize,
 ) -> Option<String> {
+    let call = syn::parse_str(text).ok()?;
     let mut expander = Expander {
         definitions,
         module,
         line,
         calls: 0,
     };
-    expander.call(&syn::parse_str(text).ok()?, 0)
+    expander.expand_call(&call, 0)
 }
 
+/// Expands one call in a source file, and the calls in its expansion.
 struct Expander<'a> {
     definitions: &'a [Definition],
+    /// The module of the outermost call.
     module: &'a Module,
+    /// The line of the outermost call.
     line: usize,
+    /// The number of calls so far.
     calls: usize,
 }
 
 impl Expander<'_> {
-    fn call(&mut self, call: &ItemMacro, depth: usize) -> Option<String> {
+    /// Returns the items that `call` generates, with the calls among them expanded too. `depth` is
+    /// the number of calls around this one. Returns `None` if the call cannot be expanded.
+    fn expand_call(&mut self, call: &ItemMacro, depth: usize) -> Option<String> {
         self.calls += 1;
         if depth > MAX_DEPTH || self.calls > MAX_CALLS {
             return None;
         }
-        let rules = self.definition(&call.mac.path)?.rules.parse().ok()?;
-        let (template, captures) = rules::select(rules, &call.mac.tokens)?;
-        let plain = rules::transcribe(&template, &captures, &BTreeSet::new())?;
-        let clashes = clashes(&template, &call.mac.tokens, &plain)?;
-        let text = rules::transcribe(&template, &captures, &clashes)?;
-        let items = syn::parse_file(&text).ok()?.items;
-        let mut conditions = String::new();
-        for attribute in call
-            .attrs
-            .iter()
-            .filter(|attribute| attribute.path().is_ident("cfg"))
-        {
-            conditions += &format!(
-                "#[cfg({})] ",
-                one_line(attribute.meta.require_list().ok()?.tokens.clone())
-            );
-        }
+
+        let definition = self.find_definition(&call.mac.path)?;
+        let expansion = expand_once(definition, &call.mac.tokens)?;
+        let items = syn::parse_file(&expansion).ok()?.items;
+
+        // The call's `#[cfg]` applies to each item that it generates.
+        let conditions = cfg_attributes(call)?;
         let mut patches = Vec::new();
         for item in &items {
-            let whole = bytes(item);
-            patches.push((
-                whole,
-                format!("{conditions}{}", self.nested(item, &text, depth)),
-            ));
+            let expanded_item = self.expand_item(item, &expansion, depth);
+            patches.push((bytes(item), format!("{conditions}{expanded_item}")));
         }
-        Some(patch(&text, patches))
+        Some(patch(&expansion, patches))
     }
 
-    /// Returns the text of `item` with the calls in it expanded.
-    fn nested(&mut self, item: &Item, text: &str, depth: usize) -> String {
-        let whole = bytes(item);
-        let mut patches = Vec::new();
+    /// Returns the text of `item`, which was parsed from `text`. If it is a macro call, or a module
+    /// with such calls, they are expanded where possible.
+    fn expand_item(&mut self, item: &Item, text: &str, depth: usize) -> String {
         if let Item::Macro(call) = item
-            && let Some(expansion) = self.call(call, depth + 1)
+            && let Some(expansion) = self.expand_call(call, depth + 1)
         {
             return expansion;
-        } else if let Item::Mod(module) = item {
-            for inner in module.content.iter().flat_map(|(_, items)| items) {
-                let at = bytes(inner);
-                patches.push((
-                    at.start - whole.start..at.end - whole.start,
-                    self.nested(inner, text, depth),
-                ));
+        }
+
+        let whole = bytes(item);
+        let mut patches = Vec::new();
+        if let Item::Mod(module) = item
+            && let Some((_, inner_items)) = &module.content
+        {
+            for inner in inner_items {
+                let in_text = bytes(inner);
+                let in_module = in_text.start - whole.start..in_text.end - whole.start;
+                patches.push((in_module, self.expand_item(inner, text, depth)));
             }
         }
         patch(&text[whole], patches)
     }
 
-    /// Returns the definition that `path` names, if that is certain.
-    fn definition(&self, path: &syn::Path) -> Option<&Definition> {
-        let (first, last) = (&path.segments.first()?.ident, &path.segments.last()?.ident);
-        let is_local = |definition: &Definition| {
-            let modules = definition.module.iter().map(String::as_str);
-            path.get_ident().is_some()
-                || modules
-                    .chain(["crate", "self", "super"])
-                    .any(|name| first == name)
-        };
-        let named = self
+    /// Returns the definition that a call of `path` means, or `None` if that is not certain.
+    fn find_definition(&self, path: &syn::Path) -> Option<&Definition> {
+        let mut candidates: Vec<&Definition> = self
             .definitions
             .iter()
-            .filter(|it| *last == it.name && is_local(it));
-        let mut named = Vec::from_iter(named);
-        if named.len() > 1 {
-            // The innermost and latest definition shadows the others.
-            named.retain(|it| {
-                self.module.starts_with(&it.module)
-                    && (it.module != *self.module || it.line <= self.line)
-            });
-            if path.get_ident().is_none() || named.iter().any(|it| it.is_conditional) {
+            .filter(|definition| definition.may_be_named_by(path))
+            .collect();
+
+        // Textual scope decides between several, unless the call has a path or a `#[cfg]` interferes.
+        if candidates.len() > 1 {
+            candidates.retain(|definition| definition.is_in_scope_at(self.module, self.line));
+            let is_conditional = candidates
+                .iter()
+                .any(|definition| definition.is_conditional);
+            if path.get_ident().is_none() || is_conditional {
                 return None;
             }
         }
-        let innermost = named.iter().max_by_key(|it| (it.module.len(), it.line))?;
-        // Lines of different modules may be in different files, and cannot be compared.
-        let rivals = named
+
+        // The innermost and latest definition shadows the others.
+        let innermost = *candidates
             .iter()
-            .filter(|it| it.module == innermost.module)
+            .max_by_key(|definition| (definition.module.len(), definition.line))?;
+
+        // Lines of different modules may be in different files, so it is unknown which of several
+        // definitions in an outer module precede the call.
+        let definitions_in_its_module = candidates
+            .iter()
+            .filter(|definition| definition.module == innermost.module)
             .count();
-        (innermost.module == *self.module || rivals == 1).then_some(innermost)
+        if innermost.module != *self.module && definitions_in_its_module > 1 {
+            return None;
+        }
+        Some(innermost)
     }
 }
 
-/// Returns the variables that both a macro and its caller name. Hygiene keeps those apart, so the
-/// macro's must be renamed.
-fn clashes(
+/// Applies the first rule of `definition` that matches `arguments`. Calls in the result stay.
+fn expand_once(definition: &Definition, arguments: &TokenStream) -> Option<String> {
+    let (template, captures) = select_rule(definition.rules.parse().ok()?, arguments)?;
+
+    // Only the expansion shows which names are variables, so a first one is made without renaming.
+    let unhygienic = transcribe(&template, &captures, &BTreeSet::new())?;
+    let clashes = clashing_variables(&template, arguments, unhygienic.parse().ok()?);
+    transcribe(&template, &captures, &clashes)
+}
+
+/// Returns the variables of `expansion` that both the macro's `template` and the call's `arguments`
+/// name. Hygiene keeps those apart, so the macro's must be renamed.
+///
+/// An example is `x` in the template `let x = 1; assert_eq!(x, $value)` with the argument `x + 1`.
+fn clashing_variables(
     template: &TokenStream,
     arguments: &TokenStream,
-    expansion: &str,
-) -> Option<BTreeSet<String>> {
-    let names = |tokens: TokenStream, is_wanted: fn(&Name) -> bool| -> BTreeSet<_> {
-        let names = Names::of(tokens);
-        let is_variable =
-            |name: &&Name| name.starts_path && syn::parse_str::<syn::Ident>(&name.text).is_ok();
-        let wanted = names
-            .all()
-            .filter(|name| is_wanted(name) && !is_distinctive(&name.text));
-        wanted
-            .filter(is_variable)
-            .map(|name| name.text.clone())
-            .collect()
-    };
-    let bound = names(expansion.parse().ok()?, |name| name.usage == Usage::Pattern);
-    let is_plain = |name: &Name| !matches!(name.usage, Usage::Macro | Usage::Prefix);
-    Some(&(&bound & &names(template.clone(), is_plain)) & &names(arguments.clone(), is_plain))
+    expansion: TokenStream,
+) -> BTreeSet<String> {
+    const VARIABLE_USAGES: &[Usage] = &[Usage::Pattern, Usage::Value, Usage::Call];
+    let in_template = possible_variables(template.clone(), VARIABLE_USAGES);
+    let in_arguments = possible_variables(arguments.clone(), VARIABLE_USAGES);
+
+    let mut bound = possible_variables(expansion, &[Usage::Pattern]);
+    bound.retain(|name| in_template.contains(name) && in_arguments.contains(name));
+    bound
 }
 
-/// Prints `tokens` on one line.
-pub(super) fn one_line(tokens: TokenStream) -> String {
-    let print = |token| match token {
-        TokenTree::Group(group) => delimit(group.delimiter(), &one_line(group.stream())),
-        TokenTree::Punct(punct) if punct.spacing() == Spacing::Joint => punct.to_string(),
-        TokenTree::Literal(literal) if literal.to_string().contains('\n') => {
-            match Lit::new(literal.clone()) {
-                Lit::Str(text) => format!("{} ", Literal::string(&text.value())),
-                Lit::ByteStr(text) => format!("{} ", Literal::byte_string(&text.value())),
-                Lit::CStr(text) => format!("{} ", Literal::c_string(&text.value())),
-                _ => format!("{literal} "),
-            }
+/// Returns the names in `tokens` that have one of the `usages` and could be those of variables.
+fn possible_variables(tokens: TokenStream, usages: &[Usage]) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for identifier in Identifiers::of(tokens).all() {
+        let name = &identifier.text;
+        if usages.contains(&identifier.usage)
+            && identifier.starts_path
+            && !is_capitalized(name)
+            && !is_keyword(name)
+        {
+            names.insert(name.clone());
         }
-        _ => format!("{token} "),
-    };
-    tokens.into_iter().map(print).collect()
+    }
+    names
 }
 
-fn delimit(delimiter: Delimiter, text: &str) -> String {
-    match delimiter {
-        Delimiter::Brace => format!("{{ {text}}} "),
-        Delimiter::Bracket => format!("[{text}] "),
-        Delimiter::Parenthesis | Delimiter::None => format!("({text}) "),
+fn is_keyword(word: &str) -> bool {
+    syn::parse_str::<Ident>(word).is_err()
+}
+
+/// Prints the `#[cfg(..)]` attributes of `call` on one line. Returns `None` if one is malformed.
+fn cfg_attributes(call: &ItemMacro) -> Option<String> {
+    let mut text = String::new();
+    for attribute in &call.attrs {
+        if is_cfg(attribute) {
+            let condition = &attribute.meta.require_list().ok()?.tokens;
+            text += &format!("#[cfg({})] ", one_line(condition.clone()));
+        }
     }
+    Some(text)
+}
+
+fn is_cfg(attribute: &Attribute) -> bool {
+    attribute.path().is_ident("cfg")
 }

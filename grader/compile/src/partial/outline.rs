@@ -1,46 +1,61 @@
 //! Splits a source file into parts that can be disabled separately.
+//!
+//! The parts form a flat list, in which a child refers to its parent by index:
+//!
+//! ```text
+//! struct Recorder {              0  Data
+//!     told: Vec<String>,         1  Field, child of 0
+//! }
+//! impl Sink for Recorder {       2  TraitImpl
+//!     type Item = u8;            3  Member, child of 2
+//!     fn close(&mut self) {}     4  Function, child of 2
+//! }
+//! ```
+//!
+//! An inline module is not a part, but its items are. Items inside a function body are not.
 
 use std::ops::Range;
 
 use proc_macro2::TokenStream;
-use syn::Item;
 
-use super::Role;
+use super::identifiers::Identifiers;
 use super::imports::Import;
 use super::macros::Definition;
-use super::names::{Module, Names};
-use moulinette_course::source_edit::bytes;
+use super::{Module, Role};
 
-mod generated;
+mod blocks;
+mod cases;
+mod driver_parts;
 mod reader;
+mod stubs;
 
-pub(super) use generated::{Case, MARKER};
-use reader::Reader;
+pub(super) use cases::{Case, MARKER};
+use driver_parts::Initializer;
+pub(super) use stubs::Stub;
 
 /// The parts of a source file.
 #[derive(Debug)]
 pub(super) struct Outline {
     /// All parts except imports. A parent comes before its children.
     pub parts: Vec<Part>,
-    /// The `use` lines.
+    /// The `use` items.
     pub imports: Vec<Import>,
     /// Every identifier.
-    pub names: Names,
+    pub identifiers: Identifiers,
     /// The field initializers in a hand-written `impl Default for Driver`.
     pub initializers: Vec<Initializer>,
     /// The `macro_rules!` items.
     pub macros: Vec<Definition>,
-    /// The modules that are in other files, with their `path` attributes.
-    pub files: Vec<(Module, Option<String>)>,
+    /// The `mod name;` items.
+    pub file_modules: Vec<FileModule>,
 }
 
-/// A field initializer in `Driver::default`.
+/// A module whose contents are in another file.
 #[derive(Debug)]
-pub(super) struct Initializer {
-    /// The field's name.
-    pub field: String,
-    /// Name and value, `clocks: BTreeMap::new()` or `clocks`.
-    pub whole: Range<usize>,
+pub(super) struct FileModule {
+    pub module: Module,
+    /// The value of its `#[path = ".."]`.
+    pub path_attribute: Option<String>,
 }
 
 /// An item, method or field.
@@ -48,16 +63,16 @@ pub(super) struct Initializer {
 pub(super) struct Part {
     /// The kind of syntax.
     pub kind: Kind,
-    /// The identifier. Empty for an `impl`.
+    /// The identifier. Empty for an `impl`, a macro call, a case and a [`Kind::Member`].
     pub name: String,
     /// The name in reports: `clock`, `Driver::clock`, `Clocks::tick`.
-    pub key: String,
+    pub qualified_name: String,
     /// The byte range, including attributes.
     pub whole: Range<usize>,
     /// The index of the enclosing part.
     pub parent: Option<usize>,
-    /// Whether generated code refers to this part, so that it cannot be removed.
-    pub keep: bool,
+    /// Whether generated code refers to this part of a driver, so that it cannot be removed.
+    pub is_required: bool,
     /// The module that it is in.
     pub module: Module,
     /// Whether it is a test, or generates tests from cases.
@@ -67,15 +82,18 @@ pub(super) struct Part {
 /// The kind of a [`Part`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Kind {
-    /// A function or method, with its body if it has one.
+    /// A function or method.
     Function {
-        /// The block, braces included.
+        /// The block, braces included. A method of a trait may have none.
         body: Option<Range<usize>>,
         /// The stub that can replace the body.
-        stub_kind: Stub,
+        stub: Stub,
     },
-    /// A field of a struct or of a variant, with its type.
-    Field(Range<usize>),
+    /// A field of a struct or of a variant.
+    Field {
+        /// The byte range of its type.
+        ty: Range<usize>,
+    },
     /// A struct, enum or union.
     Data,
     /// An implementation of a trait.
@@ -84,23 +102,34 @@ pub(super) enum Kind {
     Member,
     /// A macro's definition, or its name in `#[macro_use(..)]`.
     Macro,
-    /// A macro call, with the text that splits it in two after any child. That may be empty.
-    Call(String),
+    /// A macro call.
+    Call {
+        /// The text that splits it in two after any child. Empty if it is never split.
+        divider: String,
+    },
     /// A case of a parameterized test.
     Case(Case),
     /// Another item: a constant, an alias, a trait, an inherent implementation, an item in a call.
     Other,
 }
 
-/// The kind of stub that can replace a function body.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Stub {
-    /// A call that does not return.
-    Call,
-    /// An async block that contains such a call.
-    Future,
-    /// No stub fits, because the body determines the return type.
-    Nothing,
+impl Part {
+    pub fn is_function(&self) -> bool {
+        matches!(self.kind, Kind::Function { .. })
+    }
+
+    pub fn is_field(&self) -> bool {
+        matches!(self.kind, Kind::Field { .. })
+    }
+
+    pub fn is_call(&self) -> bool {
+        matches!(self.kind, Kind::Call { .. })
+    }
+
+    /// Returns whether this is a function whose body contains the byte at `offset`.
+    pub fn body_contains(&self, offset: usize) -> bool {
+        matches!(&self.kind, Kind::Function { body: Some(body), .. } if body.contains(&offset))
+    }
 }
 
 impl Outline {
@@ -108,62 +137,52 @@ impl Outline {
     pub fn of(text: &str, module: &Module, role: Role) -> syn::Result<Self> {
         let tokens: TokenStream = text.parse()?;
         let file: syn::File = syn::parse_str(text)?;
-        let Reader {
-            parts,
-            imports,
-            initializers,
-            macros,
-            files,
-            ..
-        } = Reader::of(&file.items, text, module, role);
+
         let mut outline = Self {
-            parts,
-            imports,
-            names: Names::of(tokens),
-            initializers,
-            macros,
-            files,
+            parts: Vec::new(),
+            imports: Vec::new(),
+            identifiers: Identifiers::of(tokens),
+            initializers: Vec::new(),
+            macros: Vec::new(),
+            file_modules: Vec::new(),
         };
+        reader::read(&mut outline, &file.items, text, module, role);
         if role == Role::Driver {
-            outline.keep_macro_arguments(&file.items);
+            outline.require_macro_arguments(&file.items);
         }
         Ok(outline)
     }
 
     /// Returns the index of the innermost part that contains the start of `bytes`.
     pub fn part_at(&self, bytes: &Range<usize>) -> Option<usize> {
-        let around = |part: &Part| part.whole.start <= bytes.start && bytes.start < part.whole.end;
-        let parts = self
-            .parts
+        (0..self.parts.len())
+            .filter(|&index| self.parts[index].whole.contains(&bytes.start))
+            .min_by_key(|&index| self.parts[index].whole.len())
+    }
+
+    /// Returns the index of the `use` item that contains the start of `bytes`.
+    pub fn import_at(&self, bytes: &Range<usize>) -> Option<usize> {
+        self.imports
             .iter()
-            .enumerate()
-            .filter(|(_, part)| around(part));
-        parts
-            .min_by_key(|(_, part)| part.whole.len())
-            .map(|(index, _)| index)
+            .position(|import| import.contains(bytes))
     }
 
     /// Returns the indices of the direct children of `parent`.
-    pub fn children(&self, parent: usize) -> impl Iterator<Item = usize> {
-        let inside =
-            move |(index, part): (usize, &Part)| (part.parent == Some(parent)).then_some(index);
-        self.parts.iter().enumerate().filter_map(inside)
+    pub fn children(&self, parent: usize) -> Vec<usize> {
+        (0..self.parts.len())
+            .filter(|&index| self.parts[index].parent == Some(parent))
+            .collect()
     }
 
-    /// Protects the functions named in item macros such as `runner::workloads! { compare }`.
-    fn keep_macro_arguments(&mut self, items: &[Item]) {
-        for item in items {
-            if let Item::Macro(item) = item {
-                let named: Vec<_> = self
-                    .names
-                    .within(&bytes(item))
-                    .map(|name| name.text.clone())
-                    .collect();
-                for part in &mut self.parts {
-                    let is_function = matches!(part.kind, Kind::Function { .. });
-                    part.keep |= is_function && part.parent.is_none() && named.contains(&part.name);
-                }
-            }
-        }
+    /// Returns the part that encloses `part`.
+    pub fn parent_of(&self, part: &Part) -> Option<&Part> {
+        Some(&self.parts[part.parent?])
+    }
+
+    /// Returns whether the file has the item `mod name;`.
+    pub fn declares_file_module(&self, name: &str) -> bool {
+        self.file_modules
+            .iter()
+            .any(|declared| declared.module.last().is_some_and(|last| last == name))
     }
 }

@@ -1,21 +1,34 @@
 //! Finds the uses of a removed name that the compiler might accept with another meaning.
 //!
-//! Without `use demo::drop`, a call of `drop` means the prelude's. Without a constant, its name in
-//! a pattern matches everything. Such code must be disabled although it compiles.
+//! ```text
+//! use demo::{LIMIT, drop};
+//! #[test] fn drops() { drop(1); }
+//! #[test] fn limits() { match 1 { LIMIT => {} _ => panic!() } }
+//! ```
+//!
+//! Without the import, `drop` means the prelude's function, and `LIMIT` is a variable that matches
+//! everything. Both tests would pass without testing the submission, so they must be disabled
+//! although they compile.
+//!
+//! This is an approximation of name resolution, which knows the items and imports of each module
+//! and follows glob imports. A use that cannot have another meaning is left to the compiler.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Loss;
-use super::names::{Module, Name, Usage, is_distinctive};
+use super::identifiers::{Identifier, Usage, is_capitalized};
 use super::outline::{Kind, Outline};
+use super::{Loss, Module};
 
 /// The functions of the standard prelude.
 const PRELUDE: [&str; 5] = ["align_of", "align_of_val", "drop", "size_of", "size_of_val"];
 
+/// The [`Removed::name`] of a glob import.
+pub(super) const GLOB: &str = "*";
+
 /// A name that was removed from a test program.
 #[derive(Debug, Clone)]
 pub(super) struct Removed {
-    /// The identifier, or `*` for a glob import.
+    /// The identifier, or [`GLOB`].
     pub name: String,
     /// The module that had it. `None` for a macro whose scope is textual.
     pub module: Option<Module>,
@@ -26,15 +39,18 @@ pub(super) struct Removed {
 /// The names that the modules of a test program declare and import.
 #[derive(Debug, Default)]
 pub(super) struct Scopes {
+    /// The modules that currently declare or import something.
     modules: BTreeMap<Module, Scope>,
     /// The names that were ever called or qualified. An import of one is taken not to be a macro.
     not_macros: BTreeSet<String>,
-    /// The first segments of all imports, such as crates.
-    roots: BTreeSet<String>,
+    /// The first segments of all imports that were ever seen, such as crates.
+    import_roots: BTreeSet<String>,
 }
 
+/// The contents of one module.
 #[derive(Debug, Default)]
 struct Scope {
+    /// The names that it declares, or imports by name.
     names: BTreeSet<String>,
     /// The paths of its glob imports, without `::*`.
     globs: Vec<String>,
@@ -49,119 +65,183 @@ struct Lookup {
     has_other: bool,
 }
 
-/// Returns whether `module` stands for the top level of a file whose module is unknown.
-fn is_included(module: &Module) -> bool {
-    matches!(&module[..], [file] if file.ends_with(".rs"))
-}
-
 impl Scopes {
-    /// Reads the current declarations of all files.
-    pub fn update<'o>(&mut self, outlines: impl Iterator<Item = &'o Outline>) {
+    /// Replaces the known modules with those of `outlines`. The facts about how names were used
+    /// accumulate over all updates.
+    pub fn update<'o>(&mut self, outlines: impl IntoIterator<Item = &'o Outline>) {
         self.modules.clear();
         for outline in outlines {
-            for part in outline.parts.iter().filter(|part| part.parent.is_none()) {
-                let scope = self.modules.entry(part.module.clone()).or_default();
-                scope
-                    .names
-                    .extend((part.kind != Kind::Macro).then(|| part.name.clone()));
-            }
-            for import in &outline.imports {
-                let scope = self.modules.entry(import.module.clone()).or_default();
-                for leaf in import.leaves() {
-                    scope
-                        .globs
-                        .extend(leaf.path.strip_suffix("::*").map(str::to_owned));
-                    scope.names.insert(leaf.name.clone());
-                    self.roots
-                        .extend(leaf.path.split("::").next().map(str::to_owned));
-                }
-            }
-            let is_used = |name: &&Name| {
-                name.starts_path && matches!(name.usage, Usage::Call | Usage::Prefix)
-            };
-            let used = outline.names.all().filter(is_used);
-            self.not_macros.extend(used.map(|name| name.text.clone()));
-        }
-    }
+            self.add_items(outline);
+            self.add_imports(outline);
 
-    /// Follows the glob imports of `from`, in search of `name`, which `owner` has lost.
-    fn lookup(&self, from: &Module, name: &str, owner: &Module) -> Lookup {
-        let (mut found, mut seen, mut next) =
-            (Lookup::default(), BTreeSet::new(), vec![from.clone()]);
-        while let Some(module) = next.pop() {
-            let scope = self.modules.get(&module);
-            if scope.is_some_and(|scope| scope.names.contains(name)) {
-                found.has_other = true;
-            } else if seen.insert(module.clone()) {
-                // An included file shares its scope with the submission, and perhaps with others.
-                found.has_other |= is_included(&module);
-                found.was_visible |=
-                    module == *owner || (is_included(&module) && is_included(owner));
-                for glob in scope.iter().flat_map(|scope| &scope.globs) {
-                    let target = self.resolve(&module, glob, owner);
-                    found.has_other |= target.is_none();
-                    next.extend(target);
+            for identifier in outline.identifiers.all() {
+                let is_no_macro = matches!(identifier.usage, Usage::Call | Usage::Prefix);
+                if identifier.starts_path && is_no_macro {
+                    self.not_macros.insert(identifier.text.clone());
                 }
             }
         }
-        found
     }
 
-    /// Returns the module of the program that `path` names in `from`. `owner` may be empty by now.
-    fn resolve(&self, from: &Module, path: &str, owner: &Module) -> Option<Module> {
-        let walk = |mut module: Module| {
-            for segment in path.split("::") {
-                match segment {
-                    "crate" => module.clear(),
-                    "super" => drop(module.pop()?),
-                    "self" => {}
-                    _ => module.push(segment.to_owned()),
-                }
+    fn add_items(&mut self, outline: &Outline) {
+        for part in &outline.parts {
+            if part.parent.is_some() {
+                continue;
             }
-            (self.modules.contains_key(&module) || module == *owner || is_included(&module))
-                .then_some(module)
-        };
-        walk(from.clone()).or_else(|| walk(Module::new()))
+            let scope = self.modules.entry(part.module.clone()).or_default();
+            if part.kind != Kind::Macro {
+                scope.names.insert(part.name.clone());
+            }
+        }
     }
 
-    /// Returns whether `found`, in the module `from`, may compile without the `removed` name that
-    /// it stood for. `is_variable` tells whether the surrounding item binds the name itself.
+    fn add_imports(&mut self, outline: &Outline) {
+        for import in &outline.imports {
+            let scope = self.modules.entry(import.module.clone()).or_default();
+            for leaf in import.leaves() {
+                if let Some(path) = leaf.path.strip_suffix("::*") {
+                    scope.globs.push(path.to_owned());
+                }
+                scope.names.insert(leaf.name.clone());
+                self.import_roots.insert(leaf.root().to_owned());
+            }
+        }
+    }
+
+    /// Returns whether `identifier`, in the module `from`, may compile without the `removed` name
+    /// that it stood for. `is_variable` tells whether the surrounding item binds the name itself.
     pub fn may_change(
         &self,
         removed: &Removed,
-        found: &Name,
+        identifier: &Identifier,
         from: &Module,
         is_variable: impl Fn() -> bool,
     ) -> bool {
-        let name = found.text.as_str();
+        let name = identifier.text.as_str();
         let Some(owner) = &removed.module else {
-            return name == removed.name && found.usage == Usage::Macro;
+            // The removed name is that of a macro, which any module may have called.
+            return name == removed.name && identifier.usage == Usage::Macro;
         };
-        if removed.name == "*" {
-            let is_named = |module| {
-                self.modules
-                    .get(module)
-                    .is_some_and(|scope| scope.names.contains(name))
-            };
-            return found.usage == Usage::Pattern
-                && is_distinctive(name)
-                && name != "None"
-                && !is_named(from)
-                && self.lookup(from, name, owner).was_visible;
+        if removed.name == GLOB {
+            return self.may_be_pattern_from_glob(identifier, from, owner);
         }
         if name != removed.name {
             return false;
         }
+
         let lookup = self.lookup(from, name, owner);
+        if !lookup.was_visible {
+            return false;
+        }
+        if is_capitalized(name) {
+            return true;
+        }
+
         let has_other = lookup.has_other || PRELUDE.contains(&name);
-        lookup.was_visible
-            && match found.usage {
-                _ if is_distinctive(name) => true,
-                Usage::Call => has_other,
-                Usage::Value => has_other && !is_variable(),
-                Usage::Macro => !self.not_macros.contains(name),
-                Usage::Prefix => !self.roots.contains(name),
-                Usage::Pattern => false,
-            }
+        match identifier.usage {
+            Usage::Call => has_other,
+            Usage::Value => has_other && !is_variable(),
+            // `format!` stays the standard macro if the removed `format` was a function.
+            Usage::Macro => !self.not_macros.contains(name),
+            // `demo::x` still names the crate if the removed `demo` was an item in it.
+            Usage::Prefix => !self.import_roots.contains(name),
+            Usage::Pattern => false,
+        }
     }
+
+    /// Returns whether `identifier`, in the module `from`, may be a constant or variant in a pattern
+    /// that came from a glob import which `owner` has lost. It would now match everything, like
+    /// `Red` without `use Color::*`.
+    fn may_be_pattern_from_glob(
+        &self,
+        identifier: &Identifier,
+        from: &Module,
+        owner: &Module,
+    ) -> bool {
+        let name = identifier.text.as_str();
+        let is_constant_pattern =
+            identifier.usage == Usage::Pattern && is_capitalized(name) && name != "None";
+        is_constant_pattern
+            && !self.has_name(from, name)
+            && self.lookup(from, name, owner).was_visible
+    }
+
+    /// Returns whether `module` declares `name`, or imports it by name.
+    fn has_name(&self, module: &Module, name: &str) -> bool {
+        self.modules
+            .get(module)
+            .is_some_and(|scope| scope.names.contains(name))
+    }
+
+    /// Follows the glob imports of the module `from`, in search of `name`, which `owner` has lost.
+    fn lookup(&self, from: &Module, name: &str, owner: &Module) -> Lookup {
+        let mut lookup = Lookup::default();
+        let mut visited = BTreeSet::new();
+        let mut pending = vec![from.clone()];
+
+        while let Some(module) = pending.pop() {
+            if self.has_name(&module, name) {
+                // This name shadows whatever the module's globs import.
+                lookup.has_other = true;
+                continue;
+            }
+            if !visited.insert(module.clone()) {
+                continue;
+            }
+
+            lookup.was_visible |= module == *owner;
+            // An included file shares its scope with the submission, and perhaps with others.
+            if is_included(&module) {
+                lookup.has_other = true;
+                lookup.was_visible |= is_included(owner);
+            }
+
+            let Some(scope) = self.modules.get(&module) else {
+                continue;
+            };
+            for glob in &scope.globs {
+                match self.resolve(&module, glob, owner) {
+                    Some(target) => pending.push(target),
+                    // A glob from outside the program, such as `std::cmp::*`, may import anything.
+                    None => lookup.has_other = true,
+                }
+            }
+        }
+        lookup
+    }
+
+    /// Returns the module of the program that `path` names, relative to `from` or else to the
+    /// crate's root. `owner` counts as a module even if it is empty by now.
+    fn resolve(&self, from: &Module, path: &str, owner: &Module) -> Option<Module> {
+        for start in [from.clone(), Module::new()] {
+            let Some(module) = join(start, path) else {
+                continue;
+            };
+            if self.modules.contains_key(&module) || module == *owner || is_included(&module) {
+                return Some(module);
+            }
+        }
+        None
+    }
+}
+
+/// Returns the module that `path` leads to from `module`: `a::c` for `super::c` from `a::b`.
+/// Returns `None` if the path leaves the crate.
+fn join(mut module: Module, path: &str) -> Option<Module> {
+    for segment in path.split("::") {
+        match segment {
+            "crate" => module.clear(),
+            "self" => {}
+            "super" => {
+                module.pop()?;
+            }
+            _ => module.push(segment.to_owned()),
+        }
+    }
+    Some(module)
+}
+
+/// Returns whether `module` stands for the top level of a file whose module is unknown.
+fn is_included(module: &Module) -> bool {
+    matches!(&module[..], [file] if file.ends_with(".rs"))
 }

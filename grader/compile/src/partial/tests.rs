@@ -1,7 +1,7 @@
 //! Tests of `partial`.
 
 use super::*;
-use crate::diagnostics::Level;
+use crate::diagnostics::{Level, Span};
 use proptest::prelude::*;
 
 mod compiled;
@@ -55,7 +55,13 @@ fn editor_of(file: &str, text: &str, role: Role) -> Editor {
     Editor::new(&sources, file, text, Module::new())
 }
 
+#[track_caller]
+fn assert_contains(editor: &Editor, expected: &str) {
+    assert!(editor.text().contains(expected), "{}", editor.text());
+}
+
 impl Editor {
+    /// Returns the first reason for each disabled part, by name.
     fn lost(&self) -> BTreeMap<String, Loss> {
         let lost = self.lost.iter().rev();
         lost.map(|part| (part.name.clone(), part.loss.clone()))
@@ -67,6 +73,7 @@ impl Editor {
 fn a_body_is_replaced_and_lines_stay() {
     let mut editor = editor("fn a() -> u8 {\n    x\n}\nfn b() {}\n");
     let error = error_at(&editor, "x", "E0425");
+
     assert_eq!(editor.apply(&[error]), Progress::Edited);
     assert_eq!(
         editor.text(),
@@ -90,7 +97,9 @@ fn an_empty_initializer_of_a_missing_field_is_omitted() {
             start..start + 1,
         )
     });
+
     assert_eq!(editor.apply(&errors), Progress::Edited);
+
     let left = "fn a() -> S {\n    S { n: 1,                   }\n}\n";
     assert!(editor.text().starts_with(left), "{}", editor.text());
     assert_eq!(editor.lost().keys().collect::<Vec<_>>(), ["b"]);
@@ -118,25 +127,17 @@ fn users_of_a_missing_type_are_disabled_in_the_same_round() {
     let mut editor = editor(
         "use x::{A, b};\npub struct Driver { a: Vec<A>, n: u8 }\nfn helper(a: A) {}\nfn user() { matches!(1, A::One); }\nfn other() { y.A; m::A; b() }\n",
     );
-    let (a, b) = (
-        error_at(&editor, "A", "E0432"),
-        error_at(&editor, "b}", "E0432"),
-    );
+    let a = error_at(&editor, "A", "E0432");
+    let b = error_at(&editor, "b}", "E0432");
+
     assert_eq!(editor.apply(&[a, b]), Progress::Edited);
     assert_eq!(
         editor.lost().keys().collect::<Vec<_>>(),
         ["Driver::a", "helper", "user"]
     );
-    assert!(
-        editor.text().contains("Driver { a: (), n: u8 }"),
-        "{}",
-        editor.text()
-    );
-    assert!(
-        editor.text().contains("fn other() { y.A; m::A; b() }"),
-        "{}",
-        editor.text()
-    );
+    assert_contains(&editor, "Driver { a: (), n: u8 }");
+    assert_contains(&editor, "fn other() { y.A; m::A; b() }");
+
     // Uses of a lowercase name fail in the next round and inherit the original message.
     let later = error_at(&editor, "b() }", "E0425");
     assert_eq!(editor.apply(&[later]), Progress::Edited);
@@ -148,8 +149,10 @@ fn the_driver_and_its_protocol_impl_are_kept() {
     let text = "use ex00_protocol::Steps;\n#[derive(Default)]\npub struct Driver { a: A, b: B }\nimpl Steps for Driver { fn s(&mut self) { 1 } }\n";
     let mut editor = editor(text);
     let derive = error_at(&editor, "Default", "E0277");
+
     assert_eq!(editor.apply(&[derive]), Progress::Edited);
-    assert!(editor.text().contains("Driver { a: (), b: () }"));
+    assert_contains(&editor, "Driver { a: (), b: () }");
+
     for needle in ["Default", "Steps for"] {
         let stuck = error_at(&editor, needle, "E0277");
         assert_eq!(
@@ -166,6 +169,7 @@ fn the_driver_and_its_protocol_impl_are_kept() {
         editor.lost().keys().collect::<Vec<_>>(),
         ["Driver::a", "Driver::b", "Steps::s"]
     );
+
     let signature = error_at(&editor, "&mut self", "E0053");
     assert_eq!(
         editor.apply(std::slice::from_ref(&signature)),
@@ -178,34 +182,19 @@ fn a_driver_with_a_disabled_field_is_constructible() {
     let text = "use x::{A, B};\npub struct Driver { a: A, b: u8, c: u8 }\nimpl Default for Driver {\nfn default() -> Self {\nlet c = 1;\nSelf { a: A::new(), b: B\n::new(), c }\n}\n}\n";
     let mut editor = editor(text);
     let missing = ["A, B", "B}"].map(|at| error_at(&editor, at, "E0432"));
+
     assert_eq!(editor.apply(&missing), Progress::Edited);
-    assert!(
-        editor.text().contains("Driver { a: (), b: (), c: u8 }"),
-        "{}",
-        editor.text()
-    );
-    assert!(
-        editor.text().contains("Self { a: (), b: ()\n, c }"),
-        "{}",
-        editor.text()
-    );
+    assert_contains(&editor, "Driver { a: (), b: (), c: u8 }");
+    assert_contains(&editor, "Self { a: (), b: ()\n, c }");
+
     let at = editor.text().find("c }\n").unwrap();
     let value = error("E0308", "mismatched types", at..at + 1);
     assert_eq!(editor.apply(&[value]), Progress::Edited);
-    assert!(
-        editor.text().contains("Self { a: (), b: ()\n, c: () }"),
-        "{}",
-        editor.text()
-    );
+    assert_contains(&editor, "Self { a: (), b: ()\n, c: () }");
+
     let before = error_at(&editor, "let c", "E0308");
     assert_eq!(editor.apply(&[before]), Progress::Edited);
-    assert!(
-        editor
-            .text()
-            .contains("fn default() -> Self { runner::unavailable("),
-        "{}",
-        editor.text()
-    );
+    assert_contains(&editor, "fn default() -> Self { runner::unavailable(");
 }
 
 #[test]
@@ -213,6 +202,7 @@ fn a_message_that_names_nothing_shows_the_line() {
     let mut editor = editor("fn a() -> u8 {\n    clock.get(1)\n}\n");
     let start = editor.text().find("clock").expect("it is in the text");
     let mismatch = error("E0308", "mismatched types", start..start + 5);
+
     assert_eq!(editor.apply(&[mismatch]), Progress::Edited);
     assert_eq!(
         editor.lost()["a"].message,
@@ -227,6 +217,7 @@ fn a_derive_takes_out_the_field_that_it_mentions() {
     let mut field = error_at(&editor, "b: B", "").spans.remove(0);
     field.primary = false;
     message.spans.push(field);
+
     assert_eq!(editor.apply(&[message]), Progress::Edited);
     assert_eq!(
         editor.text(),
@@ -242,17 +233,10 @@ fn functions_that_are_called_by_name_stay() {
     let errors: Vec<_> = ["size: Gone", "b() -> Gone", "c() -> Gone", "d() -> Gone"]
         .map(|at| error_at(&editor, at, "E0412"))
         .into();
+
     assert_eq!(editor.apply(&errors), Progress::Edited);
-    assert!(
-        editor
-            .text()
-            .contains("fn a(size: Gone) { runner::unavailable(")
-    );
-    assert!(
-        editor
-            .text()
-            .contains("fn b() -> Gone { runner::unavailable(")
-    );
+    assert_contains(&editor, "fn a(size: Gone) { runner::unavailable(");
+    assert_contains(&editor, "fn b() -> Gone { runner::unavailable(");
     assert!(!editor.text().contains("fn c") && !editor.text().contains("fn d"));
 }
 
@@ -264,6 +248,7 @@ fn an_opaque_return_type_is_stubbed_or_removed() {
     let errors: Vec<_> = ["gone1", "gone2"]
         .map(|at| error_at(&editor, at, "E0425"))
         .into();
+
     assert_eq!(editor.apply(&errors), Progress::Edited);
     assert!(
         editor
@@ -294,7 +279,9 @@ fn errors_in_other_files_are_ignored() {
     let mut editor = editor("fn a() {}\n");
     let mut elsewhere = error("E0425", "no", 0..2);
     elsewhere.spans[0].file = "runner/main.rs".to_owned();
+
     assert_eq!(editor.apply(&[elsewhere.clone()]), Progress::Nothing);
+
     elsewhere.spans[0].file = "other_driver.rs".to_owned();
     assert_eq!(editor.apply(&[elsewhere]), Progress::Nothing);
     assert_eq!(
@@ -326,6 +313,7 @@ fn a_message_about_another_source_may_mention_this_one() {
     let mut keys = editor_of("driver/keys.rs", "fn read() {}\n", Role::Driver);
     message.related[0].file = "runner/driver/keys.rs".to_owned();
     message.spans[0].file = "runner/driver.rs".to_owned();
+
     assert_eq!(
         keys.apply(std::slice::from_ref(&message)),
         Progress::Nothing
@@ -336,7 +324,9 @@ fn a_message_about_another_source_may_mention_this_one() {
 fn reasons_carry_over_between_modules() {
     let mut driver = editor("use x::Clock;\nfn helper(clock: Clock) {}\n");
     let missing = error_at(&driver, "Clock;", "E0432");
+
     assert_eq!(driver.apply(&[missing]), Progress::Edited);
+
     let mut keys = editor_of(
         "driver/keys.rs",
         "use super::helper;\nfn read() { helper() }\n",
@@ -363,9 +353,11 @@ fn reasons_carry_over_between_modules() {
 fn a_message_cannot_break_out_of_its_string() {
     let mut editor = editor("fn a() { x }\n");
     let nasty = error("E0", "\") } fn evil() { (\"\n\u{202e}\\", 9..10);
+
     assert_eq!(editor.apply(&[nasty]), Progress::Edited);
     assert_eq!(editor.text().matches('\n').count(), 1);
     assert!(!editor.text().contains('\u{202e}'));
+
     let file: syn::File = syn::parse_str(editor.text()).unwrap();
     assert_eq!(file.items.len(), 1);
 }

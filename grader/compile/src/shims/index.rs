@@ -12,8 +12,14 @@ use proc_macro2::{Delimiter, TokenStream, TokenTree};
 #[derive(Default)]
 pub(super) struct Index<'a> {
     structs: Vec<Struct<'a>>,
-    /// For each `impl` block, the identifiers in its header and the names of its methods.
-    impls: Vec<(BTreeSet<String>, BTreeSet<String>)>,
+    impls: Vec<Impl>,
+}
+
+/// An inherent or trait `impl` block.
+struct Impl {
+    /// The identifiers before its body, among them the type's name.
+    header: BTreeSet<String>,
+    methods: BTreeSet<String>,
 }
 
 /// A struct without generic parameters.
@@ -31,17 +37,8 @@ impl<'a> Index<'a> {
     pub fn of(files: &'a BTreeMap<String, String>) -> Self {
         let mut index = Self::default();
         for (file, text) in files {
-            let mut modules: Vec<TokenStream> = text.parse().into_iter().collect();
-            while let Some(module) = modules.pop() {
-                let tokens: Vec<_> = module.into_iter().collect();
-                for item in tokens.split_inclusive(ends_item) {
-                    match item {
-                        [.., Ident(keyword), Ident(_), Group(body)] if keyword == "mod" => {
-                            modules.push(body.stream())
-                        }
-                        _ => index.add(file, item),
-                    }
-                }
+            if let Ok(tokens) = text.parse() {
+                index.add_file(file, tokens);
             }
         }
         index
@@ -49,17 +46,38 @@ impl<'a> Index<'a> {
 
     /// Returns the structs called `name`.
     pub fn structs(&self, name: &str) -> impl Iterator<Item = &Struct<'a>> {
-        self.structs.iter().filter(move |found| found.name == name)
+        self.structs
+            .iter()
+            .filter(move |declaration| declaration.name == name)
     }
 
     /// Returns whether an inherent or trait `impl` that mentions `owner` has a method `name`.
     pub fn has_method(&self, owner: &str, name: &str) -> bool {
-        let mut impls = self.impls.iter();
-        impls.any(|(header, methods)| header.contains(owner) && methods.contains(name))
+        self.impls
+            .iter()
+            .any(|block| block.header.contains(owner) && block.methods.contains(name))
     }
 
-    fn add(&mut self, file: &'a str, item: &[TokenTree]) {
+    /// Adds the items of `file`, and those of its inline modules.
+    fn add_file(&mut self, file: &'a str, tokens: TokenStream) {
+        let mut pending_modules = vec![tokens];
+        while let Some(module) = pending_modules.pop() {
+            let tokens: Vec<TokenTree> = module.into_iter().collect();
+            for item in tokens.split_inclusive(ends_item) {
+                match item {
+                    [.., Ident(keyword), Ident(_), Group(body)] if keyword == "mod" => {
+                        pending_modules.push(body.stream());
+                    }
+                    _ => self.add_item(file, item),
+                }
+            }
+        }
+    }
+
+    /// Adds the tokens of one `item` of `file`, if it is a struct or an `impl` block.
+    fn add_item(&mut self, file: &'a str, item: &[TokenTree]) {
         match item {
+            // `struct Name { .. }` ends with its body, and `struct Name(..);` with a semicolon.
             [.., Ident(keyword), Ident(name), last @ Group(body)]
             | [.., Ident(keyword), Ident(name), Group(body), last]
                 if keyword == "struct" =>
@@ -71,17 +89,11 @@ impl<'a> Index<'a> {
                     private_fields: private_fields(body),
                 });
             }
-            [header @ .., Group(body)] => {
-                let header: BTreeSet<_> = header.iter().filter_map(identifier).collect();
+            [before_body @ .., Group(body)] => {
+                let header: BTreeSet<String> = before_body.iter().filter_map(identifier).collect();
                 if header.contains("impl") {
-                    let words: Vec<_> = body
-                        .stream()
-                        .into_iter()
-                        .filter_map(|token| identifier(&token))
-                        .collect();
-                    let methods = words.windows(2).filter(|pair| pair[0] == "fn");
-                    self.impls
-                        .push((header, methods.map(|pair| pair[1].clone()).collect()));
+                    let methods = method_names(body.stream());
+                    self.impls.push(Impl { header, methods });
                 }
             }
             _ => {}
@@ -89,37 +101,85 @@ impl<'a> Index<'a> {
     }
 }
 
-fn private_fields(body: &proc_macro2::Group) -> BTreeMap<String, Range<usize>> {
-    let tokens: Vec<_> = body.stream().into_iter().collect();
-    // Angle brackets are not token groups, and a comma between them does not end a field.
-    let (mut depth, mut after_minus) = (0_usize, false);
-    let fields = tokens.split(|token| {
-        depth += usize::from(is_punct(token, '<'));
-        depth = depth.saturating_sub(usize::from(is_punct(token, '>') && !after_minus));
-        after_minus = is_punct(token, '-');
-        depth == 0 && is_punct(token, ',')
-    });
-    let private = |(position, mut field): (usize, &[TokenTree])| {
-        while let [hash, Group(_), rest @ ..] = field
-            && is_punct(hash, '#')
-        {
-            field = rest;
+/// Returns the identifier after each `fn` in the `body` of an `impl` block.
+fn method_names(body: TokenStream) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    let mut follows_fn = false;
+    for token in body {
+        let Ident(word) = token else {
+            continue;
+        };
+        if follows_fn {
+            names.insert(word.to_string());
         }
-        let start = field.first()?.span().byte_range().start;
-        let (end, next) = match field {
-            [Ident(word), Group(scope), next, ..] if word == "pub" => {
-                (scope.span().byte_range().end, next)
-            }
-            [Ident(word), ..] if word == "pub" => return None,
-            _ => (start, &field[0]),
+        follows_fn = word == "fn";
+    }
+    names
+}
+
+/// Returns the fields that are not `pub` in the `body` of a struct, each with the byte range of its
+/// visibility. The fields of a tuple struct are named `0`, `1` and so on.
+fn private_fields(body: &proc_macro2::Group) -> BTreeMap<String, Range<usize>> {
+    let tokens: Vec<TokenTree> = body.stream().into_iter().collect();
+
+    let mut fields = BTreeMap::new();
+    for (position, field) in split_fields(&tokens).into_iter().enumerate() {
+        let Some((visibility, next)) = restricted_visibility(skip_attributes(field)) else {
+            continue;
         };
-        let name = match body.delimiter() {
-            Delimiter::Brace => identifier(next)?,
-            _ => position.to_string(),
-        };
-        Some((name, start..end))
-    };
-    fields.enumerate().filter_map(private).collect()
+
+        if body.delimiter() != Delimiter::Brace {
+            fields.insert(position.to_string(), visibility);
+        } else if let Some(name) = identifier(next) {
+            fields.insert(name, visibility);
+        }
+    }
+    fields
+}
+
+/// Splits the body of a struct at the commas between its fields.
+fn split_fields(tokens: &[TokenTree]) -> Vec<&[TokenTree]> {
+    let mut fields = Vec::new();
+    let mut field_start = 0;
+    // Angle brackets are not token groups, and a comma between them does not end a field.
+    let mut angle_depth = 0_usize;
+
+    for (at, token) in tokens.iter().enumerate() {
+        let may_end_arrow = at > 0 && is_punct(&tokens[at - 1], '-');
+        if is_punct(token, '<') {
+            angle_depth += 1;
+        } else if is_punct(token, '>') && !may_end_arrow {
+            angle_depth = angle_depth.saturating_sub(1);
+        } else if is_punct(token, ',') && angle_depth == 0 {
+            fields.push(&tokens[field_start..at]);
+            field_start = at + 1;
+        }
+    }
+    fields.push(&tokens[field_start..]);
+    fields
+}
+
+fn skip_attributes(mut tokens: &[TokenTree]) -> &[TokenTree] {
+    while let [hash, Group(_), rest @ ..] = tokens
+        && is_punct(hash, '#')
+    {
+        tokens = rest;
+    }
+    tokens
+}
+
+/// Returns the byte range of the visibility of a `field`, and the token after it. The range covers
+/// a restriction such as `pub(crate)`, or is empty. Returns `None` for a public or empty field.
+fn restricted_visibility(field: &[TokenTree]) -> Option<(Range<usize>, &TokenTree)> {
+    let first = field.first()?;
+    let start = first.span().byte_range().start;
+    match field {
+        [Ident(word), Group(scope), next, ..] if word == "pub" => {
+            Some((start..scope.span().byte_range().end, next))
+        }
+        [Ident(word), ..] if word == "pub" => None,
+        _ => Some((start..start, first)),
+    }
 }
 
 fn ends_item(token: &TokenTree) -> bool {
@@ -131,5 +191,8 @@ fn is_punct(token: &TokenTree, character: char) -> bool {
 }
 
 fn identifier(token: &TokenTree) -> Option<String> {
-    matches!(token, Ident(_)).then(|| token.to_string())
+    match token {
+        Ident(word) => Some(word.to_string()),
+        _ => None,
+    }
 }

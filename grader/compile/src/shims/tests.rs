@@ -44,12 +44,14 @@ fn only_listed_fields_become_public() {
 fn a_complete_api_is_not_compiled_again() {
     let source =
         "struct Id(pub [u8; 2]); struct Log {} impl Log { fn a() {} } impl B for Log { fn b() {} }";
+
     assert_eq!(shimmed(source, "?"), None);
 }
 
 #[test]
 fn a_shim_that_does_not_compile_is_left_out() {
     let expected = "struct Log {} impl Log { fn b () { } }\n";
+
     assert_eq!(
         shimmed("struct Log {}\n", "fn a").as_deref(),
         Some(expected)
@@ -60,6 +62,7 @@ fn a_shim_that_does_not_compile_is_left_out() {
 #[test]
 fn an_unsupported_item_is_reported_with_its_line() {
     let problem = shims("shims.rs", "\nimpl Clone for Log {}").unwrap_err();
+
     assert!(
         problem
             .to_string()

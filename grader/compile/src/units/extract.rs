@@ -1,4 +1,12 @@
 //! Copies the unit tests out of the reference.
+//!
+//! The tests consist of the items that exist only for tests, the files of the modules that those
+//! declare, and the files that they include. The copies will be compiled from other files, so each
+//! `mod name;` in them gets an explicit path:
+//!
+//! ```text
+//! #[cfg(test)] mod tests;    =>    #[path = "$crate/src/list/tests.rs"] #[cfg(test)] mod tests;
+//! ```
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,166 +14,258 @@ use crate::macros::{Macros, is_call};
 use moulinette_course::extracted::{Position, TestItem, UnitTests};
 use moulinette_course::source_edit::{Patch, patch};
 use moulinette_submission::cfg::Cfg;
-use moulinette_submission::modules::{self, Module, parent};
+use moulinette_submission::modules::{self, Item, Module, parent};
 use moulinette_submission::sources::{Sources, normalize};
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
+
+/// The [`TestItem::name`] of a macro call, which may define any name.
+const MACRO_CALL: &str = "*";
+
+/// A reason why the unit tests cannot be copied. The messages advise the course's author.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ExtractError {
+    /// The tests include a binary file.
+    #[error("the unit tests include `{path}`, which is not text; add it to `data` under `[tests]`")]
+    BinaryInclude {
+        /// The file's path in the crate.
+        path: String,
+    },
+    /// A test comes from code that does not exist only for tests.
+    #[error(
+        "the unit test `{test}` cannot be separated from the solution; \
+         move it, or the macro call that makes it, into a `#[cfg(test)]` module"
+    )]
+    Inseparable {
+        /// The test's path.
+        test: String,
+    },
+}
 
 /// Returns the code that exists only for tests in the crate of `sources` whose root is `entry`.
 ///
 /// `is_provided` tells which files reach the tests in another way, and need no copy.
 ///
 /// # Errors
-/// Fails, with advice for the course's author, if the tests include a binary file.
+/// Fails if the tests include a binary file.
 pub fn extract(
     sources: &Sources,
     entry: &str,
     cfg: &Cfg,
     is_provided: impl Fn(&str) -> bool,
-) -> Result<UnitTests, String> {
+) -> Result<UnitTests, ExtractError> {
     let modules = modules::read(&sources.files, entry, cfg);
+    let solution = solution_without_tests(sources, &modules);
+
     let mut tests = UnitTests::default();
-    let mut solution: BTreeMap<&String, Vec<Patch>> = BTreeMap::new();
     for module in modules.iter().filter(|module| !module.is_test) {
-        let text = &sources.files[&module.file];
-        let removed = solution.entry(&module.file).or_default();
         for item in module.items.iter().filter(|item| item.is_test) {
-            removed.push((item.bytes.clone(), String::new()));
-            let mut patches = path_attributes(&modules, &module.file);
-            patches.retain(|(at, _)| item.bytes.contains(&at.start));
-            for (at, _) in &mut patches {
-                *at = at.start - item.bytes.start..at.end - item.bytes.start;
-            }
-            tests.items.push(TestItem {
-                module: module.path.clone(),
-                name: item.name.clone(),
-                file: module.file.clone(),
-                line: text[..item.bytes.start].matches('\n').count() + 1,
-                position: match &*item.keyword {
-                    "crate" => Position::ExternCrate,
-                    _ if item.defines_macros => Position::Start,
-                    _ => Position::End,
-                },
-                text: patch(&text[item.bytes.clone()], patches),
-            });
+            tests.items.push(copy_item(item, module, sources, &modules));
         }
-    }
-    for Module { file, .. } in modules
-        .iter()
-        .filter(|module| !solution.contains_key(&module.file))
-    {
-        let text = || patch(&sources.files[file], path_attributes(&modules, file));
-        tests.modules.entry(file.clone()).or_insert_with(text);
     }
 
-    let solution: BTreeMap<_, _> = solution
-        .into_iter()
-        .map(|(file, removed)| (file, patch(&sources.files[file], removed)))
-        .collect();
-    let called = Macros::of(texts(&tests).map(|(_, text)| text)).called;
-    tests.tested_macros = &called & &Macros::of(solution.values()).defined;
-    // A file that the solution reads too is the student's to write.
-    let shared: BTreeSet<_> = solution
-        .iter()
-        .flat_map(|(file, text)| included(file, text))
-        .collect();
-    let paths: Vec<_> = texts(&tests)
-        .flat_map(|(file, text)| included(file, text))
-        .collect();
-    for path in paths {
-        if shared.contains(&path) || solution.contains_key(&path) || is_provided(&path) {
-            continue;
-        }
-        let asset = sources
-            .assets
-            .get(&path)
-            .map(|bytes| String::from_utf8(bytes.clone()));
-        let asset = asset.transpose().map_err(|_| {
-            format!("the unit tests include `{path}`, which is not text; add it to `data` under `[tests]`")
-        })?;
-        if let Some(text) = asset.or_else(|| sources.files.get(&path).cloned()) {
-            tests.included.insert(path, text);
+    // A file with no module of the solution in it is copied whole.
+    for Module { file, .. } in &modules {
+        if !solution.contains_key(file) && !tests.modules.contains_key(file) {
+            let text = patch(&sources.files[file], path_attributes(&modules, file));
+            tests.modules.insert(file.clone(), text);
         }
     }
+
+    let called_by_tests = macros_of(&tests).called;
+    let defined_by_solution = Macros::of(solution.values()).defined;
+    tests.tested_macros = &called_by_tests & &defined_by_solution;
+
+    tests.included = copy_included_files(&tests, sources, &solution, is_provided)?;
     Ok(tests)
+}
+
+/// Returns the files that hold the solution, by path, with their test items cut out.
+fn solution_without_tests(sources: &Sources, modules: &[Module]) -> BTreeMap<String, String> {
+    let mut cuts_by_file: BTreeMap<&String, Vec<Patch>> = BTreeMap::new();
+    for module in modules.iter().filter(|module| !module.is_test) {
+        let cuts = cuts_by_file.entry(&module.file).or_default();
+        for item in module.items.iter().filter(|item| item.is_test) {
+            cuts.push((item.bytes.clone(), String::new()));
+        }
+    }
+
+    let mut solution = BTreeMap::new();
+    for (file, cuts) in cuts_by_file {
+        solution.insert(file.clone(), patch(&sources.files[file], cuts));
+    }
+    solution
+}
+
+/// Copies a test `item` of `module`, which is one of the crate's `modules`.
+fn copy_item(item: &Item, module: &Module, sources: &Sources, modules: &[Module]) -> TestItem {
+    let file_text = &sources.files[&module.file];
+    let item_start = item.bytes.start;
+
+    let mut insertions = Vec::new();
+    for (in_file, attribute) in path_attributes(modules, &module.file) {
+        if item.bytes.contains(&in_file.start) {
+            let in_item = in_file.start - item_start..in_file.end - item_start;
+            insertions.push((in_item, attribute));
+        }
+    }
+
+    let position = if item.keyword == "crate" {
+        Position::ExternCrate
+    } else if item.defines_macros {
+        Position::Start
+    } else {
+        Position::End
+    };
+
+    TestItem {
+        module: module.path.clone(),
+        name: item.name.clone(),
+        file: module.file.clone(),
+        line: file_text[..item_start].matches('\n').count() + 1,
+        position,
+        text: patch(&file_text[item.bytes.clone()], insertions),
+    }
+}
+
+/// Returns the insertions that give each `mod name;` in `file` an explicit path.
+fn path_attributes(modules: &[Module], file: &str) -> Vec<Patch> {
+    let mut insertions = Vec::new();
+    for module in modules.iter().filter(|module| module.file == file) {
+        for item in &module.items {
+            if let Some(module_file) = &item.file {
+                let start = item.bytes.start;
+                insertions.push((start..start, format!("#[path = \"$crate/{module_file}\"] ")));
+            }
+        }
+    }
+    insertions
+}
+
+/// Returns the texts, by path, of the files that `tests` include and that they would otherwise lack
+/// in a submission. `solution` has the solution's files without their tests.
+fn copy_included_files(
+    tests: &UnitTests,
+    sources: &Sources,
+    solution: &BTreeMap<String, String>,
+    is_provided: impl Fn(&str) -> bool,
+) -> Result<BTreeMap<String, String>, ExtractError> {
+    // A file that the solution reads too is the student's to write.
+    let mut written_by_student: BTreeSet<String> = solution.keys().cloned().collect();
+    for (file, text) in solution {
+        written_by_student.extend(included_paths(file, text));
+    }
+
+    let mut copies = BTreeMap::new();
+    for (file, text) in texts(tests) {
+        for path in included_paths(file, text) {
+            if written_by_student.contains(&path) || is_provided(&path) {
+                continue;
+            }
+            if let Some(contents) = read_text(sources, &path)? {
+                copies.insert(path, contents);
+            }
+        }
+    }
+    Ok(copies)
+}
+
+/// Returns the text of the asset or Rust file at `path`, if there is one.
+fn read_text(sources: &Sources, path: &str) -> Result<Option<String>, ExtractError> {
+    let Some(bytes) = sources.assets.get(path) else {
+        return Ok(sources.files.get(path).cloned());
+    };
+    match String::from_utf8(bytes.clone()) {
+        Ok(text) => Ok(Some(text)),
+        Err(_) => Err(ExtractError::BinaryInclude {
+            path: path.to_owned(),
+        }),
+    }
+}
+
+/// Returns the files that `text`, a part of `file`, includes by a literal path.
+fn included_paths(file: &str, text: &str) -> Vec<String> {
+    with_lexer(|| {
+        let tokens = Tokens::read(text);
+        (0..tokens.len())
+            .filter_map(|at| included_path(&tokens, at, file))
+            .collect()
+    })
+}
+
+/// If a call such as `include_str!("cases.txt")` starts at the token `at` of `file`, returns the
+/// path of the included file in the crate.
+///
+/// Rust files that are read as data are left out: such a test inspects the student's code.
+fn included_path(tokens: &Tokens, at: usize, file: &str) -> Option<String> {
+    if !is_call(tokens, at) {
+        return None;
+    }
+    // The argument follows the name, `!` and `(`.
+    let Kind::Literal(argument) = tokens.kind(at + 3)? else {
+        return None;
+    };
+
+    let path = normalize(&format!("{}{}", parent(file), argument.trim_matches('"')))?;
+    match tokens.word(at)? {
+        "include" => Some(path),
+        "include_str" | "include_bytes" if !path.ends_with(".rs") => Some(path),
+        _ => None,
+    }
 }
 
 /// Checks that `tests` has the code of each of the `listed` tests.
 ///
 /// # Errors
-/// Names the first test that it lacks, with advice for the course's author.
+/// Names the first test that it lacks.
 pub fn check_complete<'t>(
     tests: &UnitTests,
     listed: impl IntoIterator<Item = &'t String>,
-) -> Result<(), String> {
-    match listed
-        .into_iter()
-        .find(|test| item_of(tests, test).is_none())
-    {
-        Some(test) => Err(format!(
-            "the unit test `{test}` cannot be separated from the solution; \
-             move it, or the macro call that makes it, into a `#[cfg(test)]` module"
-        )),
-        None => Ok(()),
+) -> Result<(), ExtractError> {
+    for test in listed {
+        if item_of(tests, test).is_none() {
+            return Err(ExtractError::Inseparable { test: test.clone() });
+        }
     }
+    Ok(())
 }
 
-/// Returns the item that defines the test with the path `test`.
-pub fn item_of<'u>(tests: &'u UnitTests, test: &str) -> Option<&'u TestItem> {
-    let defines = |item: &&TestItem| {
-        let mut segments = test
-            .split("::")
-            .map(|segment| segment.trim_start_matches("r#"));
-        let mut module = item
-            .module
-            .split("::")
-            .filter(|segment| !segment.is_empty());
-        module.all(|segment| segments.next() == Some(segment))
-            && (item.name == "*" || segments.next() == Some(&item.name))
-    };
-    let items = tests.items.iter().filter(defines);
-    items.max_by_key(|item| (item.name != "*", item.module.len()))
+/// Returns the item that defines the test with the path `test`. An item with the right name is
+/// preferred to a macro call, and then an inner module to an outer one.
+pub(super) fn item_of<'u>(tests: &'u UnitTests, test: &str) -> Option<&'u TestItem> {
+    tests
+        .items
+        .iter()
+        .filter(|item| may_define(item, test))
+        .max_by_key(|item| (item.name != MACRO_CALL, item.module.len()))
 }
 
-/// Returns each piece of the tests' code with the reference's file that it comes from.
-pub fn texts(tests: &UnitTests) -> impl Iterator<Item = (&String, &String)> {
+/// Returns whether the path `test` leads to or into `item`, as `list::tests::pushes` does for the
+/// item `tests` in the module `list`.
+fn may_define(item: &TestItem, test: &str) -> bool {
+    let mut test_segments = test
+        .split("::")
+        .map(|segment| segment.trim_start_matches("r#"));
+
+    for module_segment in module_segments(&item.module) {
+        if test_segments.next() != Some(module_segment) {
+            return false;
+        }
+    }
+    item.name == MACRO_CALL || test_segments.next() == Some(&item.name)
+}
+
+/// Splits the path of a module. The crate's root, whose path is empty, has no segments.
+pub(super) fn module_segments(path: &str) -> impl Iterator<Item = &str> {
+    path.split("::").filter(|segment| !segment.is_empty())
+}
+
+/// Returns the macros that the tests' code mentions.
+pub(super) fn macros_of(tests: &UnitTests) -> Macros {
+    Macros::of(texts(tests).map(|(_, text)| text))
+}
+
+/// Returns each piece of the tests' code, after the reference's file that it comes from.
+fn texts(tests: &UnitTests) -> impl Iterator<Item = (&String, &String)> {
     let items = tests.items.iter().map(|item| (&item.file, &item.text));
     items.chain(&tests.modules)
-}
-
-/// Returns the insertions that give each `mod name;` in `file` an explicit path.
-fn path_attributes(modules: &[Module], file: &str) -> Vec<Patch> {
-    let items = modules
-        .iter()
-        .filter(|module| module.file == file)
-        .flat_map(|module| &module.items);
-    items
-        .filter_map(|item| {
-            let attribute = format!("#[path = \"$crate/{}\"] ", item.file.as_ref()?);
-            Some((item.bytes.start..item.bytes.start, attribute))
-        })
-        .collect()
-}
-
-/// Returns the files that `text`, a part of `file`, includes by a literal path.
-///
-/// Rust files that are read as data are left out: such a test inspects the student's code.
-fn included(file: &str, text: &str) -> Vec<String> {
-    with_lexer(|| {
-        let tokens = Tokens::read(text);
-        let path = |at: usize| {
-            let Kind::Literal(literal) = tokens.kind(at + 3)? else {
-                return None;
-            };
-            let path = normalize(&format!("{}{}", parent(file), literal.trim_matches('"')))?;
-            match tokens.word(at)? {
-                "include" => Some(path),
-                "include_str" | "include_bytes" if !path.ends_with(".rs") => Some(path),
-                _ => None,
-            }
-        };
-        (0..tokens.len())
-            .filter(|at| is_call(&tokens, *at))
-            .filter_map(path)
-            .collect()
-    })
 }

@@ -1,18 +1,29 @@
 //! Replaces the unit tests of a submission with those of the course.
 //!
 //! The course's code stays in files of its own, which the submission's modules `include!`. Their
-//! names contain the alias of the harness, so no submitted file can take their place.
+//! names contain the alias of the harness, so no submitted file can take their place. With the
+//! alias `h`, a submitted `src/lib.rs` changes as follows, apart from the long paths of the macros:
+//!
+//! ```text
+//! pub fn double(x: u8) -> u8 { 2 * x }      pub fn double(x: u8) -> u8 { 2 * x }
+//! #[cfg(test)]                         =>
+//! mod tests { .. }
+//!                                           include!("lib.h_1.rs"); #[test] fn h() {} extern crate h;
+//! ```
+//!
+//! The empty test `h` is a marker. If the program lists it, the module was really compiled with the
+//! course's code in it: see [`missing_module`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::extract::{item_of, texts};
+use super::extract::{item_of, macros_of, module_segments};
+use super::layout::{bound_names, lay_out};
 use crate::macros::{self, Macros};
 use moulinette_course::extracted::{Position, TestItem, UnitTests};
 use moulinette_course::source_edit::{Patch, blank, patch};
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Item, Module};
-use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 
 /// Source texts by path.
 type Files = BTreeMap<String, String>;
@@ -42,253 +53,291 @@ pub struct Merged {
     pub course: Files,
 }
 
+/// The macros that decide how the course's code and the submission's are rewritten.
+struct MacroPlan {
+    /// All macros that the tests call.
+    called: BTreeSet<String>,
+    /// The standard macros that must keep their usual meaning in the tests.
+    standard: BTreeSet<String>,
+    /// Those among `standard` whose names the submission defines or imports.
+    shadowed: BTreeSet<String>,
+    /// The submission's macros that would replace one from the tests or from another crate.
+    clashing: BTreeSet<String>,
+}
+
+/// The code that is added to one of the submission's modules.
+struct Additions {
+    /// The text before its first item.
+    start: String,
+    /// The text after its last item.
+    end: String,
+}
+
 impl Merge<'_> {
     /// Merges the sources. With `keep_helpers`, the submission's `#[cfg(test)]` items stay, unless
     /// they are tests or the course has them too.
     pub fn apply(&self, keep_helpers: bool) -> Merged {
-        let Self { tests, alias, .. } = *self;
-        let (used, own) = (
-            Macros::of(texts(tests).map(|(_, text)| text)),
-            Macros::of(self.files.values()),
-        );
-        let standard = used.standard(&tests.tested_macros);
-        let shadowed = &standard & &(&own.defined | &own.imported);
-        let prepare = |text: &str| {
-            let locate = |text: String, file: &String| {
-                let path = self.root.join(self.course_file(
-                    file,
-                    0,
-                    self.files.get(file) == tests.modules.get(file),
-                ));
-                text.replace(&format!("\"$crate/{file}\""), &format!("{path:?}"))
-            };
-            tests
-                .modules
-                .keys()
-                .fold(macros::qualify(text, &standard, alias), locate)
-        };
-        let mut course: Files = tests
-            .modules
-            .iter()
-            .map(|(file, text)| {
-                (
-                    self.course_file(file, 0, self.files.get(file) == Some(text)),
-                    prepare(text),
-                )
-            })
-            .collect();
+        let plan = self.plan_macros();
+
+        let mut course = Files::new();
+        for (file, text) in &self.tests.modules {
+            course.insert(self.test_module_file(file), self.prepare(text, &plan));
+        }
+
         let mut patches: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
-        for module in modules::read(self.files, self.entry, self.cfg)
-            .iter()
-            .filter(|module| !module.is_test)
-        {
-            let text = &self.files[&module.file];
-            let ours: Vec<_> = tests
-                .items
-                .iter()
-                .filter(|item| item.module == module.path)
-                .collect();
-            let at = |position| {
-                ours.iter()
-                    .copied()
-                    .filter(move |item| item.position == position)
-            };
-            let (replaced, kept): (Vec<_>, Vec<_>) = module
-                .items
-                .iter()
-                .partition(|item| is_replaced(item, text, &ours, keep_helpers));
-            let taken = &bound_names(&kept, text) - &used.called;
-            let mut include = |position, before: &str| {
-                let items: Vec<_> = at(position).collect();
-                let Some(first) = items.first() else {
-                    return String::new();
-                };
-                let (code, is_same) = lay_out(&items, module, text, &taken);
-                let file = self.course_file(&first.file, course.len() + 1, is_same);
-                let call = format!("::{alias}::std::include!({:?}); ", self.root.join(&file));
-                course.insert(file, format!("{before}{}\n", prepare(&code)));
-                call
-            };
-            let start = include(Position::Start, "");
-            let mut end = include(Position::End, &macros::restore(shadowed.iter(), alias));
-            if !ours.is_empty() {
-                end += &format!("#[::{alias}::std::prelude::v1::test] fn {alias}() {{}} ");
+        for module in modules::read(self.files, self.entry, self.cfg) {
+            if !module.is_test {
+                let module_patches = self.merge_module(&module, keep_helpers, &plan, &mut course);
+                patches
+                    .entry(module.file)
+                    .or_default()
+                    .extend(module_patches);
             }
-            if module.path.is_empty() {
-                end += &format!("extern crate {alias};");
-            }
-            end.extend(at(Position::ExternCrate).map(|item| format!("\n{}", item.text)));
-            // The last line of a file may be a comment.
-            let newline = if module.body.end == text.len() {
-                "\n"
-            } else {
-                ""
-            };
-            let patches = patches.entry(module.file.clone()).or_default();
-            let mut start = Some(start);
-            for item in replaced {
-                let before = start
-                    .take_if(|_| item.bytes.start == module.body.start)
-                    .unwrap_or_default();
-                patches.push((
-                    item.bytes.clone(),
-                    before + &blank(&text[item.bytes.clone()]),
-                ));
-            }
-            let before = start
-                .take_if(|_| module.body.is_empty())
-                .unwrap_or_default();
-            patches.extend(start.map(|start| (module.body.start..module.body.start, start)));
-            patches.push((
-                module.body.end..module.body.end,
-                format!("{newline}{before}{end}"),
-            ));
         }
+
+        let mut submitted = Files::new();
+        for (file, text) in self.files {
+            let merged = patch(text, patches.remove(file).unwrap_or_default());
+            let renamed = macros::rename(&merged, &plan.clashing, self.alias);
+            submitted.insert(file.clone(), renamed);
+        }
+        Merged { submitted, course }
+    }
+
+    /// Compares the macros of the tests with those of the submission.
+    fn plan_macros(&self) -> MacroPlan {
+        let tested = &self.tests.tested_macros;
+        let of_tests = macros_of(self.tests);
+        let of_submission = Macros::of(self.files.values());
+
+        let standard = of_tests.standard(tested);
+        let submitted_names = &of_submission.defined | &of_submission.imported;
+        let shadowed = &standard & &submitted_names;
+
         // The other macros that the tests call come from the tests themselves or from other crates.
-        let clashing: BTreeSet<_> =
-            &(&(&used.called & &own.defined) - &standard) - &tests.tested_macros;
-        let edit = |(file, text): (&String, &String)| {
-            let text = patch(text, patches.remove(file).unwrap_or_default());
-            (file.clone(), macros::rename(&text, &clashing, alias))
-        };
-        Merged {
-            submitted: self.files.iter().map(edit).collect(),
-            course,
+        let mut clashing = &of_tests.called & &of_submission.defined;
+        clashing.retain(|name| !standard.contains(name) && !tested.contains(name));
+
+        MacroPlan {
+            called: of_tests.called,
+            standard,
+            shadowed,
+            clashing,
         }
+    }
+
+    /// Returns the patches that put the course's tests into the submission's `module` in place of
+    /// its own. Adds the files that the module then includes to `course`.
+    fn merge_module(
+        &self,
+        module: &Module,
+        keep_helpers: bool,
+        plan: &MacroPlan,
+        course: &mut Files,
+    ) -> Vec<Patch> {
+        let text = &self.files[&module.file];
+        let course_items: Vec<&TestItem> = self
+            .tests
+            .items
+            .iter()
+            .filter(|item| item.module == module.path)
+            .collect();
+        let (replaced, kept): (Vec<&Item>, Vec<&Item>) = module
+            .items
+            .iter()
+            .partition(|item| is_replaced(item, text, &course_items, keep_helpers));
+
+        // The tests need their import of a macro, even if the submission has an item of that name.
+        let taken = &bound_names(&kept, text) - &plan.called;
+
+        let mut additions = Additions {
+            start: self.include(&course_items, Position::Start, module, &taken, plan, course),
+            end: self.include(&course_items, Position::End, module, &taken, plan, course),
+        };
+        additions.end += &self.closing_items(module, &course_items);
+        module_patches(module, text, &replaced, additions)
+    }
+
+    /// Adds a file to `course` with those `course_items` of `module` that belong at `position`.
+    /// Returns the `include!` of that file, or an empty string if there are no such items.
+    ///
+    /// `taken` has the names that the module already binds.
+    fn include(
+        &self,
+        course_items: &[&TestItem],
+        position: Position,
+        module: &Module,
+        taken: &BTreeSet<String>,
+        plan: &MacroPlan,
+        course: &mut Files,
+    ) -> String {
+        let mut items = course_items.to_vec();
+        items.retain(|item| item.position == position);
+        let Some(first) = items.first() else {
+            return String::new();
+        };
+
+        let layout = lay_out(&items, module, &self.files[&module.file], taken);
+        let code = self.prepare(&layout.code, plan);
+        // After the submission's items, its macros are in scope and may shadow standard ones.
+        let restored_macros = match position {
+            Position::End => macros::restore(plan.shadowed.iter(), self.alias),
+            Position::Start | Position::ExternCrate => String::new(),
+        };
+
+        let file = self.course_file(&first.file, course.len() + 1, layout.matches_submission);
+        let path = self.root.join(&file);
+        course.insert(file, format!("{restored_macros}{code}\n"));
+        format!("::{}::std::include!({path:?}); ", self.alias)
+    }
+
+    /// Returns the last items of `module`: the marker test if it has `course_items`, the harness if
+    /// it is the crate's root, and the course's `extern crate` items.
+    fn closing_items(&self, module: &Module, course_items: &[&TestItem]) -> String {
+        let alias = self.alias;
+        let mut text = String::new();
+        if !course_items.is_empty() {
+            text += &format!("#[::{alias}::std::prelude::v1::test] fn {alias}() {{}} ");
+        }
+        if module.path.is_empty() {
+            text += &format!("extern crate {alias};");
+        }
+
+        for item in course_items {
+            if item.position == Position::ExternCrate {
+                text += &format!("\n{}", item.text);
+            }
+        }
+        text
+    }
+
+    /// Makes a piece of the course's code ready to compile: qualifies its calls of standard macros,
+    /// and points each `#[path = "$crate/.."]` to the copy of that file.
+    fn prepare(&self, code: &str, plan: &MacroPlan) -> String {
+        let mut prepared = macros::qualify(code, &plan.standard, self.alias);
+        for file in self.tests.modules.keys() {
+            let path = self.root.join(self.test_module_file(file));
+            prepared = prepared.replace(&format!("\"$crate/{file}\""), &format!("{path:?}"));
+        }
+        prepared
+    }
+
+    /// Returns the path for the copy of `file`, which holds nothing but the course's tests.
+    fn test_module_file(&self, file: &str) -> String {
+        let matches_submission = self.files.get(file) == self.tests.modules.get(file);
+        self.course_file(file, 0, matches_submission)
     }
 
     /// Returns the path for the course's code from `file`. It is in the same folder, for the sake
     /// of `include_str!`. Messages show it as `file` if the submission has the same code on the
-    /// same lines, and otherwise as `NAME.course.rs`.
-    fn course_file(&self, file: &str, number: usize, is_same: bool) -> String {
-        let mark = if is_same { "" } else { ".course" };
-        format!(
-            "{}.{}_{number}{mark}.rs",
-            file.trim_end_matches(".rs"),
-            self.alias
-        )
+    /// same lines, and otherwise as `NAME.course.rs`. `number` keeps the paths distinct.
+    fn course_file(&self, file: &str, number: usize, matches_submission: bool) -> String {
+        let stem = file.trim_end_matches(".rs");
+        let mark = if matches_submission { "" } else { ".course" };
+        format!("{stem}.{}_{number}{mark}.rs", self.alias)
+    }
+}
+
+/// Returns the patches that blank the `replaced` items of `module`, whose file has this `text`, and
+/// make the `additions` at both ends of its body.
+fn module_patches(
+    module: &Module,
+    text: &str,
+    replaced: &[&Item],
+    additions: Additions,
+) -> Vec<Patch> {
+    let body = &module.body;
+    let mut patches: Vec<Patch> = Vec::new();
+    for item in replaced {
+        patches.push((item.bytes.clone(), blank(&text[item.bytes.clone()])));
+    }
+
+    // Patches at the same offset would conflict, so the first addition joins any that is there.
+    let mut end = additions.end;
+    let patch_at_start = patches
+        .iter_mut()
+        .find(|(bytes, _)| bytes.start == body.start);
+    if let Some((_, blanked)) = patch_at_start {
+        blanked.insert_str(0, &additions.start);
+    } else if body.is_empty() {
+        end.insert_str(0, &additions.start);
+    } else {
+        patches.push((body.start..body.start, additions.start));
+    }
+
+    // The last line of a file may be a comment.
+    if body.end == text.len() {
+        end.insert(0, '\n');
+    }
+    patches.push((body.end..body.end, end));
+    patches
+}
+
+/// Returns whether the submission's `item`, from the file `text`, gives way to the `course_items`
+/// of its module. With `keep_helpers`, test code stays unless it holds tests or is a duplicate.
+fn is_replaced(item: &Item, text: &str, course_items: &[&TestItem], keep_helpers: bool) -> bool {
+    let is_module = item.keyword == "mod";
+    let holds_tests = item.is_test_function || (is_module && item.name.starts_with("test"));
+    if item.is_test && (holds_tests || !keep_helpers) {
+        return true;
+    }
+
+    let may_give_way = item.is_test || is_module;
+    may_give_way
+        && course_items
+            .iter()
+            .any(|course_item| is_duplicate(item, text, course_item))
+}
+
+/// Returns whether the submission's `item`, from the file `text`, has the name of `course_item`.
+/// Items without a name of their own, such as imports and macro calls, are compared by text.
+fn is_duplicate(item: &Item, text: &str, course_item: &TestItem) -> bool {
+    match course_item.name.as_str() {
+        "" | "_" | "*" => course_item.text == text[item.bytes.clone()],
+        name => name == item.name,
     }
 }
 
 /// Returns the module of the submission that `test` needs, unless the program, whose tests are
 /// `listed`, proves that the course's code is in it.
 ///
-/// Without this proof, a macro could define a module and tests of the expected names.
+/// The proof is the marker test that a merge adds to the module. Without it, a macro could define a
+/// module and tests of the expected names.
 pub fn missing_module<'u>(
     tests: &'u UnitTests,
     test: &str,
     listed: &BTreeSet<String>,
     alias: &str,
 ) -> Option<&'u str> {
-    let module = item_of(tests, test).map_or("", |item| &item.module);
-    let depth = module
-        .split("::")
-        .filter(|segment| !segment.is_empty())
-        .count();
-    let canary: Vec<_> = test.split("::").take(depth).chain([alias]).collect();
-    (!listed.contains(&canary.join("::"))).then_some(module)
+    let module = match item_of(tests, test) {
+        Some(item) => item.module.as_str(),
+        None => "",
+    };
+
+    // The segments are taken from the test's path, which has `r#` where the program lists it.
+    let depth = module_segments(module).count();
+    let mut marker: Vec<&str> = test.split("::").take(depth).collect();
+    marker.push(alias);
+
+    if listed.contains(&marker.join("::")) {
+        None
+    } else {
+        Some(module)
+    }
 }
 
-/// Removes the traces of a merge from a message, such as the alias in file names.
+/// Removes the traces of a merge from a message. With the alias `h`, the message
+/// `::h::std::vec![] at src/lib.h_12.rs:3` becomes `vec![] at src/lib.rs:3`.
 pub fn clean(message: &str, alias: &str) -> String {
-    let message = message
+    let without_macro_traces = message
         .replace(&format!("::{alias}::std::"), "")
         .replace(&format!("_{alias}"), "");
-    let mark = format!(".{alias}_");
-    let mut parts = message.split(&mark);
-    let first = parts.next().into_iter();
-    first
-        .chain(parts.map(|part| part.trim_start_matches(|c: char| c.is_ascii_digit())))
-        .collect()
-}
 
-fn is_replaced(item: &Item, text: &str, ours: &[&TestItem], keep_helpers: bool) -> bool {
-    let is_same = |our: &&TestItem| match &*our.name {
-        "" | "_" | "*" => our.text == text[item.bytes.clone()],
-        name => name == item.name,
-    };
-    let is_module = item.keyword == "mod";
-    let holds_tests = item.is_test_function || is_module && item.name.starts_with("test");
-    item.is_test && (!keep_helpers || holds_tests)
-        || (item.is_test || is_module) && ours.iter().any(is_same)
-}
-
-/// Returns the names that `items` of the file `text` define or import.
-fn bound_names(items: &[&Item], text: &str) -> BTreeSet<String> {
-    let uses = items.iter().filter(|item| item.keyword == "use");
-    let imported = imports(&String::from_iter(
-        uses.map(|item| &text[item.bytes.clone()]),
-    ));
-    let names = imported.into_iter().map(|(name, _)| name);
-    names
-        .chain(items.iter().map(|item| item.name.clone()))
-        .collect()
-}
-
-/// Returns the names that the `use` items in `text` import, each with the edit that imports it as `_`.
-fn imports(text: &str) -> Vec<(String, Patch)> {
-    with_lexer(|| {
-        let tokens = Tokens::read(text);
-        let leaf = |at: usize| {
-            let is_last = matches!(
-                tokens.kind(at + 1)?,
-                Kind::Punct(',' | ';', _) | Kind::Close(_)
-            );
-            let (name, bytes) = (
-                tokens.word(at).filter(|_| is_last)?,
-                tokens.span(at).byte_range(),
-            );
-            let is_renamed = tokens.keyword(at - 1) == Some("as");
-            let anonymous = if is_renamed {
-                "_".to_owned()
-            } else {
-                format!("{} as _", &text[bytes.clone()])
-            };
-            Some((name.to_owned(), (bytes, anonymous)))
-        };
-        let start = tokens
-            .siblings(0)
-            .find(|at| tokens.keyword(*at) == Some("use"));
-        (start.map_or(tokens.len(), |at| at + 1)..tokens.len())
-            .filter_map(leaf)
-            .collect()
-    })
-}
-
-/// Joins `items`, and returns whether `module` has all of them unchanged. If so, each is on the same
-/// line as in `text`, and otherwise on the same line as in the reference.
-///
-/// An import of a name that is `taken` by the submission becomes anonymous.
-fn lay_out(
-    items: &[&TestItem],
-    module: &Module,
-    text: &str,
-    taken: &BTreeSet<String>,
-) -> (String, bool) {
-    let own_line = |our: &&TestItem| {
-        let same = module
-            .items
-            .iter()
-            .find(|item| text[item.bytes.clone()] == our.text)?;
-        Some(text[..same.bytes.start].matches('\n').count() + 1)
-    };
-    let own_lines: Option<Vec<_>> = items.iter().map(own_line).collect();
-    let own_lines = own_lines.filter(|lines| lines.is_sorted());
-    let (mut code, mut line) = (String::new(), 1);
-    for (index, item) in items.iter().enumerate() {
-        let gap = own_lines
-            .as_ref()
-            .map_or(item.line, |lines| lines[index])
-            .saturating_sub(line);
-        let clashes = imports(&item.text)
-            .into_iter()
-            .filter(|(name, _)| item.name.is_empty() && taken.contains(name));
-        code += &"\n".repeat(gap);
-        code += &patch(
-            &item.text,
-            clashes.map(|(_, anonymous)| anonymous).collect(),
-        );
-        line += gap + item.text.matches('\n').count();
+    let file_mark = format!(".{alias}_");
+    let mut pieces = without_macro_traces.split(&file_mark);
+    let mut cleaned = pieces.next().unwrap_or_default().to_owned();
+    for after_mark in pieces {
+        cleaned += after_mark.trim_start_matches(|c: char| c.is_ascii_digit());
     }
-    (code, own_lines.is_some())
+    cleaned
 }

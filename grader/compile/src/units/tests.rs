@@ -72,6 +72,7 @@ fn extraction_takes_test_items_and_no_solution() {
         .iter()
         .map(|item| format!("{}/{}", item.module, item.name))
         .collect();
+
     assert_eq!(names, ["/C", "/top", "/*", "a/tests", "a::b/c"]);
     assert_eq!(tests.items[0].text, "#[cfg(test)] const C: S = S { a: 2 };");
     assert_eq!(
@@ -86,12 +87,14 @@ fn extraction_takes_test_items_and_no_solution() {
 #[test]
 fn test_outside_extracted_code_is_an_error() {
     let tests = extracted(&[("src/lib.rs", "mod r#type { mod tests {} } cases!(made);")]);
+
     assert_eq!(
         check_complete(&tests, [&"r#type::tests::a".to_owned()]),
         Ok(())
     );
     assert!(
-        check_complete(&tests, [&"made".to_owned()]).is_err_and(|error| error.contains("`made`"))
+        check_complete(&tests, [&"made".to_owned()])
+            .is_err_and(|error| error.to_string().contains("`made`"))
     );
 }
 
@@ -103,6 +106,7 @@ fn module_named_like_tests_stays_if_the_library_uses_it() {
         assert!(!text.contains("fn own"), "{text}");
         text.contains("pub fn helper")
     };
+
     assert!(is_kept("fn f() { test::helper() }"));
     assert!(is_kept("mod a { use crate::test::helper; }"));
     assert!(!is_kept("fn f(test: u8) { \"test::helper\"; }"));
@@ -119,10 +123,12 @@ fn unchanged_tests_keep_the_lines_of_the_submission() {
         &format!("fn f() {{}}\n\n{module}\nfn g() {{}} // end"),
         false,
     );
+
     assert_eq!(
         same.course,
         files(&[("src/lib.h_1.rs", &format!("\n\n{module}\n"))])
     );
+
     let lines: Vec<_> = same.submitted["src/lib.rs"]
         .lines()
         .map(str::trim)
@@ -158,6 +164,7 @@ fn imports_that_the_submission_has_become_anonymous() {
         "use a::{B}; struct D;",
         false,
     );
+
     assert_eq!(
         merged.course["src/lib.h_1.course.rs"],
         "#[cfg(test)] use a::{B as _, C as _, E};\n"

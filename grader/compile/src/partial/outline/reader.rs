@@ -4,276 +4,295 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use proc_macro2::TokenTree;
-use syn::visit::Visit;
 use syn::{
-    ExprStruct, Fields, ImplItem, Item, ItemExternCrate, ItemImpl, ItemMacro, ItemMod, Member,
-    ReturnType, Signature, TraitItem, Type, TypeImplTrait, TypeParamBound, Visibility,
+    Attribute, Fields, Ident, ImplItem, Item, ItemExternCrate, ItemFn, ItemImpl, ItemMacro,
+    ItemMod, ItemTrait, Signature, TraitItem, Type, Visibility,
 };
 
-use super::generated::{Block, attribute_name, cases};
-use super::{Initializer, Kind, Part, Stub};
-use crate::partial::Role;
+use super::blocks::Block;
+use super::cases::cases;
+use super::driver_parts::{initializers, is_driver_type};
+use super::{FileModule, Kind, Outline, Part, Stub};
 use crate::partial::imports::Import;
 use crate::partial::macros::Definition;
-use crate::partial::names::Module;
+use crate::partial::token_text::{first_segment, last_segment};
+use crate::partial::{Module, Role};
 use moulinette_course::source_edit::bytes;
 
-/// The parts recorded so far.
-#[derive(Default)]
-pub(super) struct Reader<'t> {
-    text: &'t str,
+/// Adds the `items` of `text`, which is the contents of `module`, to `outline`.
+pub(super) fn read(outline: &mut Outline, items: &[Item], text: &str, module: &Module, role: Role) {
+    let mut reader = Reader {
+        outline,
+        text,
+        module: module.clone(),
+        is_driver: role == Role::Driver,
+        import_roots: BTreeMap::new(),
+    };
+    reader.read_items(items);
+}
+
+struct Reader<'a> {
+    outline: &'a mut Outline,
+    text: &'a str,
     /// The module that is being read.
     module: Module,
     is_driver: bool,
-    pub macros: Vec<Definition>,
-    pub files: Vec<(Module, Option<String>)>,
-    pub parts: Vec<Part>,
-    pub imports: Vec<Import>,
-    /// The first segment of the path of every imported name.
-    roots: BTreeMap<String, String>,
-    pub initializers: Vec<Initializer>,
+    /// For each imported name, the first segment of its path.
+    import_roots: BTreeMap<String, String>,
 }
 
-impl<'t> Reader<'t> {
-    /// Reads the `items` of `text`.
-    pub fn of(items: &[Item], text: &'t str, module: &Module, role: Role) -> Self {
-        let mut reader = Self {
-            text,
-            module: module.clone(),
-            is_driver: role == Role::Driver,
-            ..Self::default()
-        };
-        reader.items(items);
-        // Nothing refers to the items of a test by name.
-        reader
-            .parts
-            .iter_mut()
-            .for_each(|part| part.keep &= reader.is_driver);
-        reader
-    }
-
-    fn items(&mut self, items: &[Item]) {
+impl Reader<'_> {
+    /// Reads the items of one module.
+    fn read_items(&mut self, items: &[Item]) {
+        // Imports come first, because they tell which crate the trait of an `impl` is from.
         for item in items {
             if let Item::Use(item) = item {
                 let import = Import::of(item, &self.module);
-                let root = |path: &str| path.split("::").next().unwrap_or_default().to_owned();
-                self.roots.extend(
-                    import
-                        .leaves()
-                        .into_iter()
-                        .map(|leaf| (leaf.name.clone(), root(&leaf.path))),
-                );
-                self.imports.push(import);
+                for leaf in import.leaves() {
+                    self.import_roots
+                        .insert(leaf.name.clone(), leaf.root().to_owned());
+                }
+                self.outline.imports.push(import);
             }
         }
-        items.iter().for_each(|item| self.item(item));
+
+        for item in items {
+            self.read_item(item);
+        }
     }
 
-    fn item(&mut self, item: &Item) {
+    /// Records the parts of one item other than an import.
+    fn read_item(&mut self, item: &Item) {
         match item {
-            Item::Fn(item) => {
-                // The runner calls `pub` functions by name. `pub(super)` helpers can be removed.
-                let keep = matches!(item.vis, Visibility::Public(_));
-                let function = self.parts.len();
-                self.function(&item.sig, Some(&item.block), bytes(item), None, keep);
-                let mut attributes = item.attrs.iter().map(attribute_name);
-                self.parts[function].is_test =
-                    attributes.any(|name| name.contains("test") || name == "quickcheck");
-                for (whole, case) in cases(item, self.text) {
-                    self.add_child(Kind::Case(case), "", whole, function)
-                        .is_test = true;
-                }
-            }
+            Item::Fn(item) => self.read_function(item),
             Item::Struct(item) => {
-                let data = self.add(
-                    Kind::Data,
-                    &item.ident,
-                    bytes(item),
-                    is_driver(&item.ident, &item.vis),
-                );
-                self.fields(&item.fields, data, &item.ident.to_string());
+                let data = self.add_data(&item.ident, &item.vis, bytes(item));
+                self.add_fields(&item.fields, data, &item.ident.to_string());
             }
             Item::Union(item) => {
-                let data = self.add(Kind::Data, &item.ident, bytes(item), false);
-                self.fields(
-                    &Fields::Named(item.fields.clone()),
-                    data,
-                    &item.ident.to_string(),
-                );
+                let name = item.ident.to_string();
+                let data = self.add(Kind::Data, &name, bytes(item));
+                self.add_fields(&Fields::Named(item.fields.clone()), data, &name);
             }
             Item::Enum(item) => {
-                let data = self.add(
-                    Kind::Data,
-                    &item.ident,
-                    bytes(item),
-                    is_driver(&item.ident, &item.vis),
-                );
+                let data = self.add_data(&item.ident, &item.vis, bytes(item));
                 for variant in &item.variants {
-                    self.fields(
-                        &variant.fields,
-                        data,
-                        &format!("{}::{}", item.ident, variant.ident),
-                    );
+                    let owner = format!("{}::{}", item.ident, variant.ident);
+                    self.add_fields(&variant.fields, data, &owner);
                 }
             }
-            Item::Impl(item) => self.implementation(item),
-            Item::Trait(item) => {
-                let owner = self.add(Kind::Other, &item.ident, bytes(item), false);
-                for member in &item.items {
-                    match member {
-                        TraitItem::Fn(method) => self.function(
-                            &method.sig,
-                            method.default.as_ref(),
-                            bytes(method),
-                            Some((owner, &item.ident.to_string())),
-                            false,
-                        ),
-                        other => self.member(bytes(other), owner),
-                    }
-                }
-            }
-            Item::Const(item) => drop(self.add(Kind::Other, &item.ident, bytes(item), false)),
-            Item::Static(item) => drop(self.add(Kind::Other, &item.ident, bytes(item), false)),
-            Item::Type(item) => drop(self.add(Kind::Other, &item.ident, bytes(item), false)),
-            Item::Macro(item) => self.macro_item(item),
-            Item::Mod(item) => self.module(item),
-            Item::ExternCrate(item) if !self.is_driver => self.extern_crate(item),
+            Item::Impl(item) => self.read_impl(item),
+            Item::Trait(item) => self.read_trait(item),
+            Item::Const(item) => self.add_other(&item.ident, bytes(item)),
+            Item::Static(item) => self.add_other(&item.ident, bytes(item)),
+            Item::Type(item) => self.add_other(&item.ident, bytes(item)),
+            Item::Macro(item) => self.read_macro(item),
+            Item::Mod(item) => self.read_module(item),
+            Item::ExternCrate(item) if !self.is_driver => self.read_extern_crate(item),
             _ => {}
         }
     }
 
-    fn macro_item(&mut self, item: &ItemMacro) {
-        if let Some(name) = &item.ident {
-            self.macros.extend(Definition::of(item, &self.module));
-            self.add(Kind::Macro, name, bytes(item), false);
-            return;
+    /// Records a free function, with its cases as children if it is a parameterized test.
+    fn read_function(&mut self, item: &ItemFn) {
+        let function = self.add_function(&item.sig, Some(&item.block), bytes(item));
+        self.outline.parts[function].is_test = item.attrs.iter().any(is_test_attribute);
+        // The runner calls `pub` functions by name. `pub(super)` helpers can be removed.
+        if matches!(item.vis, Visibility::Public(_)) {
+            self.require(function);
         }
-        let ours = item
-            .mac
-            .path
-            .segments
-            .first()
-            .is_some_and(|first| first.ident == "runner");
-        let block = Block::of(item, self.text);
-        let call = self.add(Kind::Call(block.divider), &"", bytes(item), ours);
-        for (name, whole, is_test) in block.items {
-            self.add_child(Kind::Other, &name, whole, call).is_test = is_test;
-            self.parts[call].is_test |= is_test;
+
+        for (whole, case) in cases(item, self.text) {
+            let child = self.add_child(Kind::Case(case), "", whole, function);
+            child.is_test = true;
         }
     }
 
-    fn module(&mut self, item: &ItemMod) {
+    /// Records a trait, with its methods and other members as children.
+    fn read_trait(&mut self, item: &ItemTrait) {
+        let name = item.ident.to_string();
+        let parent = self.add(Kind::Other, &name, bytes(item));
+
+        for member in &item.items {
+            if let TraitItem::Fn(method) = member {
+                let index = self.add_function(&method.sig, method.default.as_ref(), bytes(method));
+                self.make_method(index, parent, &name);
+            } else {
+                self.add_child(Kind::Member, "", bytes(member), parent);
+            }
+        }
+    }
+
+    /// Records an `impl` block, with its methods and other members as children. Methods are
+    /// reported under the name of the trait, or without one under that of the type.
+    fn read_impl(&mut self, item: &ItemImpl) {
+        let type_name = match &*item.self_ty {
+            Type::Path(ty) => last_segment(&ty.path),
+            _ => String::new(),
+        };
+
+        let (parent, owner) = match &item.trait_ {
+            Some((trait_path, _)) => {
+                let parent = self.add_trait_impl(item, trait_path, &type_name);
+                (parent, last_segment(trait_path))
+            }
+            None => {
+                let parent = self.add(Kind::Other, "", bytes(item));
+                self.outline.parts[parent].qualified_name = format!("impl {type_name}");
+                (parent, type_name)
+            }
+        };
+
+        for member in &item.items {
+            if let ImplItem::Fn(method) = member {
+                let index = self.add_function(&method.sig, Some(&method.block), bytes(method));
+                self.make_method(index, parent, &owner);
+            } else {
+                self.add_child(Kind::Member, "", bytes(member), parent);
+            }
+        }
+    }
+
+    /// Adds the part for `impl Trait for Type`, without its members, and returns its index.
+    fn add_trait_impl(
+        &mut self,
+        item: &ItemImpl,
+        trait_path: &syn::Path,
+        type_name: &str,
+    ) -> usize {
+        let trait_name = last_segment(trait_path);
+        let index = self.add(Kind::TraitImpl, "", bytes(item));
+        self.outline.parts[index].qualified_name = format!("impl {trait_name} for {type_name}");
+        if !self.is_driver || type_name != "Driver" {
+            return index;
+        }
+
+        let first = first_segment(trait_path);
+        let trait_crate = self.import_roots.get(&first).unwrap_or(&first);
+        let is_protocol = trait_crate.ends_with("_protocol");
+        let is_constructor = trait_name == "Default";
+
+        // No script can run without the driver's protocol implementation and constructor.
+        if is_protocol || is_constructor {
+            self.require(index);
+        }
+        if is_constructor {
+            self.outline.initializers.extend(initializers(item));
+        }
+        index
+    }
+
+    /// Records a `macro_rules!` item, or a macro call with the items in it as children.
+    fn read_macro(&mut self, item: &ItemMacro) {
+        if let Some(name) = &item.ident {
+            self.outline
+                .macros
+                .push(Definition::of(name, item, &self.module));
+            self.add(Kind::Macro, &name.to_string(), bytes(item));
+            return;
+        }
+
+        let Block { items, divider } = Block::of(item, self.text);
+        let call = self.add(Kind::Call { divider }, "", bytes(item));
+        if first_segment(&item.mac.path) == "runner" {
+            self.require(call);
+        }
+
+        for inner in items {
+            let child = self.add_child(Kind::Other, &inner.name, inner.whole, call);
+            child.is_test = inner.is_test;
+            self.outline.parts[call].is_test |= inner.is_test;
+        }
+    }
+
+    /// Reads the items of an inline module, or records that the module is in another file.
+    fn read_module(&mut self, item: &ItemMod) {
         self.module.push(item.ident.to_string());
-        if let Some((_, items)) = &item.content {
-            self.items(items);
-        } else {
-            let path = item
-                .attrs
-                .iter()
-                .find(|attribute| attribute.path().is_ident("path"));
-            let path = path.and_then(|path| {
-                let value = bytes(&path.meta.require_name_value().ok()?.value);
-                syn::parse_str::<syn::LitStr>(&self.text[value]).ok()
-            });
-            self.files
-                .push((self.module.clone(), path.map(|path| path.value())));
+        match &item.content {
+            Some((_, items)) => self.read_items(items),
+            None => self.outline.file_modules.push(FileModule {
+                module: self.module.clone(),
+                path_attribute: path_attribute(&item.attrs, self.text),
+            }),
         }
         self.module.pop();
     }
 
-    fn extern_crate(&mut self, item: &ItemExternCrate) {
-        let name = item.rename.as_ref().map_or(&item.ident, |(_, name)| name);
-        let parent = self.add(Kind::Other, name, bytes(item), false);
-        let lists = item
-            .attrs
-            .iter()
-            .filter_map(|attribute| attribute.meta.require_list().ok());
-        for list in lists.filter(|list| list.path.is_ident("macro_use")) {
-            for entry in Vec::<TokenTree>::from_iter(list.tokens.clone()).chunks(2) {
-                let whole = bytes(&entry[0]).start..bytes(&entry[entry.len() - 1]).end;
-                self.add_child(Kind::Macro, &entry[0].to_string(), whole, parent);
-            }
-        }
-    }
-
-    fn implementation(&mut self, item: &ItemImpl) {
-        let own = last_segment(&item.self_ty);
-        let (kind, key, keep, owner) = match &item.trait_ {
-            None => (Kind::Other, format!("impl {own}"), false, own),
-            Some((path, _)) => {
-                let name = path
-                    .segments
-                    .last()
-                    .map(|last| last.ident.to_string())
-                    .unwrap_or_default();
-                let first = path
-                    .segments
-                    .first()
-                    .map(|first| first.ident.to_string())
-                    .unwrap_or_default();
-                let root = self.roots.get(&first).unwrap_or(&first);
-                if self.is_driver && own == "Driver" && name == "Default" {
-                    Initializers(&mut self.initializers).visit_item_impl(item);
-                }
-                // No script can run without the driver's protocol implementation and constructor.
-                let keep = own == "Driver" && (root.ends_with("_protocol") || name == "Default");
-                (
-                    Kind::TraitImpl,
-                    format!("impl {name} for {own}"),
-                    keep,
-                    name,
-                )
-            }
+    /// Records an `extern crate` item, with each name in its `#[macro_use(a, b)]` as a child.
+    fn read_extern_crate(&mut self, item: &ItemExternCrate) {
+        let name = match &item.rename {
+            Some((_, alias)) => alias,
+            None => &item.ident,
         };
-        let parent = self.add(kind, &"", bytes(item), keep);
-        self.parts[parent].key = key;
-        for member in &item.items {
-            match member {
-                ImplItem::Fn(method) => self.function(
-                    &method.sig,
-                    Some(&method.block),
-                    bytes(method),
-                    Some((parent, &owner)),
-                    false,
-                ),
-                other => self.member(bytes(other), parent),
+        let parent = self.add(Kind::Other, &name.to_string(), bytes(item));
+
+        for attribute in &item.attrs {
+            let Ok(list) = attribute.meta.require_list() else {
+                continue;
+            };
+            if !list.path.is_ident("macro_use") {
+                continue;
+            }
+
+            // A name is removed together with the comma after it, if there is one.
+            let tokens: Vec<TokenTree> = list.tokens.clone().into_iter().collect();
+            for name_and_comma in tokens.chunks(2) {
+                let macro_name = &name_and_comma[0];
+                let last = name_and_comma.last().unwrap_or(macro_name);
+                let whole = bytes(macro_name).start..bytes(last).end;
+                self.add_child(Kind::Macro, &macro_name.to_string(), whole, parent);
             }
         }
     }
 
-    fn function(
+    /// Adds a function and returns its index.
+    fn add_function(
         &mut self,
         signature: &Signature,
         body: Option<&syn::Block>,
         whole: Range<usize>,
-        owner: Option<(usize, &str)>,
-        keep: bool,
-    ) {
-        let name = signature.ident.to_string();
-        let key = owner.map_or_else(|| name.clone(), |(_, owner)| format!("{owner}::{name}"));
-        let body = body.map(|block| block.brace_token.span.join().byte_range());
+    ) -> usize {
         let kind = Kind::Function {
-            body,
-            stub_kind: Stub::of(signature),
+            body: body.map(|block| block.brace_token.span.join().byte_range()),
+            stub: Stub::of(signature),
         };
-        let index = self.add(kind, &name, whole, keep);
-        self.parts[index].key = key;
-        self.parts[index].parent = owner.map(|(parent, _)| parent);
+        self.add(kind, &signature.ident.to_string(), whole)
     }
 
-    fn fields(&mut self, fields: &Fields, parent: usize, owner: &str) {
-        for (number, field) in fields.iter().enumerate() {
-            let name = field
-                .ident
-                .as_ref()
-                .map_or_else(|| number.to_string(), ToString::to_string);
-            self.add_child(Kind::Field(bytes(&field.ty)), &name, bytes(field), parent)
-                .key = format!("{owner}::{name}");
+    /// Makes the function `index` a child of `parent`, which is reported as `owner::name`.
+    fn make_method(&mut self, index: usize, parent: usize, owner: &str) {
+        let method = &mut self.outline.parts[index];
+        method.qualified_name = format!("{owner}::{}", method.name);
+        method.parent = Some(parent);
+    }
+
+    /// Adds a struct or enum, without its fields, and returns its index.
+    fn add_data(&mut self, name: &Ident, visibility: &Visibility, whole: Range<usize>) -> usize {
+        let index = self.add(Kind::Data, &name.to_string(), whole);
+        if is_driver_type(name, visibility) {
+            self.require(index);
+        }
+        index
+    }
+
+    /// Adds `fields` as children of `parent`. They are reported as `owner::name` or `owner::0`.
+    fn add_fields(&mut self, fields: &Fields, parent: usize, owner: &str) {
+        for (position, field) in fields.iter().enumerate() {
+            let name = match &field.ident {
+                Some(name) => name.to_string(),
+                None => position.to_string(),
+            };
+            let kind = Kind::Field {
+                ty: bytes(&field.ty),
+            };
+            let child = self.add_child(kind, &name, bytes(field), parent);
+            child.qualified_name = format!("{owner}::{name}");
         }
     }
 
-    fn member(&mut self, whole: Range<usize>, parent: usize) {
-        self.add_child(Kind::Member, "", whole, parent);
+    /// Adds an item that can only be removed as a whole.
+    fn add_other(&mut self, name: &Ident, whole: Range<usize>) {
+        self.add(Kind::Other, &name.to_string(), whole);
     }
 
     /// Adds a part of `parent`. Without a name, it is reported under the parent's.
@@ -284,94 +303,49 @@ impl<'t> Reader<'t> {
         whole: Range<usize>,
         parent: usize,
     ) -> &mut Part {
-        let index = self.add(kind, &name, whole, false);
+        let index = self.add(kind, name, whole);
+        let parts = &mut self.outline.parts;
         if name.is_empty() {
-            self.parts[index].key = self.parts[parent].key.clone();
+            parts[index].qualified_name = parts[parent].qualified_name.clone();
         }
-        self.parts[index].parent = Some(parent);
-        &mut self.parts[index]
+        parts[index].parent = Some(parent);
+        &mut parts[index]
     }
 
-    fn add(&mut self, kind: Kind, name: &dyn ToString, whole: Range<usize>, keep: bool) -> usize {
-        let name = name.to_string();
-        self.parts.push(Part {
+    /// Adds a part to the current module and returns its index.
+    fn add(&mut self, kind: Kind, name: &str, whole: Range<usize>) -> usize {
+        self.outline.parts.push(Part {
             kind,
-            key: name.clone(),
-            name,
+            name: name.to_owned(),
+            qualified_name: name.to_owned(),
             whole,
             parent: None,
-            keep,
+            is_required: false,
             module: self.module.clone(),
             is_test: false,
         });
-        self.parts.len() - 1
+        self.outline.parts.len() - 1
+    }
+
+    /// Protects the part `index` from removal if this is a driver. Nothing refers to the items of a
+    /// test by name.
+    fn require(&mut self, index: usize) {
+        self.outline.parts[index].is_required = self.is_driver;
     }
 }
 
-impl Stub {
-    fn of(signature: &Signature) -> Self {
-        let ReturnType::Type(_, output) = &signature.output else {
-            return Self::Call;
-        };
-        if let Type::ImplTrait(opaque) = &**output
-            && opaque.bounds.iter().any(is_future)
-        {
-            return Self::Future;
-        }
-        let mut search = OpaqueType(false);
-        search.visit_type(output);
-        if search.0 { Self::Nothing } else { Self::Call }
-    }
+/// Returns whether `attribute` makes a test, like `#[test]`, `#[tokio::test]` or `#[rstest]`.
+fn is_test_attribute(attribute: &Attribute) -> bool {
+    let name = last_segment(attribute.path());
+    name.contains("test") || name == "quickcheck"
 }
 
-fn is_future(bound: &TypeParamBound) -> bool {
-    matches!(bound, TypeParamBound::Trait(bound) if bound.path.segments.last().is_some_and(|last| last.ident == "Future"))
-}
-
-/// Collects the fields of `Self { .. }` and `Driver { .. }`.
-struct Initializers<'a>(&'a mut Vec<Initializer>);
-
-impl Visit<'_> for Initializers<'_> {
-    fn visit_expr_struct(&mut self, literal: &ExprStruct) {
-        if literal.path.is_ident("Self") || literal.path.is_ident("Driver") {
-            self.0.extend(
-                literal
-                    .fields
-                    .iter()
-                    .filter_map(|field| match &field.member {
-                        Member::Named(name) => Some(Initializer {
-                            field: name.to_string(),
-                            whole: bytes(field),
-                        }),
-                        Member::Unnamed(_) => None,
-                    }),
-            );
-        }
-    }
-}
-
-/// Looks for `impl Trait` in a type.
-struct OpaqueType(bool);
-
-impl Visit<'_> for OpaqueType {
-    fn visit_type_impl_trait(&mut self, _: &TypeImplTrait) {
-        self.0 = true;
-    }
-}
-
-/// Returns whether this is the `Driver` type that the runner instantiates.
-fn is_driver(name: &proc_macro2::Ident, visibility: &Visibility) -> bool {
-    name == "Driver" && !matches!(visibility, Visibility::Inherited)
-}
-
-fn last_segment(of: &Type) -> String {
-    match of {
-        Type::Path(path) => path
-            .path
-            .segments
-            .last()
-            .map(|last| last.ident.to_string())
-            .unwrap_or_default(),
-        _ => String::new(),
-    }
+/// Returns the value of `#[path = ".."]` among `attributes`, which were parsed from `text`.
+fn path_attribute(attributes: &[Attribute], text: &str) -> Option<String> {
+    let attribute = attributes
+        .iter()
+        .find(|attribute| attribute.path().is_ident("path"))?;
+    let value = &attribute.meta.require_name_value().ok()?.value;
+    let literal: syn::LitStr = syn::parse_str(&text[bytes(value)]).ok()?;
+    Some(literal.value())
 }

@@ -1,19 +1,27 @@
 //! Applies the edits of a round to the text.
+//!
+//! Each edit becomes a patch with as many lines as the text that it replaces. Patches may be
+//! nested, such as the stub of a method in a removed `impl`. The outer one then wins.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
-use super::{Action, Loss, Round};
-use crate::partial::Disabled;
-use crate::partial::outline::{Case, Initializer, Kind, MARKER, Stub};
+use super::{Action, Division, Edit, Round};
+use crate::partial::outline::{Case, Kind, MARKER, Part};
 use crate::partial::scopes::Removed;
-use moulinette_course::source_edit::{blank, instead, patch};
+use crate::partial::{Disabled, Loss};
+use moulinette_course::source_edit::{Patch, blank, instead, patch};
 
 /// The edited text, with the parts and names that the round disabled.
 pub(in crate::partial) struct Edited {
     pub text: String,
+    /// The parts that were disabled.
     pub lost: Vec<Disabled>,
+    /// The names that went out of a scope.
     pub removed: Vec<Removed>,
-    pub first: Option<Loss>,
+    /// The reason for the round's first error.
+    pub first_loss: Option<Loss>,
+    /// The reason for each name that was removed.
     pub causes: BTreeMap<String, Loss>,
 }
 
@@ -21,162 +29,178 @@ impl Round<'_> {
     /// Applies the recorded edits.
     pub fn finish(mut self) -> Edited {
         self.remove_tests_without_cases();
-        let mut patches: Vec<_> = self
-            .outline
-            .imports
-            .iter()
-            .flat_map(|import| import.patches(self.text))
-            .collect();
-        patches.extend(
-            self.omitted
-                .iter()
-                .map(|value| (value.clone(), blank(&self.text[value.clone()]))),
-        );
-        for (index, expansion) in self
-            .calls
-            .iter()
-            .filter(|(index, _)| !self.is_gone(**index))
-        {
-            let call = &self.outline.parts[*index];
-            match (expansion, &call.kind) {
-                (Some(text), _) => patches.push((
-                    call.whole.clone(),
-                    instead(&self.text[call.whole.clone()], text, ""),
-                )),
-                (None, Kind::Call(divider)) => {
-                    let ends = self
-                        .outline
-                        .children(*index)
-                        .map(|item| self.outline.parts[item].whole.end);
-                    patches.extend(ends.map(|end| (end..end, divider.clone())));
-                }
-                _ => {}
+
+        let mut patches = Vec::new();
+        for import in &self.outline.imports {
+            patches.extend(import.patches(self.text));
+        }
+        for initializer in &self.omitted_initializers {
+            patches.push(self.erase(initializer));
+        }
+        for (&index, division) in &self.divisions {
+            if !self.is_gone(index) {
+                patches.extend(self.division_patches(index, division));
             }
         }
+
         let mut lost = Vec::new();
-        for (index, (action, loss)) in &self.actions {
-            let part = &self.outline.parts[*index];
+        for (&index, edit) in &self.edits {
+            let part = &self.outline.parts[index];
+            patches.push(self.edit_patch(index, edit));
+            patches.extend(self.initializer_patches(part));
+
+            let file = &self.editor.file;
+            let is_replaced = edit.action == Action::Replace;
             lost.push(Disabled::of(
-                &self.editor.file,
+                file,
                 self.outline,
-                *index,
-                *action == Action::Replace,
-                loss,
+                part,
+                is_replaced,
+                &edit.loss,
             ));
-            patches.push(match (action, &part.kind) {
-                (
-                    Action::Replace,
-                    Kind::Function {
-                        body: Some(body),
-                        stub_kind,
-                    },
-                ) => (
-                    body.clone(),
-                    stub(
-                        &self.text[body.clone()],
-                        *stub_kind,
-                        &self.editor.stub,
-                        loss,
-                    ),
-                ),
-                (Action::Replace, Kind::Field(bytes)) => {
-                    (bytes.clone(), instead(&self.text[bytes.clone()], "(", ")"))
-                }
-                (Action::Replace, Kind::Case(case))
-                    if let Some(other) = self.intact_case(*index) =>
-                {
-                    let text = &self.text[part.whole.clone()];
-                    (
-                        part.whole.clone(),
-                        instead(text, &case.replacement(text, other, &self.editor.stub), ""),
-                    )
-                }
-                _ => (part.whole.clone(), blank(&self.text[part.whole.clone()])),
-            });
-            if let (Kind::Field(_), Some(parent)) = (&part.kind, part.parent)
-                && self.outline.parts[parent].keep
-            {
-                let initializers = self
-                    .outline
-                    .initializers
-                    .iter()
-                    .filter(|start| start.field == part.name);
-                let unit = |start: &Initializer| {
-                    (
-                        start.whole.clone(),
-                        instead(
-                            &self.text[start.whole.clone()],
-                            &format!("{}: ()", start.field),
-                            "",
-                        ),
-                    )
-                };
-                patches.extend(initializers.map(unit));
-            }
         }
+
         Edited {
             text: patch(self.text, patches),
             lost,
-            causes: self.gone,
+            causes: self.causes,
             removed: self.removed,
-            first: self.first,
+            first_loss: self.first_loss,
         }
+    }
+
+    /// Returns the patch that replaces or removes the part `index`.
+    fn edit_patch(&self, index: usize, edit: &Edit) -> Patch {
+        let part = &self.outline.parts[index];
+        if edit.action == Action::Remove {
+            return self.erase(&part.whole);
+        }
+
+        let stub_function = &self.editor.stub;
+        match &part.kind {
+            Kind::Function {
+                body: Some(body),
+                stub,
+            } => {
+                let reason = edit.loss.to_string();
+                let new_body = stub.replace(self.source(body), stub_function, &reason);
+                (body.clone(), new_body)
+            }
+            Kind::Field { ty } => (ty.clone(), instead(self.source(ty), "(", ")")),
+            Kind::Case(case) if let Some(intact) = self.intact_case(index) => {
+                let new_case = case.replacement(self.source(&part.whole), intact, stub_function);
+                self.overwrite(&part.whole, &new_case)
+            }
+            _ => self.erase(&part.whole),
+        }
+    }
+
+    /// Returns the patches that expand or split the macro call `index`.
+    fn division_patches(&self, index: usize, division: &Division) -> Vec<Patch> {
+        let call = &self.outline.parts[index];
+        if let Division::Expand(expansion) = division {
+            return vec![self.overwrite(&call.whole, expansion)];
+        }
+
+        let mut patches = Vec::new();
+        if let Kind::Call { divider } = &call.kind {
+            for item in self.outline.children(index) {
+                let end = self.outline.parts[item].whole.end;
+                patches.push((end..end, divider.clone()));
+            }
+        }
+        patches
+    }
+
+    /// If `part` is a field of the driver, whose type becomes `()`, returns the patches that
+    /// initialize it with `()`.
+    fn initializer_patches(&self, part: &Part) -> Vec<Patch> {
+        if !self.outline.is_driver_field(part) {
+            return Vec::new();
+        }
+
+        let mut patches = Vec::new();
+        for initializer in &self.outline.initializers {
+            if initializer.field == part.name {
+                patches.push(self.overwrite(&initializer.whole, &format!("{}: ()", part.name)));
+            }
+        }
+        patches
+    }
+
+    /// Returns the patch that turns `bytes` into spaces.
+    fn erase(&self, bytes: &Range<usize>) -> Patch {
+        (bytes.clone(), blank(self.source(bytes)))
+    }
+
+    /// Returns the patch that replaces `bytes` with one line of code, and keeps their newlines.
+    fn overwrite(&self, bytes: &Range<usize>, code: &str) -> Patch {
+        (bytes.clone(), instead(self.source(bytes), code, ""))
     }
 
     /// Removes each test with a disabled case that no other case can stand in for.
     fn remove_tests_without_cases(&mut self) {
-        for (index, (_, loss)) in self.actions.clone() {
+        for (index, edit) in self.edits.clone() {
             let part = &self.outline.parts[index];
-            if let (Kind::Case(_), Some(test)) = (&part.kind, part.parent) {
-                // A replacement may only fail together with the case that it was copied from.
-                let is_explained = self
-                    .other_cases(index)
-                    .any(|(other, _)| self.actions.contains_key(&other));
-                if self.intact_case(index).is_none()
-                    || (self.is_replacement(index) && !is_explained)
-                {
-                    self.act(test, Action::Remove, &loss);
-                }
+            if let Kind::Case(_) = part.kind
+                && let Some(test) = part.parent
+                && !self.can_replace_case(index)
+            {
+                self.record(test, Action::Remove, &edit.loss);
             }
         }
     }
 
+    /// Returns whether the disabled case `index` may get the arguments of another case.
+    fn can_replace_case(&self, index: usize) -> bool {
+        if self.intact_case(index).is_none() {
+            return false;
+        }
+        if !self.is_replacement(index) {
+            return true;
+        }
+
+        // A replacement may only fail together with the case that it was copied from.
+        self.original_cases(index)
+            .iter()
+            .any(|(other, _)| self.edits.contains_key(other))
+    }
+
+    /// Returns whether the case `index` was already replaced in an earlier round.
     fn is_replacement(&self, index: usize) -> bool {
-        self.text[self.outline.parts[index].whole.clone()].contains(MARKER)
+        self.source(&self.outline.parts[index].whole)
+            .contains(MARKER)
     }
 
-    /// Returns the original cases in the same list as the case `index`.
-    fn other_cases(&self, index: usize) -> impl Iterator<Item = (usize, &Case)> {
+    /// Returns the cases in the same list as the case `index` that no earlier round replaced, each
+    /// with its own index.
+    fn original_cases(&self, index: usize) -> Vec<(usize, &Case)> {
         let part = &self.outline.parts[index];
-        let siblings = part
-            .parent
-            .into_iter()
-            .flat_map(|test| self.outline.children(test));
-        siblings.filter_map(
-            move |other| match (&part.kind, &self.outline.parts[other].kind) {
-                (Kind::Case(own), Kind::Case(case))
-                    if own.list == case.list && !self.is_replacement(other) =>
-                {
-                    Some((other, case))
-                }
-                _ => None,
-            },
-        )
+        let Kind::Case(own) = &part.kind else {
+            return Vec::new();
+        };
+        let Some(test) = part.parent else {
+            return Vec::new();
+        };
+
+        let mut cases = Vec::new();
+        for sibling in self.outline.children(test) {
+            if let Kind::Case(case) = &self.outline.parts[sibling].kind
+                && case.list == own.list
+                && !self.is_replacement(sibling)
+            {
+                cases.push((sibling, case));
+            }
+        }
+        cases
     }
 
+    /// Returns the first case in the same list as the case `index` that no round has disabled.
     fn intact_case(&self, index: usize) -> Option<&Case> {
-        let intact = self
-            .other_cases(index)
-            .find(|(other, _)| !self.actions.contains_key(other));
-        intact.map(|(_, case)| case)
-    }
-}
-
-/// Returns the stub that replaces `body`, with the same number of lines.
-fn stub(body: &str, stub_kind: Stub, path: &str, loss: &Loss) -> String {
-    let call = format!("{path}({:?})", loss.to_string());
-    match stub_kind {
-        Stub::Future => instead(body, &format!("{{ async move {{ {call} "), "} }"),
-        _ => instead(body, &format!("{{ {call} "), "}"),
+        let (_, case) = self
+            .original_cases(index)
+            .into_iter()
+            .find(|(other, _)| !self.edits.contains_key(other))?;
+        Some(case)
     }
 }

@@ -1,68 +1,126 @@
-//! Disables the parts of a test program that mention a removed name.
+//! Tracks the names that leave the scopes of a test program, and disables the code that would
+//! still compile without them. See [`crate::partial::scopes`] for examples.
 
-use super::{Loss, Round, Section};
-use crate::partial::names::{Module, Name, Usage};
-use crate::partial::outline::Kind;
-use crate::partial::scopes::{Removed, Scopes};
+use super::{Fault, Round};
+use crate::partial::identifiers::{Identifier, Usage};
+use crate::partial::outline::{Kind, Part};
+use crate::partial::scopes::{GLOB, Removed, Scopes};
+use crate::partial::{Loss, Module};
+
+/// A use of a removed name that the compiler might accept with another meaning.
+struct StaleUse<'r> {
+    /// The index of the part that contains it.
+    part: usize,
+    /// Its byte offset.
+    offset: usize,
+    /// The reason why the name was removed.
+    loss: &'r Loss,
+}
 
 impl Round<'_> {
-    /// Records that `module` has lost `name`.
+    /// Records that `module` has lost `name`. A macro has no module, because its scope is textual.
     pub(super) fn remove_name(&mut self, name: &str, module: Option<Module>, loss: &Loss) {
+        if name.is_empty() || name == "_" {
+            return;
+        }
+
         let mut known = self.editor.removed.iter().chain(&self.removed);
-        if !["", "_"].contains(&name) && !known.any(|it| it.name == name && it.module == module) {
-            let (name, loss) = (name.to_owned(), loss.clone());
-            self.removed.push(Removed { name, module, loss });
+        let is_known = known.any(|removed| removed.name == name && removed.module == module);
+        if !is_known {
+            self.removed.push(Removed {
+                name: name.to_owned(),
+                module,
+                loss: loss.clone(),
+            });
         }
     }
 
-    /// Records the names that go out of scope with a part. Methods and fields have no scope.
-    pub(super) fn remove_part(&mut self, index: usize, loss: &Loss) {
-        let parts = &self.outline.parts;
-        let is_item = |at: &usize| {
-            let is_call = |parent: usize| matches!(parts[parent].kind, Kind::Call(_));
-            !parts[*at].is_test
-                && (parts[*at].kind == Kind::Macro || parts[*at].parent.is_none_or(is_call))
-        };
-        let items = self.outline.children(index).chain([index]).filter(is_item);
-        let scope = |at: usize| (parts[at].kind != Kind::Macro).then(|| parts[at].module.clone());
-        for (name, module) in Vec::from_iter(items.map(|at| (parts[at].name.clone(), scope(at)))) {
-            self.remove_name(&name, module, loss);
+    /// Records the names that go out of scope with the part `index`: those of its children, and its
+    /// own. Methods and fields have no scope.
+    pub(super) fn remove_from_scope(&mut self, index: usize, loss: &Loss) {
+        let mut removed_parts = self.outline.children(index);
+        removed_parts.push(index);
+
+        for removed in removed_parts {
+            let part = &self.outline.parts[removed];
+            if part.is_test {
+                continue;
+            }
+
+            let name = part.name.clone();
+            // The items in a call such as `thread_local! { .. }` belong to the module around it.
+            let is_item = self.outline.parent_of(part).is_none_or(Part::is_call);
+            if part.kind == Kind::Macro {
+                self.remove_name(&name, None, loss);
+            } else if is_item {
+                self.remove_name(&name, Some(part.module.clone()), loss);
+            }
         }
     }
 
     /// Disables each part that may compile without a `removed` name that it used. The users of a
     /// type are among them, which also saves a compilation.
     pub fn follow(&mut self, removed: &[Removed], scopes: &Scopes) {
-        let (names, mut found) = (&self.outline.names, Vec::new());
-        for name in names.all().filter(|name| name.starts_path) {
-            for removed in removed
-                .iter()
-                .filter(|it| it.name == name.text || it.name == "*")
-            {
-                let Some(index) = self.outline.part_at(&name.bytes) else {
-                    continue;
-                };
-                let part = &self.outline.parts[index];
-                // The names in a macro are resolved where it is called.
-                let from = removed.module.as_ref().filter(|_| part.kind == Kind::Macro);
-                let binds = |other: &Name| other.usage == Usage::Pattern && other.text == name.text;
-                let is_variable = || names.within(&part.whole).any(binds);
-                if scopes.may_change(removed, name, from.unwrap_or(&part.module), is_variable) {
-                    found.push((index, name.bytes.start, &removed.loss));
+        for stale in self.find_stale_uses(removed, scopes) {
+            let part = &self.outline.parts[stale.part];
+            if part.kind == Kind::Macro {
+                // The definition stays. Its name counts as removed, which disables its callers.
+                self.remove_name(&part.name.clone(), None, stale.loss);
+            } else if part.body_contains(stale.offset) {
+                self.disable(stale.part, Fault::BODY, stale.loss);
+            } else {
+                self.disable(stale.part, Fault::DECLARATION, stale.loss);
+            }
+        }
+    }
+
+    /// Returns the identifiers of this file whose meaning may change without the `removed` names.
+    fn find_stale_uses<'r>(&self, removed: &'r [Removed], scopes: &Scopes) -> Vec<StaleUse<'r>> {
+        let mut stale_uses = Vec::new();
+        for identifier in self.outline.identifiers.all() {
+            if !identifier.starts_path {
+                continue;
+            }
+
+            for lost in removed {
+                let may_refer_to_it = lost.name == identifier.text || lost.name == GLOB;
+                if may_refer_to_it
+                    && let Some(index) = self.outline.part_at(&identifier.bytes)
+                    && self.may_change(identifier, &self.outline.parts[index], lost, scopes)
+                {
+                    stale_uses.push(StaleUse {
+                        part: index,
+                        offset: identifier.bytes.start,
+                        loss: &lost.loss,
+                    });
                 }
             }
         }
-        for (index, at, loss) in found {
-            let part = &self.outline.parts[index];
-            match &part.kind {
-                Kind::Macro => self.remove_name(&part.name.clone(), None, loss),
-                Kind::Function {
-                    body: Some(body), ..
-                } if body.contains(&at) => {
-                    self.disable(index, Section::Body, loss, "");
-                }
-                _ => drop(self.disable(index, Section::Head, loss, "")),
-            }
-        }
+        stale_uses
+    }
+
+    /// Returns whether `identifier`, in `part`, may compile with another meaning without `removed`.
+    fn may_change(
+        &self,
+        identifier: &Identifier,
+        part: &Part,
+        removed: &Removed,
+        scopes: &Scopes,
+    ) -> bool {
+        // The names in a macro are resolved where it is called, so assume the worst place.
+        let module = match &removed.module {
+            Some(owner) if part.kind == Kind::Macro => owner,
+            _ => &part.module,
+        };
+        let is_variable = || self.binds_variable(part, &identifier.text);
+        scopes.may_change(removed, identifier, module, is_variable)
+    }
+
+    /// Returns whether a pattern in `part` has this `name`.
+    fn binds_variable(&self, part: &Part, name: &str) -> bool {
+        self.outline
+            .identifiers
+            .within(&part.whole)
+            .any(|identifier| identifier.usage == Usage::Pattern && identifier.text == name)
     }
 }

@@ -25,7 +25,9 @@ fn rustc(dir: &Path, root: &str, name: &str, kind: &str, libraries: &[&str]) -> 
         "-L.",
     ]);
     command.args(["--crate-type", kind, "--crate-name", name, root]);
-    command.args((kind == "bin").then_some("--test"));
+    if kind == "bin" {
+        command.arg("--test");
+    }
     for library in libraries {
         command.arg(format!("--extern={library}=lib{library}.rmeta"));
     }
@@ -136,11 +138,13 @@ fn names(editor: &Editor) -> BTreeSet<&str> {
 fn a_missing_item_costs_only_what_uses_it() {
     let dir = tempfile::tempdir().unwrap();
     prepare(dir.path());
+
     assert_eq!(
         build(dir.path(), &without(&[])).rounds,
         0,
         "the whole submission needs no edit"
     );
+
     for (deleted, driver, spec) in DELETIONS {
         let pieces: Vec<_> = deleted.split(',').collect();
         let built = build(dir.path(), &without(&pieces));
@@ -228,6 +232,7 @@ fn every_removed_item_has_its_first_diagnostic() {
         );
     }
     let built = build(dir.path(), &without(&["Label"]));
+
     assert_eq!(
         built.driver.lost()["Steps::label"].message,
         "unresolved import `demo::Label`"
@@ -239,7 +244,8 @@ fn taking_out_everything_compiles() {
     let dir = tempfile::tempdir().unwrap();
     prepare(dir.path());
     let built = build(dir.path(), &without(&[]));
-    let (mut driver, mut spec) = (built.driver, built.spec);
+    let mut driver = built.driver;
+    let mut spec = built.spec;
     let message = |file: &str, at: usize| {
         let line = format!(
             r#"{{"message":"no","level":"error","code":null,"spans":[{{"file_name":"{file}","byte_start":{at},"byte_end":{at},"line_start":1,"column_start":1,"is_primary":true,"label":null,"expansion":null}}]}}"#
@@ -247,15 +253,18 @@ fn taking_out_everything_compiles() {
         diagnostics::read(line.as_bytes()).remove(0)
     };
     let at = DRIVER.find("self.counter(c).add").unwrap();
+
     assert_eq!(
         driver.take_out_everything(&[message("runner/driver.rs", at)]),
         Progress::Edited
     );
+
     let at = spec.text().find("assert_eq").unwrap();
     assert_eq!(
         spec.take_out_everything(&[message("runner/spec.rs", at)]),
         Progress::Edited
     );
+
     fs::write(dir.path().join("runner/driver.rs"), driver.text()).unwrap();
     fs::write(dir.path().join("runner/spec.rs"), spec.text()).unwrap();
     let messages = rustc(

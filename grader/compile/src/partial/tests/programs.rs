@@ -38,73 +38,87 @@ fn rustc(folder: &Path, arguments: &str) -> Output {
         .unwrap()
 }
 
-/// Edits `files` until they compile, and checks the verdict of each of the `tests`. The name of a
-/// lost test may be followed by `=` and a word of its reason.
-fn check(edition: &str, files: &[(&str, &str)], tests: &str) -> Losses {
-    let folder = tempfile::tempdir().unwrap();
-    let folder = folder.path();
-    let write = |name: &str, text: &str| {
-        let path = folder.join("tests").join(name);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(path, text).unwrap();
-    };
-    write("../demo.rs", LIBRARY);
-    assert!(
-        rustc(folder, "--edition=2021 --crate-type=lib demo.rs")
-            .status
-            .success()
-    );
-    files.iter().for_each(|(name, text)| write(name, text));
-    let files = Vec::from_iter(
-        files
-            .iter()
-            .map(|(name, text)| (name.to_string(), text.to_string())),
-    );
+/// The exit code of the library's stub function.
+const STUB_EXIT_CODE: i32 = 7;
+
+/// Maximum number of rounds of editing.
+const MAX_ROUNDS: usize = 6;
+
+fn write_test_file(folder: &Path, name: &str, text: &str) {
+    let path = folder.join("tests").join(name);
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path, text).unwrap();
+}
+
+/// Builds the library, and then edits the test `files` until they compile to the program `it`.
+fn build(folder: &Path, edition: &str, files: &[(&str, &str)]) -> Losses {
+    fs::write(folder.join("demo.rs"), LIBRARY).unwrap();
+    let library = rustc(folder, "--edition=2021 --crate-type=lib demo.rs");
+    assert!(library.status.success());
+
+    let mut sources = Vec::new();
+    for &(name, text) in files {
+        write_test_file(folder, name, text);
+        sources.push((name.to_owned(), text.to_owned()));
+    }
     let mut editors = Editors::new(Editable {
         root: folder,
         folder: "tests",
-        files: &files,
+        files: &sources,
         entry: Some("it.rs"),
         stub: "::demo::unavailable",
         role: Role::Tests,
     });
+
     let arguments = format!("--edition={edition} --test --extern=demo=libdemo.rlib tests/it.rs");
     for round in 0.. {
         let output = rustc(folder, &arguments);
         if output.status.success() {
             break;
         }
+
         let messages = diagnostics::read(&output.stderr);
         let changed = editors.apply(&messages, false);
-        assert!(round < 6 && !changed.is_empty(), "{messages:#?}");
-        changed
-            .into_iter()
-            .for_each(|(name, text)| write(name, text));
+        assert!(round < MAX_ROUNDS && !changed.is_empty(), "{messages:#?}");
+        for (name, text) in changed {
+            write_test_file(folder, name, text);
+        }
     }
-    let losses = editors.finish();
+    editors.finish()
+}
+
+/// Edits `files` until they compile, and checks the verdict of each of the `tests`. The name of a
+/// lost test may be followed by `=` and a word of its reason.
+fn check(edition: &str, files: &[(&str, &str)], tests: &str) -> Losses {
+    let temporary = tempfile::tempdir().unwrap();
+    let folder = temporary.path();
+    let losses = build(folder, edition, files);
     let text = fs::read_to_string(folder.join("tests/it.rs")).unwrap();
-    for test in tests.split_whitespace() {
-        let (test, word) = test.split_once('=').unwrap_or((test, ""));
+
+    for expectation in tests.split_whitespace() {
+        let (test, word) = expectation.split_once('=').unwrap_or((expectation, ""));
         let output = Command::new(folder.join("it"))
             .args(["--exact", test, "--nocapture"])
             .output()
             .unwrap();
+
         let printed = String::from_utf8_lossy(&output.stdout);
         let reason = match output.status.code() {
             Some(0) if printed.contains("1 passed") => None,
+            // No test ran, because the program lacks this one.
             Some(0) => losses.reason(test).map(ToString::to_string),
-            Some(7) => Some(String::from_utf8_lossy(&output.stderr).into_owned()),
+            Some(STUB_EXIT_CODE) => Some(String::from_utf8_lossy(&output.stderr).into_owned()),
             _ => panic!("{test}: {output:?}\n{text}"),
         };
+
         assert_eq!(
             reason.is_some(),
             test.contains("lost"),
             "{test}: {reason:?}\n{text}"
         );
-        assert!(
-            reason.iter().all(|reason| reason.contains(word)),
-            "{test}: {reason:?}"
-        );
+        if let Some(reason) = reason {
+            assert!(reason.contains(word), "{test}: {reason:?}");
+        }
     }
     losses
 }

@@ -1,0 +1,172 @@
+//! Indexes the identifiers in a source file, including those in macro arguments.
+//!
+//! Macro arguments have no syntax tree, so the role of an identifier is guessed from the tokens
+//! around it. In `let max = cmp::max(a, b);` the first `max` is a [`Usage::Pattern`], `cmp` is a
+//! [`Usage::Prefix`], the second `max` is a [`Usage::Call`], and `a` is a [`Usage::Value`].
+
+use std::ops::Range;
+
+use proc_macro2::{TokenStream, TokenTree};
+
+use super::token_text::words;
+
+/// The identifiers of a text, in order.
+#[derive(Debug)]
+pub(super) struct Identifiers(Vec<Identifier>);
+
+/// One occurrence of an identifier or keyword.
+#[derive(Debug)]
+pub(super) struct Identifier {
+    /// Its byte range.
+    pub bytes: Range<usize>,
+    /// Its text.
+    pub text: String,
+    /// Whether it is looked up in the file's scope, unlike `.name`, `x::name` and `'name`.
+    pub starts_path: bool,
+    /// Its role, judged by the neighbouring tokens.
+    pub usage: Usage,
+}
+
+/// The role of an identifier.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Usage {
+    /// `name(..)` or `name::<T>`.
+    Call,
+    /// `name!(..)`.
+    Macro,
+    /// `name::item`.
+    Prefix,
+    /// A pattern, which binds a variable unless a constant or variant has that name.
+    Pattern,
+    /// Any other.
+    Value,
+}
+
+/// The surroundings of the tokens in one pair of delimiters.
+#[derive(Debug, Clone, Copy, Default)]
+struct Context {
+    /// Whether they are part of a pattern, like `x` in `let Some(x)`.
+    in_pattern: bool,
+    /// Whether they are the arguments of a macro such as `matches!` or `assert_matches!`.
+    in_matches: bool,
+}
+
+impl Identifiers {
+    /// Collects the identifiers in `tokens`.
+    pub fn of(tokens: TokenStream) -> Self {
+        let mut identifiers = Vec::new();
+        collect(tokens, Context::default(), &mut identifiers);
+        Self(identifiers)
+    }
+
+    /// Returns all identifiers, in order.
+    pub fn all(&self) -> &[Identifier] {
+        &self.0
+    }
+
+    /// Returns the identifiers in a byte range, in order.
+    pub fn within(&self, bytes: &Range<usize>) -> impl Iterator<Item = &Identifier> + use<'_> {
+        let first = self
+            .0
+            .partition_point(|identifier| identifier.bytes.start < bytes.start);
+        let end = bytes.end;
+        self.0[first..]
+            .iter()
+            .take_while(move |identifier| identifier.bytes.end <= end)
+    }
+}
+
+/// Appends the identifiers in `stream`, and in the groups nested in it, to `identifiers`.
+fn collect(stream: TokenStream, context: Context, identifiers: &mut Vec<Identifier>) {
+    let tokens = Vec::from_iter(stream);
+    let words = words(&tokens);
+    let is_pattern = mark_patterns(&words, context);
+
+    for (at, token) in tokens.iter().enumerate() {
+        let in_pattern = context.in_pattern || is_pattern[at];
+        let previous = word_near(&words, at, -1);
+        match token {
+            TokenTree::Group(group) => {
+                let in_matches = previous == "!" && word_near(&words, at, -2).ends_with("matches");
+                let inner = Context {
+                    in_pattern,
+                    in_matches,
+                };
+                collect(group.stream(), inner, identifiers);
+            }
+            TokenTree::Ident(ident) => identifiers.push(Identifier {
+                bytes: ident.span().byte_range(),
+                text: ident.to_string(),
+                starts_path: !matches!(previous, "::" | "." | "'" | "$" | "fn"),
+                usage: guess_usage(&words, at, in_pattern),
+            }),
+            _ => {}
+        }
+    }
+}
+
+/// Guesses the role of the identifier `words[at]` from its neighbours.
+fn guess_usage(words: &[String], at: usize, in_pattern: bool) -> Usage {
+    let previous = word_near(words, at, -1);
+    let next = word_near(words, at, 1);
+
+    // `name: Type`, `|name|` and `for name`.
+    let declares_variable = !is_capitalized(&words[at])
+        && (matches!(next, ":" | "|") || matches!(previous, "|" | "for"));
+
+    match next {
+        "(" => Usage::Call,
+        // `::` is two tokens, so the `<` of `name::<T>` is the third one.
+        "::" if word_near(words, at, 3) == "<" => Usage::Call,
+        "::" => Usage::Prefix,
+        "!" => Usage::Macro,
+        "{" => Usage::Value,
+        _ if in_pattern || declares_variable => Usage::Pattern,
+        _ => Usage::Value,
+    }
+}
+
+/// Returns the word at a distance from `at`, or an empty string if there is none.
+fn word_near(words: &[String], at: usize, distance: isize) -> &str {
+    match words.get(at.wrapping_add_signed(distance)) {
+        Some(word) => word,
+        None => "",
+    }
+}
+
+/// Returns for each word whether it is part of a pattern: it follows `let`, precedes the `=>` of a
+/// match arm, or is the second argument of `matches!`.
+fn mark_patterns(words: &[String], context: Context) -> Vec<bool> {
+    let mut is_pattern = vec![false; words.len()];
+    let mut in_pattern = false;
+    // An arm is only recognized at its `=>`, so remember where it would have started.
+    let mut arm_start = 0;
+
+    for (at, word) in words.iter().enumerate() {
+        match word.as_str() {
+            "let" => in_pattern = true,
+            "=" | ":" | "if" => in_pattern = false,
+            "=>" => is_pattern[arm_start..at].fill(true),
+            "," | ";" => {
+                in_pattern = context.in_matches;
+                arm_start = at + 1;
+            }
+            "{" => {
+                // Braces end the previous arm, unless they are those of `Point { x, y } =>`.
+                let is_struct_pattern = matches!(word_near(words, at, 1), "=>" | "=" | "|" | "if");
+                if !is_struct_pattern {
+                    arm_start = at + 1;
+                }
+            }
+            _ => {}
+        }
+        is_pattern[at] = in_pattern;
+    }
+    is_pattern
+}
+
+/// Returns whether `name` is capitalized like a type, trait, variant or constant. A lowercase name
+/// may also be an unrelated local variable or method.
+pub(super) fn is_capitalized(name: &str) -> bool {
+    name.starts_with(char::is_uppercase)
+}

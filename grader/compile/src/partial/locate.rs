@@ -1,0 +1,110 @@
+//! Finds the bytes of a check's source file that a compiler error is about.
+//!
+//! An error has primary spans (`^^^`), secondary spans (`---`) and the spans of its notes. The
+//! primary span may be in code that cannot be edited, such as the submission or the standard
+//! library. The other spans then tell which part of the checks led to the error.
+
+use std::ops::Range;
+
+use super::Editor;
+use crate::diagnostics::{Message, Place, Span};
+
+/// A compiler error located in one file.
+pub(super) struct Hit<'m> {
+    /// The compiler's message.
+    pub message: &'m Message,
+    /// The byte ranges that caused the error.
+    pub places: Vec<Range<usize>>,
+    /// The byte ranges of its secondary spans.
+    pub mentioned: Vec<Range<usize>>,
+}
+
+/// A span that lies in the editor's file.
+#[derive(Clone)]
+struct OwnPlace<'m> {
+    /// The folder of the check sources, as the compiler spells it in this span.
+    folder: &'m str,
+    bytes: Range<usize>,
+}
+
+impl Editor {
+    /// Returns whether `message` points into this file.
+    pub(super) fn concerns(&self, message: &Message) -> bool {
+        !self.locate(message, &[]).places.is_empty()
+    }
+
+    /// Locates `message` in this file, preferring primary spans, then secondary spans, then notes.
+    ///
+    /// A message whose primary span is in another check file gets no place here. Places inside the
+    /// macro `definitions` give way to the calls of those macros.
+    pub(super) fn locate<'m>(&self, message: &'m Message, definitions: &[Range<usize>]) -> Hit<'m> {
+        let [primary_spans, secondary_spans, note_spans] = message.spans_by_weight();
+        let secondary = self.places(&secondary_spans, definitions);
+
+        let mut places = self.places(&primary_spans, definitions);
+        if places.is_empty() {
+            let fallback = if secondary.is_empty() {
+                self.places(&note_spans, definitions)
+            } else {
+                secondary.clone()
+            };
+            let belongs_to_other_check = fallback
+                .iter()
+                .any(|place| points_into(&primary_spans, place.folder));
+            if !belongs_to_other_check {
+                places = fallback;
+            }
+        }
+
+        Hit {
+            message,
+            places: places.into_iter().map(|place| place.bytes).collect(),
+            mentioned: secondary.into_iter().map(|place| place.bytes).collect(),
+        }
+    }
+
+    /// Returns the places of those `spans` that have one in this file.
+    fn places<'m>(&self, spans: &[&'m Span], definitions: &[Range<usize>]) -> Vec<OwnPlace<'m>> {
+        spans
+            .iter()
+            .filter_map(|span| self.place(span, definitions))
+            .collect()
+    }
+
+    /// Returns `span` if it is in this file, or else the innermost macro call in this file that
+    /// produced it. Code inside the macro `definitions` is skipped if a call follows.
+    fn place<'m>(&self, span: &'m Span, definitions: &[Range<usize>]) -> Option<OwnPlace<'m>> {
+        for (depth, Place { file, bytes, .. }) in span.places().enumerate() {
+            let Some(folder) = self.folder_of(file) else {
+                continue;
+            };
+
+            let has_caller = depth < span.expanded_at.len();
+            let is_in_definition = definitions.iter().any(|whole| whole.contains(&bytes.start));
+            if has_caller && is_in_definition {
+                continue;
+            }
+            if self.text.get(bytes.clone()).is_some() {
+                return Some(OwnPlace { folder, bytes });
+            }
+        }
+        None
+    }
+
+    /// If the compiler's `path` names this file, returns its prefix up to and including the folder
+    /// of the checks: `/tmp/runner/` for `/tmp/runner/driver/keys.rs`.
+    fn folder_of<'p>(&self, path: &'p str) -> Option<&'p str> {
+        let folder = path.strip_suffix(&self.file)?;
+        let above = folder.strip_suffix('/')?.strip_suffix(&self.folder)?;
+        let is_whole_name = above.is_empty() || above.ends_with('/');
+        is_whole_name.then_some(folder)
+    }
+}
+
+/// Returns whether one of `spans`, or a macro call that produced it, is in a file below `folder`.
+fn points_into(spans: &[&Span], folder: &str) -> bool {
+    spans
+        .iter()
+        .flat_map(|span| span.places())
+        .any(|place| place.file.starts_with(folder))
+}

@@ -1,0 +1,118 @@
+//! Parses either side of a macro's rule.
+//!
+//! The matcher `$name:ident => $($value:expr),*` has four pieces: a variable, the tokens `=` and
+//! `>`, and a repetition of another variable with the separator `,` and the operator `*`.
+
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
+
+use crate::partial::token_text::words;
+
+/// An element of either side of a rule.
+pub(super) enum Piece {
+    /// A token that stands for itself.
+    Token(TokenTree),
+    /// Pieces between a pair of delimiters.
+    Group(Delimiter, Vec<Piece>),
+    /// `$name`, or in a matcher `$name:specifier`.
+    Variable {
+        name: String,
+        /// The kind of fragment, such as `expr`. Empty in a transcriber.
+        specifier: String,
+    },
+    Repetition(Repetition),
+}
+
+/// `$(body) separator operator`.
+pub(super) struct Repetition {
+    pub body: Vec<Piece>,
+    /// The tokens between two rounds. May be empty.
+    pub separator: Vec<Piece>,
+    /// `*`, `+` or `?`.
+    pub operator: String,
+}
+
+/// A side of the `=>` in a rule.
+#[derive(Clone, Copy)]
+pub(super) enum Side {
+    /// The left side, which a call must match.
+    Matcher,
+    /// The right side, which the call expands to.
+    Transcriber,
+}
+
+/// Parses the tokens of one side of a rule.
+pub(super) fn parse(stream: TokenStream, side: Side) -> Vec<Piece> {
+    let tokens = Vec::from_iter(stream);
+    let words = words(&tokens);
+
+    let mut pieces = Vec::new();
+    let mut at = 0;
+    while at < tokens.len() {
+        let (piece, length) = parse_first(&tokens[at..], &words[at..], side);
+        pieces.push(piece);
+        at += length;
+    }
+    pieces
+}
+
+/// Returns the piece that `tokens` start with, and the number of its tokens. `words` has the text
+/// of each token.
+fn parse_first(tokens: &[TokenTree], words: &[String], side: Side) -> (Piece, usize) {
+    let starts_with_dollar = words[0] == "$";
+    match tokens {
+        [_, TokenTree::Ident(name), ..] if starts_with_dollar => {
+            let (specifier, length) = match side {
+                // `$`, the name, `:` and the specifier.
+                Side::Matcher => (words.get(3).cloned().unwrap_or_default(), 4),
+                Side::Transcriber => (String::new(), 2),
+            };
+            let name = name.to_string();
+            (Piece::Variable { name, specifier }, length)
+        }
+        [_, TokenTree::Group(body), after_body @ ..]
+            if starts_with_dollar && let Some(separator_length) = separator_length(&words[2..]) =>
+        {
+            let separator = &after_body[..separator_length];
+            let operator_at = 2 + separator_length;
+            let repetition = Repetition {
+                body: parse(body.stream(), side),
+                separator: separator.iter().cloned().map(Piece::Token).collect(),
+                operator: words[operator_at].clone(),
+            };
+            (Piece::Repetition(repetition), operator_at + 1)
+        }
+        [TokenTree::Group(group), ..] => {
+            let body = parse(group.stream(), side);
+            (Piece::Group(group.delimiter(), body), 1)
+        }
+        _ => (Piece::Token(tokens[0].clone()), 1),
+    }
+}
+
+/// Given the `words` after `$(..)`, returns how many come before the repetition's operator. Returns
+/// `None` if there is no operator.
+fn separator_length(words: &[String]) -> Option<usize> {
+    let first_operator = words
+        .iter()
+        .position(|word| ["*", "+", "?"].contains(&word.as_str()))?;
+
+    // In `$(..)+*`, the first operator is the separator.
+    if first_operator == 0 && words.get(1).is_some_and(|next| next == "*") {
+        return Some(1);
+    }
+    Some(first_operator)
+}
+
+/// Returns the names of the variables in `pieces`, at any depth.
+pub(super) fn variables(pieces: &[Piece]) -> Vec<&String> {
+    let mut names = Vec::new();
+    for piece in pieces {
+        match piece {
+            Piece::Token(_) => {}
+            Piece::Variable { name, .. } => names.push(name),
+            Piece::Group(_, body) => names.extend(variables(body)),
+            Piece::Repetition(repetition) => names.extend(variables(&repetition.body)),
+        }
+    }
+    names
+}

@@ -1,0 +1,139 @@
+//! Fills in the right side of a macro's rule with the values that its left side captured.
+//!
+//! If `value` has captured `1` and `2 + 3`, then `$(check($value * 2);)*` becomes
+//! `check(1 * 2); check((2 + 3) * 2);`.
+
+use std::collections::BTreeSet;
+
+use proc_macro2::{TokenStream, TokenTree};
+
+use super::matching::{Capture, Captures};
+use super::pieces::{Piece, Repetition, Side, parse, variables};
+use crate::partial::token_text::{delimit, one_line};
+
+/// Fills in `template`, and appends `_of_macro` to its own variables that are in `renamed`. Returns
+/// `None` if its repetitions do not fit those of the `captures`.
+pub(super) fn transcribe(
+    template: &TokenStream,
+    captures: &Captures,
+    renamed: &BTreeSet<String>,
+) -> Option<String> {
+    let mut printer = Printer {
+        captures,
+        renamed,
+        rounds: Vec::new(),
+    };
+    printer.print(&parse(template.clone(), Side::Transcriber), Context::Code)
+}
+
+/// The kind of text that is printed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Context {
+    Code,
+    /// Fragments get no parentheses here, because test names may derive from an attribute's text.
+    Attribute,
+}
+
+struct Printer<'a> {
+    captures: &'a Captures,
+    renamed: &'a BTreeSet<String>,
+    /// The current round of each enclosing repetition, outermost first.
+    rounds: Vec<usize>,
+}
+
+impl Printer<'_> {
+    /// Prints `pieces` on one line. Returns `None` if their repetitions do not fit the captures.
+    fn print(&mut self, pieces: &[Piece], context: Context) -> Option<String> {
+        let mut text = String::new();
+        for piece in pieces {
+            let preceding = text.trim_end();
+            let printed = match piece {
+                Piece::Token(token) => self.print_token(token, preceding),
+                Piece::Group(delimiter, body) => {
+                    let inner_context = if preceding.ends_with('#') {
+                        Context::Attribute
+                    } else {
+                        context
+                    };
+                    delimit(*delimiter, &self.print(body, inner_context)?)
+                }
+                Piece::Variable { name, .. } => self.print_variable(name, context)?,
+                Piece::Repetition(repetition) => self.print_repetition(repetition, context)?,
+            };
+            text += &printed;
+        }
+        Some(text)
+    }
+
+    /// Prints a token of the template after the text `preceding`, and renames it if necessary.
+    fn print_token(&self, token: &TokenTree, preceding: &str) -> String {
+        // `path::name` and `value.name` are not variables, but `0..name` is one.
+        let is_member =
+            preceding.ends_with("::") || (preceding.ends_with('.') && !preceding.ends_with(".."));
+
+        match token {
+            TokenTree::Ident(name) if !is_member && self.renamed.contains(&name.to_string()) => {
+                format!("{name}_of_macro ")
+            }
+            _ => one_line(token.clone().into()),
+        }
+    }
+
+    /// Prints the current value of `$name`. Returns `None` if that is a list.
+    fn print_variable(&self, name: &str, context: Context) -> Option<String> {
+        match self.value(name) {
+            Some(Capture::One {
+                text,
+                needs_parentheses,
+            }) => {
+                if *needs_parentheses && context == Context::Code {
+                    Some(format!(" ({text}) "))
+                } else {
+                    Some(format!(" {text} "))
+                }
+            }
+            Some(Capture::Many(_)) => None,
+            None if name == "crate" => Some(" crate ".to_owned()),
+            // It belongs to a macro that this one defines.
+            None => Some(format!(" ${name} ")),
+        }
+    }
+
+    /// Prints the body of `repetition` once for each value of the first variable in it that is a
+    /// list. Returns `None` if no variable is.
+    fn print_repetition(&mut self, repetition: &Repetition, context: Context) -> Option<String> {
+        let count = self.count_rounds(&repetition.body)?;
+
+        let mut rows = Vec::new();
+        for round in 0..count {
+            self.rounds.push(round);
+            rows.push(self.print(&repetition.body, context)?);
+            self.rounds.pop();
+        }
+
+        let separator = self.print(&repetition.separator, Context::Code)?;
+        Some(format!(" {} ", rows.join(&format!(" {separator} "))))
+    }
+
+    /// Returns the length of the first list among the variables in `body`.
+    fn count_rounds(&self, body: &[Piece]) -> Option<usize> {
+        for name in variables(body) {
+            if let Some(Capture::Many(values)) = self.value(name) {
+                return Some(values.len());
+            }
+        }
+        None
+    }
+
+    /// Returns the value of `$name` in the current rounds. A variable that was captured outside a
+    /// repetition has the same value in all rounds of it.
+    fn value(&self, name: &str) -> Option<&Capture> {
+        let mut capture = self.captures.get(name)?;
+        for &round in &self.rounds {
+            if let Capture::Many(values) = capture {
+                capture = values.get(round)?;
+            }
+        }
+        Some(capture)
+    }
+}

@@ -1,0 +1,199 @@
+//! Finds the cases of parameterized tests, as written with rstest and test-case.
+//!
+//! The names of cases contain their position, so removing one would rename those after it. A
+//! disabled case instead gets the arguments of another case, which have the right types, and a new
+//! name. The test that the course lists then does not exist, and the others keep their names:
+//!
+//! ```text
+//! #[case(double(1), 2)]          #[case(double(1), 2)]
+//! #[case(triple(1), 3)]    =>    #[case::not_compiled_case(double(1), 2)]
+//! #[case(double(2), 4)]          #[case(double(2), 4)]
+//! ```
+
+use std::ops::Range;
+
+use proc_macro2::{TokenStream, TokenTree};
+use syn::parse::{ParseStream, Parser};
+use syn::{Attribute, Expr, FnArg, ItemFn, MetaList, Token};
+
+use crate::partial::token_text::{first_segment, last_segment, one_line};
+use moulinette_course::source_edit::bytes;
+
+/// Appears in a case that was disabled.
+pub(in crate::partial) const MARKER: &str = "not_compiled_case";
+
+/// One case of a parameterized test.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(in crate::partial) struct Case {
+    /// Identifies the list that it belongs to, within its function. The cases of one list have
+    /// arguments of the same types.
+    pub list: usize,
+    /// Its position in the list, from 1.
+    pub number: usize,
+    syntax: Syntax,
+    /// The arguments, on one line.
+    arguments: String,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Syntax {
+    /// `#[case(..)]`.
+    Rstest,
+    /// `#[test_case(..)]`.
+    TestCase,
+    /// An element of `#[values(..)]` or `#[test_matrix(..)]`.
+    Value,
+}
+
+/// A case that has no position yet.
+struct Entry {
+    whole: Range<usize>,
+    syntax: Syntax,
+    arguments: TokenStream,
+}
+
+impl Case {
+    /// Returns the replacement of `text`, which is this case, given an `intact` case of its list.
+    /// `stub` is the path of a function that takes a message and does not return.
+    pub fn replacement(&self, text: &str, intact: &Self, stub: &str) -> String {
+        let number = self.number;
+        let arguments = &intact.arguments;
+        match self.syntax {
+            Syntax::Rstest => format!("case::{MARKER}({arguments})"),
+            Syntax::TestCase => {
+                let attribute_path = text.split('(').next().unwrap_or_default().trim();
+                format!("{attribute_path}({arguments}; \"{MARKER} {number}\")")
+            }
+            // A value cannot be named. The name of its test is made from its text.
+            Syntax::Value => format!("{{ {stub}(\"{MARKER} {number}\"); {arguments} }}"),
+        }
+    }
+}
+
+/// Returns the cases of `function`, which was parsed from `text`, with their byte ranges.
+pub(super) fn cases(function: &ItemFn, text: &str) -> Vec<(Range<usize>, Case)> {
+    let mut cases = Vec::new();
+    for (list, entries) in lists(function, text).into_iter().enumerate() {
+        for (position, entry) in entries.into_iter().enumerate() {
+            let case = Case {
+                list,
+                number: position + 1,
+                syntax: entry.syntax,
+                arguments: one_line(entry.arguments),
+            };
+            cases.push((entry.whole, case));
+        }
+    }
+    cases
+}
+
+/// Returns the lists of cases of `function`. The first has its `#[case]` and `#[test_case]`
+/// attributes. Each `#[values]`, and each dimension of a `#[test_matrix]`, is a further list.
+fn lists(function: &ItemFn, text: &str) -> Vec<Vec<Entry>> {
+    let is_rstest = function.attrs.iter().any(is_rstest_attribute);
+
+    let mut attribute_cases = Vec::new();
+    let mut value_lists = Vec::new();
+    for attribute in all_attributes(function) {
+        let Ok(meta) = attribute.meta.require_list() else {
+            continue;
+        };
+
+        // rstest puts the name of a case last, as in `#[case::empty(..)]`.
+        if is_rstest && first_segment(&meta.path) == "case" {
+            attribute_cases.push(Entry {
+                whole: bytes(meta),
+                syntax: Syntax::Rstest,
+                arguments: meta.tokens.clone(),
+            });
+            continue;
+        }
+        match last_segment(&meta.path).as_str() {
+            "test_case" | "case" => attribute_cases.push(test_case_entry(meta)),
+            "values" => value_lists.push(value_entries(&expressions(&meta.tokens), text)),
+            "test_matrix" => value_lists.extend(matrix_dimensions(meta, text)),
+            _ => {}
+        }
+    }
+
+    let mut lists = vec![attribute_cases];
+    lists.extend(value_lists);
+    lists
+}
+
+fn is_rstest_attribute(attribute: &Attribute) -> bool {
+    matches!(
+        last_segment(attribute.path()).as_str(),
+        "rstest" | "template"
+    )
+}
+
+/// Returns the attributes of `function`, then those of its parameters.
+fn all_attributes(function: &ItemFn) -> Vec<&Attribute> {
+    let mut attributes = Vec::from_iter(&function.attrs);
+    for input in &function.sig.inputs {
+        if let FnArg::Typed(parameter) = input {
+            attributes.extend(&parameter.attrs);
+        }
+    }
+    attributes
+}
+
+/// Reads `#[test_case(arguments; "name")]`.
+fn test_case_entry(meta: &MetaList) -> Entry {
+    let mut arguments = TokenStream::new();
+    for token in meta.tokens.clone() {
+        if matches!(&token, TokenTree::Punct(punct) if punct.as_char() == ';') {
+            break;
+        }
+        arguments.extend([token]);
+    }
+
+    Entry {
+        whole: bytes(meta),
+        syntax: Syntax::TestCase,
+        arguments,
+    }
+}
+
+/// Returns a list for each array or tuple in `#[test_matrix([1, 2], (3, 4))]`.
+fn matrix_dimensions(meta: &MetaList, text: &str) -> Vec<Vec<Entry>> {
+    let mut dimensions = Vec::new();
+    for argument in expressions(&meta.tokens) {
+        match argument {
+            Expr::Array(array) => dimensions.push(value_entries(&array.elems, text)),
+            Expr::Tuple(tuple) => dimensions.push(value_entries(&tuple.elems, text)),
+            _ => {}
+        }
+    }
+    dimensions
+}
+
+/// Makes a case of each of `values`, which were parsed from `text`.
+fn value_entries<'e>(values: impl IntoIterator<Item = &'e Expr>, text: &str) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for value in values {
+        entries.push(Entry {
+            whole: bytes(value),
+            syntax: Syntax::Value,
+            arguments: text[bytes(value)].parse().unwrap_or_default(),
+        });
+    }
+    entries
+}
+
+/// Parses the comma-separated expressions at the start of `tokens`. Returns none on a syntax error.
+fn expressions(tokens: &TokenStream) -> Vec<Expr> {
+    parse_expressions.parse2(tokens.clone()).unwrap_or_default()
+}
+
+fn parse_expressions(input: ParseStream<'_>) -> syn::Result<Vec<Expr>> {
+    let mut expressions = vec![input.parse()?];
+    while input.parse::<Option<Token![,]>>()?.is_some() && !input.is_empty() {
+        expressions.push(input.parse()?);
+    }
+
+    // Skip the rest, such as `; "name"`.
+    input.parse::<TokenStream>()?;
+    Ok(expressions)
+}

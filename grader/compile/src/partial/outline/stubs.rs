@@ -1,0 +1,76 @@
+//! The stubs that replace function bodies.
+//!
+//! A stub calls a function that does not return, so it fits any return type that is written out.
+//! `impl Trait` is the exception, because the compiler infers that type from the body.
+
+use syn::visit::Visit;
+use syn::{ReturnType, Signature, Type, TypeImplTrait, TypeParamBound};
+
+use crate::partial::token_text::last_segment;
+use moulinette_course::source_edit::instead;
+
+/// The kind of stub that can replace a function body.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::partial) enum Stub {
+    /// A call that does not return.
+    Call,
+    /// An async block that contains such a call, for a function that returns `impl Future`.
+    Future,
+    /// No stub fits, because the body determines the return type.
+    Impossible,
+}
+
+impl Stub {
+    /// Returns the stub that fits the return type in `signature`.
+    pub(super) fn of(signature: &Signature) -> Self {
+        let ReturnType::Type(_, output) = &signature.output else {
+            return Self::Call;
+        };
+
+        if let Type::ImplTrait(opaque) = &**output
+            && opaque.bounds.iter().any(is_future)
+        {
+            Self::Future
+        } else if contains_impl_trait(output) {
+            Self::Impossible
+        } else {
+            Self::Call
+        }
+    }
+
+    /// Returns the block `{ function("reason") }`, with as many lines as `body`.
+    pub fn replace(self, body: &str, function: &str, reason: &str) -> String {
+        let call = format!("{function}({reason:?})");
+        match self {
+            Self::Future => instead(body, &format!("{{ async move {{ {call} "), "} }"),
+            Self::Call | Self::Impossible => instead(body, &format!("{{ {call} "), "}"),
+        }
+    }
+
+    /// Returns whether `body` is a result of [`Self::replace`] with this `function`.
+    pub fn is_stub(body: &str, function: &str) -> bool {
+        let inner_block = body.trim_start_matches("{ async move ");
+        inner_block.starts_with(&format!("{{ {function}("))
+    }
+}
+
+fn is_future(bound: &TypeParamBound) -> bool {
+    matches!(bound, TypeParamBound::Trait(bound) if last_segment(&bound.path) == "Future")
+}
+
+/// Returns whether `impl Trait` is anywhere in a type, as in `Option<impl Iterator>`.
+fn contains_impl_trait(ty: &Type) -> bool {
+    let mut search = ImplTraitSearch { is_found: false };
+    search.visit_type(ty);
+    search.is_found
+}
+
+struct ImplTraitSearch {
+    is_found: bool,
+}
+
+impl Visit<'_> for ImplTraitSearch {
+    fn visit_type_impl_trait(&mut self, _: &TypeImplTrait) {
+        self.is_found = true;
+    }
+}

@@ -1,0 +1,77 @@
+//! Disables the users of the types that a round removes from a driver.
+//!
+//! The compiler would report them in the next round, so this only saves compilations. It goes by
+//! names alone, and is therefore limited to capitalized ones: a lowercase name in another function
+//! may be an unrelated variable.
+
+use std::ops::Range;
+
+use super::{Fault, Round};
+use crate::partial::identifiers::is_capitalized;
+use crate::partial::{Loss, Role};
+
+impl Round<'_> {
+    /// In a driver, disables the users of the types that this round removes, and then their users.
+    pub fn disable_users_of_lost_types(&mut self) {
+        if self.editor.role != Role::Driver {
+            return;
+        }
+
+        while let Some(name) = self.pending.pop() {
+            if is_capitalized(&name)
+                && let Some(loss) = self.causes.get(&name).cloned()
+            {
+                for index in 0..self.outline.parts.len() {
+                    self.disable_if_user(index, &name, &loss);
+                }
+            }
+        }
+    }
+
+    /// Disables the part `index` if its own code, without that of its children, uses `name`.
+    fn disable_if_user(&mut self, index: usize, name: &str, loss: &Loss) {
+        let uses = self.own_uses(index, name);
+        let part = &self.outline.parts[index];
+
+        let is_only_in_body = uses.iter().all(|place| part.body_contains(place.start));
+        if !is_only_in_body {
+            self.disable(index, Fault::DECLARATION, loss);
+            return;
+        }
+
+        for place in &uses {
+            // Disabling only one field keeps the driver constructible.
+            let field = self.outline.driver_field_initialized_at(place);
+            self.disable(field.unwrap_or(index), Fault::BODY, loss);
+        }
+    }
+
+    /// Returns the places where the part `index` uses `name`. A function counts as a whole. Of any
+    /// other part, the children are left out, because they are disabled separately.
+    fn own_uses(&self, index: usize, name: &str) -> Vec<Range<usize>> {
+        let parts = &self.outline.parts;
+        let part = &parts[index];
+
+        let mut children = Vec::new();
+        if !part.is_function() {
+            if part.name == name {
+                return Vec::new();
+            }
+            children = self.outline.children(index);
+        }
+
+        let mut uses = Vec::new();
+        for identifier in self.outline.identifiers.within(&part.whole) {
+            if !identifier.starts_path || identifier.text != name {
+                continue;
+            }
+            let is_in_child = children
+                .iter()
+                .any(|child| parts[*child].whole.contains(&identifier.bytes.start));
+            if !is_in_child {
+                uses.push(identifier.bytes.clone());
+            }
+        }
+        uses
+    }
+}

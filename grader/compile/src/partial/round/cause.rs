@@ -1,0 +1,78 @@
+//! Finds the reason to report for an error.
+//!
+//! If the submission lacks `Clock`, a helper that takes one is removed. The next round then fails
+//! with ``cannot find function `helper` ``, which would mean nothing to the student. So an error
+//! that involves a name which was removed earlier inherits the reason for that removal.
+
+use std::ops::Range;
+
+use super::Round;
+use crate::diagnostics::Message;
+use crate::partial::Loss;
+use crate::partial::losses::MAX_MESSAGE_CHARS;
+use crate::partial::outline::Part;
+
+impl Round<'_> {
+    /// Returns the reason to report for an `error` at `place` in `part`. An error caused by an
+    /// earlier edit inherits that edit's reason.
+    pub(super) fn cause(&self, part: &Part, place: &Range<usize>, error: &Message) -> Loss {
+        let earlier_causes = &self.editor.causes;
+        for name in quoted_names(error) {
+            if let Some(inherited) = earlier_causes.get(name) {
+                return inherited.clone();
+            }
+        }
+
+        let mut line = extend_to_line(self.text, place);
+        // An expanded macro call has many items on one line.
+        if line.len() > MAX_MESSAGE_CHARS {
+            line = place.clone();
+        }
+
+        // The message quotes no removed name. Look for one in the code, nearest first.
+        for surroundings in [place, &line, &part.whole] {
+            for identifier in self.outline.identifiers.within(surroundings) {
+                if let Some(inherited) = earlier_causes.get(&identifier.text) {
+                    return inherited.clone();
+                }
+            }
+        }
+
+        // `mismatched types` does not name the API involved, but the source line does.
+        let loss = Loss::of(error);
+        if error.text.contains('`') {
+            loss
+        } else {
+            loss.seen_in(self.source(&line))
+        }
+    }
+}
+
+/// Returns the names between backticks in an error and its labels: `super` and `helper` for
+/// ``unresolved import `super::helper` ``.
+fn quoted_names(error: &Message) -> Vec<&str> {
+    let mut texts = vec![&error.text];
+    texts.extend(error.spans.iter().map(|span| &span.label));
+
+    let mut names = Vec::new();
+    for text in texts {
+        // Every second piece is between a pair of backticks.
+        for quoted in text.split('`').skip(1).step_by(2) {
+            names.extend(quoted.split(|c: char| !c.is_alphanumeric() && c != '_'));
+        }
+    }
+    names
+}
+
+/// Extends `place` to cover the whole of its first line.
+fn extend_to_line(text: &str, place: &Range<usize>) -> Range<usize> {
+    let line_start = match text[..place.start].rfind('\n') {
+        Some(newline) => newline + 1,
+        None => 0,
+    };
+    let line_end = match text[place.start..].find('\n') {
+        Some(distance) => place.start + distance,
+        None => text.len(),
+    };
+    line_start..line_end.max(place.end)
+}

@@ -1,0 +1,172 @@
+//! Chooses the smallest edit that disables a part.
+//!
+//! Each edit that leaves a name usable saves the code that uses it. So a function gets a stub
+//! before it is removed, and a type loses a field before it is removed. If the error persists, the
+//! next round finds the small edit already made, and makes the larger one.
+
+use std::ops::Range;
+
+use super::{Action, Division, Fault, Round};
+use crate::partial::outline::{Kind, Part, Stub};
+use crate::partial::{Loss, Role, count_newlines, macros};
+
+impl Round<'_> {
+    /// Disables the part `index` with the smallest possible edit. Returns `false` if no edit is
+    /// left to make.
+    pub(super) fn disable(&mut self, index: usize, fault: Fault, loss: &Loss) -> bool {
+        if self.is_gone(index) {
+            return true;
+        }
+
+        let part = &self.outline.parts[index];
+        match &part.kind {
+            Kind::Function { .. } => self.disable_function(index, fault, loss),
+            Kind::Field { ty } => self.disable_field(index, &ty.clone(), loss),
+            Kind::Member if fault.is_undeclared_member => {
+                self.record(index, Action::Remove, loss);
+                true
+            }
+            Kind::Member => self.disable_parent(index, loss),
+            Kind::Data if part.is_required => self.blank_fields(index, loss),
+            Kind::Case(_) => {
+                self.record(index, Action::Replace, loss);
+                true
+            }
+            Kind::Call { .. } if self.editor.role != Role::Driver => {
+                if !self.divide_call(index) {
+                    self.record(index, Action::Remove, loss);
+                }
+                true
+            }
+            _ if part.is_required => false,
+            _ => {
+                self.record(index, Action::Remove, loss);
+                true
+            }
+        }
+    }
+
+    /// Disables the part that contains the part `index`. Returns `false` if that is impossible.
+    fn disable_parent(&mut self, index: usize, loss: &Loss) -> bool {
+        match self.outline.parts[index].parent {
+            Some(parent) => self.disable(parent, Fault::DECLARATION, loss),
+            None => false,
+        }
+    }
+
+    /// Gives the function `index` a stub if that may help, and otherwise removes it or its `impl`.
+    /// Returns `false` if it must stay and already has a stub.
+    fn disable_function(&mut self, index: usize, fault: Fault, loss: &Loss) -> bool {
+        let function = &self.outline.parts[index];
+        let can_stub = self.can_stub(function);
+        let trait_impl = match self.outline.parent_of(function) {
+            Some(parent) if parent.kind == Kind::TraitImpl => Some(parent),
+            _ => None,
+        };
+        let must_stay = trait_impl.unwrap_or(function).is_required;
+
+        if can_stub && (fault.is_in_body || must_stay) {
+            self.record(index, Action::Replace, loss);
+            return true;
+        }
+        if must_stay {
+            return false;
+        }
+
+        // Without a method that the trait declares, the `impl` would be incomplete.
+        if trait_impl.is_some() && !fault.is_undeclared_member {
+            return self.disable_parent(index, loss);
+        }
+        self.record(index, Action::Remove, loss);
+        true
+    }
+
+    /// Returns whether `part` is a function whose body can still be replaced with a stub.
+    fn can_stub(&self, part: &Part) -> bool {
+        let Kind::Function {
+            body: Some(body),
+            stub,
+        } = &part.kind
+        else {
+            return false;
+        };
+        *stub != Stub::Impossible && !Stub::is_stub(self.source(body), &self.editor.stub)
+    }
+
+    /// Changes the type `ty` of the field `index` to `()`. Disables the whole struct or enum instead
+    /// if that is not allowed, or was done in an earlier round.
+    fn disable_field(&mut self, index: usize, ty: &Range<usize>, loss: &Loss) -> bool {
+        // A test may assert that the type has a trait or a size, which depends on the field.
+        let may_change_type = self.editor.role != Role::Tests;
+        let was_changed_earlier = self.source(ty) == "()" && !self.edits.contains_key(&index);
+        if !may_change_type || was_changed_earlier {
+            return self.disable_parent(index, loss);
+        }
+
+        self.record(index, Action::Replace, loss);
+        true
+    }
+
+    /// Changes the type of every field of the part `index` to `()`. Returns whether any changed.
+    fn blank_fields(&mut self, index: usize, loss: &Loss) -> bool {
+        let mut has_changed = false;
+        for field in self.outline.children(index) {
+            if let Kind::Field { ty } = &self.outline.parts[field].kind
+                && self.source(ty) != "()"
+            {
+                self.record(field, Action::Replace, loss);
+                has_changed = true;
+            }
+        }
+        has_changed
+    }
+
+    /// Turns the macro call `index` into smaller parts, so that the next error points to one of
+    /// them. Returns `false` if the call can be neither expanded nor split.
+    fn divide_call(&mut self, index: usize) -> bool {
+        if self.divisions.contains_key(&index) {
+            return true;
+        }
+
+        let call = &self.outline.parts[index];
+        let line = count_newlines(&self.text[..call.whole.start]) + 1;
+        let text = self.source(&call.whole);
+        if let Some(expansion) = macros::expand(&self.editor.macros, text, &call.module, line) {
+            self.divisions.insert(index, Division::Expand(expansion));
+            return true;
+        }
+
+        let has_divider = matches!(&call.kind, Kind::Call { divider } if !divider.is_empty());
+        let can_split = has_divider && self.outline.children(index).len() > 1;
+        if can_split {
+            self.divisions.insert(index, Division::Split);
+        }
+        can_split
+    }
+
+    /// Disables every part that can be disabled. Parts without an error of their own get the reason
+    /// of the round's first error.
+    pub fn disable_everything(&mut self) {
+        let general_loss = self.first_loss.clone().unwrap_or_else(|| Loss {
+            message: "the checks do not compile with this API".to_owned(),
+            code: String::new(),
+        });
+
+        for index in 0..self.outline.parts.len() {
+            let loss = match self.edits.get(&index) {
+                Some(edit) => edit.loss.clone(),
+                None => general_loss.clone(),
+            };
+
+            let part = &self.outline.parts[index];
+            let is_removable_item = !part.is_required && part.parent.is_none();
+            if is_removable_item {
+                self.record(index, Action::Remove, &loss);
+            } else if part.is_function() {
+                self.disable(index, Fault::BODY, &loss);
+            } else if part.kind == Kind::Data && part.is_required {
+                self.blank_fields(index, &loss);
+            }
+        }
+    }
+}

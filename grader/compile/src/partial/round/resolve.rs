@@ -1,0 +1,168 @@
+//! Maps a compiler error to the import or the part that must be disabled.
+
+use std::ops::Range;
+
+use super::{Fault, Round};
+use crate::diagnostics::Message;
+use crate::partial::imports::Leaf;
+use crate::partial::locate::Hit;
+use crate::partial::outline::Kind;
+use crate::partial::scopes::GLOB;
+use crate::partial::{Loss, Role};
+
+/// Error codes for a member that the trait does not declare. Removing the member fixes them.
+const NO_SUCH_MEMBER: [&str; 3] = ["E0407", "E0437", "E0438"];
+
+/// Error codes for initializing a field that does not exist.
+const NO_SUCH_FIELD: [&str; 2] = ["E0559", "E0560"];
+
+/// Error codes for an import or a path that cannot be resolved.
+const UNRESOLVED_PATH: [&str; 2] = ["E0432", "E0433"];
+
+/// Error codes for an item or `impl` that exists twice. Removing a test's would leave the
+/// submission's in its place.
+const DUPLICATE: [&str; 4] = ["E0119", "E0255", "E0428", "E0592"];
+
+/// Empty values. Omitting one for a missing field does not change the meaning of a check.
+const EMPTY_VALUES: [&str; 6] = [
+    "None",
+    "false",
+    "Vec::new()",
+    "vec![]",
+    "String::new()",
+    "HashMap::new()",
+];
+
+impl Round<'_> {
+    /// Disables the imports and parts that an error points to. Returns `false` if none of them can
+    /// be disabled.
+    pub fn resolve(&mut self, hit: &Hit<'_>) -> bool {
+        if self.editor.role == Role::Tests && DUPLICATE.contains(&hit.message.code.as_str()) {
+            self.record_first_loss(&Loss::of(hit.message));
+            return false;
+        }
+
+        let mut is_resolved = false;
+        for place in &hit.places {
+            if let Some(import) = self.outline.import_at(place) {
+                is_resolved |= self.resolve_in_import(import, place, hit.message);
+            } else if let Some(part) = self.outline.part_at(place) {
+                is_resolved |= self.resolve_in_part(part, place, hit);
+            }
+        }
+        is_resolved
+    }
+
+    /// Removes the names at `place` from the `use` item `index`. Returns `false` for a driver's
+    /// import from one of our crates, which the submission cannot have broken.
+    fn resolve_in_import(&mut self, index: usize, place: &Range<usize>, error: &Message) -> bool {
+        let import = &mut self.outline.imports[index];
+        if self.editor.role == Role::Driver && import.is_ours() {
+            return false;
+        }
+
+        let module = import.module.clone();
+        for leaf in import.mark_lost(place) {
+            let loss = self.cause_of_import(&leaf, error);
+            self.record_first_loss(&loss);
+
+            let name_in_scope = if leaf.is_glob() { GLOB } else { &leaf.name };
+            self.remove_name(name_in_scope, Some(module.clone()), &loss);
+            if !leaf.name.is_empty() {
+                self.record_cause(leaf.name, &loss);
+            }
+        }
+        true
+    }
+
+    /// Returns the reason to report for an imported name that has an `error`.
+    fn cause_of_import(&self, leaf: &Leaf, error: &Message) -> Loss {
+        // If we removed the name from another module, report the original reason.
+        let root = leaf.root();
+        let is_from_checks =
+            ["super", "crate", "self"].contains(&root) || self.outline.declares_file_module(root);
+        if is_from_checks && let Some(original) = self.editor.causes.get(leaf.original_name()) {
+            return original.clone();
+        }
+
+        let mut loss = Loss::of(error);
+        // One message may list several imports. Report each one separately.
+        if UNRESOLVED_PATH.contains(&error.code.as_str()) {
+            loss.message = format!("unresolved import `{}`", leaf.path);
+        }
+        loss
+    }
+
+    /// Disables the part `index`, which has an error at `place`, or something smaller if that is
+    /// enough. Returns `false` if no edit is left to make.
+    fn resolve_in_part(&mut self, index: usize, place: &Range<usize>, hit: &Hit<'_>) -> bool {
+        let part = &self.outline.parts[index];
+        let code = hit.message.code.as_str();
+        let is_in_body = part.body_contains(place.start);
+
+        // `Node { value: 1, parent: None }` may do without `parent`.
+        let may_omit_field = is_in_body && self.editor.role != Role::Tests;
+        if may_omit_field
+            && NO_SUCH_FIELD.contains(&code)
+            && let Some(initializer) = empty_initializer(self.text, place)
+        {
+            self.omitted_initializers.push(initializer);
+            return true;
+        }
+
+        let loss = self.cause(part, place, hit.message);
+        self.record_first_loss(&loss);
+
+        // When a field makes a derive fail, rustc points at the derive and only mentions the
+        // field. Disable that field rather than the whole type.
+        let fields = self.mentioned_fields(index, hit);
+        if !fields.is_empty() {
+            let mut is_resolved = false;
+            for field in fields {
+                is_resolved |= self.disable(field, Fault::DECLARATION, &loss);
+            }
+            return is_resolved;
+        }
+
+        // Disabling only one field keeps the driver constructible.
+        if is_in_body && let Some(field) = self.outline.driver_field_initialized_at(place) {
+            return self.disable(field, Fault::DECLARATION, &loss);
+        }
+
+        let fault = Fault {
+            is_in_body,
+            is_undeclared_member: NO_SUCH_MEMBER.contains(&code),
+        };
+        self.disable(index, fault, &loss)
+    }
+
+    /// Returns the fields of the part `index` that the secondary spans of an error point to.
+    fn mentioned_fields(&self, index: usize, hit: &Hit<'_>) -> Vec<usize> {
+        if self.outline.parts[index].kind != Kind::Data {
+            return Vec::new();
+        }
+
+        let mut fields = Vec::new();
+        for place in &hit.mentioned {
+            if let Some(mentioned) = self.outline.part_at(place)
+                && self.outline.parts[mentioned].parent == Some(index)
+            {
+                fields.push(mentioned);
+            }
+        }
+        fields
+    }
+}
+
+/// Given the range of `name` in the initializer `name: value,`, returns the range of all of it,
+/// comma included. Returns `None` unless the value is one of the [`EMPTY_VALUES`].
+fn empty_initializer(text: &str, name: &Range<usize>) -> Option<Range<usize>> {
+    let after_colon = text[name.end..].strip_prefix(':')?;
+    let (value, after_value) = after_colon.split_at(after_colon.find([',', '}'])?);
+    if !EMPTY_VALUES.contains(&value.trim()) {
+        return None;
+    }
+
+    let rest = after_value.strip_prefix(',').unwrap_or(after_value);
+    Some(name.start..text.len() - rest.len())
+}

@@ -1,0 +1,147 @@
+//! Joins the course's test items for one module into the text of a file.
+//!
+//! Blank lines put each item on the line where a reader would look for it, so that the line numbers
+//! in panics and compiler errors are right.
+//!
+//! The file is included in the student's module, so its imports may clash with the student's names.
+//! If both have `use std::fmt::Write;`, the course's becomes `use std::fmt::Write as _;`.
+
+use std::collections::BTreeSet;
+
+use moulinette_course::extracted::TestItem;
+use moulinette_course::source_edit::{Patch, patch};
+use moulinette_submission::modules::{Item, Module};
+use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
+
+/// The text of a file with some of the course's test items.
+pub(super) struct Layout {
+    pub code: String,
+    /// Whether the submission has all the items unchanged and in the same order. If so, each is on
+    /// the same line as in the submission, and otherwise on the same line as in the reference.
+    pub matches_submission: bool,
+}
+
+/// A name that a `use` item imports.
+struct ImportedName {
+    name: String,
+    /// The edit that imports it as `_` instead.
+    anonymize: Patch,
+}
+
+/// Joins the course's `items` for the submission's `module`, whose file has this `text`. An import
+/// of a name that is `taken` by the submission becomes anonymous.
+pub(super) fn lay_out(
+    items: &[&TestItem],
+    module: &Module,
+    text: &str,
+    taken: &BTreeSet<String>,
+) -> Layout {
+    let submitted_lines = lines_in_submission(items, module, text);
+
+    let mut code = String::new();
+    let mut current_line = 1;
+    for (index, item) in items.iter().enumerate() {
+        let wanted_line = match &submitted_lines {
+            Some(lines) => lines[index],
+            None => item.line,
+        };
+        let padding = wanted_line.saturating_sub(current_line);
+
+        code += &"\n".repeat(padding);
+        code += &anonymize_imports(item, taken);
+        current_line += padding + item.text.matches('\n').count();
+    }
+
+    Layout {
+        code,
+        matches_submission: submitted_lines.is_some(),
+    }
+}
+
+/// Returns the line of each of the course's `items` in the submission's `module`, whose file has
+/// this `text`. Returns `None` unless the module has them all, unchanged and in the same order.
+fn lines_in_submission(items: &[&TestItem], module: &Module, text: &str) -> Option<Vec<usize>> {
+    let mut lines = Vec::new();
+    for item in items {
+        let copy = module
+            .items
+            .iter()
+            .find(|submitted| text[submitted.bytes.clone()] == item.text)?;
+        lines.push(text[..copy.bytes.start].matches('\n').count() + 1);
+    }
+    lines.is_sorted().then_some(lines)
+}
+
+/// Returns the text of `item`. If it is a `use` item, the names in `taken` are imported as `_`.
+fn anonymize_imports(item: &TestItem, taken: &BTreeSet<String>) -> String {
+    // The imports inside a named item, such as `mod tests`, have a scope of their own.
+    if !item.name.is_empty() {
+        return item.text.clone();
+    }
+
+    let mut patches = Vec::new();
+    for imported in imported_names(&item.text) {
+        if taken.contains(&imported.name) {
+            patches.push(imported.anonymize);
+        }
+    }
+    patch(&item.text, patches)
+}
+
+/// Returns the names that `items` of the file `text` define or import.
+pub(super) fn bound_names(items: &[&Item], text: &str) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    let mut use_items = String::new();
+    for item in items {
+        names.insert(item.name.clone());
+        if item.keyword == "use" {
+            use_items += &text[item.bytes.clone()];
+        }
+    }
+
+    for imported in imported_names(&use_items) {
+        names.insert(imported.name);
+    }
+    names
+}
+
+/// Returns the names that `text`, which consists of `use` items, imports: `B` and `D` for
+/// `use a::{B, C as D};`. The result is empty for another kind of item.
+fn imported_names(text: &str) -> Vec<ImportedName> {
+    with_lexer(|| {
+        let tokens = Tokens::read(text);
+        let first_use = tokens
+            .siblings(0)
+            .find(|&at| tokens.keyword(at) == Some("use"));
+        let Some(first_use) = first_use else {
+            return Vec::new();
+        };
+
+        (first_use + 1..tokens.len())
+            .filter_map(|at| imported_name(&tokens, at, text))
+            .collect()
+    })
+}
+
+/// Returns the token `at` of a `use` item in `text`, if it is the last word of a path.
+fn imported_name(tokens: &Tokens, at: usize, text: &str) -> Option<ImportedName> {
+    let name = tokens.word(at)?;
+    let ends_path = matches!(
+        tokens.kind(at + 1)?,
+        Kind::Punct(',' | ';', _) | Kind::Close(_)
+    );
+    if !ends_path {
+        return None;
+    }
+
+    let bytes = tokens.span(at).byte_range();
+    let anonymous = if tokens.keyword(at - 1) == Some("as") {
+        "_".to_owned()
+    } else {
+        format!("{} as _", &text[bytes.clone()])
+    };
+    Some(ImportedName {
+        name: name.to_owned(),
+        anonymize: (bytes, anonymous),
+    })
+}
