@@ -143,7 +143,8 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
                 error => error,
             })?;
         if is_unit {
-            units::check_complete(&listed.unit_tests, &program.listed).map_err(invalid)?;
+            units::check_complete(&listed.unit_tests, &program.listed)
+                .map_err(|error| invalid(error.to_string()))?;
         }
         // A test whose body does not compile is still listed, and can be voided. Anything else
         // that was disabled may have been the source of further tests.

@@ -80,6 +80,7 @@ impl Builder<'_> {
         let listed = match output {
             Ok(output) if output.status.success() => {
                 doctests::parse(&output.stdout, target, self.toolchain.host())
+                    .map_err(|error| error.to_string())
             }
             Ok(output) => Err(format!(
                 "rustdoc failed:\n{}",

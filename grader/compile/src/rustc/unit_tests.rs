@@ -39,6 +39,7 @@ impl Builder<'_> {
             &self.unit_cfg(reference),
             is_provided,
         )
+        .map_err(|error| error.to_string())
     }
 
     /// Compiles `target` with the unit tests of `listed` in place of the submission's own.
