@@ -1,7 +1,11 @@
 //! Turns starter and solution crates into a course. See `docs/courses.md`.
 //!
-//! Each pair of crates becomes a [`Draft`] in memory. The drafts are graded in a temporary course,
-//! in rounds: a solution that fails for want of a setting is tried again with it.
+//! 1. `pairing` finds the crates, and pairs each starter with its solution. `ids` names the pairs.
+//! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory. Its `settings` are guessed
+//!    from the solution's sources.
+//! 3. `trial` grades the drafts in a temporary course, in rounds: a solution that fails for want of
+//!    a setting is tried again with it.
+//! 4. The drafts that pass become the course. The [`Summary`] says why the others were left out.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -19,9 +23,12 @@ mod crates;
 mod differences;
 mod draft;
 mod existing;
+mod file_tree;
+mod helper_crates;
 mod ids;
-mod manifest;
+mod pairing;
 mod settings;
+mod standalone_manifest;
 mod summary;
 mod tests_folder;
 mod trial;
@@ -72,7 +79,9 @@ pub enum AdoptError {
 /// An adoption in progress. Call [`Self::try_pending`] until [`Self::pending_course`] returns `None`.
 pub struct Adoption {
     runtimes: Blob,
+    /// The exercises to try in the next round.
     pending: Vec<Draft>,
+    /// The files to add to the course, so far.
     files: Files,
     summary: Summary,
 }
@@ -81,21 +90,28 @@ impl Adoption {
     /// Finds and pairs the crates, and reads their files. Builds nothing.
     pub fn start(inputs: &Inputs<'_>) -> Result<Self, AdoptError> {
         let mut summary = Summary::default();
-        let (pairs, mut helpers) = crates::find(inputs, &mut summary)?;
-        let (existing, mut pending) = (Existing::read(inputs.course, inputs.runtimes)?, Vec::new());
+        let (pairs, mut helpers) = pairing::find(inputs, &mut summary)?;
+        let existing = Existing::read(inputs.course, inputs.runtimes)?;
+
+        let mut pending = Vec::new();
         for (pair, name) in pairs.iter().zip(ids::assign(&pairs)) {
-            match Draft::new(pair, name, inputs, &mut helpers)
-                .and_then(|draft| existing.admit(draft))
-            {
-                Ok(draft) => pending.push(draft),
+            let draft = Draft::new(pair, name, inputs, &mut helpers);
+            match draft.and_then(|draft| existing.admit(draft)) {
+                Ok(admitted) => pending.push(admitted),
                 Err(AdoptError::Input(reason)) => summary.leave_out(pair.starter.label(), reason),
                 Err(error) => return Err(error),
             }
         }
+
+        // An existing course keeps its settings.
+        let files = match inputs.course {
+            Some(_) => Files::new(),
+            None => course_files(),
+        };
         Ok(Self {
             runtimes: inputs.runtimes,
             pending,
-            files: inputs.course.map_or_else(course_files, |_| Files::new()),
+            files,
             summary,
         })
     }
@@ -105,33 +121,38 @@ impl Adoption {
         if self.pending.is_empty() {
             return Ok(None);
         }
-        let place = tempfile::tempdir()?;
+
         let mut files = course_files();
-        files.extend(self.pending.iter().flat_map(Draft::files));
-        write(place.path(), &files)?;
-        let course = Course::read(place.path(), self.runtimes)
+        for draft in &self.pending {
+            files.extend(draft.files());
+        }
+
+        let folder = tempfile::tempdir()?;
+        write(folder.path(), &files)?;
+        let course = Course::read(folder.path(), self.runtimes)
             .map_err(|error| AdoptError::Host(error.to_string()))?;
-        Ok(Some((course, place)))
+        Ok(Some((course, folder)))
     }
 
-    /// Grades the pending exercises with a `grader` of [`Self::pending_course`].
+    /// Grades the pending exercises, several at a time, with a `grader` of [`Self::pending_course`].
+    /// Each is then adopted, left out, or pending again with wider settings.
     pub async fn try_pending(&mut self, grader: &Grader) -> Result<(), AdoptError> {
-        let trials = std::mem::take(&mut self.pending)
-            .into_iter()
-            .map(|mut draft| async {
-                let trial = trial::run(grader, &mut draft).await;
-                (draft, trial)
-            });
-        let mut trials = stream::iter(trials).buffer_unordered(scheduler::available_cpus());
-        while let Some((draft, trial)) = trials.next().await {
-            match trial {
+        let drafts = std::mem::take(&mut self.pending);
+        let trials = drafts.into_iter().map(|mut draft| async {
+            let outcome = trial::run(grader, &mut draft).await;
+            (draft, outcome)
+        });
+
+        let mut finished = stream::iter(trials).buffer_unordered(scheduler::available_cpus());
+        while let Some((draft, outcome)) = finished.next().await {
+            match outcome {
                 Ok(Trial::Repeat) => self.pending.push(draft),
                 Ok(Trial::Passed(counts)) => {
                     self.files.extend(draft.files());
                     self.summary.add(&draft, counts);
                 }
                 Err(AdoptError::Input(reason)) => {
-                    self.summary.leave_out(&draft.label, draft.explain(reason))
+                    self.summary.leave_out(&draft.label, draft.explain(reason));
                 }
                 Err(error) => return Err(error),
             }
@@ -147,19 +168,26 @@ impl Adoption {
 
 /// Writes `files` below `root`.
 pub fn write(root: &Path, files: &Files) -> io::Result<()> {
-    files.iter().try_for_each(|(name, bytes)| {
+    for (name, bytes) in files {
         let path = root.join(name);
         fs_err::create_dir_all(path.parent().unwrap_or(root))?;
-        fs_err::write(path, bytes)
-    })
+        fs_err::write(path, bytes)?;
+    }
+    Ok(())
 }
 
-/// Returns the settings of a new course, without the penalties for warnings and documentation.
+/// Returns the settings of a new course, with the penalties for warnings and documentation
+/// commented out.
 fn course_files() -> Files {
-    let (path, text) = skeleton::COURSE;
-    let lines = text.lines().map(|line| {
-        let is_off = line.starts_with("warning =") || line.starts_with("missing_docs =");
-        format!("{}{line}\n", if is_off { "# " } else { "" })
-    });
-    Files::from([(path.to_owned(), lines.collect::<String>().into_bytes())])
+    let (path, skeleton_text) = skeleton::COURSE;
+
+    let mut text = String::new();
+    for line in skeleton_text.lines() {
+        if line.starts_with("warning =") || line.starts_with("missing_docs =") {
+            text += "# ";
+        }
+        text += line;
+        text += "\n";
+    }
+    Files::from([(path.to_owned(), text.into_bytes())])
 }

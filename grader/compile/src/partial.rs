@@ -36,7 +36,7 @@
 //! [`Editors`] has an `Editor` for each file of the program, which does the following:
 //!
 //! 1. `outline` splits the file into parts: items, methods, fields and cases.
-//! 2. `locate` finds the bytes of the file that each error is about.
+//! 2. `hits` finds the bytes of the file that each error is about.
 //! 3. `round` chooses an edit for the part at those bytes, and applies all edits.
 //! 4. In tests, `scopes` finds the code that would still compile without a removed name, but mean
 //!    something else. That code is disabled too.
@@ -47,9 +47,9 @@ use std::ops::Range;
 use crate::diagnostics::Message;
 
 mod editors;
+mod hits;
 mod identifiers;
 mod imports;
-mod locate;
 mod losses;
 mod macros;
 mod outline;
@@ -58,7 +58,7 @@ mod scopes;
 mod token_text;
 
 pub use editors::{Editable, Editors};
-use locate::Hit;
+use hits::Hit;
 pub use losses::{Disabled, Loss, Losses};
 use macros::Definition;
 use outline::{Kind, Outline};

@@ -9,7 +9,7 @@
 //!    course's in the modules that have the same paths.
 
 mod extract;
-mod layout;
+mod item_layout;
 mod merge;
 
 pub use extract::{ExtractError, check_complete, extract};

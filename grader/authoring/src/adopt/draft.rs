@@ -1,15 +1,18 @@
 //! The files of one adopted exercise, held in memory until it has passed its trial.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
+use cargo_metadata::Target;
 use fs_err as fs;
 use toml::Value;
 
-use super::crates::{Crate, Helpers, Pair};
+use super::crates::{Crate, Pair};
 use super::differences::Differences;
+use super::helper_crates::Helpers;
 use super::ids::Name;
-use super::manifest::Manifest;
 use super::settings::Settings;
+use super::standalone_manifest::Manifest;
 use super::{AdoptError, Files, Inputs, tests_folder};
 use moulinette_course::skeleton;
 
@@ -32,11 +35,21 @@ pub(super) struct Draft {
     unsolved: Vec<String>,
     title: String,
     summary: String,
+    /// The root file of the solution, such as `src/lib.rs`.
     entry: String,
 }
 
+/// The contents of a crate on its way into the course.
+struct CrateCopy<'c> {
+    source: &'c Crate,
+    files: Files,
+    /// Replaces the `Cargo.toml` among `files`.
+    manifest: Manifest,
+}
+
 impl Draft {
-    /// Reads the crates of `pair` and the helpers that they need.
+    /// Reads the crates of `pair` and the helpers that they need. The starter becomes the
+    /// exercise's template, and the solution its reference.
     pub fn new(
         pair: &Pair,
         name: Name,
@@ -46,177 +59,162 @@ impl Draft {
         let Pair {
             starter, solution, ..
         } = pair;
-        let (mut template, mut reference) = (starter.files()?, solution.files()?);
-        let (mut template_manifest, mut reference_manifest) =
-            (Manifest::read(starter)?, Manifest::read(solution)?);
-        let mut kinds = Vec::new();
-        if let Some(root) = inputs.tests {
-            kinds.push("integration");
-            reference.retain(|path, _| !path.starts_with("tests/"));
-            reference.extend(tests_folder::read(root, pair)?);
-            reference_manifest.table.remove("test");
-            // Tests that were written for the starter import it by that name.
-            let own_name = format!("{}::", solution.package.name.replace('-', "_"));
-            if !reference
-                .values()
-                .any(|bytes| String::from_utf8_lossy(bytes).contains(&own_name))
-            {
-                reference_manifest.rename(&starter.package.name);
+        let (mut template, mut reference) = read_pair(pair)?;
+
+        let test_kinds = match inputs.tests {
+            Some(tests_root) => replace_tests(&mut reference, tests_root, pair)?,
+            None => Vec::new(),
+        };
+        template.manifest.add_dev_dependencies(&reference.manifest);
+        let differences = Differences::find(solution, &template.files, &reference.files);
+
+        // `init` gives students the reference's tests, unless they are made secret.
+        for path in reference.files.keys() {
+            if path.starts_with("tests/") {
+                template.files.remove(path);
             }
         }
-        if let Some(tests) = &pair.tests {
-            kinds.extend(tests_folder::take_unit_tests(tests, &mut reference)?);
-            let manifest = Manifest::read(tests)?;
-            reference_manifest.add_dev_dependencies(&manifest);
-            let targets = manifest
-                .table
-                .get("test")
-                .map(|targets| ("test".to_owned(), targets.clone()));
-            reference_manifest.table.extend(targets);
-        }
-        template_manifest.add_dev_dependencies(&reference_manifest);
-        let differences = Differences::find(solution, &template, &reference);
-        // `init` gives students the reference's tests, unless they are made secret.
-        template.retain(|path, _| !(path.starts_with("tests/") && reference.contains_key(path)));
-        let lockfile = solution.workspace.join("Cargo.lock");
-        if lockfile.exists() && !solution.package.dependencies.is_empty() {
-            reference.insert("Cargo.lock".to_owned(), fs::read(lockfile)?);
-        }
-        let description = starter
-            .package
-            .description
-            .as_deref()
-            .and_then(|text| text.trim().lines().next());
+        add_lockfile(&mut reference)?;
+
+        let mut settings = Settings::guess(
+            solution,
+            &reference.files,
+            &template.files,
+            inputs.include_ignored,
+        );
+        settings.kinds = test_kinds;
+
+        let id = name.id.clone();
         let mut draft = Self {
+            name,
             label: starter.label().to_owned(),
-            settings: Settings::guess(solution, &reference, &template, inputs.include_ignored),
+            settings,
             copies: Files::new(),
             helpers: BTreeSet::new(),
-            unused_tests: Vec::from_iter(
-                template.keys().filter(|path| is_test_file(path)).cloned(),
-            ),
-            shows_unit_tests: template
-                .iter()
-                .any(|(path, bytes)| has_unit_tests(path, bytes)),
+            unused_tests: test_files(&template.files),
+            shows_unit_tests: has_unit_tests(&template.files),
             differences,
             unsolved: Vec::new(),
-            title: starter
-                .label()
-                .rsplit('/')
-                .next()
-                .unwrap_or_default()
-                .to_owned(),
-            summary: description.unwrap_or("Make the tests pass").to_owned(),
+            title: title(starter).to_owned(),
+            summary: summary(starter).to_owned(),
             entry: entry(solution)?,
-            name,
         };
-        draft.settings.kinds = kinds;
-        let id = draft.name.id.clone();
-        draft.copy(
-            &format!("templates/{id}"),
-            starter,
-            template,
-            template_manifest,
-            helpers,
-        )?;
-        draft.copy(
-            &format!("reference/{id}"),
-            solution,
-            reference,
-            reference_manifest,
-            helpers,
-        )?;
+        draft.add_crate(&format!("templates/{id}"), template, helpers)?;
+        draft.add_crate(&format!("reference/{id}"), reference, helpers)?;
         Ok(draft)
     }
 
-    /// Adds a crate as `folder` of the course, and then the helpers that it depends on.
-    fn copy(
+    /// Adds a crate as `folder` of the course, with the helpers that it depends on.
+    fn add_crate(
         &mut self,
         folder: &str,
-        source: &Crate,
-        mut files: Files,
-        manifest: Manifest,
+        copy: CrateCopy<'_>,
         helpers: &mut Helpers,
     ) -> Result<(), AdoptError> {
-        let text = manifest.render(|path| {
-            let missing = |_| {
-                AdoptError::Input(format!(
-                    "its dependency `{}` does not exist",
-                    path.display()
-                ))
-            };
-            let dir = path.canonicalize().map_err(missing)?;
-            if dir == source.dir {
-                return Ok(".".to_owned());
-            }
-            let (helper, name) = helpers.resolve(&dir)?;
-            if helpers.is_unsolved(&dir) {
-                self.unsolved.push(name.clone());
-            }
-            if self.helpers.insert(name.clone()) {
-                // The tests of a helper are never built.
-                let mut manifest = Manifest::read(&helper)?;
-                manifest.table.remove("dev-dependencies");
-                self.copy(
-                    &format!("crates/{name}"),
-                    &helper,
-                    helper.files()?,
-                    manifest,
-                    helpers,
-                )?;
-            }
-            Ok(format!("../../crates/{name}"))
-        })?;
-        files.insert("Cargo.toml".to_owned(), text);
-        self.copies.extend(
-            files
-                .into_iter()
-                .map(|(path, bytes)| (format!("{folder}/{path}"), bytes)),
-        );
+        let CrateCopy {
+            source,
+            mut files,
+            manifest,
+        } = copy;
+        let manifest_text = manifest.render(|path| self.add_dependency(path, source, helpers))?;
+        files.insert("Cargo.toml".to_owned(), manifest_text);
+
+        for (path, bytes) in files {
+            self.copies.insert(format!("{folder}/{path}"), bytes);
+        }
         Ok(())
+    }
+
+    /// Adds the crate at `path`, which `user` depends on, to `crates/` unless it is there already.
+    /// Returns the path by which the copy of `user` reaches it.
+    fn add_dependency(
+        &mut self,
+        path: &Path,
+        user: &Crate,
+        helpers: &mut Helpers,
+    ) -> Result<String, AdoptError> {
+        let Ok(dir) = path.canonicalize() else {
+            let problem = format!("its dependency `{}` does not exist", path.display());
+            return Err(AdoptError::Input(problem));
+        };
+        if dir == user.dir {
+            return Ok(".".to_owned());
+        }
+
+        let (helper, name) = helpers.resolve(&dir)?;
+        if helpers.is_unsolved(&dir) {
+            self.unsolved.push(name.clone());
+        }
+
+        let is_new = self.helpers.insert(name.clone());
+        if is_new {
+            // The tests of a helper are never built.
+            let mut manifest = Manifest::read(&helper)?;
+            manifest.table.remove("dev-dependencies");
+            let copy = CrateCopy {
+                source: &helper,
+                files: helper.files()?,
+                manifest,
+            };
+            self.add_crate(&format!("crates/{name}"), copy, helpers)?;
+        }
+        Ok(format!("../../crates/{name}"))
     }
 
     /// Returns all its files, by path in the course.
     pub fn files(&self) -> Files {
         let id = &self.name.id;
-        let folder = self.name.folder.as_deref().map(|folder| ("folder", folder));
-        let keys = [
-            ("id", id.as_str()),
+        let generated = [
+            (
+                format!("exercises/{id}/exercise.toml"),
+                self.exercise_toml(),
+            ),
+            (format!("exercises/{id}/statement.md"), self.statement()),
+            (format!("rubrics/{id}.toml"), self.rubric()),
+        ];
+
+        let mut files = self.copies.clone();
+        for (path, text) in generated {
+            files.insert(path, text.into_bytes());
+        }
+        files
+    }
+
+    fn exercise_toml(&self) -> String {
+        let mut keys = vec![
+            ("id", self.name.id.as_str()),
             ("title", &self.title),
             ("summary", &self.summary),
             ("entry", &self.entry),
         ];
-        let lines = keys
-            .into_iter()
-            .chain(folder)
-            .map(|(key, text)| format!("{key} = {}\n", Value::from(text)));
-        let exercise = format!(
-            "# `moulinette schema exercise` describes every key.\n{}{}",
-            lines.collect::<String>(),
-            self.settings.to_toml()
-        );
-        let mut rubric = skeleton::rubric(id);
+        if let Some(folder) = &self.name.folder {
+            keys.push(("folder", folder));
+        }
+
+        let mut text = "# `moulinette schema exercise` describes every key.\n".to_owned();
+        for (key, value) in keys {
+            text += &format!("{key} = {}\n", Value::from(value));
+        }
+        text + &self.settings.to_toml()
+    }
+
+    fn rubric(&self) -> String {
+        let mut rubric = skeleton::rubric(&self.name.id);
         if self.settings.waives_policy {
             rubric += "\n# The solution itself would lose these points.\n[penalties]\npolicy = { each = 0, cap = 0 }\n";
         }
-        let written = [
-            (format!("exercises/{id}/exercise.toml"), exercise),
-            (format!("exercises/{id}/statement.md"), self.statement()),
-            (format!("rubrics/{id}.toml"), rubric),
-        ];
-        let mut files = self.copies.clone();
-        files.extend(written.map(|(path, text)| (path, text.into_bytes())));
-        files
+        rubric
     }
 
     /// Returns the starter's README, or a short text, followed by the table of points.
     fn statement(&self) -> String {
-        let readme = format!("templates/{}/README.md", self.name.id);
-        let text = match self
+        let readme_path = format!("templates/{}/README.md", self.name.id);
+        let readme = self
             .copies
             .iter()
-            .find(|(path, _)| path.eq_ignore_ascii_case(&readme))
-        {
+            .find(|(path, _)| path.eq_ignore_ascii_case(&readme_path));
+
+        let text = match readme {
             // The space keeps such a line from being read as a placeholder.
             Some((_, bytes)) => String::from_utf8_lossy(bytes).replace("\n{{", "\n {{"),
             None => format!(
@@ -244,36 +242,125 @@ impl Draft {
     }
 }
 
-fn is_test_file(path: &str) -> bool {
-    path.starts_with("tests/") && path.ends_with(".rs")
+/// Reads the starter and the solution of `pair`.
+fn read_pair(pair: &Pair) -> Result<(CrateCopy<'_>, CrateCopy<'_>), AdoptError> {
+    let starter_files = pair.starter.files()?;
+    let solution_files = pair.solution.files()?;
+
+    let starter = CrateCopy {
+        source: &pair.starter,
+        files: starter_files,
+        manifest: Manifest::read(&pair.starter)?,
+    };
+    let solution = CrateCopy {
+        source: &pair.solution,
+        files: solution_files,
+        manifest: Manifest::read(&pair.solution)?,
+    };
+    Ok((starter, solution))
 }
 
-fn has_unit_tests(path: &str, bytes: &[u8]) -> bool {
-    let text = String::from_utf8_lossy(bytes);
-    path.starts_with("src/") && (text.contains("test]") || text.contains("cfg(test)"))
+/// Gives `reference` the tests that the folder of `--tests` has for `pair`, in place of its own.
+/// Returns the kinds of tests to grade, as `[tests]` names them.
+fn replace_tests(
+    reference: &mut CrateCopy<'_>,
+    tests_root: &Path,
+    pair: &Pair,
+) -> Result<Vec<&'static str>, AdoptError> {
+    let mut kinds = vec!["integration"];
+    reference
+        .files
+        .retain(|path, _| !path.starts_with("tests/"));
+    reference
+        .files
+        .extend(tests_folder::read(tests_root, pair)?);
+    reference.manifest.table.remove("test");
+
+    // Tests that were written for the starter import it by that name.
+    let solution_prefix = format!("{}::", pair.solution.import_name());
+    let needs_own_name = reference
+        .files
+        .values()
+        .any(|bytes| String::from_utf8_lossy(bytes).contains(&solution_prefix));
+    if !needs_own_name {
+        reference.manifest.rename(&pair.starter.package.name);
+    }
+
+    // Tests in a crate also bring unit tests, dev-dependencies and `[[test]]` targets.
+    if let Some(tests_crate) = &pair.tests {
+        kinds.extend(tests_folder::take_unit_tests(
+            tests_crate,
+            &mut reference.files,
+        )?);
+        let tests_manifest = Manifest::read(tests_crate)?;
+        reference.manifest.add_dev_dependencies(&tests_manifest);
+        if let Some(targets) = tests_manifest.table.get("test") {
+            reference
+                .manifest
+                .table
+                .insert("test".to_owned(), targets.clone());
+        }
+    }
+    Ok(kinds)
 }
 
-/// Returns the root file of the library, or else of the first program.
-fn entry(of: &Crate) -> Result<String, AdoptError> {
-    if of
-        .package
-        .targets
-        .iter()
-        .any(|target| target.is_proc_macro())
-    {
-        return Err(AdoptError::Input(
-            "it is a procedural macro, which would run inside the compiler".to_owned(),
-        ));
+/// Gives a crate with dependencies the lockfile of its workspace, if there is one.
+fn add_lockfile(copy: &mut CrateCopy<'_>) -> Result<(), AdoptError> {
+    let lockfile = copy.source.workspace.join("Cargo.lock");
+    if lockfile.exists() && !copy.source.package.dependencies.is_empty() {
+        copy.files
+            .insert("Cargo.lock".to_owned(), fs::read(lockfile)?);
     }
-    let entry = of.roots().next();
-    let entry = entry.ok_or_else(|| {
-        AdoptError::Input("it has neither a Rust library nor a program".to_owned())
-    })?;
-    if entry.starts_with("src/") {
-        Ok(entry)
-    } else {
-        Err(AdoptError::Input(format!(
-            "its root file `{entry}` is not below `src/`; move it there"
-        )))
+    Ok(())
+}
+
+/// Returns the paths of the Rust files in `tests/`.
+fn test_files(files: &Files) -> Vec<String> {
+    files
+        .keys()
+        .filter(|path| path.starts_with("tests/") && path.ends_with(".rs"))
+        .cloned()
+        .collect()
+}
+
+/// Returns whether a file in `src/` seems to have a unit test.
+fn has_unit_tests(files: &Files) -> bool {
+    files.iter().any(|(path, bytes)| {
+        let text = String::from_utf8_lossy(bytes);
+        path.starts_with("src/") && (text.contains("test]") || text.contains("cfg(test)"))
+    })
+}
+
+/// Returns the name of the starter's folder, or else of its package.
+fn title(starter: &Crate) -> &str {
+    starter.label().rsplit('/').next().unwrap_or_default()
+}
+
+/// Returns the first line of the starter's description, or a general one.
+fn summary(starter: &Crate) -> &str {
+    let description = starter.package.description.as_deref().unwrap_or_default();
+    description
+        .trim()
+        .lines()
+        .next()
+        .unwrap_or("Make the tests pass")
+}
+
+/// Returns the root file of the library, or else of the first program. Fails for a crate that
+/// cannot be graded.
+fn entry(solution: &Crate) -> Result<String, AdoptError> {
+    if solution.package.targets.iter().any(Target::is_proc_macro) {
+        let problem = "it is a procedural macro, which would run inside the compiler";
+        return Err(AdoptError::Input(problem.to_owned()));
     }
+
+    let Some(entry) = solution.roots().into_iter().next() else {
+        let problem = "it has neither a Rust library nor a program";
+        return Err(AdoptError::Input(problem.to_owned()));
+    };
+    if !entry.starts_with("src/") {
+        let problem = format!("its root file `{entry}` is not below `src/`; move it there");
+        return Err(AdoptError::Input(problem));
+    }
+    Ok(entry)
 }

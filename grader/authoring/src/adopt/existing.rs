@@ -34,44 +34,58 @@ impl<'a> Existing<'a> {
 
     /// Refuses a draft with the ID or the folder of an exercise, or with another version of a helper.
     pub fn admit(&self, draft: Draft) -> Result<Draft, AdoptError> {
-        match self.root.and_then(|root| self.find_conflict(root, &draft)) {
-            Some(reason) => Err(AdoptError::Input(reason)),
-            None => Ok(draft),
+        let Some(root) = self.root else {
+            return Ok(draft);
+        };
+
+        self.check_name(&draft)?;
+        for helper in &draft.helpers {
+            check_helper(root, helper, &draft)?;
         }
+        Ok(draft)
     }
 
-    fn find_conflict(&self, root: &Path, draft: &Draft) -> Option<String> {
+    /// Fails if an exercise has the draft's ID, or if work in the draft's folder would be taken for
+    /// work on that exercise.
+    fn check_name(&self, draft: &Draft) -> Result<(), AdoptError> {
         for (id, exercise) in &self.exercises {
             if id.crate_name() == draft.name.id.crate_name() {
-                return Some(format!(
+                return Err(AdoptError::Input(format!(
                     "the course already has an exercise `{id}`, which stays as it is; to add another, rename its package"
-                ));
+                )));
             }
+
             let folder = exercise.folder.as_deref().unwrap_or(id.as_str());
             if Path::new(&draft.label).ends_with(folder) {
-                return Some(format!(
+                return Err(AdoptError::Input(format!(
                     "work in `{folder}` is graded as the course's `{id}`; if this is another exercise, rename its \
                      folder, or write a longer `folder` in exercises/{id}/exercise.toml"
-                ));
+                )));
             }
         }
-        let mut present = draft
-            .helpers
-            .iter()
-            .filter(|name| root.join("crates").join(name).exists());
-        present.find_map(|name| {
-            let prefix = format!("crates/{name}/");
-            let mut files = draft.copies.iter().filter(|(path, _)| path.starts_with(&prefix));
-            let (path, _) = files.find(|(path, bytes)| !has_file(root, path, bytes))?;
-            Some(format!(
+        Ok(())
+    }
+}
+
+/// Fails if the course at `root` has a helper crate `name` that differs from the draft's copy.
+fn check_helper(root: &Path, name: &str, draft: &Draft) -> Result<(), AdoptError> {
+    if !root.join("crates").join(name).exists() {
+        return Ok(());
+    }
+
+    let prefix = format!("crates/{name}/");
+    for (path, bytes) in &draft.copies {
+        if path.starts_with(&prefix) && !has_file(root, path, bytes) {
+            return Err(AdoptError::Input(format!(
                 "its crate `{name}` differs from the course's in `{path}`; rename the crate, or update the course's \
                  copy, which earlier exercises use too"
-            ))
-        })
+            )));
+        }
     }
+    Ok(())
 }
 
 /// Returns whether `root` has a file with exactly these contents.
 pub fn has_file(root: &Path, path: &str, bytes: &[u8]) -> bool {
-    fs_err::read(root.join(path)).is_ok_and(|found| found == bytes)
+    fs_err::read(root.join(path)).is_ok_and(|contents| contents == bytes)
 }

@@ -1,6 +1,13 @@
 //! Derives distinct exercise IDs from the names of packages and folders.
+//!
+//! | Package | Folder | ID | Reason |
+//! |---|---|---|---|
+//! | `queue` | `part1/03_queue` | `queue` | No other starter has this package |
+//! | `store` | `week 1/lab` | `week-1-lab` | Others have this package, and a folder `lab` too |
+//! | `store` | `2/lab` | `ex-2-lab` | `2-lab` is not a valid ID |
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use super::crates::Pair;
 use moulinette_model::ids::{ExerciseId, MAX_EXERCISE_CHARS};
@@ -13,65 +20,111 @@ pub(super) struct Name {
     pub folder: Option<String>,
 }
 
+/// The names that a starter already has.
+#[derive(Clone, Copy)]
+struct Starter<'a> {
+    package: &'a str,
+    /// Its path below `--starters`. Empty if it is that folder.
+    folder: &'a str,
+}
+
 /// Names each pair after its starter.
 pub(super) fn assign(pairs: &[Pair]) -> Vec<Name> {
-    let starters = pairs.iter().map(|pair| {
-        (
-            pair.starter.package.name.as_str(),
-            pair.starter.folder.as_str(),
-        )
-    });
-    names(&starters.collect::<Vec<_>>())
-}
-
-/// Uses the package name if it is unique and a valid ID, and otherwise the folder.
-fn names(starters: &[(&str, &str)]) -> Vec<Name> {
-    let mut taken = BTreeSet::new();
-    let name = |&(package, folder): &(&str, &str)| {
-        let tails = folder.rmatch_indices('/').map(|(at, _)| &folder[at + 1..]);
-        let is_unique = |tail: &&str| {
-            let ends_so =
-                |(_, other): &&(&str, &str)| format!("/{other}").ends_with(&format!("/{tail}"));
-            starters.iter().filter(ends_so).count() == 1
-        };
-        let tail = tails.into_iter().find(is_unique).unwrap_or(folder);
-        let has_own_package = starters
-            .iter()
-            .filter(|(other, _)| *other == package)
-            .count()
-            == 1;
-        let is_respelled = tail.replace('-', "_") == package.replace('-', "_");
-        let stem = slug(if has_own_package && !is_respelled || tail.is_empty() {
-            package
-        } else {
-            tail
+    let mut starters = Vec::new();
+    for Pair { starter, .. } in pairs {
+        starters.push(Starter {
+            package: &starter.package.name,
+            folder: &starter.folder,
         });
-        let plain = [stem.clone(), slug(tail), format!("ex-{stem}")];
-        // Only the end is kept, because paths differ there.
-        let short = &stem[stem
-            .len()
-            .saturating_sub(MAX_EXERCISE_CHARS - "ex--9999".len())..];
-        let numbered = (1..).map(|number| format!("ex-{short}-{number}"));
-        let mut ids = plain
-            .into_iter()
-            .chain(numbered)
-            .filter_map(|text| text.parse::<ExerciseId>().ok());
-        let id = ids
-            .find(|id| taken.insert(id.crate_name()))
-            .expect("the numbers do not end");
-        let folder = (!tail.is_empty() && tail != id.as_str()).then(|| tail.to_owned());
-        Name { id, folder }
-    };
-    starters.iter().map(name).collect()
+    }
+    names(&starters)
 }
 
+/// Names each of the `starters`: after its package if that is unique and a valid ID, and otherwise
+/// after its folder.
+fn names(starters: &[Starter<'_>]) -> Vec<Name> {
+    let mut taken = BTreeSet::new();
+    let mut names = Vec::new();
+    for starter in starters {
+        let tail = unique_tail(starter.folder, starters);
+        let id = free_id(
+            preferred_name(starter.package, tail, starters),
+            tail,
+            &taken,
+        );
+        taken.insert(id.crate_name());
+
+        let needs_folder = !tail.is_empty() && tail != id.as_str();
+        let folder = needs_folder.then(|| tail.to_owned());
+        names.push(Name { id, folder });
+    }
+    names
+}
+
+/// Returns the shortest end of the path `folder` that the folder of no other starter ends with:
+/// `week1/lab` for `2024/week1/lab` if there is also a `2024/week2/lab`.
+fn unique_tail<'f>(folder: &'f str, starters: &[Starter<'_>]) -> &'f str {
+    for (slash, _) in folder.rmatch_indices('/') {
+        let tail = &folder[slash + 1..];
+        let owners = starters
+            .iter()
+            .filter(|starter| Path::new(starter.folder).ends_with(tail))
+            .count();
+        if owners == 1 {
+            return tail;
+        }
+    }
+    folder
+}
+
+/// Chooses between the name of a starter's `package` and the unique `tail` of its folder. The folder
+/// wins if several starters have that package, or if the two differ only in `-` and `_`.
+fn preferred_name<'n>(package: &'n str, tail: &'n str, starters: &[Starter<'_>]) -> &'n str {
+    if tail.is_empty() {
+        return package;
+    }
+
+    let owners = starters
+        .iter()
+        .filter(|starter| starter.package == package)
+        .count();
+    let is_same_name = tail.replace('-', "_") == package.replace('-', "_");
+    if owners > 1 || is_same_name {
+        tail
+    } else {
+        package
+    }
+}
+
+/// Returns the first valid ID whose crate name is not `taken`, out of `PREFERRED`, `TAIL`,
+/// `ex-PREFERRED`, `ex-PREFERRED-1`, `ex-PREFERRED-2` and so on.
+fn free_id(preferred: &str, tail: &str, taken: &BTreeSet<String>) -> ExerciseId {
+    let stem = slug(preferred);
+    let plain = [stem.clone(), slug(tail), format!("ex-{stem}")];
+
+    // Only the end of a long stem is kept, because paths differ there.
+    let max_stem_length = MAX_EXERCISE_CHARS - "ex--9999".len();
+    let short_stem = &stem[stem.len().saturating_sub(max_stem_length)..];
+    let numbered = (1..).map(|number| format!("ex-{short_stem}-{number}"));
+
+    for candidate in plain.into_iter().chain(numbered) {
+        if let Ok(id) = candidate.parse::<ExerciseId>()
+            && !taken.contains(&id.crate_name())
+        {
+            return id;
+        }
+    }
+    unreachable!("the numbers do not end")
+}
+
+/// Joins the words of `text` with hyphens, in ASCII: `Zurich-lab_1` for `Zürich/lab_1`.
 fn slug(text: &str) -> String {
     let ascii = deunicode::deunicode(text);
-    let words = ascii.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-    words
+    let words: Vec<&str> = ascii
+        .split(|c: char| !c.is_ascii_alphanumeric() && c != '_')
         .filter(|word| !word.is_empty())
-        .collect::<Vec<_>>()
-        .join("-")
+        .collect();
+    words.join("-")
 }
 
 #[cfg(test)]
@@ -94,7 +147,10 @@ mod tests {
             (("a_b", "a_b"), "ex-a_b", Some("a_b")),
             ((&long, ""), &format!("ex-{}-1", &long[..32]), None),
         ];
-        let names = names(&cases.map(|(starter, ..)| starter));
+        let starters = cases.map(|((package, folder), ..)| Starter { package, folder });
+
+        let names = names(&starters);
+
         for (name, (_, id, folder)) in names.iter().zip(cases) {
             assert_eq!((name.id.as_str(), name.folder.as_deref()), (id, folder));
         }

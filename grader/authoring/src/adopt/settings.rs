@@ -4,21 +4,46 @@
 
 use std::collections::BTreeSet;
 
+use cargo_metadata::Target;
 use toml::{Table, Value};
 
 use super::Files;
 use super::crates::Crate;
 use moulinette_model::exercise::{Module, ProcessLimits};
 use moulinette_model::run_results::{CheckRecord, RunResults};
-use moulinette_model::verdict::{FindingKind, Resource, Verdict};
+use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 use moulinette_submission::policy::rules;
 
-/// The usual and the highest limit on the CPU time of a test, in milliseconds.
-const CPU_MS: [u64; 2] = [10_000, 60_000];
+/// The usual limit on the CPU time of a test, in milliseconds.
+const USUAL_CPU_MS: u64 = 10_000;
+/// The limit for a solution that is too slow for the usual one.
+const RAISED_CPU_MS: u64 = 60_000;
 /// The usual limit is kept if a solution this many times slower would meet it.
 const CPU_MARGIN: f64 = 10.0;
-/// The limit for a solution that starts threads or processes, and for one that exceeds it.
-const THREADS: [u64; 2] = [64, 2048];
+/// The limit for a solution that starts threads or processes.
+const USUAL_THREADS: u64 = 64;
+/// The limit for a solution that exceeds the usual one.
+const RAISED_THREADS: u64 = 2048;
+/// The limit for a solution that runs out of memory, in MiB.
+const RAISED_MEMORY_MIB: u64 = 4096;
+/// The limit for a solution that prints too much, in KiB.
+const RAISED_OUTPUT_KIB: u64 = 16_384;
+
+/// Code with one of these starts threads.
+const THREAD_SIGNS: &[&str] = &[
+    "thread::spawn",
+    "thread::scope",
+    "thread::Builder",
+    "spawn_blocking",
+    "multi_thread",
+    "rayon::",
+];
+/// Code with one of these listens on a socket.
+const SERVER_SIGNS: &[&str] = &["TcpListener", "UdpSocket"];
+/// Code with one of these may use the loopback interface.
+const LOOPBACK_SIGNS: &[&str] = &["127.0.0.1", "localhost", "LOCALHOST", "[::1]", "TcpStream"];
+/// Tests with one of these run the crate's own program.
+const OWN_PROGRAM_SIGNS: &[&str] = &["CARGO_BIN_EXE_", "cargo_bin"];
 
 /// The keys of exercise.toml that are off by default.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -27,64 +52,64 @@ pub(super) struct Settings {
     pub waives_policy: bool,
     /// The kinds of tests to grade, unless that is all of them.
     pub kinds: Vec<&'static str>,
+    /// Whether tests with `#[ignore]` are graded.
     ignored: bool,
     allows: BTreeSet<&'static str>,
     network: bool,
+    /// Whether the solution has a build script.
     generated: bool,
+    /// The files and folders outside `tests/` that tests read.
     data: BTreeSet<String>,
     limits: ProcessLimits,
 }
 
+/// One key of exercise.toml.
+struct Key {
+    /// The name of its table. Empty at the top level.
+    table: &'static str,
+    name: String,
+    value: Value,
+}
+
+impl Key {
+    fn new(table: &'static str, name: &str, value: impl Into<Value>) -> Self {
+        Self {
+            table,
+            name: name.to_owned(),
+            value: value.into(),
+        }
+    }
+}
+
 impl Settings {
-    /// Returns the settings that the sources of the `reference` clearly need.
+    /// Returns the settings that the sources of the `reference` clearly need. `ignored` tells
+    /// whether tests with `#[ignore]` are graded.
     pub fn guess(solution: &Crate, reference: &Files, template: &Files, ignored: bool) -> Self {
         let code = Code::of(reference);
         let mut settings = Self {
             ignored,
-            network: code.has(&["TcpListener", "UdpSocket"]),
-            generated: solution
-                .package
-                .targets
-                .iter()
-                .any(|target| target.is_custom_build()),
+            network: code.has_any(SERVER_SIGNS),
+            generated: solution.package.targets.iter().any(Target::is_custom_build),
+            data: guess_data(&code, reference, template),
             ..Self::default()
         };
-        settings.limits.cpu_ms = CPU_MS[0];
-        if code.has(&["CARGO_BIN_EXE_", "cargo_bin"]) {
+
+        settings.limits.cpu_ms = USUAL_CPU_MS;
+        if code.has_any(OWN_PROGRAM_SIGNS) {
             settings.allow("std::process");
         }
         // The number that run at once varies, so a trial cannot be relied on to reach the limit.
-        if code.has(&[
-            "thread::spawn",
-            "thread::scope",
-            "thread::Builder",
-            "spawn_blocking",
-            "multi_thread",
-            "rayon::",
-        ]) {
-            settings.limits.threads = THREADS[0];
-        }
-        // Students get the data, so a file that no code names stays private.
-        for (path, bytes) in reference {
-            let is_copied = path.starts_with("tests/") || template.get(path) == Some(bytes);
-            if !is_copied && !path.ends_with(".rs") && !path.starts_with("Cargo.") {
-                let ends = path
-                    .match_indices('/')
-                    .map(|(at, _)| at)
-                    .chain([path.len()]);
-                let mut parts = ends.map(|end| &path[..end]).filter(|part| *part != "src");
-                settings
-                    .data
-                    .extend(parts.find(|part| code.names(part)).map(str::to_owned));
-            }
+        if code.has_any(THREAD_SIGNS) {
+            settings.limits.threads = USUAL_THREADS;
         }
         settings
     }
 
+    /// Adds `name` to `allows`. Processes count towards the limit on threads.
     fn allow(&mut self, name: &'static str) {
         self.allows.insert(name);
         if name.ends_with("::process") {
-            self.limits.threads = self.limits.threads.max(THREADS[0]);
+            self.limits.threads = self.limits.threads.max(USUAL_THREADS);
         }
     }
 
@@ -94,26 +119,33 @@ impl Settings {
         else {
             return;
         };
-        for finding in findings
-            .iter()
-            .filter(|finding| finding.kind == FindingKind::Policy)
-        {
-            let mut modules = Module::NAMED.iter().map(|(name, _)| *name);
-            match modules.find(|name| finding.message.text.starts_with(&format!("`{name}"))) {
-                _ if finding.rule == rules::UNSAFE.id => self.allow("unsafe"),
-                Some(name) if name.ends_with("::net") => self.network = true,
-                Some(name) => self.allow(name),
-                None => self.waives_policy |= finding.rule != rules::INCLUSION.id,
+        for finding in findings {
+            if finding.kind == FindingKind::Policy {
+                self.allow_finding(finding);
             }
+        }
+    }
+
+    /// Switches on the setting that lifts a finding of the policy. If there is none, waives the
+    /// policy's penalty, except for file inclusion, which is refused and has no penalty.
+    fn allow_finding(&mut self, finding: &Finding) {
+        if finding.rule == rules::UNSAFE.id {
+            self.allow("unsafe");
+            return;
+        }
+
+        match restricted_module(finding) {
+            Some(module) if module.ends_with("::net") => self.network = true,
+            Some(module) => self.allow(module),
+            None if finding.rule == rules::INCLUSION.id => {}
+            None => self.waives_policy = true,
         }
     }
 
     /// Allows unsafe code if the compiler's `errors` object to it.
     pub fn allow_unsafe_for(&mut self, errors: &str) {
-        if errors.contains("unsafe-code")
-            || errors.contains("`unsafe`")
-            || errors.contains("unsafe code")
-        {
+        let signs = ["unsafe-code", "`unsafe`", "unsafe code"];
+        if signs.iter().any(|sign| errors.contains(sign)) {
             self.allow("unsafe");
         }
     }
@@ -123,139 +155,205 @@ impl Settings {
         let RunResults::Graded { checks, .. } = results else {
             return;
         };
-        let (before, code) = (self.clone(), Code::of(files));
-        for failure in checks.iter().filter(|check| !check.verdict.earns()) {
-            match failure.resource {
-                Some(Resource::Memory) => self.limits.memory_mib = 4096,
-                Some(Resource::Output) => self.limits.output_kib = 16_384,
-                Some(Resource::Processes) => self.raise_threads(&before),
-                // `EAGAIN`, from a thread or a process that could not be started.
-                _ if ["os error 11", "code: 11,"]
-                    .iter()
-                    .any(|text| failure.detail.contains(text)) =>
-                {
-                    self.raise_threads(&before);
-                }
-                _ if failure.verdict == Verdict::TimedOut => self.limits.cpu_ms = CPU_MS[1],
-                _ => {}
+
+        let before = self.clone();
+        for check in checks {
+            if !check.verdict.earns() {
+                self.raise_limit(check, &before.limits);
             }
         }
-        // Each permission weakens the sandbox, so it is tried only if nothing else is left.
-        if *self == before
-            && code.has(&["127.0.0.1", "localhost", "LOCALHOST", "[::1]", "TcpStream"])
-        {
-            self.network = true;
+        if *self != before {
+            return;
         }
-        if *self == before && code.has(&["Command::"]) {
+
+        // Each permission weakens the sandbox, so it is tried only if nothing else is left.
+        let code = Code::of(files);
+        if !self.network && code.has_any(LOOPBACK_SIGNS) {
+            self.network = true;
+        } else if code.has_any(&["Command::"]) {
             self.allow("std::process");
         }
     }
 
-    fn raise_threads(&mut self, before: &Self) {
-        self.limits.threads = THREADS[usize::from(before.limits.threads >= THREADS[0])];
+    /// Raises the limit that a `failure` ran into, if any. The test ran with the limits `tried`.
+    fn raise_limit(&mut self, failure: &CheckRecord, tried: &ProcessLimits) {
+        let more_threads = if tried.threads < USUAL_THREADS {
+            USUAL_THREADS
+        } else {
+            RAISED_THREADS
+        };
+        // `EAGAIN`, from a thread or a process that could not be started.
+        let could_not_spawn =
+            failure.detail.contains("os error 11") || failure.detail.contains("code: 11,");
+
+        match failure.resource {
+            Some(Resource::Memory) => self.limits.memory_mib = RAISED_MEMORY_MIB,
+            Some(Resource::Output) => self.limits.output_kib = RAISED_OUTPUT_KIB,
+            Some(Resource::Processes) => self.limits.threads = more_threads,
+            _ if could_not_spawn => self.limits.threads = more_threads,
+            _ if failure.verdict == Verdict::TimedOut => self.limits.cpu_ms = RAISED_CPU_MS,
+            _ => {}
+        }
     }
 
     /// Leaves room for solutions that are slower than the one that passed `checks`.
     pub fn add_margin(&mut self, checks: &[CheckRecord]) {
-        if checks
+        let is_near_limit = checks
             .iter()
-            .any(|check| check.cpu_ms * CPU_MARGIN > CPU_MS[0] as f64)
-        {
-            self.limits.cpu_ms = CPU_MS[1];
+            .any(|check| check.cpu_ms * CPU_MARGIN > USUAL_CPU_MS as f64);
+        if is_near_limit {
+            self.limits.cpu_ms = RAISED_CPU_MS;
         }
     }
 
-    /// Returns each key that is not at its default, after the name of its table.
-    fn keys(&self) -> Vec<(&'static str, String, Value)> {
-        let keys = [
-            (
-                "",
-                "allows",
-                !self.allows.is_empty(),
-                Vec::from_iter(self.allows.clone()).into(),
-            ),
-            ("", "network", self.network, "loopback".into()),
-            ("", "generated", self.generated, true.into()),
-            (
-                "tests",
-                "kinds",
-                !self.kinds.is_empty(),
-                self.kinds.clone().into(),
-            ),
-            ("tests", "ignored", self.ignored, true.into()),
-            (
-                "tests",
-                "data",
-                !self.data.is_empty(),
-                Vec::from_iter(self.data.clone()).into(),
-            ),
-        ];
-        let keys = keys.into_iter().filter(|(_, _, is_set, _)| *is_set);
-        let [own, default] = [self.limits, ProcessLimits::default()]
-            .map(|limits| Table::try_from(limits).unwrap_or_default());
-        let limits = own
-            .into_iter()
-            .filter(|(key, value)| default.get(key) != Some(value));
-        keys.map(|(table, key, _, value)| (table, key.to_owned(), value))
-            .chain(limits.map(|(key, value)| ("limits", key, value)))
-            .collect()
+    /// Returns the keys that are not at their defaults, table by table.
+    fn keys(&self) -> Vec<Key> {
+        let mut keys = Vec::new();
+        if !self.allows.is_empty() {
+            keys.push(Key::new("", "allows", Vec::from_iter(self.allows.clone())));
+        }
+        if self.network {
+            keys.push(Key::new("", "network", "loopback"));
+        }
+        if self.generated {
+            keys.push(Key::new("", "generated", true));
+        }
+
+        if !self.kinds.is_empty() {
+            keys.push(Key::new("tests", "kinds", self.kinds.clone()));
+        }
+        if self.ignored {
+            keys.push(Key::new("tests", "ignored", true));
+        }
+        if !self.data.is_empty() {
+            keys.push(Key::new("tests", "data", Vec::from_iter(self.data.clone())));
+        }
+
+        let default_limits = Table::try_from(ProcessLimits::default()).unwrap_or_default();
+        for (name, value) in Table::try_from(self.limits).unwrap_or_default() {
+            if default_limits.get(&name) != Some(&value) {
+                keys.push(Key::new("limits", &name, value));
+            }
+        }
+        keys
     }
 
     /// Returns the end of exercise.toml.
     pub fn to_toml(&self) -> String {
-        let (mut text, mut current) = (String::new(), "");
-        for (table, key, value) in self.keys() {
-            if table != current {
+        let mut text = String::new();
+        let mut current_table = "";
+        for Key { table, name, value } in self.keys() {
+            if table != current_table {
                 text += &format!("\n[{table}]\n");
-                current = table;
+                current_table = table;
             }
-            text += &format!("{key} = {value}\n");
+            text += &format!("{name} = {value}\n");
         }
         text
     }
 
-    /// Describes each setting that not every adopted exercise has.
+    /// Describes each setting that not every adopted exercise has, as in `limits.threads = 64`.
     pub fn describe(&self) -> Vec<String> {
-        let mut lines =
-            Vec::from_iter(self.waives_policy.then(|| "no `policy` penalty".to_owned()));
-        for (table, key, value) in self.keys() {
-            let dot = if table.is_empty() { "" } else { "." };
-            match (key.as_str(), &value) {
-                ("cpu_ms", _) if self.limits.cpu_ms == CPU_MS[0] => {}
-                ("ignored" | "kinds", _) => {}
-                ("allows", Value::Array(names)) => {
-                    lines.extend(names.iter().map(|name| format!("allows = [{name}]")))
+        let mut lines = Vec::new();
+        if self.waives_policy {
+            lines.push("no `policy` penalty".to_owned());
+        }
+
+        for Key { table, name, value } in self.keys() {
+            match name.as_str() {
+                "cpu_ms" if self.limits.cpu_ms == USUAL_CPU_MS => {}
+                // These follow from the options of the command.
+                "ignored" | "kinds" => {}
+                // The summary groups exercises by line, so each permission gets its own.
+                "allows" => {
+                    for allowed in &self.allows {
+                        lines.push(format!("allows = [{}]", Value::from(*allowed)));
+                    }
                 }
-                _ => lines.push(format!("{table}{dot}{key} = {value}")),
+                _ if table.is_empty() => lines.push(format!("{name} = {value}")),
+                _ => lines.push(format!("{table}.{name} = {value}")),
             }
         }
         lines
     }
 }
 
+/// Returns the restricted module, such as `std::process`, whose use `finding` reports.
+fn restricted_module(finding: &Finding) -> Option<&'static str> {
+    Module::NAMED
+        .iter()
+        .map(|(name, _)| *name)
+        .find(|name| finding.message.text.starts_with(&format!("`{name}")))
+}
+
+/// Returns the files and folders of the `reference` that its `code` seems to read, and that students
+/// would not get otherwise.
+fn guess_data(code: &Code, reference: &Files, template: &Files) -> BTreeSet<String> {
+    let mut data = BTreeSet::new();
+    for (path, bytes) in reference {
+        let reaches_students = path.starts_with("tests/") || template.get(path) == Some(bytes);
+        let is_source = path.ends_with(".rs") || path.starts_with("Cargo.");
+        if reaches_students || is_source {
+            continue;
+        }
+
+        // Students get the data, so a file that no code names stays private.
+        if let Some(named) = code.outermost_named(path) {
+            data.insert(named.to_owned());
+        }
+    }
+    data
+}
+
 /// The lines of Rust files, without those that are ordinary comments.
-struct Code(String);
+struct Code {
+    text: String,
+}
 
 impl Code {
     fn of(files: &Files) -> Self {
-        let rust = files.iter().filter(|(path, _)| path.ends_with(".rs"));
-        let texts: Vec<_> = rust
-            .map(|(_, bytes)| String::from_utf8_lossy(bytes))
-            .collect();
-        let lines = texts.iter().flat_map(|text| text.lines());
-        Self(Vec::from_iter(lines.filter(|line| !line.trim_start().starts_with("// "))).join("\n"))
+        let mut text = String::new();
+        for (path, bytes) in files {
+            if !path.ends_with(".rs") {
+                continue;
+            }
+            for line in String::from_utf8_lossy(bytes).lines() {
+                if !line.trim_start().starts_with("// ") {
+                    text += line;
+                    text += "\n";
+                }
+            }
+        }
+        Self { text }
     }
 
-    fn has(&self, texts: &[&str]) -> bool {
-        texts.iter().any(|text| self.0.contains(text))
+    fn has_any(&self, signs: &[&str]) -> bool {
+        signs.iter().any(|sign| self.text.contains(sign))
+    }
+
+    /// Returns the outermost folder of `path` that the code names, or else the file if it names
+    /// that. For `inputs/day1/a.txt` and the string `"day1/"`, the result is `inputs/day1`. The
+    /// folder `src` never counts.
+    fn outermost_named<'p>(&self, path: &'p str) -> Option<&'p str> {
+        let mut candidates = Vec::new();
+        for (slash, _) in path.match_indices('/') {
+            candidates.push(&path[..slash]);
+        }
+        candidates.push(path);
+
+        candidates
+            .into_iter()
+            .find(|candidate| *candidate != "src" && self.names(candidate))
     }
 
     /// Returns whether the last name of `path` seems to be part of a path in a string.
     fn names(&self, path: &str) -> bool {
+        const BOUNDARIES: [char; 2] = ['"', '/'];
         let name = path.rsplit('/').next().unwrap_or(path);
-        let is_whole = |at: usize| {
-            self.0[..at].ends_with(['"', '/']) && self.0[at + name.len()..].starts_with(['"', '/'])
-        };
-        self.0.match_indices(name).any(|(at, _)| is_whole(at))
+        self.text.match_indices(name).any(|(start, _)| {
+            let before = &self.text[..start];
+            let after = &self.text[start + name.len()..];
+            before.ends_with(BOUNDARIES) && after.starts_with(BOUNDARIES)
+        })
     }
 }

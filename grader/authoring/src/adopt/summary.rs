@@ -7,16 +7,27 @@ use super::draft::Draft;
 use super::trial::Counts;
 use moulinette_model::ids::ExerciseId;
 
+/// Separates the lines about one crate.
+const NEXT_LINE: &str = "\n    ";
+
 /// The crates that were found, the settings that they need, and the reasons for leaving some out.
 #[derive(Debug, Default)]
 pub struct Summary {
-    /// The numbers of starter crates and of solution crates.
-    pub(super) found: (usize, usize),
+    /// The number of crates that were found among the starters.
+    pub(super) starter_crates: usize,
+    /// The number of crates that were found among the solutions.
+    pub(super) solution_crates: usize,
+    /// The description of each adopted exercise.
     adopted: BTreeMap<ExerciseId, String>,
+    /// The number of graded tests in all exercises.
     tests: usize,
+    /// The number of tests with `#[ignore]` that are not graded.
     ignored: usize,
+    /// The folders in `crates/`.
     helpers: BTreeSet<String>,
+    /// The exercises that need each setting, by its description.
     settings: BTreeMap<String, BTreeSet<String>>,
+    /// The reason for each crate that was left out, by its label.
     left_out: BTreeMap<String, String>,
 }
 
@@ -35,45 +46,13 @@ impl Summary {
         self.left_out.entry(label.to_owned()).or_insert(reason);
     }
 
+    /// Records an exercise that has passed its trial.
     pub(super) fn add(&mut self, draft: &Draft, counts: Counts) {
         let id = &draft.name.id;
-        let mut line = match counts.tests {
-            0 => "only has to compile".to_owned(),
-            tests => count(tests, "test"),
-        };
-        if counts.ignored > 0 {
-            line += &format!(" (and {} ignored)", counts.ignored);
-        }
-        line += &match counts.starter_passes {
-            Some(passes) if counts.tests > 0 => format!("; the starter passes {passes}"),
-            _ => "; the starter does not compile".to_owned(),
-        };
-        if draft.label != id.as_str() {
-            line += &format!("; from `{}`", draft.label);
-        }
-        for path in &draft.unused_tests {
-            line += &format!("\n    `{path}` is not graded, because only the starter has it");
-        }
-        if let Some(unlisted) = &counts.unlisted {
-            line += &format!("\n    {unlisted}");
-        }
-        if counts.unit_tests > 0 && !draft.shows_unit_tests {
-            let tests = count(counts.unit_tests, "unit test");
-            line += &format!(
-                "\n    the starter lacks the solution's {tests}; if students cannot know what is tested, \
-                 set `kinds` under `[tests]` in exercise.toml"
-            );
-        } else if counts.unit_tests > 0 && !draft.differences.unknown_items.is_empty() {
-            let names = draft.differences.unknown_items.join("`, `");
-            line += &format!(
-                "\n    the solution's unit tests use `{names}`, which the starter never mentions; \
-                 correct work fails them until you change the tests or the statement"
-            );
-        }
-        if draft.differences.changes_tests && !draft.differences.changes_code {
-            line += "\n    the starter already has the solution's code, and work inside tests is not graded";
-        }
-        self.adopted.insert(id.clone(), line);
+        let mut lines = vec![headline(draft, &counts)];
+        lines.extend(warnings(draft, &counts));
+        self.adopted.insert(id.clone(), lines.join(NEXT_LINE));
+
         self.tests += counts.tests;
         self.ignored += counts.ignored;
         self.helpers.extend(draft.helpers.iter().cloned());
@@ -84,26 +63,15 @@ impl Summary {
                 .insert(id.to_string());
         }
     }
-}
 
-impl fmt::Display for Summary {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let list =
-            |names: &BTreeSet<String>| Vec::from_iter(names.iter().map(String::as_str)).join(", ");
-        let (starters, solutions) = (
-            count(self.found.0, "starter crate"),
-            count(self.found.1, "solution crate"),
-        );
-        writeln!(f, "found {starters} and {solutions}")?;
-        writeln!(
-            f,
-            "adopted {} with {}",
-            count(self.adopted.len(), "exercise"),
-            count(self.tests, "test")
-        )?;
-        for (id, line) in &self.adopted {
-            writeln!(f, "  {id}: {line}")?;
+    /// Writes the exercises, the crates that they use, and the tests that are not graded.
+    fn write_adopted(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let exercises = count(self.adopted.len(), "exercise");
+        writeln!(f, "adopted {exercises} with {}", count(self.tests, "test"))?;
+        for (id, description) in &self.adopted {
+            writeln!(f, "  {id}: {description}")?;
         }
+
         if !self.helpers.is_empty() {
             writeln!(
                 f,
@@ -118,6 +86,10 @@ impl fmt::Display for Summary {
                 count(self.ignored, "test")
             )?;
         }
+        Ok(())
+    }
+
+    fn write_settings(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.settings.is_empty() {
             writeln!(
                 f,
@@ -129,15 +101,97 @@ impl fmt::Display for Summary {
         for (setting, ids) in &self.settings {
             writeln!(f, "  {setting}: {}", list(ids))?;
         }
+        Ok(())
+    }
+
+    fn write_left_out(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "left out {}", count(self.left_out.len(), "crate"))?;
         for (label, reason) in &self.left_out {
-            let lines = reason.lines().filter(|line| !line.trim().is_empty());
-            writeln!(f, "  {label}: {}", Vec::from_iter(lines).join("\n    "))?;
+            let lines: Vec<&str> = reason
+                .lines()
+                .filter(|line| !line.trim().is_empty())
+                .collect();
+            writeln!(f, "  {label}: {}", lines.join(NEXT_LINE))?;
         }
         Ok(())
     }
 }
 
+impl fmt::Display for Summary {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let starters = count(self.starter_crates, "starter crate");
+        let solutions = count(self.solution_crates, "solution crate");
+        writeln!(f, "found {starters} and {solutions}")?;
+
+        self.write_adopted(f)?;
+        self.write_settings(f)?;
+        self.write_left_out(f)
+    }
+}
+
+/// Returns the first line about an exercise, such as `5 tests (and 1 ignored); the starter passes 2`.
+fn headline(draft: &Draft, counts: &Counts) -> String {
+    let mut line = match counts.tests {
+        0 => "only has to compile".to_owned(),
+        tests => count(tests, "test"),
+    };
+    if counts.ignored > 0 {
+        line += &format!(" (and {} ignored)", counts.ignored);
+    }
+
+    match counts.starter_passes {
+        Some(passes) if counts.tests > 0 => line += &format!("; the starter passes {passes}"),
+        _ => line += "; the starter does not compile",
+    }
+    if draft.label != draft.name.id.as_str() {
+        line += &format!("; from `{}`", draft.label);
+    }
+    line
+}
+
+/// Returns a line for each way in which the exercise may not be graded as its author expects.
+fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
+    let differences = &draft.differences;
+
+    let mut warnings = Vec::new();
+    for path in &draft.unused_tests {
+        warnings.push(format!(
+            "`{path}` is not graded, because only the starter has it"
+        ));
+    }
+    if let Some(unlisted) = &counts.unlisted {
+        warnings.push(unlisted.clone());
+    }
+
+    let grades_unit_tests = counts.unit_tests > 0;
+    if grades_unit_tests && !draft.shows_unit_tests {
+        let tests = count(counts.unit_tests, "unit test");
+        warnings.push(format!(
+            "the starter lacks the solution's {tests}; if students cannot know what is tested, \
+             set `kinds` under `[tests]` in exercise.toml"
+        ));
+    } else if grades_unit_tests && !differences.unknown_items.is_empty() {
+        let names = differences.unknown_items.join("`, `");
+        warnings.push(format!(
+            "the solution's unit tests use `{names}`, which the starter never mentions; \
+             correct work fails them until you change the tests or the statement"
+        ));
+    }
+
+    if differences.changes_tests && !differences.changes_code {
+        let warning =
+            "the starter already has the solution's code, and work inside tests is not graded";
+        warnings.push(warning.to_owned());
+    }
+    warnings
+}
+
+fn list(names: &BTreeSet<String>) -> String {
+    let names: Vec<&str> = names.iter().map(String::as_str).collect();
+    names.join(", ")
+}
+
+/// Returns `1 test` or `2 tests`.
 fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -1,56 +1,78 @@
 //! Finds the tests of one exercise in the folder that `--tests` names.
+//!
+//! Test files replace the solution's `tests/`. If the tests are a crate, its unit tests also replace
+//! those of the solution, module by module.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
 
-use super::crates::{self, Crate, Pair};
+use super::crates::{Crate, Pair};
 use super::differences::{host_cfg, rust_texts};
+use super::file_tree::read_files;
 use super::{AdoptError, Files};
 use moulinette_course::source_edit::{Patch, patch};
 use moulinette_submission::modules::{self, Module};
+
+/// The texts of Rust files, by path in their crate.
+type Texts = BTreeMap<String, String>;
 
 /// Returns the files for the reference's `tests/`, by path in the crate.
 ///
 /// The tests are in a crate, a folder or a file that is named like the exercise. If the starter is
 /// the whole of `--starters`, they may also be directly in `root`.
 pub(super) fn read(root: &Path, pair: &Pair) -> Result<Files, AdoptError> {
-    let names = [&pair.starter, &pair.solution].into_iter().flat_map(|one| {
-        let last = one.folder.rsplit('/').next().unwrap_or_default();
-        [one.package.name.as_str(), &one.folder, last]
-    });
-    let mut names: Vec<&str> = names.collect();
-    // Package names can repeat, so the whole path comes first.
-    names.sort_by_key(|name| (name.is_empty(), *name != pair.starter.folder));
-    let named = names
-        .iter()
-        .flat_map(|name| [root.join(name), root.join(format!("{name}.rs"))]);
-    let mut places = pair
-        .tests
-        .iter()
-        .map(|tests| tests.dir.clone())
-        .chain(named);
-    let Some(place) = places.find(|place| place.exists()) else {
-        let (root, name) = (root.display(), pair.starter.label());
-        return Err(AdoptError::Input(format!(
-            "`{root}` has no tests named `{name}`"
-        )));
-    };
-    let files = if place.is_file() {
-        let name = place
-            .file_name()
-            .unwrap_or_default()
-            .to_string_lossy()
-            .into_owned();
-        Files::from([(name, fs_err::read(&place)?)])
-    } else if place.join("Cargo.toml").exists() || place.join("tests").is_dir() {
-        crates::read_files(&place.join("tests"), |_| false)?
-    } else {
-        crates::read_files(&place, |_| false)?
-    };
-    Ok(files
+    let Some(place) = possible_places(root, pair)
         .into_iter()
-        .map(|(path, bytes)| (format!("tests/{path}"), bytes))
-        .collect())
+        .find(|place| place.exists())
+    else {
+        let problem = format!(
+            "`{}` has no tests named `{}`",
+            root.display(),
+            pair.starter.label()
+        );
+        return Err(AdoptError::Input(problem));
+    };
+
+    let files = if place.is_file() {
+        let name = place.file_name().unwrap_or_default().to_string_lossy();
+        Files::from([(name.into_owned(), fs_err::read(&place)?)])
+    } else if place.join("Cargo.toml").exists() || place.join("tests").is_dir() {
+        read_files(&place.join("tests"))?
+    } else {
+        read_files(&place)?
+    };
+
+    let mut in_crate = Files::new();
+    for (path, bytes) in files {
+        in_crate.insert(format!("tests/{path}"), bytes);
+    }
+    Ok(in_crate)
+}
+
+/// Returns the paths below `root` at which the tests of `pair` may be, likeliest first.
+fn possible_places(root: &Path, pair: &Pair) -> Vec<PathBuf> {
+    let mut names: Vec<&str> = Vec::new();
+    for member in [&pair.starter, &pair.solution] {
+        names.extend([
+            member.package.name.as_str(),
+            &member.folder,
+            member.folder_name(),
+        ]);
+    }
+    // Package names can repeat, so the starter's whole path comes first. An empty name, which leads
+    // to `root` itself, comes last.
+    names.sort_by_key(|name| (name.is_empty(), *name != pair.starter.folder));
+
+    let mut places = Vec::new();
+    if let Some(tests_crate) = &pair.tests {
+        places.push(tests_crate.dir.clone());
+    }
+    for name in names {
+        places.push(root.join(name));
+        places.push(root.join(format!("{name}.rs")));
+    }
+    places
 }
 
 /// Gives `reference` the unit tests of the crate `tests` in place of its own, if that has any.
@@ -59,81 +81,128 @@ pub(super) fn take_unit_tests(
     tests: &Crate,
     reference: &mut Files,
 ) -> Result<Vec<&'static str>, AdoptError> {
-    let (given, own, cfg) = (
-        rust_texts(&tests.files()?),
-        rust_texts(reference),
-        host_cfg(),
-    );
-    let test_items = |module: &Module| {
-        Vec::from_iter(
-            module
-                .items
-                .iter()
-                .filter(|it| it.is_test)
-                .map(|it| it.bytes.clone()),
-        )
-    };
-    let (mut patches, mut has_tests) = (BTreeMap::<String, Vec<Patch>>::new(), false);
-    let mut added = Files::new();
+    let given = rust_texts(&tests.files()?);
+    let solution = rust_texts(reference);
+
+    let mut changes = Changes::default();
     for root in tests.roots() {
-        let (theirs, ours) = (
-            modules::read(&given, &root, &cfg),
-            modules::read(&own, &root, &cfg),
-        );
-        let mut code = BTreeMap::new();
-        for module in &theirs {
-            let text = &given[&module.file];
-            if !module.is_test {
-                code.insert(
-                    &module.path,
-                    Vec::from_iter(test_items(module).into_iter().map(|at| &text[at])),
-                );
-            } else if theirs
-                .iter()
-                .all(|other| other.is_test || other.file != module.file)
-            {
-                added.insert(module.file.clone(), text.clone().into_bytes());
-            }
-        }
-        has_tests |= code.values().any(|items| !items.is_empty());
-        for module in ours.iter().filter(|module| !module.is_test) {
-            let (old, new) = (
-                test_items(module),
-                code.remove(&module.path).unwrap_or_default(),
-            );
-            if old
-                .iter()
-                .map(|at| &own[&module.file][at.clone()])
-                .ne(new.iter().copied())
-            {
-                let patches = patches.entry(module.file.clone()).or_default();
-                patches.extend(old.into_iter().map(|at| (at, String::new())));
-                patches.push((
-                    module.body.end..module.body.end,
-                    format!("\n{}\n", new.join("\n\n")),
-                ));
-            }
-        }
-        if let Some((path, _)) = code.iter().find(|(_, items)| !items.is_empty()) {
-            let problem = format!(
-                "the solution lacks the module `crate::{path}` of `{root}`, which has unit tests"
-            );
-            return Err(AdoptError::Input(problem));
-        }
+        changes.add_target(&root, &given, &solution)?;
     }
+
     let mut kinds = Vec::new();
-    if has_tests {
-        reference.extend(added);
-        reference.extend(
-            patches
-                .into_iter()
-                .map(|(file, edits)| (file.clone(), patch(&own[&file], edits).into_bytes())),
-        );
+    if changes.has_unit_tests {
+        reference.extend(changes.test_files);
+        for (file, patches) in changes.patches {
+            let edited = patch(&solution[&file], patches);
+            reference.insert(file, edited.into_bytes());
+        }
         kinds.push("unit");
     }
+
     // Doctests cannot be moved, so those of the solution stand in.
-    let has_examples =
-        |(path, text): (&String, &String)| path.starts_with("src/") && text.contains("```");
-    kinds.extend(given.iter().any(has_examples).then_some("doc"));
+    let has_examples = given
+        .iter()
+        .any(|(path, text)| path.starts_with("src/") && text.contains("```"));
+    if has_examples {
+        kinds.push("doc");
+    }
     Ok(kinds)
+}
+
+/// The changes that give a solution the unit tests of another crate.
+#[derive(Default)]
+struct Changes {
+    /// Whether the other crate has any test item.
+    has_unit_tests: bool,
+    /// Its files that hold nothing but tests, which are copied whole.
+    test_files: Files,
+    /// The edits of the solution's files, by path.
+    patches: BTreeMap<String, Vec<Patch>>,
+}
+
+impl Changes {
+    /// Adds the changes for the library or program whose root file is `root`, given the files of
+    /// the tests' crate and of the solution. Fails if the solution lacks a module that has tests.
+    fn add_target(
+        &mut self,
+        root: &str,
+        given: &Texts,
+        solution: &Texts,
+    ) -> Result<(), AdoptError> {
+        let mut items_by_module = self.collect_tests(root, given);
+
+        for module in modules::read(solution, root, &host_cfg()) {
+            if !module.is_test {
+                let new_items = items_by_module.remove(&module.path).unwrap_or_default();
+                self.replace_items(&module, &solution[&module.file], &new_items);
+            }
+        }
+
+        // The modules that remain are those that the solution does not have.
+        for (path, items) in items_by_module {
+            if !items.is_empty() {
+                return Err(AdoptError::Input(format!(
+                    "the solution lacks the module `crate::{path}` of `{root}`, which has unit tests"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the test items of each ordinary module below `root` in the `given` files, by the
+    /// module's path. Records the files that hold nothing but tests.
+    fn collect_tests<'g>(
+        &mut self,
+        root: &str,
+        given: &'g Texts,
+    ) -> BTreeMap<String, Vec<&'g str>> {
+        let modules = modules::read(given, root, &host_cfg());
+
+        let mut items_by_module = BTreeMap::new();
+        for module in &modules {
+            let text = &given[&module.file];
+            let shares_file_with_code = modules
+                .iter()
+                .any(|other| !other.is_test && other.file == module.file);
+
+            if !module.is_test {
+                items_by_module.insert(module.path.clone(), test_item_texts(module, text));
+            } else if !shares_file_with_code {
+                self.test_files
+                    .insert(module.file.clone(), text.clone().into_bytes());
+            }
+        }
+
+        self.has_unit_tests |= items_by_module.values().any(|items| !items.is_empty());
+        items_by_module
+    }
+
+    /// Removes the test items of the solution's `module`, whose file has this `text`, and appends
+    /// `new_items`. A module that already has exactly those stays as it is.
+    fn replace_items(&mut self, module: &Module, text: &str, new_items: &[&str]) {
+        if test_item_texts(module, text) == new_items {
+            return;
+        }
+
+        let patches = self.patches.entry(module.file.clone()).or_default();
+        for old_item in test_items(module) {
+            patches.push((old_item, String::new()));
+        }
+        let end = module.body.end;
+        patches.push((end..end, format!("\n{}\n", new_items.join("\n\n"))));
+    }
+}
+
+/// Returns the byte ranges of the items of `module` that exist only for tests.
+fn test_items(module: &Module) -> impl Iterator<Item = Range<usize>> {
+    module
+        .items
+        .iter()
+        .filter(|item| item.is_test)
+        .map(|item| item.bytes.clone())
+}
+
+/// Returns the code of the test items of `module`, whose file has this `text`.
+fn test_item_texts<'t>(module: &Module, text: &'t str) -> Vec<&'t str> {
+    test_items(module).map(|bytes| &text[bytes]).collect()
 }

@@ -6,15 +6,36 @@ use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::KitError;
 use moulinette_compile::reference;
 use moulinette_compile::rustc::BuildError;
+use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::listing::{Listing, TargetKind};
 use moulinette_engine::grade::{self, Grader, listing};
 use moulinette_engine::run::RunError;
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 
 /// The number of lines of an error that the summary quotes.
 const MAX_LINES: usize = 8;
+
+/// A log of cargo with one of these reports a failure of the host.
+const HOST_FAULTS: [&str; 6] = [
+    "(signal:",
+    "No space left",
+    "os error",
+    "offline",
+    "linking with",
+    "update registry",
+];
+
+/// A log of cargo with one of these reports a failure of the crate, unless the host failed too.
+const CRATE_FAULTS: [&str; 6] = [
+    "could not compile",
+    "failed to run custom build command",
+    "failed to select a version",
+    "no matching package",
+    "failed to parse",
+    "requires rustc",
+];
 
 /// The result of a trial that gave no reason to leave the exercise out.
 pub(super) enum Trial {
@@ -26,6 +47,7 @@ pub(super) enum Trial {
 /// Numbers of tests.
 #[derive(Debug, Clone)]
 pub(super) struct Counts {
+    /// Those that are graded.
     pub tests: usize,
     /// Those with `#[ignore]` that are not graded.
     pub ignored: usize,
@@ -37,110 +59,144 @@ pub(super) struct Counts {
     pub unlisted: Option<String>,
 }
 
-/// Tries `draft`, which must be in the course of `grader`, and updates its settings.
+/// Tries `draft`, which must be in the course of `grader`, and updates its settings. A failure is
+/// final only if it widened no setting.
 pub(super) async fn run(grader: &Grader, draft: &mut Draft) -> Result<Trial, AdoptError> {
-    let before = draft.settings.clone();
-    match grade_both(grader, draft).await.map_err(blame) {
-        Err(AdoptError::Input(reason)) => {
-            draft.settings.allow_unsafe_for(&reason);
-            if draft.settings == before {
-                return Err(AdoptError::Input(shorten(&reason)));
-            }
-            Ok(Trial::Repeat)
-        }
-        other => other.map(Trial::Passed),
+    let tried_settings = draft.settings.clone();
+    let reason = match grade_both(grader, draft).await.map_err(blame) {
+        Ok(counts) => return Ok(Trial::Passed(counts)),
+        Err(AdoptError::Input(reason)) => reason,
+        Err(error) => return Err(error),
+    };
+
+    draft.settings.allow_unsafe_for(&reason);
+    if draft.settings == tried_settings {
+        return Err(AdoptError::Input(shorten(&reason)));
     }
+    Ok(Trial::Repeat)
 }
 
+/// Lists the tests of `draft`, and grades its solution and its starter. Fails unless the solution
+/// passes every check and the starter does not.
 async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptError> {
-    let (mut course, id) = (grader.env.course.clone(), draft.name.id.clone());
-    let unlisted = Package::unlisted(&course, &id).map_err(invalid)?;
-    let listing = listing::list(grader, &unlisted).await?;
-    course.insert(Listing::path(&id), listing.clone());
-    draft
-        .copies
-        .insert(Listing::path(&id), listing.into_bytes());
+    let id = draft.name.id.clone();
+    let course = add_listing(grader, draft).await?;
     let catalog = Catalog::read(&course, std::slice::from_ref(&id)).map_err(invalid)?;
     let package = &catalog.packages[&id];
 
-    let solution = finished(
-        grader
-            .check(package, reference::sources(&course, package), &Scope::All)
-            .await?,
-    )?;
-    draft.settings.allow_findings(&solution);
-    let checks = match &solution {
-        RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
-            checks
-        }
-        _ => {
-            draft.settings.widen(&solution, &draft.copies);
-            let problems = grade::reference_problems(solution).join("\n");
-            return Err(AdoptError::Input(format!(
-                "the solution fails:\n{problems}"
-            )));
-        }
-    };
+    let solution_sources = reference::sources(&course, package);
+    let solution_results = grader.check(package, solution_sources, &Scope::All).await?;
+    let checks = judge_solution(finished(solution_results)?, draft)?;
 
-    let starter = finished(
-        grader
-            .check(package, reference::starter(&course, package), &Scope::All)
-            .await?,
-    )?;
-    draft.settings.allow_findings(&starter);
-    let starter_passes = match starter {
-        RunResults::Graded { checks, .. } => {
-            Some(checks.iter().filter(|check| check.verdict.earns()).count())
-        }
-        RunResults::BuildFailed { .. } => None,
-        refused => {
-            let problems = grade::reference_problems(refused).join("\n");
-            return Err(AdoptError::Input(format!(
-                "the starter cannot be graded:\n{problems}"
-            )));
-        }
-    };
-    let tests = package
-        .suite
-        .tests
-        .iter()
-        .filter(|test| test.program.is_some())
-        .count();
-    let listed = package
-        .suite
-        .listing
-        .programs
-        .iter()
-        .map(|program| program.tests.len());
-    let ignored = listed.sum::<usize>() - tests;
+    let starter_sources = reference::starter(&course, package);
+    let starter_results = grader.check(package, starter_sources, &Scope::All).await?;
+    let starter_passes = judge_starter(finished(starter_results)?, draft)?;
+
+    let counts = count_tests(&course, package, draft, starter_passes);
     if starter_passes == Some(checks.len()) {
-        let cause = match (tests, ignored) {
-            (_, 0) if draft.differences.changes_tests => {
-                "it passes the solution's tests, which replace its own; work inside tests cannot be graded"
-            }
-            (0, _) => "it compiles, and there are no tests",
-            (_, 0) => "it passes all the tests",
-            _ => "it passes all the tests without `#[ignore]`; try `--include-ignored`",
-        };
+        let cause = cause_of_full_marks(&counts, draft);
         return Err(AdoptError::Input(format!(
             "the starter would get full marks: {cause}"
         )));
     }
-    draft.settings.add_margin(checks);
-    let programs = package.suite.tests.iter().filter_map(|test| test.program);
-    let is_unit = |at: &usize| {
-        matches!(
-            package.suite.listing.programs[*at].kind,
-            TargetKind::Lib | TargetKind::Bin
-        )
-    };
-    Ok(Counts {
+
+    draft.settings.add_margin(&checks);
+    Ok(counts)
+}
+
+/// Lists the tests of `draft`, and adds that list to its files. Returns the grader's course with the
+/// list added too.
+async fn add_listing(grader: &Grader, draft: &mut Draft) -> Result<Course, AdoptError> {
+    let id = &draft.name.id;
+    let mut course = grader.env.course.clone();
+    let unlisted = Package::unlisted(&course, id).map_err(invalid)?;
+    let listing = listing::list(grader, &unlisted).await?;
+
+    course.insert(Listing::path(id), listing.clone());
+    draft.copies.insert(Listing::path(id), listing.into_bytes());
+    Ok(course)
+}
+
+/// Returns the solution's checks if it passed them all. Otherwise widens the settings of `draft`
+/// and fails. Either way, allows what the policy objected to.
+fn judge_solution(results: RunResults, draft: &mut Draft) -> Result<Vec<CheckRecord>, AdoptError> {
+    draft.settings.allow_findings(&results);
+    match results {
+        RunResults::Graded { checks, .. } if count_passes(&checks) == checks.len() => Ok(checks),
+        failed => {
+            draft.settings.widen(&failed, &draft.copies);
+            let problems = grade::reference_problems(failed).join("\n");
+            Err(AdoptError::Input(format!(
+                "the solution fails:\n{problems}"
+            )))
+        }
+    }
+}
+
+/// Returns the number of checks that the starter passed, or `None` if it does not compile. Fails if
+/// it was refused. Either way, allows in `draft` what the policy objected to.
+fn judge_starter(results: RunResults, draft: &mut Draft) -> Result<Option<usize>, AdoptError> {
+    draft.settings.allow_findings(&results);
+    match results {
+        RunResults::Graded { checks, .. } => Ok(Some(count_passes(&checks))),
+        RunResults::BuildFailed { .. } => Ok(None),
+        refused => {
+            let problems = grade::reference_problems(refused).join("\n");
+            Err(AdoptError::Input(format!(
+                "the starter cannot be graded:\n{problems}"
+            )))
+        }
+    }
+}
+
+fn count_passes(checks: &[CheckRecord]) -> usize {
+    checks.iter().filter(|check| check.verdict.earns()).count()
+}
+
+/// Counts the tests of `package`, which is `draft` as a part of `course`.
+fn count_tests(
+    course: &Course,
+    package: &Package,
+    draft: &Draft,
+    starter_passes: Option<usize>,
+) -> Counts {
+    let suite = &package.suite;
+    let programs = &suite.listing.programs;
+
+    let mut tests = 0;
+    let mut unit_tests = 0;
+    for test in &suite.tests {
+        // The check that an exercise compiles has no program, and is not a test.
+        let Some(program) = test.program else {
+            continue;
+        };
+        tests += 1;
+        if matches!(programs[program].kind, TargetKind::Lib | TargetKind::Bin) {
+            unit_tests += 1;
+        }
+    }
+
+    let listed: usize = programs.iter().map(|program| program.tests.len()).sum();
+    Counts {
         tests,
-        unit_tests: programs.filter(is_unit).count(),
-        ignored,
+        ignored: listed - tests,
+        unit_tests,
         starter_passes,
-        unlisted: package.suite.describe_unlisted(&course, &id),
-    })
+        unlisted: suite.describe_unlisted(course, &draft.name.id),
+    }
+}
+
+/// Explains why the starter of `draft` passes every check.
+fn cause_of_full_marks(counts: &Counts, draft: &Draft) -> &'static str {
+    if counts.ignored == 0 && draft.differences.changes_tests {
+        "it passes the solution's tests, which replace its own; work inside tests cannot be graded"
+    } else if counts.tests == 0 {
+        "it compiles, and there are no tests"
+    } else if counts.ignored == 0 {
+        "it passes all the tests"
+    } else {
+        "it passes all the tests without `#[ignore]`; try `--include-ignored`"
+    }
 }
 
 /// Fails if this host cannot run the exercise.
@@ -151,72 +207,76 @@ fn finished(results: RunResults) -> Result<RunResults, AdoptError> {
     }
 }
 
+/// Turns the problems of an invalid exercise into a reason for leaving it out.
 fn invalid(Invalid(problems): Invalid) -> AdoptError {
-    let lines = problems
+    let lines: Vec<String> = problems
         .iter()
-        .map(|problem| format!("{}; {}", problem.message, problem.remedy));
-    AdoptError::Input(Vec::from_iter(lines).join("\n"))
+        .map(|problem| format!("{}; {}", problem.message, problem.remedy))
+        .collect();
+    AdoptError::Input(lines.join("\n"))
 }
 
 /// Turns an error that the exercise's own files caused into a reason for leaving it out.
 fn blame(error: AdoptError) -> AdoptError {
-    let AdoptError::Run(cause) = &error else {
-        return error;
-    };
-    let log = match cause {
-        RunError::Reference { problems, .. } => &problems.join("\n"),
-        RunError::Prepare(PrepareError::Build(BuildError::Checks { text, .. })) => text,
+    if let AdoptError::Run(cause) = &error
+        && let Some(log) = log_of_crate_fault(cause)
+    {
+        let errors = skip_progress(&log).trim();
+        return AdoptError::Input(format!(
+            "the solution or its tests cannot be built:\n{errors}"
+        ));
+    }
+    error
+}
+
+/// Returns the log of a failed build, if the exercise's own files are at fault.
+fn log_of_crate_fault(error: &RunError) -> Option<String> {
+    match error {
+        RunError::Reference { problems, .. } => Some(problems.join("\n")),
+        RunError::Prepare(PrepareError::Build(BuildError::Checks { text, .. })) => {
+            Some(text.clone())
+        }
         RunError::Kit(kit) | RunError::Prepare(PrepareError::Kit(kit)) => match kit {
             KitError::Exercise { log, .. } | KitError::Build { log, .. }
                 if is_fault_of_crate(log) =>
             {
-                log
+                Some(log.clone())
             }
-            _ => return error,
+            _ => None,
         },
-        _ => return error,
-    };
-    // Cargo's progress comes first.
-    let start = log
-        .find("\nerror")
-        .filter(|_| !log.starts_with("error"))
-        .unwrap_or(0);
-    AdoptError::Input(format!(
-        "the solution or its tests cannot be built:\n{}",
-        log[start..].trim()
-    ))
+        _ => None,
+    }
+}
+
+/// Returns `log` from its first error on, without cargo's progress before that.
+fn skip_progress(log: &str) -> &str {
+    if log.starts_with("error") {
+        return log;
+    }
+    match log.find("\nerror") {
+        Some(start) => &log[start..],
+        None => log,
+    }
 }
 
 /// Returns whether cargo failed for a reason that another attempt, or another host, would not remove.
 /// A git repository counts too, since it may be gone while the registry can be reached.
 fn is_fault_of_crate(log: &str) -> bool {
-    const OF_HOST: [&str; 6] = [
-        "(signal:",
-        "No space left",
-        "os error",
-        "offline",
-        "linking with",
-        "update registry",
-    ];
-    const OF_CRATE: [&str; 6] = [
-        "could not compile",
-        "failed to run custom build command",
-        "failed to select a version",
-        "no matching package",
-        "failed to parse",
-        "requires rustc",
-    ];
-    let is_git = log.contains("/git/db/") && !log.contains("registry `");
-    (is_git || OF_CRATE.iter().any(|text| log.contains(text)))
-        && !OF_HOST.iter().any(|text| log.contains(text))
+    let is_git_fault = log.contains("/git/db/") && !log.contains("registry `");
+    let is_crate_fault = CRATE_FAULTS.iter().any(|sign| log.contains(sign));
+    let is_host_fault = HOST_FAULTS.iter().any(|sign| log.contains(sign));
+    (is_git_fault || is_crate_fault) && !is_host_fault
 }
 
+/// Returns the first [`MAX_LINES`] lines of `reason` that are not blank, and `...` if there are more.
 fn shorten(reason: &str) -> String {
-    let mut lines = reason.lines().filter(|line| !line.trim().is_empty());
-    let shown = Vec::from_iter(lines.by_ref().take(MAX_LINES)).join("\n");
-    if lines.next().is_some() {
-        shown + "\n..."
-    } else {
-        shown
+    let mut lines: Vec<&str> = reason
+        .lines()
+        .filter(|line| !line.trim().is_empty())
+        .collect();
+    if lines.len() > MAX_LINES {
+        lines.truncate(MAX_LINES);
+        lines.push("...");
     }
+    lines.join("\n")
 }

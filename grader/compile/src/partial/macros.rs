@@ -12,8 +12,8 @@
 //! ```
 //!
 //! The steps follow "Macros by example" of the Rust Reference: `pieces` parses both sides of a
-//! rule, `matching` finds the rule for a call, and `transcription` fills in that rule. An expansion
-//! is plain text, so hygiene is imitated by renaming variables.
+//! rule, `rule_matching` finds the rule for a call, and `transcription` fills in that rule. An
+//! expansion is plain text, so hygiene is imitated by renaming variables.
 
 use std::collections::BTreeSet;
 
@@ -25,11 +25,11 @@ use super::identifiers::{Identifiers, Usage, is_capitalized};
 use super::token_text::{first_segment, last_segment, one_line};
 use moulinette_course::source_edit::{bytes, patch};
 
-mod matching;
 mod pieces;
+mod rule_matching;
 mod transcription;
 
-use matching::select_rule;
+use rule_matching::select_rule;
 use transcription::transcribe;
 
 /// Maximum depth of nested calls, which is rustc's default.

@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::extract::{item_of, macros_of, module_segments};
-use super::layout::{bound_names, lay_out};
+use super::item_layout::{bound_names, lay_out};
 use crate::macros::{self, Macros};
 use moulinette_course::extracted::{Position, TestItem, UnitTests};
 use moulinette_course::source_edit::{Patch, blank, patch};

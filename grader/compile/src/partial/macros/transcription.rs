@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 use proc_macro2::{TokenStream, TokenTree};
 
-use super::matching::{Capture, Captures};
 use super::pieces::{Piece, Repetition, Side, parse, variables};
+use super::rule_matching::{Capture, Captures};
 use crate::partial::token_text::{delimit, one_line};
 
 /// Fills in `template`, and appends `_of_macro` to its own variables that are in `renamed`. Returns

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use super::{Fault, Round};
 use crate::diagnostics::Message;
+use crate::partial::hits::Hit;
 use crate::partial::imports::Leaf;
-use crate::partial::locate::Hit;
 use crate::partial::outline::Kind;
 use crate::partial::scopes::GLOB;
 use crate::partial::{Loss, Role};

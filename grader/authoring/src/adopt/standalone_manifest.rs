@@ -7,12 +7,15 @@ use toml::{Table, Value};
 
 use super::AdoptError;
 use super::crates::Crate;
-use moulinette_course::portable_manifest::{self as manifest, dependencies, move_path};
+use moulinette_course::portable_manifest::{dependencies, inherit, move_path, to_text};
 
 /// A manifest that inherits nothing. The paths of its dependencies are absolute.
 pub(super) struct Manifest {
+    /// The file as it was read.
     text: String,
+    /// The parsed `text`.
     original: Table,
+    /// The manifest with the changes so far.
     pub table: Table,
 }
 
@@ -20,23 +23,31 @@ impl Manifest {
     /// Reads the manifest of a crate, and adds all that its workspace gives it.
     pub fn read(of: &Crate) -> Result<Self, AdoptError> {
         let (text, original) = parse(&of.dir)?;
-        let (_, root) = parse(&of.workspace)?;
+        let (_, workspace_root) = parse(&of.workspace)?;
+
+        // Cargo reads these tables only at the root of a workspace.
         let mut table = original.clone();
         for key in ["workspace", "profile", "patch"] {
             table.remove(key);
         }
-        let anchor = |base: &Path, path: &str| base.join(path).to_string_lossy().into_owned();
-        let shared = |path: &str| anchor(&of.workspace, path);
-        manifest::inherit(&mut table, &root, |path| anchor(&of.dir, path), shared);
-        table.extend(
-            root.get("patch")
-                .map(|patch| ("patch".to_owned(), patch.clone())),
-        );
-        dependencies(&mut table).for_each(|(_, entry)| move_path(entry, shared));
-        let profiles = profiles(&root, &of.package.name);
+
+        let from_crate = |path: &str| absolute(&of.dir, path);
+        let from_workspace = |path: &str| absolute(&of.workspace, path);
+        inherit(&mut table, &workspace_root, from_crate, from_workspace);
+
+        if let Some(patch) = workspace_root.get("patch") {
+            table.insert("patch".to_owned(), patch.clone());
+        }
+        // Only the paths in `[patch]` are still relative.
+        for (_, entry) in dependencies(&mut table) {
+            move_path(entry, from_workspace);
+        }
+
+        let profiles = profiles(&workspace_root, &of.package.name);
         if !profiles.is_empty() {
             table.insert("profile".to_owned(), profiles.into());
         }
+
         Ok(Self {
             text,
             original,
@@ -53,11 +64,11 @@ impl Manifest {
 
     /// Adds the dev-dependencies of `other` that this manifest lacks, so that its tests compile.
     pub fn add_dev_dependencies(&mut self, other: &Self) {
-        let wanted = other
-            .table
-            .get("dev-dependencies")
-            .and_then(Value::as_table);
-        for (name, entry) in wanted.into_iter().flatten() {
+        let Some(Value::Table(wanted)) = other.table.get("dev-dependencies") else {
+            return;
+        };
+
+        for (name, entry) in wanted {
             let own = self
                 .table
                 .entry("dev-dependencies")
@@ -79,13 +90,19 @@ impl Manifest {
                 *path = relocate(Path::new(path))?;
             }
         }
+
         if self.table == self.original {
             return Ok(self.text.into_bytes());
         }
-        Ok(manifest::to_text(self.table).into_bytes())
+        Ok(to_text(self.table).into_bytes())
     }
 }
 
+fn absolute(base: &Path, path: &str) -> String {
+    base.join(path).to_string_lossy().into_owned()
+}
+
+/// Returns the text and the contents of the manifest in `dir`.
 fn parse(dir: &Path) -> Result<(String, Table), AdoptError> {
     let path = dir.join("Cargo.toml");
     let text = fs::read_to_string(&path)?;
@@ -95,28 +112,40 @@ fn parse(dir: &Path) -> Result<(String, Table), AdoptError> {
     Ok((text, table))
 }
 
-/// Returns the profiles of a workspace as they apply to the package `name`.
-fn profiles(root: &Table, name: &str) -> Table {
-    let mut profiles = root
-        .get("profile")
-        .and_then(Value::as_table)
-        .cloned()
-        .unwrap_or_default();
-    profiles.retain(|_, profile| {
+/// Returns the profiles in the manifest of a workspace's `root`, as they apply to `package`. Leaves
+/// out those that set nothing for it.
+fn profiles(root: &Table, package: &str) -> Table {
+    let mut profiles = Table::new();
+    let Some(Value::Table(of_workspace)) = root.get("profile") else {
+        return profiles;
+    };
+
+    for (name, profile) in of_workspace {
         let Value::Table(profile) = profile else {
-            return false;
+            continue;
         };
-        if let Some(Value::Table(mut overrides)) = profile.remove("package") {
-            if let Some(Value::Table(own)) = overrides.remove(name) {
-                profile.extend(own);
-            }
-            // Cargo warns of an override for a package that is not in the build.
-            overrides.retain(|key, _| key == "*");
-            if !overrides.is_empty() {
-                profile.insert("package".to_owned(), overrides.into());
-            }
+        let applied = apply_overrides(profile.clone(), package);
+        if !applied.is_empty() {
+            profiles.insert(name.clone(), applied.into());
         }
-        !profile.is_empty()
-    });
+    }
     profiles
+}
+
+/// Moves the settings in `[profile.NAME.package.PACKAGE]` into `profile` itself. Of the other
+/// overrides, only that for all dependencies stays.
+fn apply_overrides(mut profile: Table, package: &str) -> Table {
+    let Some(Value::Table(mut overrides)) = profile.remove("package") else {
+        return profile;
+    };
+    if let Some(Value::Table(own)) = overrides.remove(package) {
+        profile.extend(own);
+    }
+
+    // Cargo warns of an override for a package that is not in the build.
+    overrides.retain(|key, _| key == "*");
+    if !overrides.is_empty() {
+        profile.insert("package".to_owned(), overrides.into());
+    }
+    profile
 }
