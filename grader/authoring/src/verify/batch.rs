@@ -1,10 +1,12 @@
 //! Mutant batches: cases that differ only in function bodies are compiled into one binary, which
 //! selects a version at start-up. This saves one compilation per mutant.
 
+use std::sync::Arc;
+
 use tokio::sync::OnceCell;
 
 use super::metamutant::{Metamutant, VERSION};
-use super::written_tests::Version;
+use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
 use moulinette_engine::run::{RunError, RunOptions};
@@ -17,6 +19,9 @@ use moulinette_submission::load::Sources;
 /// Larger groups are split, so that one batch runs while the next is compiled.
 const MAX_MEMBERS: usize = 60;
 const MIN_MEMBERS: usize = 2;
+
+/// The runner of a batch, and the number that selects a case in it.
+pub(super) type Version = (Arc<Executable>, usize);
 
 /// A case that may be compiled in a batch.
 #[derive(Clone, Copy)]

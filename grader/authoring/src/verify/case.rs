@@ -5,8 +5,7 @@ use std::cell::Cell;
 
 use futures_util::future::{OptionFuture, try_join_all};
 
-use super::batch::{Batch, Member};
-use super::written_tests::Version;
+use super::batch::{Batch, Member, Version};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::Grader;

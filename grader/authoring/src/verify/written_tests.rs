@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use futures_util::future::try_join_all;
 
+use super::batch::Version;
 use super::case::VerifyCase;
 use super::metamutant::VERSION;
 use moulinette_compile::context::Context;
@@ -22,9 +23,6 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
-
-/// The runner of a batch, and the number that selects a case in it.
-pub(super) type Version = (Arc<Executable>, usize);
 
 /// A case, with its runner if it was just compiled in a batch.
 pub(super) type Subject<'a> = (&'a VerifyCase<'a>, Option<Version>);
