@@ -5,6 +5,7 @@
 
 mod builds; // one build for checks and budgets
 mod cards; // what a scorecard holds, and that it is the same twice
+mod ci; // the cases that CI verifies
 mod cli; // the command line: output, messages, exit status
 mod clock; // a machine whose date jumps
 mod cohort; // whole classes: LMS downloads, rosters, kills, partitions

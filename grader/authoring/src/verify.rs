@@ -36,12 +36,14 @@ mod never_failed;
 mod outline;
 pub mod samples;
 pub mod seeds;
+mod selection;
 pub mod slowdown;
 mod starter;
 mod translations;
 mod written_tests;
 
 use case::{Outcome, VerifyCase};
+pub use selection::Selection;
 
 /// A fault in the course.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,27 +79,16 @@ pub struct Verification {
     pub cached: usize,
 }
 
-/// The cases to run.
-#[derive(Debug, Clone, Copy)]
-pub struct Selection<'a> {
-    /// One in this many mutants and samples is run.
-    pub share: usize,
-    /// If there are any, a case is run only if its location contains one of them.
-    pub patterns: &'a [String],
-}
-
 impl Selection<'_> {
-    fn matches(&self, location: &str) -> bool {
-        self.patterns.is_empty()
-            || self
-                .patterns
-                .iter()
-                .any(|pattern| location.contains(pattern))
-    }
-
     fn apply<'p>(&self, mut cases: Vec<VerifyCase<'p>>, package: &Package) -> Vec<VerifyCase<'p>> {
         cases.retain(|case| self.matches(&case.location));
-        one_in(self.share, cases, &package.key).collect()
+        let mut selected = Vec::new();
+        for (index, case) in cases.into_iter().enumerate() {
+            if self.is_in_share(&package.exercise.id, index) {
+                selected.push(case);
+            }
+        }
+        selected
     }
 }
 
@@ -173,14 +164,7 @@ pub async fn exercise(
     verification.samples = count(&outcomes[samples]);
     verification.cached = outcomes.iter().filter(|outcome| outcome.cached).count();
     if has_reference && outcomes[0].found.is_empty() {
-        if one_in(
-            selection.share,
-            (0..selection.share).collect(),
-            &package.key,
-        )
-        .next()
-            == Some(0)
-        {
+        if selection.is_in_share(&package.exercise.id, 0) {
             let differences = cargo_test::differences(grader, package).await?.into_iter();
             let problems = differences.map(|message| report(&cases[0].location, message));
             verification.problems.extend(problems);
@@ -202,13 +186,6 @@ pub async fn exercise(
         );
     }
     Ok(verification)
-}
-
-/// Selects one in `share` items. The offset depends on the exercise's `key`, so the selection is
-/// stable until the exercise changes.
-fn one_in<T>(share: usize, all: Vec<T>, key: &str) -> impl Iterator<Item = T> {
-    let first = key.bytes().map(usize::from).sum::<usize>() % share.min(all.len()).max(1);
-    all.into_iter().skip(first).step_by(share)
 }
 
 /// Returns the case that the reference gets full marks.
@@ -379,19 +356,4 @@ pub(crate) fn differences(
         }
     }
     found
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn different_keys_together_select_every_item() {
-        let tried = |share, key| one_in(share, (0..10).collect(), key).collect::<Vec<_>>();
-        assert_eq!(tried(1, "any"), (0..10).collect::<Vec<_>>());
-        let mut turns = [tried(4, "a"), tried(4, "b"), tried(4, "c"), tried(4, "d")].concat();
-        turns.sort_unstable();
-        assert_eq!(turns, (0..10).collect::<Vec<_>>());
-        assert_eq!(tried(99, "a").len(), 1);
-    }
 }

@@ -39,10 +39,12 @@ pub struct VerifyArgs {
     /// Only check that the mark of each reference never rises as it is slowed down
     #[arg(long, conflicts_with_all = ["mutants", "one_in", "seeds", "bugs", "budgets"])]
     slowdown: bool,
-    /// Run one in N mutants and samples, to speed up CI. The selection changes when the exercise
-    /// does
+    /// Run one in N mutants and samples, to speed up CI
     #[arg(long, value_name = "N", default_value_t = 1, hide_default_value = true, value_parser = clap::value_parser!(u16).range(1..))]
     one_in: u16,
+    /// With --one-in, the share to run. Any N consecutive values of K together run every case once
+    #[arg(long, value_name = "K", default_value_t = 0, requires = "one_in")]
+    share: u64,
     /// Run only the mutants, samples and bugs whose name contains TEXT, or the case `reference`,
     /// `template` or `core`. Can be repeated
     #[arg(long = "case", value_name = "TEXT", conflicts_with_all = ["mutants", "seeds", "budgets", "slowdown"])]
@@ -80,14 +82,15 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         RunOptions::default(),
         args.no_cache,
     );
-    let share = usize::from(args.one_in);
-    if share > 1 {
+    let one_in = u64::from(args.one_in);
+    if one_in > 1 {
         output::print(&format!(
-            "running one in {share} mutants and samples; omit `--one-in` to run all"
+            "running one in {one_in} mutants and samples; omit `--one-in` to run all"
         ))?;
     }
     let cases = verify::Selection {
-        share,
+        one_in,
+        share: args.share,
         patterns: &args.patterns,
     };
     if args.slowdown || args.budgets.is_some() {

@@ -1,0 +1,87 @@
+//! Chooses the cases that `verify` runs: by name, or a share of them that rotates.
+
+use moulinette_model::ids::ExerciseId;
+
+/// The cases to run.
+#[derive(Debug, Clone, Copy)]
+pub struct Selection<'a> {
+    /// The number of shares into which mutants and samples are dealt. Must be at least 1.
+    pub one_in: u64,
+    /// The share to run, modulo `one_in`.
+    pub share: u64,
+    /// If there are any, a case is run only if its location contains one of them.
+    pub patterns: &'a [String],
+}
+
+impl Selection<'_> {
+    /// Returns whether the patterns select the case at `location`.
+    pub(super) fn matches(&self, location: &str) -> bool {
+        let mut patterns = self.patterns.iter();
+        self.patterns.is_empty() || patterns.any(|pattern| location.contains(pattern))
+    }
+
+    /// Returns whether the item at `index` of one of the exercise's lists is in the share.
+    ///
+    /// Items are dealt to the shares in turn, so `one_in` consecutive values of `share` select each
+    /// item exactly once.
+    pub(super) fn is_in_share(&self, exercise: &ExerciseId, index: usize) -> bool {
+        let position = u64::from(first_share(exercise)) + index as u64;
+        position % self.one_in == self.share % self.one_in
+    }
+}
+
+/// Returns the share at which dealing starts for an exercise, before it is reduced modulo `one_in`.
+///
+/// If all exercises started at 0, the first shares would get all the short lists. The ID is read
+/// like a decimal number, so `ex09` and `ex10` start at neighbouring shares. It depends on nothing
+/// else, so that an edit does not disturb the rotation.
+fn first_share(exercise: &ExerciseId) -> u32 {
+    let mut number = 0_u32;
+    for byte in exercise.as_str().bytes() {
+        number = number.wrapping_mul(10).wrapping_add(byte.into());
+    }
+    number
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the indices below `length` that are in a share.
+    fn selected(exercise: &str, length: usize, one_in: u64, share: u64) -> Vec<usize> {
+        let exercise = exercise.parse().unwrap();
+        let selection = Selection {
+            one_in,
+            share,
+            patterns: &[],
+        };
+        (0..length)
+            .filter(|index| selection.is_in_share(&exercise, *index))
+            .collect()
+    }
+
+    #[test]
+    fn consecutive_shares_select_every_case_exactly_once() {
+        for (length, one_in) in [(10, 1), (10, 4), (46, 16), (3, 16), (0, 16)] {
+            for first in [0, 7, 1234, u64::MAX - one_in] {
+                let mut all: Vec<usize> = (first..first + one_in)
+                    .flat_map(|share| selected("ex05", length, one_in, share))
+                    .collect();
+                all.sort_unstable();
+
+                assert_eq!(all, Vec::from_iter(0..length), "{one_in} from {first}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_first_cases_of_numbered_exercises_are_spread_over_the_shares() {
+        for share in 0..16 {
+            let exercises = (0..32)
+                .filter(|number| selected(&format!("ex{number:02}"), 1, 16, share) == [0])
+                .count();
+
+            assert_eq!(exercises, 2, "share {share}");
+        }
+    }
+}
