@@ -19,13 +19,22 @@ use fs_err as fs;
 
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
+use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::translation::TranslationError;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::{self, Language, tr};
+use moulinette_model::locale::{self, tr};
 
 pub mod lockfile;
 pub mod settings;
-pub mod starter;
-pub mod workspace;
+mod starter;
+mod templates;
+mod workspace;
+
+/// The entry of `members` that matches the folders of all numbered exercises.
+const NUMBERED_FOLDERS: &str = "ex[0-9][0-9]";
+
+/// The key of the shared workspace in [`Summary::workspaces`].
+const SHARED_WORKSPACE: &str = "";
 
 /// A continuous integration service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -49,73 +58,21 @@ pub struct Summary {
     pub workspaces: BTreeMap<String, Vec<ExerciseId>>,
 }
 
-/// Each file's path, its template, and text that an existing file must contain to do the same job.
-type Template = (&'static str, &'static str, &'static str);
+/// A failure to write a repository.
+#[derive(Debug, thiserror::Error)]
+pub enum RepositoryError {
+    /// The translation of a starter is invalid.
+    #[error(transparent)]
+    Translation(#[from] TranslationError),
+    /// A file cannot be written.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
 
-const TEMPLATES: [Template; 10] = [
-    (
-        "Cargo.toml",
-        include_str!("repository/templates/workspace.toml.in"),
-        "[workspace]",
-    ),
-    (
-        "rust-toolchain.toml",
-        include_str!("repository/templates/toolchain.toml.in"),
-        "@RUST@",
-    ),
-    (
-        "README.md",
-        include_str!("repository/templates/README.md.in"),
-        "",
-    ),
-    (
-        ".gitignore",
-        "target/\n/scorecard*.json\n/.moulinette/local/\n",
-        ".moulinette/local",
-    ),
-    // The scripts must still run in the dev container after a checkout on Windows.
-    (".gitattributes", "* text=auto eol=lf\n", ""),
-    (
-        ".devcontainer/devcontainer.json",
-        include_str!("repository/templates/devcontainer.json"),
-        "",
-    ),
-    (
-        ".devcontainer/Dockerfile",
-        include_str!("repository/templates/Dockerfile.in"),
-        "",
-    ),
-    (
-        ".moulinette/install.sh",
-        include_str!("repository/templates/install.sh"),
-        "",
-    ),
-    (
-        ".moulinette/grade.sh",
-        include_str!("repository/templates/grade.sh"),
-        "",
-    ),
-    (
-        settings::PATH,
-        include_str!("repository/templates/settings.sh"),
-        "",
-    ),
-];
-
-impl Ci {
-    fn template(self) -> Template {
-        let (path, text) = match self {
-            Self::Github => (
-                ".github/workflows/moulinette.yml",
-                include_str!("repository/templates/github.yml"),
-            ),
-            Self::Gitlab => (
-                ".gitlab-ci.yml",
-                include_str!("repository/templates/gitlab.yml"),
-            ),
-        };
-        (path, text, ".moulinette/grade.sh")
-    }
+/// The `members` and `exclude` lists for a new manifest of the shared workspace.
+struct WorkspaceLists {
+    members: Vec<String>,
+    exclude: Vec<String>,
 }
 
 /// Writes the missing files into `root`, except the lockfile. `rust` is a release such as `1.95.0`.
@@ -125,194 +82,213 @@ pub fn write(
     catalog: &Catalog,
     rust: &str,
     ci: Option<Ci>,
-) -> io::Result<Summary> {
-    let mut summary = Summary::default();
-    let packages = catalog.packages.iter();
-    let mut starters =
-        BTreeMap::from_iter(packages.map(|(id, package)| (id, starter::manifest(course, package))));
-    let mut folders = BTreeMap::new();
-    for id in catalog.packages.keys() {
-        // The grader would prefer a new `exNN` to the folder with the student's work.
-        let renamed = starter::find_renamed(root, catalog, id);
-        if let Some(folder) = &renamed {
-            let warning = format!("{id} is already in `{folder}`, so no starter was written");
-            summary.warnings.push(warning);
-            starters.remove(id);
-        }
-        folders.insert(id, renamed.unwrap_or_else(|| id.to_string()));
-    }
-    workspace::separate(root, course, &mut starters);
-    let mut files = BTreeMap::new();
-    for (id, manifest) in starters {
-        files.extend(starter::files(course, &catalog.packages[id], manifest)?);
-    }
-    for (name, bytes) in &files {
-        // A crate with both `name.rs` and `name/mod.rs` does not compile.
-        let moved = name
-            .strip_suffix(".rs")
-            .map(|stem| format!("{stem}/mod.rs"));
-        if moved.is_none_or(|moved| files.contains_key(&moved) || !root.join(moved).exists()) {
-            summary.create(&root.join(name), bytes)?;
-        }
-    }
-    let (members, excluded) = summary.join_workspace(root, folders)?;
-    let is_numbered = catalog.packages.keys().all(|id| id.number().is_some());
-    let placeholder = if is_numbered { "exNN" } else { "NAME" };
-    let fill = |text: &str| {
-        text.replace("@RUST@", rust)
-            .replace("@LANG@", locale::current().code())
-            .replace("@MEMBERS@", &members)
-            .replace("@EXCLUDE@", &excluded)
-            .replace("exNN", placeholder)
+) -> Result<Summary, RepositoryError> {
+    let mut writer = Writer {
+        root,
+        summary: Summary::default(),
     };
-    for (name, text, required) in TEMPLATES.into_iter().chain(ci.map(Ci::template)) {
-        // Cargo rejects a workspace without members.
-        if name == "Cargo.toml" && !summary.workspaces.contains_key("") {
-            continue;
-        }
-        let (path, required) = (root.join(name), fill(required));
-        summary.create(&path, fill(&translate(name, text)).as_bytes())?;
-        if !fs::read_to_string(&path)
-            .unwrap_or_default()
-            .contains(&required)
-        {
-            summary.warnings.push(format!(
-                "kept `{name}`, which lacks `{required}`; edit it, or move it away and run `init` again"
-            ));
-        }
-    }
-    Ok(summary)
+
+    let folders = writer.write_starters(course, catalog)?;
+    let lists = writer.join_workspaces(folders)?;
+
+    let is_numbered = catalog.packages.keys().all(|id| id.number().is_some());
+    let example_folder = if is_numbered { "exNN" } else { "NAME" };
+    let members = toml::Value::from(lists.members).to_string();
+    let exclude = toml::Value::from(lists.exclude).to_string();
+    let placeholders = [
+        ("@RUST@", rust),
+        ("@LANG@", locale::current().code()),
+        ("@MEMBERS@", &members),
+        ("@EXCLUDE@", &exclude),
+        ("exNN", example_folder),
+    ];
+    writer.write_templates(ci, &placeholders)?;
+
+    Ok(writer.summary)
 }
 
-/// Returns the template of the file `name` with its prose in the current language.
-fn translate(name: &str, template: &str) -> String {
-    if name == "README.md" && locale::current() == Language::French {
-        return include_str!("repository/templates/README.fr.md.in").to_owned();
-    }
-    let pairs = phrases(Language::English)
-        .into_iter()
-        .zip(phrases(locale::current()));
-    pairs.fold(template.to_owned(), |text, (english, translation)| {
-        text.replace(&english, &translation)
-    })
+/// A repository being written.
+struct Writer<'a> {
+    root: &'a Path,
+    summary: Summary,
 }
 
-fn phrases(language: Language) -> Vec<String> {
-    locale::attributes("template-phrases", language)
-}
-
-impl Summary {
-    /// Assigns the crates in `folders` to their workspaces, and adds them to an existing manifest in
-    /// `root`. Returns the `members` and the `exclude` for a new one.
-    fn join_workspace(
+impl Writer<'_> {
+    /// Writes the missing files of each exercise, unless the student has renamed its folder.
+    /// Returns the folder of each exercise.
+    fn write_starters<'c>(
         &mut self,
-        root: &Path,
-        folders: BTreeMap<&ExerciseId, String>,
-    ) -> io::Result<(String, String)> {
-        const NUMBERED: &str = "ex[0-9][0-9]";
-        let separate = workspace::separate_folders(root);
-        let mut members = Vec::new();
-        for (id, folder) in folders {
-            let (is_member, is_matched) = (
-                !separate.contains(&folder),
-                id.number().is_some() && folder == id.as_str(),
-            );
-            // The pattern includes every numbered folder, and no other.
-            if folder == id.as_str() && is_member != is_matched {
-                self.add_entry(root, if is_member { "members" } else { "exclude" }, &folder)?;
-            }
-            let entry = if is_matched {
-                NUMBERED.to_owned()
+        course: &Course,
+        catalog: &'c Catalog,
+    ) -> Result<BTreeMap<&'c ExerciseId, String>, RepositoryError> {
+        let mut folders = BTreeMap::new();
+        let mut manifests = BTreeMap::new();
+        for (id, package) in &catalog.packages {
+            // The grader would prefer a new `exNN` to the folder with the student's work.
+            if let Some(renamed) = starter::find_renamed(self.root, catalog, id) {
+                self.warn(format!(
+                    "{id} is already in `{renamed}`, so no starter was written"
+                ));
+                folders.insert(id, renamed);
             } else {
-                folder.clone()
-            };
+                manifests.insert(id, Manifest::starter(course, id, &package.suite));
+                folders.insert(id, id.to_string());
+            }
+        }
+        workspace::separate(self.root, course, &mut manifests);
+
+        let mut files = starter::Files::new();
+        for (id, manifest) in manifests {
+            files.extend(starter::files(course, &catalog.packages[id], manifest)?);
+        }
+        for (path, bytes) in &files {
+            // A crate with both `name.rs` and `name/mod.rs` does not compile.
+            if !self.has_moved_module(path, &files) {
+                self.create(path, bytes)?;
+            }
+        }
+        Ok(folders)
+    }
+
+    /// Returns whether `path` is a `name.rs` that the student has turned into `name/mod.rs`.
+    fn has_moved_module(&self, path: &str, starter_files: &starter::Files) -> bool {
+        let Some(stem) = path.strip_suffix(".rs") else {
+            return false;
+        };
+        let moved = format!("{stem}/mod.rs");
+        !starter_files.contains_key(&moved) && self.root.join(moved).exists()
+    }
+
+    /// Assigns the crates in `folders` to their workspaces, and adds them to the manifest of the
+    /// shared workspace if it exists. Returns the lists for a new manifest.
+    fn join_workspaces(
+        &mut self,
+        folders: BTreeMap<&ExerciseId, String>,
+    ) -> io::Result<WorkspaceLists> {
+        let separate = workspace::separate_folders(self.root);
+        let mut members = Vec::new();
+
+        for (id, folder) in folders {
+            let is_member = !separate.contains(&folder);
+            let is_renamed = folder != id.as_str();
+            let matches_pattern = id.number().is_some() && !is_renamed;
+
+            // An existing manifest needs an entry wherever `NUMBERED_FOLDERS` is wrong.
+            if is_member && !matches_pattern && !is_renamed {
+                self.add_to_manifest("members", &folder)?;
+            } else if !is_member && matches_pattern {
+                self.add_to_manifest("exclude", &folder)?;
+            }
+
+            let entry = if matches_pattern {
+                NUMBERED_FOLDERS
+            } else {
+                &folder
+            }
+            .to_owned();
             if is_member && !members.contains(&entry) {
                 members.push(entry);
             }
-            let workspace = if is_member { String::new() } else { folder };
-            self.workspaces
-                .entry(workspace)
-                .or_default()
-                .push(id.clone());
+
+            let workspace = if is_member { SHARED_WORKSPACE } else { &folder };
+            let exercises = self.summary.workspaces.entry(workspace.to_owned());
+            exercises.or_default().push(id.clone());
         }
-        if !separate.is_empty() {
-            self.warnings.push(tr!(
-                "init-separate",
-                count = separate.len(),
-                first = separate.first().expect("there is one")
-            ));
+
+        if let Some(first) = separate.first() {
+            self.warn(tr!("init-separate", count = separate.len(), first = first));
         }
-        let excluded = Vec::from_iter([workspace::SUPPORT.to_owned()].into_iter().chain(separate));
-        Ok((
-            toml::Value::from(members).to_string(),
-            toml::Value::from(excluded).to_string(),
-        ))
+        let mut exclude = vec![workspace::SUPPORT.to_owned()];
+        exclude.extend(separate);
+        Ok(WorkspaceLists { members, exclude })
     }
 
-    /// Adds a folder to the list `key` of the workspace if one exists, as `cargo new` does.
-    fn add_entry(&mut self, root: &Path, key: &str, name: &str) -> io::Result<()> {
-        let (path, start, quoted) = (
-            root.join("Cargo.toml"),
-            format!("\n{key} = ["),
-            format!("{name:?}"),
-        );
-        match fs::read_to_string(&path)
-            .ok()
-            .filter(|text| !text.contains(&quoted))
-        {
-            Some(text) if text.contains(&start) => fs::write(
-                path,
-                text.replacen(&start, &format!("{start}{quoted}, "), 1),
-            )?,
-            Some(_) => self
-                .warnings
-                .push(format!("add {quoted} to the `{key}` of `Cargo.toml`")),
-            None => {}
+    /// Adds a folder to the list `key` of the shared workspace if one exists, as `cargo new` does.
+    /// Warns if the manifest has no such list.
+    fn add_to_manifest(&mut self, key: &str, folder: &str) -> io::Result<()> {
+        let path = self.root.join("Cargo.toml");
+        let Ok(text) = fs::read_to_string(&path) else {
+            return Ok(());
+        };
+        let quoted = format!("{folder:?}");
+        if text.contains(&quoted) {
+            return Ok(());
+        }
+
+        let list_start = format!("\n{key} = [");
+        if text.contains(&list_start) {
+            let edited = text.replacen(&list_start, &format!("{list_start}{quoted}, "), 1);
+            fs::write(path, edited)?;
+        } else {
+            self.warn(format!("add {quoted} to the `{key}` of `Cargo.toml`"));
+        }
+        Ok(())
+    }
+
+    /// Writes the missing files outside the exercises, with each placeholder replaced by its value.
+    /// Warns about each existing file that cannot do the job of its template.
+    fn write_templates(&mut self, ci: Option<Ci>, placeholders: &[(&str, &str)]) -> io::Result<()> {
+        let has_members = self.summary.workspaces.contains_key(SHARED_WORKSPACE);
+
+        for template in templates::all(ci) {
+            let name = template.path;
+            // Cargo rejects a workspace without members.
+            if name == "Cargo.toml" && !has_members {
+                continue;
+            }
+            let text = fill(&template.translate(), placeholders);
+            self.create(name, text.as_bytes())?;
+
+            let required = fill(template.required, placeholders);
+            let on_disk = fs::read_to_string(self.root.join(name)).unwrap_or_default();
+            if !on_disk.contains(&required) {
+                self.warn(format!(
+                    "kept `{name}`, which lacks `{required}`; edit it, or move it away and run `init` again"
+                ));
+            }
         }
         Ok(())
     }
 
     /// Writes a file unless its name is taken, even by a dangling link.
-    fn create(&mut self, path: &Path, bytes: &[u8]) -> io::Result<()> {
-        path.parent().map_or(Ok(()), fs::create_dir_all)?;
-        match fs::OpenOptions::new()
+    fn create(&mut self, name: &str, bytes: &[u8]) -> io::Result<()> {
+        let path = self.root.join(name);
+        if let Some(parent) = path.parent() {
+            fs::create_dir_all(parent)?;
+        }
+
+        let mut file = match fs::OpenOptions::new()
             .write(true)
             .create_new(true)
-            .open(path)
+            .open(&path)
         {
-            Ok(mut file) => {
-                // The next run would keep a truncated file as the student's work.
-                file.write_all(bytes)
-                    .inspect_err(|_| drop(fs::remove_file(path)))?;
-                self.written += 1;
+            Ok(file) => file,
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
+                self.summary.kept += 1;
+                return Ok(());
             }
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => self.kept += 1,
             Err(error) => return Err(error),
+        };
+
+        if let Err(error) = file.write_all(bytes) {
+            // The next run would keep a truncated file as the student's work.
+            let _ = fs::remove_file(&path);
+            return Err(error);
         }
+        self.summary.written += 1;
         Ok(())
+    }
+
+    fn warn(&mut self, warning: String) {
+        self.summary.warnings.push(warning);
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_comment_of_the_templates_is_translated() {
-        let mut unused = phrases(Language::English);
-        for (name, text, _) in TEMPLATES
-            .into_iter()
-            .chain([Ci::Github, Ci::Gitlab].map(Ci::template))
-        {
-            unused.retain(|phrase| !text.contains(phrase));
-            let french = locale::with(Language::French, || translate(name, text));
-            for comment in text
-                .lines()
-                .filter(|line| line.contains("# ") && !line.contains("shellcheck"))
-            {
-                assert!(!french.contains(comment), "{name}: {comment}");
-            }
-        }
-        assert_eq!(unused, [""; 0]);
+/// Replaces each placeholder in `template` by its value, in order.
+fn fill(template: &str, placeholders: &[(&str, &str)]) -> String {
+    let mut text = template.to_owned();
+    for (placeholder, value) in placeholders {
+        text = text.replace(placeholder, value);
     }
+    text
 }

@@ -63,6 +63,10 @@ fn archive_path(text: &str) -> Result<PathBuf, &'static str> {
         .ok_or("the name must end in .tar.gz or .tgz")
 }
 
+fn failed(error: impl Into<handout::HandoutError>) -> CliError {
+    CliError::Failed(format!("cannot write the handout: {}", error.into()))
+}
+
 /// Builds the selected exercises and writes their handout.
 pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
@@ -84,7 +88,6 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
         )));
     }
     let catalog = select(args, &course, common)?;
-    let failed = |error| CliError::Failed(format!("cannot write the handout: {error}"));
     // Report an unusable destination before the build, which can take minutes.
     moulinette_host::permissions::create_dir_all(&args.dir).map_err(failed)?;
     let (env, exercises) = kit::build(course, &catalog, common)?;

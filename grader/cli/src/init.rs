@@ -67,7 +67,9 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
         ));
     }
     let dir = args.dir.display();
-    let failed = |error| CliError::Failed(format!("cannot write the repository: {error}"));
+    let failed = |error: repository::RepositoryError| {
+        CliError::Failed(format!("cannot write the repository: {error}"))
+    };
     let summary = repository::write(
         &args.dir,
         &course,
@@ -76,7 +78,7 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
         args.ci,
     )
     .map_err(failed)?;
-    update_settings(args, common).map_err(failed)?;
+    update_settings(args, common).map_err(|error| failed(error.into()))?;
     for warning in &summary.warnings {
         output::warn(warning, common);
     }

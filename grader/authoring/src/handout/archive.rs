@@ -10,6 +10,7 @@ use flate2::write::GzEncoder;
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
+use super::HandoutError;
 use super::writer::check_interrupt;
 use moulinette_course::handout::Handout;
 
@@ -18,12 +19,14 @@ pub const FOLDER: &str = "moulinette-handout";
 
 /// Writes the archive to `path`, and its checksum beside it in the format of `sha256sum`.
 /// Returns the checksum's path. The same handout always gives the same archive.
-pub fn write(handout: &Handout, path: &Path) -> io::Result<PathBuf> {
+pub fn write(handout: &Handout, path: &Path) -> Result<PathBuf, HandoutError> {
+    // The archive gets its name only when it is complete.
     let parent = path.parent().unwrap_or(Path::new("."));
     fs::create_dir_all(parent)?;
     let staged = tempfile::Builder::new()
         .permissions(Permissions::from_mode(0o644))
         .tempfile_in(parent)?;
+
     let mut tar = tar::Builder::new(GzEncoder::new(staged, Compression::default()));
     tar.mode(tar::HeaderMode::Deterministic);
     tar.sparse(false);
@@ -31,29 +34,28 @@ pub fn write(handout: &Handout, path: &Path) -> io::Result<PathBuf> {
         check_interrupt()?;
         tar.append_path_with_name(handout.root.join(file), Path::new(FOLDER).join(file))?;
     }
-    tar.into_inner()?.finish()?.persist(path)?;
+    let complete = tar.into_inner()?.finish()?;
+    complete.persist(path).map_err(io::Error::from)?;
 
-    let checksum = path.with_added_extension("sha256");
-    fs::write(
-        &checksum,
-        format!(
-            "{}  {}\n",
-            sha256(path)?,
-            path.file_name().unwrap_or_default().display()
-        ),
-    )?;
-    Ok(checksum)
+    let checksum_path = path.with_added_extension("sha256");
+    let name = path.file_name().unwrap_or_default().display();
+    fs::write(&checksum_path, format!("{}  {name}\n", sha256(path)?))?;
+    Ok(checksum_path)
 }
 
+/// Returns the SHA-256 digest of a file in hexadecimal.
 pub(super) fn sha256(path: &Path) -> io::Result<String> {
-    let (mut file, mut hasher, mut buffer) =
-        (fs::File::open(path)?, Sha256::new(), vec![0; 1 << 16]);
-    while let length @ 1.. = file.read(&mut buffer)? {
+    let mut file = fs::File::open(path)?;
+    let mut hasher = Sha256::new();
+    let mut buffer = vec![0; 1 << 16];
+    loop {
+        let length = file.read(&mut buffer)?;
+        if length == 0 {
+            break;
+        }
         hasher.update(&buffer[..length]);
     }
-    Ok(hasher
-        .finalize()
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect())
+
+    let digest = hasher.finalize();
+    Ok(digest.iter().map(|byte| format!("{byte:02x}")).collect())
 }

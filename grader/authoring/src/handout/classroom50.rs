@@ -21,6 +21,7 @@ pub fn write(
     for id in handout.manifest.exercises.keys() {
         options.push(format!("--exercise={id}"));
     }
+
     let mut script = include_str!("classroom50/autograder.py").to_owned();
     // These JSON values are Python literals too.
     for (placeholder, value) in [
@@ -30,6 +31,7 @@ pub fn write(
     ] {
         script = script.replacen(placeholder, &value.to_string(), 1);
     }
+
     let path = archive.with_file_name("autograder.py");
     fs_err::write(&path, script)?;
     Ok(path)

@@ -3,10 +3,11 @@
 use std::io::{self, Write};
 use std::path::Path;
 
+use tempfile::NamedTempFile;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
-use super::archive;
+use super::{HandoutError, archive};
 use crate::repository::settings;
 use moulinette_course::handout::Handout;
 use moulinette_model::ids::ExerciseId;
@@ -28,57 +29,70 @@ pub struct Settings<'a> {
 
 /// Writes the zip file to `path`. Only its owner can read it, because it contains the seed and
 /// the secret tests.
-pub fn write(handout: &Handout, options: Settings<'_>, path: &Path) -> io::Result<()> {
-    let ids: Vec<_> = handout
-        .manifest
-        .exercises
-        .keys()
-        .map(ExerciseId::as_str)
-        .collect();
-    let mut variables = include_str!("gradescope/settings.sh").to_owned();
-    for (name, value) in [
-        (
-            "ASSIGNMENT",
-            options.assignment.unwrap_or_default().to_owned(),
-        ),
-        ("EXERCISES", ids.join(" ")),
-        ("REPORT_LANGUAGE", options.language.to_string()),
-        ("SEED", options.seed.to_string()),
-        (
-            "MAX_SCORE",
-            options
-                .max_score
-                .map(|points| points.to_string())
-                .unwrap_or_default(),
-        ),
-    ] {
-        variables = settings::set(&variables, name, &value);
-    }
+pub fn write(handout: &Handout, options: Settings<'_>, path: &Path) -> Result<(), HandoutError> {
+    // A temporary file is private to its owner, and stays so when it is renamed.
     let parent = path.parent().unwrap_or(Path::new("."));
-    let mut zip = ZipWriter::new(tempfile::NamedTempFile::new_in(parent)?);
-    let stored = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
-    for (name, mode, text) in [
-        ("setup.sh", 0o755, include_str!("gradescope/setup.sh")),
-        (
-            "run_autograder",
-            0o755,
-            include_str!("gradescope/run_autograder"),
-        ),
-        ("settings.sh", 0o600, variables.as_str()),
-    ] {
-        zip.start_file(name, stored.unix_permissions(mode))?;
-        zip.write_all(text.as_bytes())?;
-    }
+    let mut zip = ZipWriter::new(NamedTempFile::new_in(parent)?);
+    add_scripts(&mut zip, &render_settings(handout, options))?;
+
     // A nested tar file keeps the programs executable, however the zip file is unpacked.
     let scratch = tempfile::tempdir_in(parent)?;
     archive::write(handout, &scratch.path().join("handout.tar.gz"))?;
     for name in ["handout.tar.gz", "handout.tar.gz.sha256"] {
-        zip.start_file(name, stored)?;
-        io::copy(
-            &mut fs_err::File::open(scratch.path().join(name))?,
-            &mut zip,
-        )?;
+        add_file(&mut zip, scratch.path(), name)?;
     }
-    zip.finish()?.persist(path)?;
+
+    let complete = zip.finish().map_err(io::Error::from)?;
+    complete.persist(path).map_err(io::Error::from)?;
     Ok(())
+}
+
+/// Returns the text of `settings.sh`, from which the autograder reads its options.
+fn render_settings(handout: &Handout, options: Settings<'_>) -> String {
+    let exercises = handout.manifest.exercises.keys();
+    let ids: Vec<&str> = exercises.map(ExerciseId::as_str).collect();
+    let max_score = match options.max_score {
+        Some(points) => points.to_string(),
+        None => String::new(),
+    };
+
+    let mut text = include_str!("gradescope/settings.sh").to_owned();
+    for (name, value) in [
+        ("ASSIGNMENT", options.assignment.unwrap_or_default()),
+        ("EXERCISES", &ids.join(" ")),
+        ("REPORT_LANGUAGE", &options.language.to_string()),
+        ("SEED", &options.seed.to_string()),
+        ("MAX_SCORE", &max_score),
+    ] {
+        text = settings::set(&text, name, value);
+    }
+    text
+}
+
+/// Adds the two scripts that Gradescope runs, and their `settings`.
+fn add_scripts(zip: &mut ZipWriter<NamedTempFile>, settings: &str) -> io::Result<()> {
+    let setup = include_str!("gradescope/setup.sh");
+    let run_autograder = include_str!("gradescope/run_autograder");
+
+    for (name, mode, text) in [
+        ("setup.sh", 0o755, setup),
+        ("run_autograder", 0o755, run_autograder),
+        ("settings.sh", 0o600, settings),
+    ] {
+        zip.start_file(name, uncompressed().unix_permissions(mode))?;
+        zip.write_all(text.as_bytes())?;
+    }
+    Ok(())
+}
+
+/// Adds the file `name` of `folder`.
+fn add_file(zip: &mut ZipWriter<NamedTempFile>, folder: &Path, name: &str) -> io::Result<()> {
+    zip.start_file(name, uncompressed())?;
+    let mut file = fs_err::File::open(folder.join(name))?;
+    io::copy(&mut file, zip)?;
+    Ok(())
+}
+
+fn uncompressed() -> SimpleFileOptions {
+    SimpleFileOptions::default().compression_method(CompressionMethod::Stored)
 }

@@ -1,75 +1,80 @@
 //! Removes the checks that a handout leaves out, and scales the rubric to the others.
 
-use std::io;
-
+use super::HandoutError;
 use moulinette_course::catalog::Package;
 use moulinette_course::handout::Options;
 use moulinette_course::suite::Test;
 use moulinette_course::{config, skeleton};
-use moulinette_model::check::CheckInfo;
-use moulinette_model::ids::CheckKind;
+use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
 
-/// Returns the exercise as the handout has it, and the number of secret tests that it lacks.
+/// Returns the exercise as the handout has it.
 ///
 /// # Errors
 ///
 /// Fails if the remaining checks carry no points.
-pub(super) fn package(whole: &Package, options: Options) -> io::Result<(Package, usize)> {
-    let (id, mut package) = (&whole.exercise.id, whole.clone());
-    let is_secret = |check: &CheckInfo| {
-        !options.secret_tests
-            && whole
-                .suite
-                .test(&check.id)
-                .is_some_and(|test| test.is_secret)
-    };
-    let is_hidden = |check: &CheckInfo| options.public_only && check.id.kind() != CheckKind::Spec;
-    let dropped = package
-        .checks
-        .extract_if(.., |check| is_secret(check) || is_hidden(check));
-    let dropped: Vec<_> = dropped.map(|check| check.id).collect();
-    let omitted = whole.checks.iter().filter(|check| is_secret(check)).count();
+pub(super) fn package(whole: &Package, options: Options) -> Result<Package, HandoutError> {
+    let mut dropped = Vec::new();
+    for check in &whole.checks {
+        let is_omitted_kind = options.public_only && check.id.kind() != CheckKind::Spec;
+        if is_omitted_kind || is_omitted_test(whole, &check.id, options) {
+            dropped.push(check.id.clone());
+        }
+    }
+
+    let mut package = whole.clone();
+    package.checks.retain(|check| !dropped.contains(&check.id));
     if !options.secret_tests {
         package.suite.remove_secrets();
     }
     if dropped.is_empty() {
-        return Ok((package, 0));
+        return Ok(package);
     }
+
     // Results for this subset must not be cached as those of the whole exercise.
-    package.key = format!(
-        "{:.16}",
-        blake3::hash(format!("{} {dropped:?}", whole.key).as_bytes()).to_hex()
-    );
+    let digest = blake3::hash(format!("{} {dropped:?}", whole.key).as_bytes());
+    package.key = format!("{:.16}", digest.to_hex());
+
     if package.checks.is_empty() {
         // If every test is secret, students can still check that their work is accepted.
-        let (test, check) = Test::compiles();
-        (package.suite.tests, package.checks) = (vec![test], vec![check]);
-        let rubric = config::rubric(
-            "",
-            &skeleton::rubric(id),
-            id,
-            &package.checks,
-            &CourseRules::default(),
-        );
-        let criteria = rubric
-            .expect("the rubric selects every check")
-            .criteria()
-            .to_vec();
-        package.rubric = Rubric::new(id.clone(), criteria, *whole.rubric.penalties())
-            .expect("the criteria are valid");
-        return Ok((package, omitted));
+        grade_only_compilation(&mut package);
+        return Ok(package);
     }
-    package.rubric = whole.rubric.without(&dropped).ok_or_else(|| {
-        let option = if options.public_only {
-            " or drop --public-only"
-        } else {
-            ""
-        };
-        io::Error::other(format!(
-            "the published checks of {id} carry no points; leave it out{option}"
-        ))
-    })?;
-    Ok((package, omitted))
+
+    let Some(rubric) = whole.rubric.without(&dropped) else {
+        return Err(HandoutError::NoPoints {
+            exercise: whole.exercise.id.clone(),
+            public_only: options.public_only,
+        });
+    };
+    package.rubric = rubric;
+    Ok(package)
+}
+
+/// Returns the number of secret tests that the handout lacks.
+pub(super) fn count_omitted_tests(whole: &Package, options: Options) -> usize {
+    let checks = whole.checks.iter();
+    checks
+        .filter(|check| is_omitted_test(whole, &check.id, options))
+        .count()
+}
+
+fn is_omitted_test(whole: &Package, check: &CheckId, options: Options) -> bool {
+    !options.secret_tests && whole.suite.test(check).is_some_and(|test| test.is_secret)
+}
+
+/// Makes `spec/compiles` the only check, and gives it all the points. The penalties stay.
+fn grade_only_compilation(package: &mut Package) {
+    let (test, check) = Test::compiles();
+    package.suite.tests = vec![test];
+    package.checks = vec![check];
+
+    let id = &package.exercise.id;
+    let text = skeleton::rubric(id);
+    let default_rubric = config::rubric("", &text, id, &package.checks, &CourseRules::default())
+        .expect("the rubric selects every check");
+    let criteria = default_rubric.criteria().to_vec();
+    let penalties = *package.rubric.penalties();
+    package.rubric = Rubric::new(id.clone(), criteria, penalties).expect("the criteria are valid");
 }

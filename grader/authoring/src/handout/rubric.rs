@@ -14,93 +14,88 @@ use moulinette_model::rubric::{Criterion, Rubric, Rule, Visibility};
 /// The hidden checks of a criterion all get their mean weight. Hidden criteria are merged into one
 /// without title or weights, and hidden bonuses into another. So are those that are marked by hand.
 pub(super) fn redact(criteria: &[Criterion]) -> Vec<Criterion> {
-    let (mut published, hidden): (Vec<_>, Vec<_>) = criteria
-        .iter()
-        .cloned()
-        .partition(|criterion| criterion.visibility == Visibility::Public);
-    for criterion in &mut published {
-        average_hidden_weights(&mut criterion.checks);
+    let mut published = Vec::new();
+    let mut hidden = Vec::new();
+    for criterion in criteria {
+        if criterion.visibility == Visibility::Public {
+            let mut criterion = criterion.clone();
+            average_hidden_weights(&mut criterion.checks);
+            published.push(criterion);
+        } else {
+            hidden.push(criterion);
+        }
     }
-    for (bonus, manual, id) in [
-        (false, false, "undisclosed"),
-        (true, false, "undisclosed-bonus"),
-        (false, true, "undisclosed-manual"),
-        (true, true, "undisclosed-manual-bonus"),
-    ] {
-        let group = || {
-            hidden
-                .iter()
-                .filter(|it| (it.bonus, it.manual) == (bonus, manual))
-        };
-        let checks = group().flat_map(|criterion| &criterion.checks);
-        let checks: BTreeMap<_, _> = checks
-            .map(|(id, _)| (id.clone(), Weight::default()))
-            .collect();
-        if group().next().is_some() {
-            published.push(Criterion {
-                id: id.to_owned().try_into().expect("the ID is valid"),
-                title: "Other checks".into(),
-                points: Points::FULL,
-                cap: None,
-                factor: group()
-                    .map(Criterion::value)
-                    .sum::<Exact>()
-                    .over(&Exact::full()),
-                bonus,
-                manual,
-                visibility: Visibility::Hidden,
-                rule: Rule::Proportional,
-                checks: checks.into_iter().collect(),
-            });
+
+    for id in MERGED_IDS {
+        let mut group = hidden.clone();
+        group.retain(|criterion| merged_id(criterion) == id);
+        if !group.is_empty() {
+            published.push(merge(id, &group));
         }
     }
     published
 }
 
+/// The IDs of the merged criteria, in the order in which they are published.
+const MERGED_IDS: [&str; 4] = [
+    "undisclosed",
+    "undisclosed-bonus",
+    "undisclosed-manual",
+    "undisclosed-manual-bonus",
+];
+
+/// Returns the ID of the criterion into which a hidden one is merged: one of [`MERGED_IDS`].
+fn merged_id(criterion: &Criterion) -> String {
+    let manual = if criterion.manual { "-manual" } else { "" };
+    let bonus = if criterion.bonus { "-bonus" } else { "" };
+    format!("undisclosed{manual}{bonus}")
+}
+
+/// Merges hidden criteria into one that has all their checks, unweighted, and the sum of their
+/// values. `group` is not empty, and its members agree on `bonus` and `manual`.
+fn merge(id: &str, group: &[&Criterion]) -> Criterion {
+    let mut checks = BTreeMap::new();
+    for criterion in group {
+        for (check, _) in &criterion.checks {
+            checks.insert(check.clone(), Weight::default());
+        }
+    }
+    let value: Exact = group.iter().map(|criterion| criterion.value()).sum();
+
+    Criterion {
+        id: id.to_owned().try_into().expect("the ID is valid"),
+        title: "Other checks".into(),
+        // Points are rounded, so the exact value is carried by the factor.
+        points: Points::FULL,
+        factor: value.over(&Exact::full()),
+        cap: None,
+        bonus: group[0].bonus,
+        manual: group[0].manual,
+        visibility: Visibility::Hidden,
+        rule: Rule::Proportional,
+        checks: checks.into_iter().collect(),
+    }
+}
+
+/// Gives each hidden check the mean weight of the hidden checks, which keeps their total.
 fn average_hidden_weights(checks: &mut [(CheckId, Weight)]) {
-    let hidden: Vec<_> = checks
-        .iter_mut()
-        .filter(|(id, _)| id.kind() == CheckKind::Hidden)
-        .collect();
-    let mean = hidden
-        .iter()
-        .map(|(_, weight)| weight.number())
-        .sum::<f64>()
-        / hidden.len() as f64;
-    for (_, weight) in hidden {
+    let mut hidden_weights = Vec::new();
+    for (id, weight) in checks {
+        if id.kind() == CheckKind::Hidden {
+            hidden_weights.push(weight);
+        }
+    }
+
+    let total: f64 = hidden_weights.iter().map(|weight| weight.number()).sum();
+    let mean = total / hidden_weights.len() as f64;
+    for weight in hidden_weights {
         *weight = Weight::try_from(mean).unwrap_or_default();
     }
 }
 
 /// Returns the file of `rubric` with `criteria` in place of its own.
 pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String, toml::ser::Error> {
-    let tables = criteria.iter().map(|criterion| {
-        let weights = criterion
-            .checks
-            .iter()
-            .filter(|(_, weight)| *weight != Weight::default());
-        let mut table = json!({
-            "id": criterion.id,
-            "title": criterion.title,
-            "points": criterion.points,
-            "bonus": criterion.bonus,
-            "visibility": criterion.visibility,
-            "rule": criterion.rule,
-            "checks": criterion.checks.iter().map(|(id, _)| id).collect::<Vec<_>>(),
-            "weights": weights.cloned().collect::<BTreeMap<_, _>>(),
-        });
-        if criterion.manual {
-            table["manual"] = json!(true);
-        }
-        if let Some(cap) = criterion.cap {
-            table["cap"] = json!(cap);
-        }
-        if criterion.factor != Exact::ONE {
-            table["factor"] = json!(criterion.factor);
-        }
-        table
-    });
-    let tables: Vec<_> = tables.collect();
+    let tables: Vec<_> = criteria.iter().map(to_table).collect();
     toml::to_string_pretty(&json!({
         "exercise": rubric.exercise(),
         "critical": rubric.critical().checks,
@@ -109,6 +104,39 @@ pub(super) fn to_toml(rubric: &Rubric, criteria: &[Criterion]) -> Result<String,
         "penalties": rubric.penalties(),
         "void": rubric.voided(),
     }))
+}
+
+/// Returns the `[[criterion]]` table of a rubric's file, with each check listed by its ID.
+fn to_table(criterion: &Criterion) -> serde_json::Value {
+    let mut checks = Vec::new();
+    let mut weights = BTreeMap::new();
+    for (id, weight) in &criterion.checks {
+        checks.push(id);
+        if *weight != Weight::default() {
+            weights.insert(id, weight);
+        }
+    }
+
+    let mut table = json!({
+        "id": criterion.id,
+        "title": criterion.title,
+        "points": criterion.points,
+        "bonus": criterion.bonus,
+        "visibility": criterion.visibility,
+        "rule": criterion.rule,
+        "checks": checks,
+        "weights": weights,
+    });
+    if criterion.manual {
+        table["manual"] = json!(true);
+    }
+    if let Some(cap) = criterion.cap {
+        table["cap"] = json!(cap);
+    }
+    if criterion.factor != Exact::ONE {
+        table["factor"] = json!(criterion.factor);
+    }
+    table
 }
 
 #[cfg(test)]
@@ -121,22 +149,21 @@ mod tests {
     #[test]
     fn hidden_manual_criteria_stay_manual_without_their_titles() {
         let id = "ex00".parse().unwrap();
-        let package = &Catalog::read(
-            &moulinette_course::testing::built_in_course(),
-            std::slice::from_ref(&id),
-        )
-        .unwrap()
-        .packages[&id];
+        let course = moulinette_course::testing::built_in_course();
+        let catalog = Catalog::read(&course, std::slice::from_ref(&id)).unwrap();
+        let package = &catalog.packages[&id];
         let parse =
             |text: &str| config::rubric("", text, &id, &package.checks, &CourseRules::default());
         let text = "exercise = 'ex00'
             criterion = [{ id = 'all', title = 'All', points = 80, checks = ['*'] },
                 { id = 'oral', title = 'Private', points = 20, manual = true, visibility = 'hidden' }]";
+
         let rubric = parse(text).unwrap();
         assert_eq!(
             parse(&to_toml(&rubric, rubric.criteria()).unwrap()).unwrap(),
             rubric
         );
+
         let published = to_toml(&rubric, &redact(rubric.criteria())).unwrap();
         assert!(!published.contains("Private"));
         assert_eq!(
@@ -148,10 +175,8 @@ mod tests {
 
     #[test]
     fn every_rubric_round_trips_and_can_be_redacted() {
-        for (id, package) in Catalog::read(&moulinette_course::testing::built_in_course(), &[])
-            .unwrap()
-            .packages
-        {
+        let course = moulinette_course::testing::built_in_course();
+        for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
             let parse = |text: &str| {
                 config::rubric("", text, &id, &package.checks, &CourseRules::default()).unwrap()
             };
@@ -171,15 +196,22 @@ mod tests {
             assert!(!text.contains("Private title"));
             for (redacted, original) in parse(&text).criteria().iter().zip(&criteria[1..]) {
                 let total = |criterion: &Criterion| {
-                    criterion.checks.iter().map(|it| it.1.number()).sum::<f64>()
+                    criterion
+                        .checks
+                        .iter()
+                        .map(|(_, weight)| weight.number())
+                        .sum::<f64>()
                 };
                 assert!((total(redacted) - total(original)).abs() < 1e-9, "{id}");
                 let hidden: Vec<_> = redacted
                     .checks
                     .iter()
-                    .filter(|it| it.0.kind() == CheckKind::Hidden)
+                    .filter(|(id, _)| id.kind() == CheckKind::Hidden)
                     .collect();
-                assert!(hidden.iter().all(|it| it.1 == hidden[0].1), "{id}");
+                assert!(
+                    hidden.iter().all(|(_, weight)| *weight == hidden[0].1),
+                    "{id}"
+                );
             }
         }
     }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::fs::Permissions;
-use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
 
+use super::HandoutError;
 use moulinette_host::{cache, glibc, permissions, signals};
 
 /// A handout being written.
@@ -28,58 +28,72 @@ impl<'a> Writer<'a> {
     }
 
     /// Writes a file. A library that several exercises share is written only once.
-    pub fn file(&mut self, path: &str, contents: impl AsRef<[u8]>) -> io::Result<()> {
+    pub fn write_file(
+        &mut self,
+        path: &str,
+        contents: impl AsRef<[u8]>,
+    ) -> Result<(), HandoutError> {
         check_interrupt()?;
+
         let digest = blake3::hash(contents.as_ref()).to_string();
-        match self.digests.insert(path.to_owned(), digest.clone()) {
-            None => {
-                let file = self.root.join(path);
-                permissions::write(&file, contents)?;
-                if path.starts_with("kit/lib/") && path.ends_with(".so") {
-                    self.glibc = self
-                        .glibc
-                        .max(glibc::required_by(&file).map_err(io::Error::other)?);
-                }
-                Ok(())
+        if let Some(previous) = self.digests.insert(path.to_owned(), digest.clone()) {
+            if previous != digest {
+                return Err(HandoutError::ConflictingBuilds(path.to_owned()));
             }
-            Some(previous) if previous == digest => Ok(()),
-            Some(_) => Err(io::Error::other(format!(
-                "two exercises use different builds of `{path}`; run `moulinette kit clean` and try again"
-            ))),
+            return Ok(());
         }
+
+        let file = self.root.join(path);
+        permissions::write(&file, contents)?;
+        let is_procedural_macro = path.starts_with("kit/lib/") && path.ends_with(".so");
+        if is_procedural_macro {
+            self.record_glibc(&file)?;
+        }
+        Ok(())
+    }
+
+    /// Writes a file of the published course. `path` is relative to the course.
+    pub fn write_course_file(
+        &mut self,
+        path: &str,
+        contents: impl AsRef<[u8]>,
+    ) -> Result<(), HandoutError> {
+        self.write_file(&format!("course/{path}"), contents)
     }
 
     /// Writes an executable without its symbols and debug information.
-    pub fn program(&mut self, path: &str, contents: &[u8]) -> io::Result<()> {
+    pub fn write_program(&mut self, path: &str, contents: &[u8]) -> Result<(), HandoutError> {
         let file = self.root.join(path);
         permissions::write(&file, contents)?;
+
         let mut strip = Command::new("strip");
         strip.args(["--strip-all", "--"]).arg(&file);
         tracing::debug!("running `{strip:?}`");
-        let output = strip.output();
-        let output = output.map_err(|error| {
-            io::Error::other(format!("cannot run `strip`: {error}; install binutils"))
-        })?;
+        let output = strip.output().map_err(HandoutError::StripMissing)?;
         if !output.status.success() {
-            let stderr = String::from_utf8_lossy(&output.stderr);
-            return Err(io::Error::other(format!(
-                "cannot strip `{path}`: {}",
-                stderr.trim()
-            )));
+            return Err(HandoutError::StripFailed {
+                path: path.to_owned(),
+                stderr: String::from_utf8_lossy(&output.stderr).trim().to_owned(),
+            });
         }
+
         fs_err::set_permissions(&file, Permissions::from_mode(0o755))?;
-        self.glibc = self
-            .glibc
-            .max(glibc::required_by(&file).map_err(io::Error::other)?);
+        self.record_glibc(&file)?;
         self.digests.insert(path.to_owned(), cache::digest(&file)?);
+        Ok(())
+    }
+
+    /// Raises the handout's glibc to the one that `binary` needs.
+    fn record_glibc(&mut self, binary: &Path) -> Result<(), HandoutError> {
+        self.glibc = self.glibc.max(glibc::required_by(binary)?);
         Ok(())
     }
 }
 
 /// Fails after SIGINT or SIGTERM.
-pub(super) fn check_interrupt() -> io::Result<()> {
+pub(super) fn check_interrupt() -> Result<(), HandoutError> {
     if signals::token().is_cancelled() {
-        return Err(io::Error::other("interrupted"));
+        return Err(HandoutError::Interrupted);
     }
     Ok(())
 }

@@ -45,23 +45,45 @@ impl Package {
 impl Lockfile {
     /// Adds the third-party packages of `other` whose versions are not decided yet.
     fn extend(&mut self, mut other: Self) {
-        let locked: Vec<_> = self
-            .package
-            .iter()
-            .map(Package::compatibility_range)
-            .collect();
-        let is_new = |it: &Package| {
-            it.other.contains_key("source") && !locked.contains(&it.compatibility_range())
-        };
-        other.package.retain(is_new);
+        let packages = self.package.iter();
+        let locked: Vec<_> = packages.map(Package::compatibility_range).collect();
+
+        other.package.retain(|package| {
+            // Only packages from outside the workspace have a `source`.
+            let is_third_party = package.other.contains_key("source");
+            is_third_party && !locked.contains(&package.compatibility_range())
+        });
         self.package.extend(other.package);
     }
 }
 
-/// Returns the lockfile of an exercise, if it has its own.
-pub fn of_exercise<'c>(course: &'c Course, id: &ExerciseId) -> Option<&'c [u8]> {
-    let mut folders = ["reference", "templates"].into_iter();
-    folders.find_map(|folder| course.bytes(&format!("{folder}/{id}/Cargo.lock")))
+/// A failure to lock a workspace.
+#[derive(Debug, thiserror::Error)]
+pub enum LockError {
+    /// Cargo cannot be started.
+    #[error("cannot run cargo: {0}")]
+    CargoMissing(io::Error),
+    /// Cargo cannot resolve the workspace.
+    #[error("{}", reason.as_deref().unwrap_or("cargo failed"))]
+    Unresolved {
+        /// Cargo's first error message, if it printed one.
+        reason: Option<String>,
+    },
+    /// The student's or the course's lockfile is invalid.
+    #[error(transparent)]
+    Parse(#[from] toml::de::Error),
+    /// The new lockfile cannot be written as TOML.
+    #[error(transparent)]
+    Serialize(#[from] toml::ser::Error),
+    /// The lockfile cannot be read or written.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
+/// Returns the lockfile of an exercise, if it has its own: the reference's, or else the starter's.
+pub(crate) fn of_exercise<'c>(course: &'c Course, id: &ExerciseId) -> Option<&'c [u8]> {
+    let of_reference = course.bytes(&format!("reference/{id}/Cargo.lock"));
+    of_reference.or_else(|| course.bytes(&format!("templates/{id}/Cargo.lock")))
 }
 
 /// Creates or extends `Cargo.lock` in `root`, the workspace of `exercises`. Versions that are
@@ -71,53 +93,58 @@ pub fn of_exercise<'c>(course: &'c Course, id: &ExerciseId) -> Option<&'c [u8]> 
 ///
 /// Fails if cargo cannot resolve the workspace, for example without a network. The file then holds
 /// the right versions, and the next cargo command without `--locked` completes it.
-pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> io::Result<()> {
+pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<(), LockError> {
     let path = root.join("Cargo.lock");
-    let parse = |bytes: &[u8]| toml::from_slice::<Lockfile>(bytes).map_err(io::Error::other);
-    let shared = course.bytes("Cargo.lock").unwrap_or_default();
-    let mut lockfile = if !path.exists() {
-        Lockfile {
-            package: Vec::new(),
-            ..parse(shared)?
+    let of_course = course.bytes("Cargo.lock").unwrap_or_default();
+
+    let mut lockfile: Lockfile;
+    if path.exists() {
+        let is_complete = resolve(root, &["--frozen"]).is_ok();
+        if is_complete {
+            return Ok(());
         }
-    } else if resolve(root, &["--frozen"]).is_ok() {
-        return Ok(());
+        lockfile = toml::from_slice(&fs::read(&path)?)?;
     } else {
-        parse(&fs::read(&path)?)?
-    };
-    for bytes in exercises
-        .iter()
-        .filter_map(|id| of_exercise(course, id))
-        .chain([shared])
-    {
-        lockfile.extend(parse(bytes)?);
+        // Start with the course's format version and no packages.
+        lockfile = toml::from_slice(of_course)?;
+        lockfile.package.clear();
     }
-    fs::write(&path, toml::to_string(&lockfile).map_err(io::Error::other)?)?;
+
+    // The first version of a crate wins, so those of an exercise go before those of the course.
+    for id in exercises {
+        if let Some(bytes) = of_exercise(course, id) {
+            lockfile.extend(toml::from_slice(bytes)?);
+        }
+    }
+    lockfile.extend(toml::from_slice(of_course)?);
+    fs::write(&path, toml::to_string(&lockfile)?)?;
+
     // Offline comes second, because cargo then prefers whichever versions it has downloaded.
-    resolve(root, &[]).or_else(|error| resolve(root, &["--offline"]).map_err(|_| error))
+    let online = resolve(root, &[]);
+    if online.is_err() && resolve(root, &["--offline"]).is_ok() {
+        return Ok(());
+    }
+    online
 }
 
-fn resolve(root: &Path, options: &[&str]) -> io::Result<()> {
+/// Lets cargo add the missing entries to the lockfile in `root`, and remove the unused ones.
+fn resolve(root: &Path, options: &[&str]) -> Result<(), LockError> {
     let mut cargo = Command::new("cargo");
     cargo
-        .args([
-            "update",
-            "--workspace",
-            "--quiet",
-            "--color=never",
-            "--manifest-path",
-        ])
+        .args(["update", "--workspace", "--quiet", "--color=never"])
+        .arg("--manifest-path")
         .arg(root.join("Cargo.toml"))
         .args(options)
         .envs([("RUSTUP_AUTO_INSTALL", "0"), ("CARGO_NET_RETRY", "1")]);
     tracing::debug!("running `{cargo:?}`");
-    let output = cargo
-        .output()
-        .map_err(|error| io::Error::other(format!("cannot run cargo: {error}")))?;
+    let output = cargo.output().map_err(LockError::CargoMissing)?;
     if output.status.success() {
         return Ok(());
     }
+
     let stderr = String::from_utf8_lossy(&output.stderr);
     let reason = stderr.lines().find_map(|line| line.strip_prefix("error: "));
-    Err(io::Error::other(reason.unwrap_or("cargo failed")))
+    Err(LockError::Unresolved {
+        reason: reason.map(str::to_owned),
+    })
 }

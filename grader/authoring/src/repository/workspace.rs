@@ -3,82 +3,136 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use toml::Table;
+use toml::{Table, Value};
 
 use moulinette_course::Course;
 use moulinette_course::portable_manifest::Manifest;
 use moulinette_model::ids::ExerciseId;
 
 /// The folder for the course's path crates. It is hidden, so none is mistaken for an exercise.
-pub const SUPPORT: &str = ".moulinette";
+pub(super) const SUPPORT: &str = ".moulinette";
 
 /// Returns the place in a repository of a `folder` of the course that the starter of `id` uses.
-pub fn locate(id: &ExerciseId, folder: &str) -> String {
+///
+/// For `ex00`, `templates/ex00/macros` is at `ex00/macros`, and `crates/util` is at
+/// `.moulinette/crates/util`.
+pub(super) fn locate(id: &ExerciseId, folder: &str) -> String {
     match folder.strip_prefix(&format!("templates/{id}")) {
         Some(rest) if rest.is_empty() || rest.starts_with('/') => format!("{id}{rest}"),
         _ => format!("{SUPPORT}/{folder}"),
     }
 }
 
-/// Gives a `[workspace]` table to each of the `crates` that cannot be a member in `root`.
+/// Gives a `[workspace]` table to each of the `starters` that cannot be a member in `root`.
 ///
 /// Cargo ignores the profiles and patches of a member. Names of packages must be unique in a
 /// workspace, and programs with the same name would overwrite each other.
-pub fn separate(root: &Path, course: &Course, crates: &mut BTreeMap<&ExerciseId, Manifest>) {
-    let mut owners: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for (folder, table) in existing(root).filter(|(_, table)| !table.contains_key("workspace")) {
-        for name in names(&table) {
-            owners.entry(name).or_default().insert(folder.clone());
+pub(super) fn separate(
+    root: &Path,
+    course: &Course,
+    starters: &mut BTreeMap<&ExerciseId, Manifest>,
+) {
+    // For each name of a package or program, the folders that would use it in the shared workspace.
+    let mut folders_by_name: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for (folder, manifest) in existing_crates(root) {
+        if !manifest.contains_key("workspace") {
+            for name in declared_names(&manifest) {
+                folders_by_name
+                    .entry(name)
+                    .or_default()
+                    .insert(folder.clone());
+            }
         }
     }
-    let mut claims = BTreeMap::new();
-    for (id, manifest) in crates.iter().filter(|(_, manifest)| !manifest.is_root()) {
-        let others = manifest.path_crates(course).into_iter();
-        let others = others.map(|(folder, other)| (other.name().to_owned(), locate(id, &folder)));
-        let own = names(&manifest.table).map(|name| (name, id.to_string()));
-        for (name, folder) in own.chain(others) {
-            owners.entry(name.clone()).or_default().insert(folder);
-            claims.entry(*id).or_insert_with(Vec::new).push(name);
+
+    // The starters whose settings allow them to be members, with the names that they would add.
+    let mut candidates: BTreeMap<&ExerciseId, Vec<String>> = BTreeMap::new();
+    for (id, manifest) in starters.iter() {
+        if manifest.is_root() {
+            continue;
+        }
+        for (name, folder) in names_with_folders(course, id, manifest) {
+            folders_by_name
+                .entry(name.clone())
+                .or_default()
+                .insert(folder);
+            candidates.entry(id).or_default().push(name);
         }
     }
-    for (id, manifest) in crates {
-        let is_shared = |name: &String| owners[name].len() > 1;
-        if claims
-            .get(id)
-            .is_none_or(|names| names.iter().any(is_shared))
-        {
-            manifest
-                .table
-                .entry("workspace")
-                .or_insert(Table::new().into());
+
+    for (id, manifest) in starters {
+        let can_be_member = match candidates.get(id) {
+            Some(names) => names.iter().all(|name| folders_by_name[name].len() == 1),
+            None => false,
+        };
+        if !can_be_member {
+            let workspace = manifest.table.entry("workspace");
+            workspace.or_insert(Table::new().into());
         }
     }
+}
+
+/// Returns the names that a starter and its path crates add to a workspace, each with the folder of
+/// its crate in the repository.
+fn names_with_folders(
+    course: &Course,
+    id: &ExerciseId,
+    starter: &Manifest,
+) -> Vec<(String, String)> {
+    let mut names = Vec::new();
+    for name in declared_names(&starter.table) {
+        names.push((name, id.to_string()));
+    }
+    for (folder, path_crate) in starter.path_crates(course) {
+        names.push((path_crate.name().to_owned(), locate(id, &folder)));
+    }
+    names
 }
 
 /// Returns the folders directly below `root` that are workspaces of their own.
-pub fn separate_folders(root: &Path) -> BTreeSet<String> {
-    let roots = existing(root).filter(|(_, table)| table.contains_key("workspace"));
-    roots.map(|(folder, _)| folder).collect()
+pub(super) fn separate_folders(root: &Path) -> BTreeSet<String> {
+    let mut folders = BTreeSet::new();
+    for (folder, manifest) in existing_crates(root) {
+        if manifest.contains_key("workspace") {
+            folders.insert(folder);
+        }
+    }
+    folders
 }
 
-/// Returns the folders directly below `root` that have a manifest, with its contents.
-pub(super) fn existing(root: &Path) -> impl Iterator<Item = (String, Table)> {
-    root.read_dir()
-        .into_iter()
-        .flatten()
-        .flatten()
-        .filter_map(|entry| {
-            let text = fs_err::read_to_string(entry.path().join("Cargo.toml")).ok()?;
-            Some((entry.file_name().into_string().ok()?, text.parse().ok()?))
-        })
+/// Returns the folders directly below `root` that have a readable manifest, with its contents.
+pub(super) fn existing_crates(root: &Path) -> Vec<(String, Table)> {
+    let Ok(entries) = root.read_dir() else {
+        return Vec::new();
+    };
+
+    let mut crates = Vec::new();
+    for entry in entries.flatten() {
+        if let Ok(text) = fs_err::read_to_string(entry.path().join("Cargo.toml"))
+            && let Ok(folder) = entry.file_name().into_string()
+            && let Ok(manifest) = text.parse()
+        {
+            crates.push((folder, manifest));
+        }
+    }
+    crates
 }
 
-/// Returns the names of the package and of the programs that its manifest declares.
-fn names(manifest: &Table) -> impl Iterator<Item = String> {
-    let programs = manifest.get("bin").and_then(toml::Value::as_array);
-    let tables = programs
-        .into_iter()
-        .flatten()
-        .chain(manifest.get("package"));
-    tables.filter_map(|table| Some(table.get("name")?.as_str()?.to_owned()))
+/// Returns the names of the programs and of the package that a manifest declares.
+fn declared_names(manifest: &Table) -> Vec<String> {
+    let mut tables = Vec::new();
+    if let Some(Value::Array(programs)) = manifest.get("bin") {
+        tables.extend(programs);
+    }
+    if let Some(package) = manifest.get("package") {
+        tables.push(package);
+    }
+
+    let mut names = Vec::new();
+    for table in tables {
+        if let Some(Value::String(name)) = table.get("name") {
+            names.push(name.clone());
+        }
+    }
+    names
 }

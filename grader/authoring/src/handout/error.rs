@@ -1,0 +1,64 @@
+//! The failures of writing or packing a handout.
+
+use std::io;
+
+use moulinette_course::catalog::Invalid;
+use moulinette_course::handout::Damaged;
+use moulinette_host::glibc::ObjdumpError;
+use moulinette_model::ids::ExerciseId;
+
+/// A failure to write or pack a handout.
+#[derive(Debug, thiserror::Error)]
+pub enum HandoutError {
+    /// All of an exercise's points are in checks that the handout leaves out.
+    #[error(
+        "the published checks of {exercise} carry no points; leave it out{}",
+        if *public_only { " or drop --public-only" } else { "" }
+    )]
+    NoPoints {
+        /// The exercise.
+        exercise: ExerciseId,
+        /// Whether hidden checks and budgets were left out too.
+        public_only: bool,
+    },
+    /// Two different files belong at this path of the handout.
+    #[error(
+        "two exercises use different builds of `{0}`; run `moulinette kit clean` and try again"
+    )]
+    ConflictingBuilds(String),
+    /// The `strip` program cannot be started.
+    #[error("cannot run `strip`: {0}; install binutils")]
+    StripMissing(io::Error),
+    /// The `strip` program failed.
+    #[error("cannot strip `{path}`: {stderr}")]
+    StripFailed {
+        /// The program's path in the handout.
+        path: String,
+        /// The error output of `strip`.
+        stderr: String,
+    },
+    /// The glibc that a program needs cannot be determined.
+    #[error(transparent)]
+    Objdump(#[from] ObjdumpError),
+    /// SIGINT or SIGTERM was received.
+    #[error("interrupted")]
+    Interrupted,
+    /// The course's rules are invalid.
+    #[error(transparent)]
+    Rules(#[from] Invalid),
+    /// A settings file of the course is not valid TOML.
+    #[error(transparent)]
+    Settings(#[from] toml::de::Error),
+    /// A rubric cannot be written as TOML.
+    #[error(transparent)]
+    Rubric(#[from] toml::ser::Error),
+    /// The manifest or the index of a kit cannot be written as JSON.
+    #[error(transparent)]
+    Json(#[from] serde_json::Error),
+    /// The finished handout cannot be read back.
+    #[error(transparent)]
+    Damaged(#[from] Damaged),
+    /// A file cannot be read or written.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}

@@ -1,0 +1,156 @@
+//! Publishes the kit of an exercise: its compiled programs, libraries and generated code.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::HandoutError;
+use super::writer::Writer;
+use moulinette_compile::kit::{ExerciseKit, published};
+use moulinette_course::catalog::Package;
+use moulinette_course::handout::Options;
+use moulinette_model::ids::ExerciseId;
+
+/// Copies the compiled files, and writes an index of them with paths relative to the handout.
+/// `package` is the exercise as the handout has it.
+pub(super) fn write(
+    out: &mut Writer<'_>,
+    package: &Package,
+    whole_kit: &ExerciseKit,
+    options: Options,
+) -> Result<(), HandoutError> {
+    let id = &package.exercise.id;
+    let built = without_secret_tests(whole_kit, package);
+    let layout = Layout::new(id, &built, out);
+
+    let mut index = built.clone().map_paths(|path| layout.locate(path));
+    // Stripping changes a program, so the digests are those of the written files.
+    index.digests.clear();
+
+    let judge = built.judged.as_ref().map(|judged| &judged.judge);
+    for source in built.digests.keys() {
+        // The judge is written with the other programs, or not at all.
+        if Some(source) == judge {
+            continue;
+        }
+        let path = layout.locate(source).display().to_string();
+        out.write_file(&path, fs_err::read(source)?)?;
+        index
+            .digests
+            .insert(PathBuf::from(&path), out.digests[&path].clone());
+    }
+
+    if options.public_only {
+        index.baseline = None;
+        index.reference_runner = None;
+        index.reference_tests.clear();
+    } else {
+        for program in &layout.programs {
+            let path = layout.locate(program.source).display().to_string();
+            out.write_program(&path, &fs_err::read(program.source)?)?;
+            index
+                .digests
+                .insert(PathBuf::from(&path), out.digests[&path].clone());
+        }
+    }
+
+    out.write_file(&published::index(id), serde_json::to_vec_pretty(&index)?)
+}
+
+/// Removes the test programs of which `package` has no test. A secret test must not be published in
+/// compiled form either.
+fn without_secret_tests(kit: &ExerciseKit, package: &Package) -> ExerciseKit {
+    let published_tests = &package.suite.tests;
+    let mut kit = kit.clone();
+    kit.reference_tests.retain(|program, _| {
+        published_tests
+            .iter()
+            .any(|test| test.program == Some(*program))
+    });
+    kit
+}
+
+/// A file or folder of the built kit, and its place in the handout.
+struct Placement<'a> {
+    source: &'a Path,
+    destination: PathBuf,
+}
+
+/// The places of a kit's files in the handout.
+struct Layout<'a> {
+    kit: &'a ExerciseKit,
+    programs: Vec<Placement<'a>>,
+    folders: Vec<Placement<'a>>,
+    /// The digests of the files that were in the handout before this kit, by path.
+    earlier_files: BTreeMap<String, String>,
+}
+
+impl<'a> Layout<'a> {
+    fn new(id: &ExerciseId, kit: &'a ExerciseKit, out: &Writer<'_>) -> Self {
+        let in_own_folder = |source: &'a Path, name: &str| Placement {
+            source,
+            destination: PathBuf::from(format!("kit/{id}/{name}")),
+        };
+
+        let mut programs = Vec::new();
+        if let Some(judged) = &kit.judged {
+            programs.push(in_own_folder(&judged.judge, "judge"));
+        }
+        if let Some(baseline) = &kit.baseline {
+            programs.push(in_own_folder(baseline, "baseline"));
+        }
+        if let Some(runner) = &kit.reference_runner {
+            programs.push(in_own_folder(runner, "runner"));
+        }
+        for (index, tests) in &kit.reference_tests {
+            programs.push(in_own_folder(tests, &format!("tests{index}")));
+        }
+
+        let mut folders = vec![Placement {
+            source: &kit.dependencies,
+            destination: PathBuf::from("kit/lib"),
+        }];
+        if let Some(generated) = &kit.generated {
+            folders.push(in_own_folder(generated, "generated"));
+        }
+
+        Self {
+            kit,
+            programs,
+            folders,
+            earlier_files: out.digests.clone(),
+        }
+    }
+
+    /// Returns the path in the handout of a file or folder of the kit.
+    ///
+    /// Exercises can have different builds of a library under one name, since each compiles its
+    /// path crates in a folder of its own. The later build then gets its digest as a suffix:
+    /// `libutil-DIGEST.rlib`. The compiler accepts any suffix, and picks by the crate's hash.
+    fn locate(&self, source: &Path) -> PathBuf {
+        let usual = self.usual_path(source);
+
+        if let Some(earlier_digest) = self.earlier_files.get(&*usual.to_string_lossy())
+            && let Some(digest) = self.kit.digests.get(source)
+            && digest != earlier_digest
+            && let Some(stem) = usual.file_stem()
+            && let Some(extension) = usual.extension()
+        {
+            let name = format!("{}-{digest:.16}.{}", stem.display(), extension.display());
+            return usual.with_file_name(name);
+        }
+        usual
+    }
+
+    /// Returns the path in the handout that `source` gets unless another file has taken it.
+    fn usual_path(&self, source: &Path) -> PathBuf {
+        for placement in self.programs.iter().chain(&self.folders) {
+            if source == placement.source {
+                return placement.destination.clone();
+            }
+            if let Ok(inside) = source.strip_prefix(placement.source) {
+                return placement.destination.join(inside);
+            }
+        }
+        unreachable!("every file of a kit is a program, a library or generated code")
+    }
+}

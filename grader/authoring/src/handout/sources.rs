@@ -1,0 +1,134 @@
+//! Publishes the course's own files: settings, statements, drivers and starters.
+
+use std::collections::BTreeMap;
+
+use super::HandoutError;
+use super::writer::Writer;
+use crate::repository::lockfile;
+use moulinette_course::catalog::Package;
+use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::{Course, statement, translation};
+use moulinette_model::language::Language;
+
+/// The public sources in `exercises/exNN/`. They are compiled with submissions or their tests.
+const PUBLIC_SOURCES: [&str; 6] = [
+    "protocol.rs",
+    "protocol",
+    "driver.rs",
+    "driver",
+    "shims.rs",
+    "workload.rs",
+];
+
+/// Writes the files that belong to no single exercise.
+pub(super) fn write_shared(out: &mut Writer<'_>, course: &Course) -> Result<(), HandoutError> {
+    let lockfile = course.bytes("Cargo.lock").unwrap_or_default();
+    out.write_course_file("Cargo.lock", lockfile)?;
+    for path in ["Cargo.toml", "rubrics/course.toml", "rubrics/concepts.toml"] {
+        write_without_comments(out, course, path)?;
+    }
+
+    // `replay --write-test` copies the modules that drivers use.
+    for (path, bytes) in course.below("grader/runner/src") {
+        out.write_course_file(path, bytes)?;
+    }
+    Ok(())
+}
+
+/// Writes the public part of `exercises/exNN/`. The first of `languages` is that of `statement.md`.
+pub(super) fn write_exercise(
+    out: &mut Writer<'_>,
+    course: &Course,
+    package: &Package,
+    languages: &[Language],
+) -> Result<(), HandoutError> {
+    let id = &package.exercise.id;
+    let folder = format!("exercises/{id}");
+    write_without_comments(out, course, &format!("{folder}/exercise.toml"))?;
+
+    let original = statement::render(course, package, languages[0]);
+    out.write_course_file(&format!("{folder}/statement.md"), original)?;
+    for &language in &languages[1..] {
+        let translated = statement::render(course, package, language);
+        out.write_course_file(&statement::translation_path(id, language), translated)?;
+    }
+
+    for (path, bytes) in course.below(&folder) {
+        if is_public_source(path) {
+            out.write_course_file(path, bytes)?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether a path such as `exercises/ex00/driver/clock.rs` is one of the public sources, or
+/// a Rust file inside one.
+fn is_public_source(path: &str) -> bool {
+    let entry_of_exercise = path.split('/').nth(2).unwrap_or_default();
+    path.ends_with(".rs") && PUBLIC_SOURCES.contains(&entry_of_exercise)
+}
+
+/// Writes a TOML file without its comments, which are notes for maintainers.
+fn write_without_comments(
+    out: &mut Writer<'_>,
+    course: &Course,
+    path: &str,
+) -> Result<(), HandoutError> {
+    let table: toml::Table = course.text(path).unwrap_or_default().parse()?;
+    out.write_course_file(path, table.to_string())
+}
+
+/// The files of the starters and of their path crates. Exercises can share these, so all are
+/// collected before any is written.
+#[derive(Default)]
+pub(super) struct Crates {
+    /// By path in the course.
+    files: BTreeMap<String, Vec<u8>>,
+}
+
+impl Crates {
+    /// Adds an exercise's starter with its path crates, its translations and its lockfile.
+    pub fn add_starter(
+        &mut self,
+        course: &Course,
+        package: &Package,
+        languages: &[Language],
+    ) -> Result<(), HandoutError> {
+        let id = &package.exercise.id;
+        let folder = format!("templates/{id}");
+        let manifest = Manifest::starter(course, id, &package.suite);
+        let mut exported = manifest.export(course, &str::to_owned)?;
+        let own_manifest = exported.remove_entry(&format!("{folder}/Cargo.toml"));
+
+        // A path crate may be the starter of another exercise. That exercise's own, complete
+        // manifest must win, whichever comes first. So path crates never replace a file.
+        for (path, bytes) in exported {
+            self.files.entry(path).or_insert(bytes);
+        }
+        for (path, bytes) in course.below(&folder) {
+            self.files.insert(path.to_owned(), bytes.to_vec());
+        }
+        if let Some((path, bytes)) = own_manifest {
+            self.files.insert(path, bytes);
+        }
+
+        for &language in &languages[1..] {
+            let path = translation::path(id.as_str(), language);
+            if let Some(bytes) = course.bytes(&path) {
+                self.files.insert(path, bytes.to_vec());
+            }
+        }
+        if let Some(bytes) = lockfile::of_exercise(course, id) {
+            self.files
+                .insert(format!("{folder}/Cargo.lock"), bytes.to_vec());
+        }
+        Ok(())
+    }
+
+    pub fn write(self, out: &mut Writer<'_>) -> Result<(), HandoutError> {
+        for (path, bytes) in self.files {
+            out.write_course_file(&path, bytes)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,125 @@
+//! The files of a repository that belong to no exercise.
+
+use super::{Ci, settings};
+use moulinette_model::locale::{self, Language};
+
+/// The template of a file.
+#[derive(Clone, Copy)]
+pub(super) struct Template {
+    /// The path in the repository.
+    pub path: &'static str,
+    /// The English text, with placeholders such as `@RUST@`.
+    text: &'static str,
+    /// Text that an existing file must contain to do the same job. Empty if any file will do.
+    pub required: &'static str,
+}
+
+/// The files that every repository gets.
+const COMMON: [Template; 10] = [
+    Template::new("Cargo.toml", include_str!("templates/workspace.toml.in"))
+        .requiring("[workspace]"),
+    Template::new(
+        "rust-toolchain.toml",
+        include_str!("templates/toolchain.toml.in"),
+    )
+    .requiring("@RUST@"),
+    Template::new("README.md", include_str!("templates/README.md.in")),
+    Template::new(
+        ".gitignore",
+        "target/\n/scorecard*.json\n/.moulinette/local/\n",
+    )
+    .requiring(".moulinette/local"),
+    // The scripts must still run in the dev container after a checkout on Windows.
+    Template::new(".gitattributes", "* text=auto eol=lf\n"),
+    Template::new(
+        ".devcontainer/devcontainer.json",
+        include_str!("templates/devcontainer.json"),
+    ),
+    Template::new(
+        ".devcontainer/Dockerfile",
+        include_str!("templates/Dockerfile.in"),
+    ),
+    Template::new(
+        ".moulinette/install.sh",
+        include_str!("templates/install.sh"),
+    ),
+    Template::new(".moulinette/grade.sh", include_str!("templates/grade.sh")),
+    Template::new(settings::PATH, include_str!("templates/settings.sh")),
+];
+
+/// Returns the templates of a repository that is graded by `ci`.
+pub(super) fn all(ci: Option<Ci>) -> Vec<Template> {
+    let mut templates = COMMON.to_vec();
+    if let Some(ci) = ci {
+        templates.push(workflow(ci));
+    }
+    templates
+}
+
+fn workflow(ci: Ci) -> Template {
+    let template = match ci {
+        Ci::Github => Template::new(
+            ".github/workflows/moulinette.yml",
+            include_str!("templates/github.yml"),
+        ),
+        Ci::Gitlab => Template::new(".gitlab-ci.yml", include_str!("templates/gitlab.yml")),
+    };
+    template.requiring(".moulinette/grade.sh")
+}
+
+impl Template {
+    const fn new(path: &'static str, text: &'static str) -> Self {
+        Self {
+            path,
+            text,
+            required: "",
+        }
+    }
+
+    const fn requiring(self, required: &'static str) -> Self {
+        Self { required, ..self }
+    }
+
+    /// Returns the text with its prose in the current language.
+    pub fn translate(&self) -> String {
+        let language = locale::current();
+        if self.path == "README.md" && language == Language::French {
+            return include_str!("templates/README.fr.md.in").to_owned();
+        }
+
+        let mut text = self.text.to_owned();
+        for (english, translation) in phrases(Language::English).iter().zip(phrases(language)) {
+            text = text.replace(english, &translation);
+        }
+        text
+    }
+}
+
+/// Returns the prose of the templates. Each language lists the same phrases in the same order.
+fn phrases(language: Language) -> Vec<String> {
+    locale::attributes("template-phrases", language)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_comment_of_the_templates_is_translated() {
+        let mut templates = all(Some(Ci::Github));
+        templates.push(workflow(Ci::Gitlab));
+        let mut unused = phrases(Language::English);
+
+        for template in templates {
+            unused.retain(|phrase| !template.text.contains(phrase));
+
+            let french = locale::with(Language::French, || template.translate());
+            for line in template.text.lines() {
+                if line.contains("# ") && !line.contains("shellcheck") {
+                    assert!(!french.contains(line), "{}: {line}", template.path);
+                }
+            }
+        }
+        assert_eq!(unused, [""; 0]);
+    }
+}
