@@ -33,8 +33,8 @@ pub struct UnderLoad {
     /// Make the busy threads evict the CPU caches
     #[arg(long)]
     wipe: bool,
-    /// Only measure budgets, with `verify --budgets RUNS`. This is much faster
-    #[arg(long)]
+    /// Only measure budgets, with `bench budgets --runs RUNS`. This is much faster
+    #[arg(long, conflicts_with = "program")]
     budgets: bool,
     /// The moulinette program [default: the one beside this program]
     #[arg(long)]
@@ -62,13 +62,14 @@ struct Row {
 impl UnderLoad {
     /// Grades and prints. Changed verdicts are an error.
     pub fn run(&self) -> Result<()> {
+        if self.budgets {
+            return self.measure_budgets();
+        }
+
         let program = match &self.program {
             Some(program) => program.canonicalize()?,
             None => std::env::current_exe()?.with_file_name("moulinette-under-test"),
         };
-        if self.budgets {
-            return self.verify_budgets(&program);
-        }
         let exported = tempfile::tempdir()?;
         let samples = exported.path();
         let export = Command::new(std::env::current_exe()?.with_file_name("moulinette-under-test"))
@@ -117,17 +118,20 @@ impl UnderLoad {
         }
     }
 
-    fn verify_budgets(&self, program: &Path) -> Result<()> {
+    /// Runs `bench budgets` in a process of its own, beside the busy threads.
+    fn measure_budgets(&self) -> Result<()> {
+        let mut command = Command::new(std::env::current_exe()?);
+        command.args(["budgets", "--runs", &self.runs.to_string()]);
+        for exercise in &self.exercises {
+            command.args(["--exercise", exercise]);
+        }
+
         let _busy = Busy::start(self.spinners, self.wipe);
-        let status = Command::new(program)
-            .args(["verify", "--quiet", "--budgets", &self.runs.to_string()])
-            .args(&self.exercises)
-            .current_dir(env!("CARGO_MANIFEST_DIR"))
-            .status()?;
+        let status = command.status()?;
         if status.success() {
             Ok(())
         } else {
-            Err(format!("`verify --budgets` failed under load: {status}").into())
+            Err(format!("`bench budgets` failed under load: {status}").into())
         }
     }
 

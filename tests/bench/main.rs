@@ -1,4 +1,5 @@
 //! Benchmarks of the grader, relative to `cargo test` or to other builds. See `docs/speed.md`.
+//! The [`experiments`] measure the checks of the course instead.
 //!
 //! ```text
 //! cargo run --release -p moulinette-tests --bin bench -- --help
@@ -18,6 +19,7 @@ mod class;
 mod clock;
 mod cohort;
 mod comparison;
+mod experiments;
 mod faults;
 mod hangs;
 mod load;
@@ -74,6 +76,14 @@ enum Command {
     Cohort(cohort::Cohort),
     /// Compare the first grading in a new course with another build, and later ones with `cargo test`
     NewCourse(new_course::NewCourse),
+    /// Grade edits of correct solutions, whose authors have not seen the checks
+    Bugs(experiments::bugs::Bugs),
+    /// Check that race mutants are caught on every seed, and that correct samples pass
+    Races(experiments::races::Races),
+    /// Measure budgets repeatedly: correct samples must pass and slow mutants must fail
+    Budgets(experiments::budgets::Budgets),
+    /// Check that the mark of each reference never rises as it is slowed down
+    Slowdown(experiments::slowdown::Slowdown),
     /// Grade in-process and print a time breakdown (used by `speed`)
     #[command(hide = true)]
     RunChecks(ours::RunChecks),
@@ -95,6 +105,11 @@ struct Speed {
 }
 
 fn main() -> ExitCode {
+    // The sandbox of an experiment starts its helper processes from this executable.
+    if let Some(status) = ::sandbox::run_if_child() {
+        return status;
+    }
+
     let done = match Cli::parse().command {
         Command::Speed(speed) => measure(&speed),
         Command::Whole(whole) => whole.run(),
@@ -107,6 +122,10 @@ fn main() -> ExitCode {
         Command::Cohort(cohort) => cohort.run(),
         Command::NewCourse(new_course) => new_course.run(),
         Command::Load(cost) => cost.run(),
+        Command::Bugs(bugs) => bugs.run(),
+        Command::Races(races) => races.run(),
+        Command::Budgets(budgets) => budgets.run(),
+        Command::Slowdown(slowdown) => slowdown.run(),
         Command::RunChecks(run_checks) => run_checks.run(),
     };
     match done {

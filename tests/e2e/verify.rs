@@ -1,10 +1,11 @@
-//! `verify` reuses the results of unchanged cases, and tests the cap and the budgets.
+//! `verify` reuses the results of unchanged cases, and tests the cap. `bench` tests the budgets.
 
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
+use std::process::Command;
 
 use crate::hostile::course;
-use crate::support::{moulinette, repository};
+use crate::support::{Outcome, cache, finish, moulinette};
 
 /// Returns a mutant whose merge adds the counters. `note` makes its source unique.
 fn mutant(note: &str) -> String {
@@ -111,10 +112,20 @@ fn both_sides_of_the_cap_are_verified() {
     assert!(!found.contains("must call only core operations"), "{found}");
 }
 
+/// Runs an experiment of `bench` on the course of the repository.
+fn bench(arguments: &[&str]) -> Outcome {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_bench"));
+    command
+        .args(arguments)
+        .env("MOULINETTE_CACHE", cache())
+        .env_remove("RUSTC");
+    finish(command)
+}
+
 #[test]
 #[ignore = "grades many times"]
 fn slowing_the_reference_down_never_raises_its_mark() {
-    let answer = moulinette(["verify", "--quiet", "ex26", "--slowdown"]);
+    let answer = bench(&["slowdown", "--exercise", "ex26"]);
     // The command fails unless the verdicts go from passing to failing and never improve.
     assert_eq!(answer.code, 0, "{}{}", answer.stdout, answer.stderr);
     assert!(answer.stdout.contains("; marks 100, "), "{}", answer.stdout);
@@ -123,8 +134,7 @@ fn slowing_the_reference_down_never_raises_its_mark() {
 #[test]
 #[ignore = "grades many times"]
 fn budgets_pass_correct_samples_in_every_run() {
-    let arguments = ["verify", "--quiet", "ex26", "--budgets", "3", "--course"].map(AsRef::as_ref);
-    let answer = moulinette(arguments.into_iter().chain([repository().as_os_str()])).expect(0);
+    let answer = bench(&["budgets", "--exercise", "ex26", "--runs", "3"]).expect(0);
     assert!(
         answer
             .stdout

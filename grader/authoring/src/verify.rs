@@ -21,11 +21,9 @@ use moulinette_score as score;
 
 mod api;
 mod batch;
-pub mod budgets;
-pub mod bugs;
 mod cap;
 mod cargo_test;
-mod case;
+pub mod case;
 pub mod concepts;
 mod core_api;
 pub mod files;
@@ -37,7 +35,6 @@ mod outline;
 pub mod samples;
 pub mod seeds;
 mod selection;
-pub mod slowdown;
 mod starter;
 mod translations;
 mod written_tests;
@@ -282,7 +279,11 @@ fn list<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> String {
 }
 
 /// Scores `results` as an exercise that was submitted on time.
-fn score_results(package: &Package, rules: &CourseRules, results: &RunResults) -> ExerciseScore {
+pub fn score_results(
+    package: &Package,
+    rules: &CourseRules,
+    results: &RunResults,
+) -> ExerciseScore {
     let result = ExerciseResult {
         exercise: &package.exercise,
         rubric: &package.rubric,

@@ -1,9 +1,6 @@
 //! `moulinette verify`: checks that the course is valid.
 
-use std::path::PathBuf;
-
 use clap::Args;
-use futures_util::stream::{self, StreamExt};
 
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::verify;
@@ -11,7 +8,6 @@ use moulinette_authoring::verify::concepts::Coverage;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::listing::Listing;
 use moulinette_course::{Course, Origin};
-use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::ExerciseId;
 use sandbox::SandboxMode;
@@ -27,27 +23,15 @@ pub struct VerifyArgs {
     /// Only check that, on N other seeds, safety mutants are capped and correct samples pass
     #[arg(long, value_name = "N", conflicts_with_all = ["mutants", "one_in"], value_parser = clap::value_parser!(u16).range(1..))]
     seeds: Option<u16>,
-    /// With --seeds, run only the race mutants, and the checks that catch them
-    #[arg(long, requires = "seeds")]
-    races: bool,
-    /// Only grade the bugs that DIR/EXERCISE.toml plants in DIR/EXERCISE, or in the `perfect` sample
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["mutants", "one_in", "seeds"])]
-    bugs: Option<PathBuf>,
-    /// Only measure budgets, N times: correct samples must pass and slow mutants must fail
-    #[arg(long, value_name = "N", conflicts_with_all = ["mutants", "one_in", "seeds", "bugs"], value_parser = clap::value_parser!(u16).range(1..))]
-    budgets: Option<u16>,
-    /// Only check that the mark of each reference never rises as it is slowed down
-    #[arg(long, conflicts_with_all = ["mutants", "one_in", "seeds", "bugs", "budgets"])]
-    slowdown: bool,
     /// Run one in N mutants and samples, to speed up CI
     #[arg(long, value_name = "N", default_value_t = 1, hide_default_value = true, value_parser = clap::value_parser!(u16).range(1..))]
     one_in: u16,
     /// With --one-in, the share to run. Any N consecutive values of K together run every case once
     #[arg(long, value_name = "K", default_value_t = 0, requires = "one_in")]
     share: u64,
-    /// Run only the mutants, samples and bugs whose name contains TEXT, or the case `reference`,
+    /// Run only the mutants and samples whose name contains TEXT, or the case `reference`,
     /// `template` or `core`. Can be repeated
-    #[arg(long = "case", value_name = "TEXT", conflicts_with_all = ["mutants", "seeds", "budgets", "slowdown"])]
+    #[arg(long = "case", value_name = "TEXT", conflicts_with_all = ["mutants", "seeds"])]
     patterns: Vec<String>,
     /// Ignore cached results
     #[arg(long)]
@@ -93,30 +77,14 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         share: args.share,
         patterns: &args.patterns,
     };
-    if args.slowdown || args.budgets.is_some() {
-        return session::run_interruptible(
-            &grader,
-            check_budgets(&grader, &catalog, args.budgets),
-        )?;
-    }
     let mut valid = true;
     let (mut all_tests, mut all_mutants) = (0, 0);
     for (id, package) in &catalog.packages {
         if let Some(seeds) = args.seeds {
             let report = session::run_interruptible(
                 &grader,
-                verify::seeds::run(&grader, package, seeds.into(), args.races),
+                verify::seeds::run(&grader, package, seeds.into()),
             )??;
-            valid &= report.problems.is_empty();
-            output::print(&format!("{id}: {report}"))?;
-            continue;
-        }
-        if let Some(directory) = &args.bugs {
-            let report = session::run_interruptible(
-                &grader,
-                verify::bugs::run(&grader, package, &catalog.rules, directory, cases),
-            )?
-            .map_err(|error| CliError::Failed(error.to_string()))?;
             valid &= report.problems.is_empty();
             output::print(&format!("{id}: {report}"))?;
             continue;
@@ -186,7 +154,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
             "reports offer a complete test for {all_tests} of {all_mutants} mutants ({percent} %)"
         ))?;
     }
-    if selected.is_empty() && args.seeds.is_none() && args.bugs.is_none() {
+    if selected.is_empty() && args.seeds.is_none() {
         let coverage = Coverage::of(&catalog);
         valid &= coverage.problems.is_empty();
         if coverage.total > 0 || !coverage.problems.is_empty() {
@@ -213,33 +181,4 @@ fn save_listing(course: &Course, id: &ExerciseId, common: &Common) -> Result<(),
         Err(error) => output::warn(&format!("the list of tests was not saved: {error}"), common),
     }
     Ok(())
-}
-
-/// Measures the budgets `runs` times, or else on slowed references. The steps of a slowdown run
-/// one after another, so several exercises are needed to keep the job slots busy.
-async fn check_budgets(
-    grader: &Grader,
-    catalog: &Catalog,
-    runs: Option<u16>,
-) -> Result<Exit, CliError> {
-    let checks = catalog.packages.values().map(|package| async move {
-        Ok::<_, CliError>(match runs {
-            Some(runs) => {
-                let report = verify::budgets::run(grader, package, runs.into()).await?;
-                (package, report.to_string(), report.problems.is_empty())
-            }
-            None => {
-                let report = verify::slowdown::run(grader, package, &catalog.rules).await?;
-                (package, report.to_string(), report.problems.is_empty())
-            }
-        })
-    });
-    let mut reports = stream::iter(checks).buffer_unordered(grader.env.scheduler.jobs());
-    let mut valid = true;
-    while let Some(report) = reports.next().await {
-        let (package, text, is_valid) = report?;
-        valid &= is_valid;
-        output::print(&format!("{}: {text}", package.exercise.id))?;
-    }
-    Ok(if valid { Exit::Done } else { Exit::Below })
 }

@@ -17,28 +17,30 @@ use moulinette_model::scope::Scope;
 use moulinette_submission::load::Sources;
 
 /// Returns one message for each way in which results differ from the expected ones.
-pub(super) type Expectation<'p> = Box<dyn Fn(&RunResults) -> Vec<String> + Send + Sync + 'p>;
+pub type Expectation<'p> = Box<dyn Fn(&RunResults) -> Vec<String> + Send + Sync + 'p>;
 
 /// Sources to grade, and the results that they must get.
-pub(super) struct VerifyCase<'p> {
+pub struct VerifyCase<'p> {
     /// The location of the case in the course, for diagnostics.
     pub location: String,
+    /// The crate to grade.
     pub sources: Sources,
     /// The checks to run.
     pub scope: Scope,
     /// Whether the sources are expected to compile. If not, they are never batched.
     pub compiles: bool,
+    /// Compares the results with the expected ones.
     pub judge: Expectation<'p>,
 }
 
 /// The outcome of one case.
-pub(super) struct Outcome {
+pub struct Outcome {
     /// The differences from the expected results.
     pub found: Vec<String>,
     /// Whether the results came from the cache.
-    pub cached: bool,
+    pub(super) cached: bool,
     /// The batch binary that ran the case, if any.
-    pub version: Option<Version>,
+    pub(super) version: Option<Version>,
 }
 
 /// A scope split in two, because budgets cannot be measured on a batch binary.
@@ -78,7 +80,7 @@ impl Parts {
 
 /// Runs all cases and returns their outcomes in order. Cached results are compared again, because
 /// rubrics and expectations may have changed.
-pub(super) async fn run(
+pub async fn run(
     grader: &Grader,
     package: &Package,
     cases: &[VerifyCase<'_>],

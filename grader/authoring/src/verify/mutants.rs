@@ -50,9 +50,9 @@ pub(super) fn reasons(course: &Course, exercise: &ExerciseId) -> BTreeMap<String
 /// One wrong version, as mutants.toml declares it.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Declaration {
+pub struct Declaration {
     name: String,
-    pub mistake: String,
+    mistake: String,
     /// Whether the mistake does harm, so that the mark must be capped.
     #[serde(default)]
     pub safety: bool,
@@ -65,22 +65,21 @@ pub(super) struct Declaration {
     file: String,
     find: String,
     replace: String,
+    /// The checks that must fail.
     pub caught_by: Vec<CheckId>,
 }
 
 /// A declared mutant, applied to the reference.
-pub(super) struct Mutant {
+pub struct Mutant {
+    /// Its entry in mutants.toml.
     pub declared: Declaration,
     /// The file and the name, for diagnostics.
     pub location: String,
-    pub sources: Sources,
+    pub(super) sources: Sources,
 }
 
 /// Returns the mutants of an exercise, or the problems in its mutants.toml.
-pub(super) fn read(
-    course: &Course,
-    package: &Package,
-) -> Result<Vec<Mutant>, Vec<(String, String)>> {
+pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<(String, String)>> {
     let path = format!("exercises/{}/mutants.toml", package.exercise.id);
     let text = course.text(&path).unwrap_or_default();
     let file: File =
@@ -196,11 +195,7 @@ impl Mutant {
 }
 
 /// Describes each check of `caught_by` that does not fail.
-pub(super) fn check_caught(
-    results: &RunResults,
-    caught_by: &[CheckId],
-    mistake: &str,
-) -> Vec<String> {
+pub fn check_caught(results: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
     match results {
         RunResults::Graded { checks, .. } => {
             let passes = |id: &&CheckId| {

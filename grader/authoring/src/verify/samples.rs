@@ -67,7 +67,7 @@ pub(super) fn sources(course: &Course, root: &str) -> Sources {
 }
 
 /// Selects the manifest and the Rust sources among a crate's files.
-pub(super) fn to_sources(files: samples::Files) -> Sources {
+pub fn to_sources(files: samples::Files) -> Sources {
     let mut sources = Sources::default();
     for (path, text) in files {
         if path == "Cargo.toml" {
@@ -174,7 +174,7 @@ pub(super) fn cases<'p>(
 
 /// Returns the samples that must pass everything, as cases for the selected checks. Invalid
 /// samples are left to [`cases`].
-pub(super) fn correct_cases<'p>(
+pub fn correct_cases<'p>(
     course: &Course,
     package: &Package,
     selects: impl Fn(&CheckId) -> bool,
@@ -188,16 +188,8 @@ pub(super) fn correct_cases<'p>(
     })
 }
 
-/// Returns the samples that list a failed budget, as cases for those budgets.
-pub(super) fn slow_cases<'p>(course: &Course, package: &Package) -> Vec<VerifyCase<'p>> {
-    selected_cases(course, package, Verdict::Failed, |expected, id| {
-        id.kind() == CheckKind::Budget
-            && expected.verdicts.get(&id.to_string()) == Some(&Verdict::Failed)
-    })
-}
-
 /// Returns a case for each sample of which `selects` picks some checks. They must give `verdict`.
-fn selected_cases<'p>(
+pub fn selected_cases<'p>(
     course: &Course,
     package: &Package,
     verdict: Verdict,

@@ -20,7 +20,6 @@ use moulinette_model::scope::Scope;
 #[derive(Debug)]
 pub struct SeedReport {
     seeds: u64,
-    races_only: bool,
     mutants: usize,
     samples: usize,
     /// One message for each case that had a wrong result on some seed.
@@ -31,9 +30,8 @@ impl fmt::Display for SeedReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "{} {} mutants and {} correct samples on {} seeds, {} with wrong results",
+            "{} safety mutants and {} correct samples on {} seeds, {} with wrong results",
             self.mutants,
-            if self.races_only { "race" } else { "safety" },
             self.samples,
             self.seeds,
             self.problems.len()
@@ -45,16 +43,8 @@ impl fmt::Display for SeedReport {
 }
 
 /// Runs the safety mutants and correct samples of an exercise on the seeds 1 to `seeds`.
-///
-/// With `races_only`, runs the race mutants instead, and the samples on the checks that catch them.
-pub async fn run(
-    grader: &Grader,
-    package: &Package,
-    seeds: u64,
-    races_only: bool,
-) -> Result<SeedReport, RunError> {
+pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedReport, RunError> {
     let course = &grader.env.course;
-    let reference = reference::sources(course, package);
     let mut problems = Vec::new();
     let mut selected = mutants::read(course, package).unwrap_or_else(|found| {
         problems.extend(
@@ -64,26 +54,30 @@ pub async fn run(
         );
         Vec::new()
     });
-    selected.retain(|Mutant { declared, .. }| {
-        if races_only {
-            declared.race
-        } else {
-            declared.safety
-        }
-    });
-    let to_case = |mutant: &Mutant| {
-        if races_only {
-            mutant.case()
-        } else {
-            mutant.case_for_any(mutant.critical_checks(package))
-        }
-    };
+    selected.retain(|mutant| mutant.declared.safety);
+    let to_case = |mutant: &Mutant| mutant.case_for_any(mutant.critical_checks(package));
     let mut cases: Vec<_> = selected.iter().map(to_case).collect();
     let mutants = cases.len();
     cases.extend(samples::correct_cases(course, package, |id| {
-        let catches = |mutant: &Mutant| mutant.declared.caught_by.contains(id);
-        id.kind() == CheckKind::Hidden && (!races_only || selected.iter().any(catches))
+        id.kind() == CheckKind::Hidden
     }));
+    problems.extend(run_cases(grader, package, &cases, seeds).await?);
+    Ok(SeedReport {
+        seeds,
+        mutants,
+        samples: cases.len() - mutants,
+        problems,
+    })
+}
+
+/// Runs each case on the seeds 1 to `seeds`, and describes those that had a wrong result.
+pub async fn run_cases(
+    grader: &Grader,
+    package: &Package,
+    cases: &[VerifyCase<'_>],
+    seeds: u64,
+) -> Result<Vec<String>, RunError> {
+    let reference = reference::sources(&grader.env.course, package);
     let members = cases.iter().enumerate().map(|(number, case)| Member {
         number,
         sources: &case.sources,
@@ -95,14 +89,7 @@ pub async fn run(
     let batches = Batch::group(grader, package, &reference, members.collect());
     let runs = cases.iter().enumerate();
     let runs = runs.map(|(number, case)| run_case(grader, package, &batches, number, case, seeds));
-    problems.extend(try_join_all(runs).await?.into_iter().flatten());
-    Ok(SeedReport {
-        seeds,
-        races_only,
-        mutants,
-        samples: cases.len() - mutants,
-        problems,
-    })
+    Ok(try_join_all(runs).await?.into_iter().flatten().collect())
 }
 
 /// Compiles a case at most once, and describes its first wrong result.

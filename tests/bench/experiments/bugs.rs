@@ -3,38 +3,58 @@
 //! Unlike mutants, these bugs name no check, because their authors have not seen the checks.
 
 use std::collections::BTreeMap;
-use std::fmt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use serde::Deserialize;
-
-use super::case::{self, VerifyCase};
-use super::{Selection, score_results};
+use clap::Args;
+use moulinette_authoring::verify::case::{self, VerifyCase};
+use moulinette_authoring::verify::samples::to_sources;
+use moulinette_authoring::verify::{mutants, score_results};
 use moulinette_course::catalog::Package;
 use moulinette_course::samples;
 use moulinette_engine::grade::Grader;
-use moulinette_engine::run::RunError;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
+use serde::Deserialize;
+
+use super::{Options, Report, Setup};
+use crate::Result;
 
 /// The message for a bug that passes every check.
 const MISSED: &str = "no check catches it";
 /// The lowest mark that is fair for one harmless slip.
 const FAIR_MARK: f64 = 80.0;
 
-/// The reason why bugs could not be graded.
-#[derive(Debug, thiserror::Error)]
-pub enum BugsError {
-    /// The file of bugs or the sample is unreadable or invalid.
-    #[error("{0}")]
-    Input(String),
-    /// The host failed.
-    #[error(transparent)]
-    Run(#[from] RunError),
+#[derive(Args)]
+pub struct Bugs {
+    /// Grade the bugs that DIR/EXERCISE.toml plants in DIR/EXERCISE, or in the `perfect` sample
+    #[arg(value_name = "DIR")]
+    directory: PathBuf,
+    /// Grade only the bugs whose name contains TEXT; can be repeated
+    #[arg(long = "case", value_name = "TEXT")]
+    patterns: Vec<String>,
+    #[command(flatten)]
+    options: Options,
+}
+
+impl Bugs {
+    pub fn run(&self) -> Result<()> {
+        let setup = Setup::new(&self.options)?;
+        let rules = &setup.catalog.rules;
+        setup.run(1, async |package| {
+            run(
+                &setup.grader,
+                package,
+                rules,
+                &self.directory,
+                &self.patterns,
+            )
+            .await
+        })
+    }
 }
 
 #[derive(Deserialize)]
@@ -76,42 +96,29 @@ struct Edit {
     replace: String,
 }
 
-/// The results of the bugs of one exercise.
-#[derive(Debug, Default)]
-pub struct BugReport {
-    /// The number of bugs with the result that they deserve, and the number of all.
-    counts: BTreeMap<Kind, (usize, usize)>,
-    /// One message for each bug that got another result or does not compile.
-    pub problems: Vec<String>,
-}
-
-impl fmt::Display for BugReport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let counts = self.counts.iter().map(|(kind, (right, total))| match kind {
-            Kind::Bug => format!("{right}/{total} bugs caught"),
-            Kind::Valid => format!("{right}/{total} valid variants at 100"),
-            Kind::Harmless => format!("{right}/{total} slips at {FAIR_MARK} or more"),
-            Kind::Safety => format!("{right}/{total} safety bugs capped"),
-        });
-        f.write_str(&counts.collect::<Vec<_>>().join(", "))?;
-        self.problems
-            .iter()
-            .try_for_each(|problem| write!(f, "\n  {problem}"))
-    }
+/// Describes the number of bugs with the result that they deserve, and the number of all.
+fn summarize(counts: &BTreeMap<Kind, (usize, usize)>) -> String {
+    let counts = counts.iter().map(|(kind, (right, total))| match kind {
+        Kind::Bug => format!("{right}/{total} bugs caught"),
+        Kind::Valid => format!("{right}/{total} valid variants at 100"),
+        Kind::Harmless => format!("{right}/{total} slips at {FAIR_MARK} or more"),
+        Kind::Safety => format!("{right}/{total} safety bugs capped"),
+    });
+    counts.collect::<Vec<_>>().join(", ")
 }
 
 /// Grades the bugs in `directory/EXERCISE.toml`. They edit the solution in `directory/EXERCISE`,
 /// or else the `perfect` sample. That solution is stored like a sample, and counts as a valid variant.
-pub async fn run(
+async fn run(
     grader: &Grader,
     package: &Package,
     rules: &CourseRules,
     directory: &Path,
-    selection: Selection<'_>,
-) -> Result<BugReport, BugsError> {
+    patterns: &[String],
+) -> Result<Report> {
     let folder = directory.join(package.exercise.id.as_str());
     let path = folder.with_extension("toml");
-    let invalid = |message: String| BugsError::Input(format!("{}: {message}", path.display()));
+    let invalid = |message: String| format!("{}: {message}", path.display());
     let text = std::fs::read_to_string(&path).map_err(|error| invalid(error.to_string()))?;
     let file: File = toml::from_str(&text).map_err(|error| invalid(error.to_string()))?;
     let (course, id) = (&grader.env.course, package.exercise.id.as_str());
@@ -120,8 +127,7 @@ pub async fn run(
     } else {
         samples::files(course, &format!("{id}/perfect"))
     };
-    let solution =
-        super::samples::to_sources(solution.map_err(|error| BugsError::Input(error.to_string()))?);
+    let solution = to_sources(solution?);
     let mut versions = Vec::new();
     if folder.is_dir() {
         versions.push(("solution".to_owned(), Kind::Valid, solution.clone()));
@@ -133,7 +139,9 @@ pub async fn run(
             plant(bug, solution.clone()).map_err(invalid)?,
         ));
     }
-    versions.retain(|(name, ..)| selection.matches(name));
+    versions.retain(|(name, ..)| {
+        patterns.is_empty() || patterns.iter().any(|pattern| name.contains(pattern))
+    });
     let ids = package.checks.iter().map(|check| check.id.clone());
     let (functional, budgets): (Vec<_>, Vec<_>) =
         ids.partition(|id| Scope::Unmeasured.contains(id));
@@ -158,7 +166,8 @@ pub async fn run(
     };
     let cases: Vec<_> = versions.into_iter().map(to_case).collect();
     let outcomes = case::run(grader, package, &cases).await?;
-    let mut report = BugReport::default();
+    let mut report = Report::default();
+    let mut counts: BTreeMap<Kind, (usize, usize)> = BTreeMap::new();
     for ((case, outcome), kind) in cases.into_iter().zip(outcomes).zip(kinds) {
         let mut found = outcome.found;
         // Budgets need a build of their own, so only the remaining bugs get one.
@@ -168,13 +177,14 @@ pub async fn run(
                 .await?;
             found = check_caught(&results, MISSED);
         }
-        let (right, total) = report.counts.entry(kind).or_default();
+        let (right, total) = counts.entry(kind).or_default();
         (*right, *total) = (*right + usize::from(found.is_empty()), *total + 1);
         let problem = found
             .first()
             .map(|message| format!("{}: {message}", case.location));
         report.problems.extend(problem);
     }
+    report.summary = summarize(&counts);
     Ok(report)
 }
 
@@ -186,7 +196,7 @@ fn check_mark(
     least: f64,
 ) -> Vec<String> {
     let RunResults::Graded { checks, .. } = results else {
-        return super::mutants::check_caught(results, &[], "");
+        return mutants::check_caught(results, &[], "");
     };
     let score = score_results(package, rules, results);
     if score.percentage.number() >= least {
@@ -236,6 +246,6 @@ fn check_caught(results: &RunResults, missed: &str) -> Vec<String> {
             Vec::new()
         }
         RunResults::Graded { .. } => vec![missed.to_owned()],
-        other => super::mutants::check_caught(other, &[], ""),
+        other => mutants::check_caught(other, &[], ""),
     }
 }
