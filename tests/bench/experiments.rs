@@ -26,9 +26,9 @@ use sandbox::{ProcessSandbox, SandboxMode};
 use crate::Result;
 
 pub mod budgets;
-pub mod bugs;
 pub mod races;
 pub mod slowdown;
+pub mod variants;
 
 /// The options of all experiments.
 #[derive(Args)]

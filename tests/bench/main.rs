@@ -76,8 +76,8 @@ enum Command {
     Cohort(cohort::Cohort),
     /// Compare the first grading in a new course with another build, and later ones with `cargo test`
     NewCourse(new_course::NewCourse),
-    /// Grade edits of correct solutions, whose authors have not seen the checks
-    Bugs(experiments::bugs::Bugs),
+    /// Check that independent solutions and their edits get the marks that they deserve
+    Variants(experiments::variants::Variants),
     /// Check that race mutants are caught on every seed, and that correct samples pass
     Races(experiments::races::Races),
     /// Measure budgets repeatedly: correct samples must pass and slow mutants must fail
@@ -122,7 +122,7 @@ fn main() -> ExitCode {
         Command::Cohort(cohort) => cohort.run(),
         Command::NewCourse(new_course) => new_course.run(),
         Command::Load(cost) => cost.run(),
-        Command::Bugs(bugs) => bugs.run(),
+        Command::Variants(variants) => variants.run(),
         Command::Races(races) => races.run(),
         Command::Budgets(budgets) => budgets.run(),
         Command::Slowdown(slowdown) => slowdown.run(),
