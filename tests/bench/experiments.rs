@@ -142,9 +142,9 @@ impl Setup {
         match mutants::read(&self.grader.env.course, package) {
             Ok(mutants) => mutants,
             Err(invalid) => {
-                for (location, message) in invalid {
-                    report.problems.push(format!("{location}: {message}"));
-                }
+                report
+                    .problems
+                    .extend(invalid.iter().map(ToString::to_string));
                 Vec::new()
             }
         }

@@ -3,11 +3,12 @@
 use clap::Args;
 
 use super::{CliError, Common, Exit, output, selection, session};
-use moulinette_authoring::verify;
 use moulinette_authoring::verify::concepts::Coverage;
-use moulinette_course::catalog::Catalog;
+use moulinette_authoring::verify::{self, Selection, Verification};
+use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::listing::Listing;
 use moulinette_course::{Course, Origin};
+use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::ExerciseId;
 use sandbox::SandboxMode;
@@ -51,10 +52,11 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         course: common.course.clone().or_else(super::new::enclosing_course),
         ..common.clone()
     };
-    let course = super::sample::course_with_samples(common)?;
-    let selected = selection::exercises(&course, &args.exercises.ids(), common)?;
-    let (course, listed) = selection::with_listings(&course, &selected, common)?;
-    for id in listed {
+
+    let as_stored = super::sample::course_with_samples(common)?;
+    let selected = selection::exercises(&as_stored, &args.exercises.ids(), common)?;
+    let (course, newly_listed) = selection::with_listings(&as_stored, &selected, common)?;
+    for id in newly_listed {
         save_listing(&course, &id, common)?;
     }
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
@@ -66,101 +68,16 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         RunOptions::default(),
         args.no_cache,
     );
-    let one_in = u64::from(args.one_in);
-    if one_in > 1 {
-        output::print(&format!(
-            "running one in {one_in} mutants and samples; omit `--one-in` to run all"
-        ))?;
-    }
-    let cases = verify::Selection {
-        one_in,
-        share: args.share,
-        patterns: &args.patterns,
+
+    let mut is_valid = match args.seeds {
+        Some(seeds) => verify_seeds(&grader, &catalog, seeds.into())?,
+        None => verify_exercises(&grader, &catalog, args)?,
     };
-    let mut valid = true;
-    let (mut all_tests, mut all_mutants) = (0, 0);
-    for (id, package) in &catalog.packages {
-        if let Some(seeds) = args.seeds {
-            let report = session::run_interruptible(
-                &grader,
-                verify::seeds::run(&grader, package, seeds.into()),
-            )??;
-            valid &= report.problems.is_empty();
-            output::print(&format!("{id}: {report}"))?;
-            continue;
-        }
-        let verification = session::run_interruptible(
-            &grader,
-            verify::exercise(&grader, package, &catalog.rules, cases),
-        )??;
-        let ((mutants, caught), (samples, right)) = (verification.mutants, verification.samples);
-        let tests = verification.tests;
-        (all_tests, all_mutants) = (all_tests + tests, all_mutants + mutants);
-        let state = match (verification.problems.is_empty(), args.patterns.is_empty()) {
-            (true, true) => "valid",
-            (true, false) => "valid in the selected cases",
-            (false, _) => "NOT VALID",
-        };
-        let cached = match verification.cached {
-            0 => String::new(),
-            cached => format!("; {cached} results from the cache"),
-        };
-        let (cap_cases, capped) = verification.cap_cases;
-        let counts = [
-            (
-                mutants,
-                format!("{caught}/{mutants} mutants caught, {tests} with a proven test, "),
-            ),
-            (
-                cap_cases,
-                format!("{capped}/{cap_cases} rightly capped or not, "),
-            ),
-            (samples, format!("{right}/{samples} samples as expected, ")),
-        ];
-        let counts: String = counts
-            .into_iter()
-            .filter(|(total, _)| *total > 0)
-            .map(|(_, text)| text)
-            .collect();
-        let listed = package.suite.listing.programs.iter();
-        let ignored = match listed.map(|listed| listed.ignored.len()).sum::<usize>() {
-            count if count > 0 && !package.exercise.tests.ignored => {
-                format!("; {count} ignored tests are not graded")
-            }
-            _ => String::new(),
-        };
-        let checks = match package.checks.len() {
-            1 => "1 check".to_owned(),
-            count => format!("{count} checks"),
-        };
-        output::print(&format!("{id} {state}: {counts}{checks}{ignored}{cached}"))?;
-        if let Some(unlisted) = package.suite.describe_unlisted(&grader.env.course, id) {
-            output::print(&format!("  note: {unlisted}"))?;
-        }
-        for problem in &verification.problems {
-            output::print(&format!("  {problem}"))?;
-        }
-        valid &= verification.problems.is_empty();
-        if args.mutants {
-            let generated =
-                session::run_interruptible(&grader, verify::generated::run(&grader, package))?
-                    .map_err(|error| CliError::Failed(error.to_string()))?;
-            valid &= generated.is_enough();
-            output::print(&generated.to_string())?;
-        }
-    }
-    if let Some(percent) = (100 * all_tests).checked_div(all_mutants) {
-        output::print(&format!(
-            "reports offer a complete test for {all_tests} of {all_mutants} mutants ({percent} %)"
-        ))?;
-    }
+    // Only the whole course can cover all concepts.
     if selected.is_empty() && args.seeds.is_none() {
-        let coverage = Coverage::of(&catalog);
-        valid &= coverage.problems.is_empty();
-        if coverage.total > 0 || !coverage.problems.is_empty() {
-            output::print(&coverage.to_string())?;
-        }
+        is_valid &= verify_concepts(&catalog)?;
     }
+
     if !grader.env.course.has_samples() {
         let reason = match common.course {
             Some(_) => "the course has none in `tests/submissions`",
@@ -168,14 +85,138 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         };
         output::print(&format!("no samples were checked: {reason}"))?;
     }
-    Ok(if valid { Exit::Done } else { Exit::Below })
+    Ok(if is_valid { Exit::Done } else { Exit::Below })
+}
+
+/// Verifies the selected cases of each exercise, and prints the results. Returns whether all
+/// exercises are valid.
+fn verify_exercises(
+    grader: &Grader,
+    catalog: &Catalog,
+    args: &VerifyArgs,
+) -> Result<bool, CliError> {
+    let selection = Selection {
+        one_in: args.one_in.into(),
+        share: args.share,
+        patterns: &args.patterns,
+    };
+    if args.one_in > 1 {
+        output::print(&format!(
+            "running one in {} mutants and samples; omit `--one-in` to run all",
+            args.one_in
+        ))?;
+    }
+
+    let mut is_valid = true;
+    let mut mutants = 0;
+    let mut proven_tests = 0;
+    for (id, package) in &catalog.packages {
+        let work = verify::exercise(grader, package, &catalog.rules, selection);
+        let verification = session::run_interruptible(grader, work)??;
+        is_valid &= verification.problems.is_empty();
+        mutants += verification.mutants.total;
+        proven_tests += verification.proven_tests;
+
+        output::print(&summarize(package, &verification, selection))?;
+        if let Some(unlisted) = package.suite.describe_unlisted(&grader.env.course, id) {
+            output::print(&format!("  note: {unlisted}"))?;
+        }
+        for problem in &verification.problems {
+            output::print(&format!("  {problem}"))?;
+        }
+
+        if args.mutants {
+            is_valid &= verify_generated_mutants(grader, package)?;
+        }
+    }
+
+    if let Some(percent) = (100 * proven_tests).checked_div(mutants) {
+        output::print(&format!(
+            "reports offer a complete test for {proven_tests} of {mutants} mutants ({percent} %)"
+        ))?;
+    }
+    Ok(is_valid)
+}
+
+/// Returns the line that sums up an exercise, without the kinds of cases that did not run:
+///
+/// ```text
+/// ex00 valid: 6/6 mutants caught, 5 with a proven test, 20 checks; 8 results from the cache
+/// ```
+fn summarize(package: &Package, verification: &Verification, selection: Selection<'_>) -> String {
+    let state = if !verification.problems.is_empty() {
+        "NOT VALID"
+    } else if selection.patterns.is_empty() {
+        "valid"
+    } else {
+        "valid in the selected cases"
+    };
+    let mut line = format!("{} {state}: ", package.exercise.id);
+
+    if verification.mutants.total > 0 {
+        line += &format!("{} mutants caught, ", verification.mutants);
+        line += &format!("{} with a proven test, ", verification.proven_tests);
+    }
+    if verification.cap_cases.total > 0 {
+        line += &format!("{} rightly capped or not, ", verification.cap_cases);
+    }
+    if verification.samples.total > 0 {
+        line += &format!("{} samples as expected, ", verification.samples);
+    }
+    match package.checks.len() {
+        1 => line += "1 check",
+        count => line += &format!("{count} checks"),
+    }
+
+    let programs = package.suite.listing.programs.iter();
+    let ignored_tests: usize = programs.map(|program| program.ignored.len()).sum();
+    let grades_ignored_tests = package.exercise.tests.ignored;
+    if ignored_tests > 0 && !grades_ignored_tests {
+        line += &format!("; {ignored_tests} ignored tests are not graded");
+    }
+    if verification.cached > 0 {
+        line += &format!("; {} results from the cache", verification.cached);
+    }
+    line
+}
+
+/// Grades the mutants that cargo-mutants generates, and prints the results. Returns whether enough
+/// of them are caught.
+fn verify_generated_mutants(grader: &Grader, package: &Package) -> Result<bool, CliError> {
+    let generated = session::run_interruptible(grader, verify::generated::run(grader, package))?
+        .map_err(|error| CliError::Failed(error.to_string()))?;
+    output::print(&generated.to_string())?;
+    Ok(generated.is_enough())
+}
+
+/// Runs each exercise on the seeds 1 to `seeds`, and prints the results. Returns whether all are right.
+fn verify_seeds(grader: &Grader, catalog: &Catalog, seeds: u64) -> Result<bool, CliError> {
+    let mut is_valid = true;
+    for (id, package) in &catalog.packages {
+        let work = verify::seeds::run(grader, package, seeds);
+        let report = session::run_interruptible(grader, work)??;
+        is_valid &= report.problems.is_empty();
+        output::print(&format!("{id}: {report}"))?;
+    }
+    Ok(is_valid)
+}
+
+/// Prints the coverage of the course's concepts, if it has any. Returns whether it is complete.
+fn verify_concepts(catalog: &Catalog) -> Result<bool, CliError> {
+    let coverage = Coverage::of(catalog);
+    if coverage.total > 0 || !coverage.problems.is_empty() {
+        output::print(&coverage.to_string())?;
+    }
+    Ok(coverage.problems.is_empty())
 }
 
 /// Writes an exercise's new list of tests into the course's directory. Grading can do without it.
 fn save_listing(course: &Course, id: &ExerciseId, common: &Common) -> Result<(), CliError> {
-    let (Origin::Directory(root), path) = (course.origin(), Listing::path(id)) else {
+    let Origin::Directory(root) = course.origin() else {
         return Ok(());
     };
+
+    let path = Listing::path(id);
     match fs_err::write(root.join(&path), course.bytes(&path).unwrap_or_default()) {
         Ok(()) => output::print(&format!("wrote {path}"))?,
         Err(error) => output::warn(&format!("the list of tests was not saved: {error}"), common),

@@ -23,7 +23,7 @@ mod manifest;
 mod rewrite;
 mod test_crate;
 
-pub use test_crate::TestCrate;
+pub use test_crate::{TestCrate, TestProgram};
 
 /// A finished replay.
 pub struct Replay {

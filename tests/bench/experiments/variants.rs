@@ -127,7 +127,7 @@ impl Variants {
         for (variant, outcome) in variants.iter().zip(outcomes) {
             let count = counts.entry(variant.kind).or_default();
             count.total += 1;
-            match outcome.found.first() {
+            match outcome.differences.first() {
                 Some(message) => report.problems.push(format!("{}: {message}", variant.name)),
                 None => count.as_deserved += 1,
             }
@@ -204,8 +204,9 @@ impl Variant {
 /// Returns a message if `results` are not those that a variant of this kind deserves.
 fn judge(package: &Package, rules: &CourseRules, kind: Kind, results: &RunResults) -> Vec<String> {
     // A compile error is a fault of the variant, so it does not count as a catch.
-    let RunResults::Graded { checks, .. } = results else {
-        return mutants::check_caught(results, &[], "");
+    let checks = match mutants::graded_checks(results) {
+        Ok(checks) => checks,
+        Err(reason) => return vec![reason.to_string()],
     };
     let least_mark = match kind {
         Kind::Valid => Points::FULL.number(),

@@ -4,74 +4,79 @@
 
 use std::collections::BTreeSet;
 
-use syn::{Fields, ImplItem, Item, TraitItem, Visibility};
+use syn::{Ident, ImplItem, Item, TraitItem, Visibility};
 
-/// Returns the public names in `reference` that do not occur in `checks`.
-pub(super) fn unused<'s>(
-    reference: impl Iterator<Item = &'s str>,
-    checks: &[String],
-) -> BTreeSet<String> {
-    let words = |text: &String| -> Vec<String> {
-        text.split(|c: char| !c.is_alphanumeric() && c != '_')
-            .filter(|word| !word.is_empty())
-            .map(str::to_owned)
-            .collect()
-    };
-    let used: BTreeSet<String> = checks.iter().flat_map(words).collect();
-    let mut names = BTreeSet::new();
+/// Returns the public names in the files of `reference` that occur in none of the files `users`.
+pub(super) fn unused(reference: &[String], users: &[String]) -> BTreeSet<String> {
+    let mut public = BTreeSet::new();
     for source in reference {
         // A syntax error is reported when the reference is compiled.
-        if let Ok(file) = syn::parse_file(source) {
-            collect(&file.items, &mut names);
+        let Ok(file) = syn::parse_file(source) else {
+            continue;
+        };
+        for item in &file.items {
+            public.extend(public_names(item).iter().map(ToString::to_string));
         }
     }
-    names.difference(&used).cloned().collect()
+
+    let mut used = BTreeSet::new();
+    for source in users {
+        used.extend(words(source));
+    }
+    public.difference(&used).cloned().collect()
 }
 
-fn is_public(visibility: &Visibility) -> bool {
+/// Returns everything in `text` that could be an identifier, even in comments and strings.
+pub(super) fn words(text: &str) -> BTreeSet<String> {
+    text.split(|c: char| !c.is_alphanumeric() && c != '_')
+        .filter(|word| !word.is_empty())
+        .map(str::to_owned)
+        .collect()
+}
+
+pub(super) fn is_public(visibility: &Visibility) -> bool {
     matches!(visibility, Visibility::Public(_))
 }
 
-fn collect(items: &[Item], names: &mut BTreeSet<String>) {
-    for item in items {
-        match item {
-            Item::Fn(function) if is_public(&function.vis) => {
-                names.insert(function.sig.ident.to_string());
-            }
-            Item::Struct(item) if is_public(&item.vis) => {
-                if let Fields::Named(fields) = &item.fields {
-                    let public = fields.named.iter().filter(|field| is_public(&field.vis));
-                    names.extend(
-                        public
-                            .filter_map(|field| field.ident.as_ref())
-                            .map(ToString::to_string),
-                    );
+/// Returns the names of the public functions, methods, fields and variants that `item` declares.
+fn public_names(item: &Item) -> Vec<&Ident> {
+    let mut names = Vec::new();
+    match item {
+        Item::Fn(function) if is_public(&function.vis) => names.push(&function.sig.ident),
+        Item::Struct(definition) if is_public(&definition.vis) => {
+            for field in &definition.fields {
+                if let Some(name) = &field.ident
+                    && is_public(&field.vis)
+                {
+                    names.push(name);
                 }
             }
-            Item::Enum(item) if is_public(&item.vis) => {
-                names.extend(
-                    item.variants
-                        .iter()
-                        .map(|variant| variant.ident.to_string()),
-                );
-            }
-            Item::Trait(item) if is_public(&item.vis) => {
-                names.extend(item.items.iter().filter_map(|item| match item {
-                    TraitItem::Fn(method) => Some(method.sig.ident.to_string()),
-                    _ => None,
-                }));
-            }
-            Item::Impl(item) if item.trait_.is_none() => {
-                names.extend(item.items.iter().filter_map(|item| match item {
-                    ImplItem::Fn(method) if is_public(&method.vis) => {
-                        Some(method.sig.ident.to_string())
-                    }
-                    _ => None,
-                }));
-            }
-            _ => {}
         }
+        Item::Enum(definition) if is_public(&definition.vis) => {
+            for variant in &definition.variants {
+                names.push(&variant.ident);
+            }
+        }
+        Item::Trait(definition) if is_public(&definition.vis) => {
+            for member in &definition.items {
+                if let TraitItem::Fn(method) = member {
+                    names.push(&method.sig.ident);
+                }
+            }
+        }
+        // The methods of a trait's implementation are declared by the trait.
+        Item::Impl(block) if block.trait_.is_none() => {
+            for member in &block.items {
+                if let ImplItem::Fn(method) = member
+                    && is_public(&method.vis)
+                {
+                    names.push(&method.sig.ident);
+                }
+            }
+        }
+        _ => {}
     }
+    names
 }
 
 #[cfg(test)]
@@ -83,7 +88,7 @@ mod tests {
         let reference = "pub struct Clock { pub at: u64, own: u64 } impl Clock { pub fn tick(&mut self) {} fn hidden(&self) {} } pub enum Order { Before }";
         let checks = ["Clock::tick(); Order::Before".to_owned()];
         assert_eq!(
-            unused([reference].into_iter(), &checks),
+            unused(&[reference.to_owned()], &checks),
             BTreeSet::from(["at".to_owned()])
         );
     }

@@ -1,6 +1,7 @@
 //! Mutant batches: cases that differ only in function bodies are compiled into one binary, which
 //! selects a version at start-up. This saves one compilation per mutant.
 
+use std::ffi::OsString;
 use std::sync::Arc;
 
 use tokio::sync::OnceCell;
@@ -18,10 +19,26 @@ use moulinette_submission::load::Sources;
 
 /// Larger groups are split, so that one batch runs while the next is compiled.
 const MAX_MEMBERS: usize = 60;
+/// A batch of fewer members would save nothing.
 const MIN_MEMBERS: usize = 2;
 
-/// The runner of a batch, and the number that selects a case in it.
-pub(super) type Version = (Arc<Executable>, usize);
+/// A compiled case: a runner, and the number that selects the case in it.
+#[derive(Clone)]
+pub(super) struct Version {
+    pub runner: Arc<Executable>,
+    pub number: usize,
+}
+
+impl Version {
+    /// Returns the environment in which the runner's library behaves as this version.
+    pub fn environment(&self) -> Vec<(OsString, OsString)> {
+        select_version(self.number)
+    }
+}
+
+fn select_version(number: usize) -> Vec<(OsString, OsString)> {
+    vec![(VERSION.into(), number.to_string().into())]
+}
 
 /// A case that may be compiled in a batch.
 #[derive(Clone, Copy)]
@@ -33,8 +50,86 @@ pub(super) struct Member<'a> {
     pub checks: Option<&'a [CheckId]>,
 }
 
+/// The batches of an exercise. A case is in at most one.
+pub(super) struct Batches<'a>(Vec<Batch<'a>>);
+
+impl<'a> Batches<'a> {
+    /// Groups members into batches: first the variants of the reference, then the variants of the
+    /// first member that is left, and so on. A member that resembles no other is in no batch.
+    pub fn group(
+        grader: &'a Grader,
+        package: &'a Package,
+        reference: &'a Sources,
+        members: Vec<Member<'a>>,
+    ) -> Self {
+        let mut batches = Vec::new();
+        let mut base = reference;
+        let mut remaining = members;
+        loop {
+            let versions = combine(base, package, &remaining);
+            let (alike, others): (Vec<_>, Vec<_>) = remaining
+                .iter()
+                .partition(|member| versions.has(member.number));
+
+            for group in alike.chunks(MAX_MEMBERS) {
+                if group.len() >= MIN_MEMBERS {
+                    batches.push(Batch {
+                        grader,
+                        package,
+                        base,
+                        members: group.to_vec(),
+                        binary: OnceCell::new(),
+                    });
+                }
+            }
+
+            // The next base is a variant of itself, so each round has fewer members.
+            let Some(next) = others.first() else {
+                return Self(batches);
+            };
+            base = next.sources;
+            remaining = others;
+        }
+    }
+
+    /// Runs the public and hidden checks in `scope` on case `number`. Returns `None` if the case
+    /// must be compiled separately.
+    pub async fn check(
+        &self,
+        number: usize,
+        scope: &Scope,
+        seed: u64,
+    ) -> Result<Option<RunResults>, RunError> {
+        for batch in &self.0 {
+            if let Some(member) = batch.members.iter().find(|member| member.number == number) {
+                return batch.check(member, scope, seed).await;
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns the runner of case `number`, if it has been built in a batch.
+    pub fn version(&self, number: usize) -> Option<Version> {
+        for batch in &self.0 {
+            if let Some(Some(binary)) = batch.binary.get()
+                && binary.versions.has(number)
+            {
+                let runner = binary.build.programs.runner.clone()?;
+                return Some(Version { runner, number });
+            }
+        }
+        None
+    }
+}
+
+/// Combines those of `members` that differ from `base` only in function bodies.
+fn combine<'a>(base: &'a Sources, package: &'a Package, members: &[Member<'_>]) -> Metamutant<'a> {
+    let versions = members.iter().map(|member| (member.number, member.sources));
+    Metamutant::of(base, &package.exercise.entry, versions)
+}
+
 /// Cases that share a binary, which is built on first use.
-pub(super) struct Batch<'a> {
+struct Batch<'a> {
     grader: &'a Grader,
     package: &'a Package,
     base: &'a Sources,
@@ -43,6 +138,7 @@ pub(super) struct Batch<'a> {
     binary: OnceCell<Option<Binary<'a>>>,
 }
 
+/// The compiled members of a batch.
 struct Binary<'a> {
     versions: Metamutant<'a>,
     stage: BuildStage<'a>,
@@ -50,107 +146,51 @@ struct Binary<'a> {
 }
 
 impl<'a> Batch<'a> {
-    /// Groups members into batches: first the variants of the reference, then those of each other.
-    pub fn group(
-        grader: &'a Grader,
-        package: &'a Package,
-        reference: &'a Sources,
-        mut members: Vec<Member<'a>>,
-    ) -> Vec<Self> {
-        let (mut batches, mut base) = (Vec::new(), reference);
-        loop {
-            let all = members.iter().map(|member| (member.number, member.sources));
-            let versions = Metamutant::of(base, &package.exercise.entry, all);
-            let (alike, others): (Vec<_>, Vec<_>) = members
-                .iter()
-                .partition(|member| versions.has(member.number));
-            let groups = alike
-                .chunks(MAX_MEMBERS)
-                .filter(|members| members.len() >= MIN_MEMBERS);
-            batches.extend(groups.map(|members| Self {
-                grader,
-                package,
-                base,
-                members: members.to_vec(),
-                binary: OnceCell::new(),
-            }));
-            let Some(first) = others.first() else {
-                return batches;
-            };
-            base = first.sources;
-            members = others;
-        }
-    }
-
-    /// Runs the public and hidden checks in `scope` on case `number`. Returns `None` if the case is
-    /// not in this batch or must be compiled separately.
-    pub async fn check(
+    /// Runs the checks in `scope` on a member. Returns `None` if the results could differ from
+    /// those of a separate build.
+    async fn check(
         &self,
-        number: usize,
+        member: &Member<'_>,
         scope: &Scope,
         seed: u64,
     ) -> Result<Option<RunResults>, RunError> {
-        let Some(member) = self.members.iter().find(|member| member.number == number) else {
+        let Some(binary) = self.binary.get_or_try_init(|| self.build()).await? else {
             return Ok(None);
         };
-        let binary = self.binary.get_or_try_init(|| self.build()).await?.as_ref();
-        let Some(Binary { stage, build, .. }) = binary.filter(|binary| binary.versions.has(number))
-        else {
+        if !binary.versions.has(member.number) {
+            return Ok(None);
+        }
+        let Some(findings) = binary.lint_alone(member).await? else {
             return Ok(None);
         };
-        let Some(findings) = Self::findings(stage, member).await? else {
-            return Ok(None);
-        };
+
         let options = RunOptions {
             seed,
-            env: vec![(VERSION.into(), number.to_string().into())],
+            env: select_version(member.number),
             ..self.grader.options.clone()
         };
-        match build.run_checks(scope, &options).await? {
-            // A check that did not compile may have been broken by another member.
-            RunResults::Graded { checks, .. }
-                if checks
-                    .iter()
-                    .all(|check| check.verdict != Verdict::NotCompiled) =>
-            {
-                Ok(Some(RunResults::Graded { checks, findings }))
-            }
-            _ => Ok(None),
+        let results = binary.build.run_checks(scope, &options).await?;
+        let RunResults::Graded { checks, .. } = results else {
+            return Ok(None);
+        };
+
+        // A check that did not compile may have been broken by another member.
+        if checks
+            .iter()
+            .any(|check| check.verdict == Verdict::NotCompiled)
+        {
+            return Ok(None);
         }
+        Ok(Some(RunResults::Graded { checks, findings }))
     }
 
-    /// Returns the runner of case `number`, if it has been built in this batch.
-    pub fn version(&self, number: usize) -> Option<Version> {
-        let binary = self
-            .binary
-            .get()?
-            .as_ref()
-            .filter(|binary| binary.versions.has(number))?;
-        Some((binary.build.programs.runner.clone()?, number))
-    }
-
-    /// Returns the member's own findings, or `None` if it is refused or does not compile alone.
-    async fn findings(
-        stage: &BuildStage<'_>,
-        member: &Member<'_>,
-    ) -> Result<Option<Vec<Finding>>, RunError> {
-        if member.checks.is_some() {
-            return Ok(Some(Vec::new()));
-        }
-        Ok(stage.lint(member.sources.clone()).await?.ok())
-    }
-
-    /// Builds the binary, leaving out members until the rest compile.
+    /// Builds the binary, leaving out members until the rest compile. Returns `None` if too few are
+    /// left, or if no member is to blame for the failure.
     async fn build(&self) -> Result<Option<Binary<'a>>, RunError> {
         let stage = BuildStage::new(self.grader, self.package);
-        let members = self
-            .members
-            .iter()
-            .map(|member| (member.number, member.sources));
-        let mut versions = Metamutant::of(self.base, &self.package.exercise.entry, members);
-        let checks: Option<Vec<&[CheckId]>> =
-            self.members.iter().map(|member| member.checks).collect();
-        let scope = checks.map_or(Scope::Unmeasured, |checks| Scope::Only(checks.concat()));
+        let scope = self.scope();
+        let mut versions = combine(self.base, self.package, &self.members);
+
         while versions.len() >= MIN_MEMBERS {
             match stage
                 .build(versions.sources(), BuildMode::Clean(&scope))
@@ -163,10 +203,39 @@ impl<'a> Batch<'a> {
                         build,
                     }));
                 }
-                Err(RunResults::BuildFailed { errors, .. }) if versions.leave_out(&errors) => {}
+                Err(RunResults::BuildFailed { errors, .. }) => {
+                    let has_removed_any = versions.leave_out(&errors);
+                    if !has_removed_any {
+                        break;
+                    }
+                }
                 Err(_) => break,
             }
         }
         Ok(None)
+    }
+
+    /// Returns the checks that any member needs.
+    fn scope(&self) -> Scope {
+        let mut ids = Vec::new();
+        for member in &self.members {
+            match member.checks {
+                Some(checks) => ids.extend_from_slice(checks),
+                None => return Scope::Unmeasured,
+            }
+        }
+        Scope::Only(ids)
+    }
+}
+
+impl Binary<'_> {
+    /// Returns the member's own findings, or `None` if it is refused or does not compile alone.
+    /// A mutant needs no findings, so it is not linted.
+    async fn lint_alone(&self, member: &Member<'_>) -> Result<Option<Vec<Finding>>, RunError> {
+        if member.checks.is_some() {
+            return Ok(Some(Vec::new()));
+        }
+        let linted = self.stage.lint(member.sources.clone()).await?;
+        Ok(linted.ok())
     }
 }

@@ -2,13 +2,13 @@
 //! the core operations are written.
 
 use super::case::VerifyCase;
-use super::mutants::Mutant;
-use super::{core_api, differences, samples, score_results};
+use super::mutants::{self, Mutant};
+use super::results::{self, Verdicts, score_results};
+use super::{Problem, core_api, samples};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_engine::run::checks::record;
-use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
@@ -20,70 +20,86 @@ use moulinette_submission::load::Sources;
 /// The harmless mutants that an exercise with invariants needs.
 const MIN_HARMLESS: usize = 3;
 
-/// Returns the location and message of each problem that shows without running anything.
+/// Returns the problems that show without running anything.
 pub(super) fn problems(
     course: &Course,
     package: &Package,
     rules: &CourseRules,
     mutants: &[Mutant],
-) -> Vec<(String, String)> {
-    let (exercise, mut found) = (&package.exercise, Vec::new());
+) -> Vec<Problem> {
+    let mut problems = Vec::new();
     let harmless: Vec<&Mutant> = mutants
         .iter()
         .filter(|mutant| mutant.declared.harmless)
         .collect();
+
     for mutant in &harmless {
         if !costs_points(package, rules, &mutant.declared.caught_by) {
             let message = "it loses no points; give one of its `caught_by` a weight in the rubric";
-            found.push((mutant.location.clone(), message.to_owned()));
+            problems.push(Problem::new(&mutant.location, message));
         }
     }
-    let settings = format!("exercises/{}/exercise.toml", exercise.id);
-    let mut known = core_api::names(&reference::sources(course, package));
-    known.extend(core_api::names(&starter(course, package)));
-    for name in exercise.core.iter().filter(|name| !known.contains(*name)) {
+    problems.extend(check_core_names(course, package));
+    if !package.exercise.invariants.is_empty() {
+        problems.extend(check_invariants(package, harmless.len()));
+    }
+    problems
+}
+
+/// Reports each name in `core` that neither the reference nor the starter has.
+fn check_core_names(course: &Course, package: &Package) -> Vec<Problem> {
+    let mut api = core_api::names(&reference::sources(course, package));
+    api.extend(core_api::names(&starter(course, package)));
+
+    let mut problems = Vec::new();
+    for name in &package.exercise.core {
+        if !api.contains(name) {
+            let message = format!(
+                "`core` lists `{name}`, which is not in the API; write `Type::method` or `function`"
+            );
+            problems.push(Problem::new(settings_path(package), message));
+        }
+    }
+    problems
+}
+
+/// Reports each critical check that belongs to no invariant, and a lack of harmless mutants.
+fn check_invariants(package: &Package, harmless_mutants: usize) -> Vec<Problem> {
+    let critical = critical_checks(package);
+    let mut problems = Vec::new();
+
+    for check in &package.checks {
+        if critical.contains(&check.id) && check.invariants.is_empty() {
+            let message = format!(
+                "`{}` is critical, but the statement does not say why; add it to an `[[invariant]]`",
+                check.id
+            );
+            problems.push(Problem::new(settings_path(package), message));
+        }
+    }
+
+    if !critical.is_empty() && harmless_mutants < MIN_HARMLESS {
         let message = format!(
-            "`core` lists `{name}`, which is not in the API; write `Type::method` or `function`"
+            "declare at least {MIN_HARMLESS} mutants `harmless = true`, to show that slips are not capped"
         );
-        found.push((settings.clone(), message));
+        problems.push(Problem::new(mutants::path(&package.exercise.id), message));
     }
-    if exercise.invariants.is_empty() {
-        return found;
-    }
-    let is_unlisted =
-        |check: &&CheckInfo| check.invariants.is_empty() && critical(package).contains(&check.id);
-    for CheckInfo { id, .. } in package.checks.iter().filter(is_unlisted) {
-        let message = format!(
-            "`{id}` is critical, but the statement does not say why; add it to an `[[invariant]]`"
-        );
-        found.push((settings.clone(), message));
-    }
-    if harmless.len() < MIN_HARMLESS && !critical(package).is_empty() {
-        found.push((
-            format!("exercises/{}/mutants.toml", exercise.id),
-            format!("declare at least {MIN_HARMLESS} mutants `harmless = true`, to show that slips are not capped"),
-        ));
-    }
-    found
+    problems
 }
 
 /// Returns the case that the reference passes all critical checks with only its core operations.
+/// An exercise without core operations or without critical checks has no such case.
 pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<VerifyCase<'p>> {
     let core = &package.exercise.core;
-    (!core.is_empty() && !critical(package).is_empty()).then(|| {
-        let sources = core_api::stub_others(
-            &reference::sources(course, package),
-            &starter(course, package),
-            core,
-        );
-        let location = format!("exercises/{}/exercise.toml: core", package.exercise.id);
-        uncapped_case(
-            package,
-            location,
-            sources,
-            "critical checks must call only core operations",
-        )
-    })
+    if core.is_empty() || critical_checks(package).is_empty() {
+        return None;
+    }
+
+    let reference = reference::sources(course, package);
+    let only_core = core_api::stub_others(&reference, &starter(course, package), core);
+    let location = format!("{}: core", settings_path(package));
+    let rule = "critical checks must call only core operations";
+    Some(uncapped_case(package, location, only_core, rule))
 }
 
 /// Returns the cases that harmless mutants pass all critical checks, and that safety mutants fail
@@ -93,77 +109,80 @@ pub(super) fn mutant_cases<'p>(
     package: &Package,
     mutants: &[Mutant],
 ) -> Vec<VerifyCase<'p>> {
-    let (starter, core) = (starter(course, package), &package.exercise.core);
+    let starter = starter(course, package);
+    let core = &package.exercise.core;
+    let has_cap = !critical_checks(package).is_empty();
+
     let mut cases = Vec::new();
     for mutant in mutants {
-        if mutant.declared.harmless && !critical(package).is_empty() {
-            let (location, sources) = (mutant.location.clone(), mutant.sources.clone());
-            cases.push(uncapped_case(
-                package,
-                location,
-                sources,
-                "a harmless mutant must not be capped",
-            ));
+        let location = &mutant.location;
+        if mutant.declared.harmless && has_cap {
+            let rule = "a harmless mutant must not be capped";
+            let sources = mutant.sources.clone();
+            cases.push(uncapped_case(package, location.clone(), sources, rule));
         } else if mutant.declared.safety && !core.is_empty() {
-            let first = mutant
-                .critical_checks(package)
-                .into_iter()
-                .take(1)
-                .collect();
+            // One failed critical check is enough for the cap.
+            let mut first_critical = mutant.critical_checks(package);
+            first_critical.truncate(1);
             cases.push(VerifyCase {
-                location: format!(
-                    "{} with `todo!()` outside the core operations",
-                    mutant.location
-                ),
+                location: format!("{location} with `todo!()` outside the core operations"),
                 sources: core_api::stub_others(&mutant.sources, &starter, core),
-                ..mutant.case_for_any(first)
+                ..mutant.case_for_any(first_critical)
             });
         }
     }
     cases
 }
 
+/// Returns the case that `sources` pass all critical checks. Its messages begin with `rule`.
 fn uncapped_case<'p>(
     package: &Package,
     location: String,
     sources: Sources,
     rule: &'static str,
 ) -> VerifyCase<'p> {
-    let wanted = critical(package)
-        .into_iter()
-        .map(|id| (id, Verdict::Passed))
+    let critical = critical_checks(package);
+    let wanted: Verdicts = critical
+        .iter()
+        .map(|id| (id.clone(), Verdict::Passed))
         .collect();
     VerifyCase {
         location,
         sources,
-        scope: Scope::Only(critical(package)),
+        scope: Scope::Only(critical),
         compiles: true,
-        judge: Box::new(move |results| differences(results, &wanted, rule)),
+        judge: Box::new(move |results| results::differences(results, &wanted, rule)),
     }
 }
 
+/// Returns whether a submission that fails exactly the checks `failed` gets less than full marks.
 fn costs_points(package: &Package, rules: &CourseRules, failed: &[CheckId]) -> bool {
-    let verdict = |id| {
-        if failed.contains(id) {
+    let mut checks = Vec::new();
+    for check in &package.checks {
+        let verdict = if failed.contains(&check.id) {
             Verdict::Failed
         } else {
             Verdict::Passed
-        }
-    };
-    let checks = package.checks.iter().map(|check| &check.id);
+        };
+        checks.push(record(check.id.clone(), verdict, ""));
+    }
+
     let results = RunResults::Graded {
-        checks: checks
-            .map(|id| record(id.clone(), verdict(id), ""))
-            .collect(),
+        checks,
         findings: Vec::new(),
     };
     score_results(package, rules, &results).percentage < Points::FULL
 }
 
-fn critical(package: &Package) -> Vec<CheckId> {
+fn critical_checks(package: &Package) -> Vec<CheckId> {
     package.rubric.critical().checks.iter().cloned().collect()
 }
 
 fn starter(course: &Course, package: &Package) -> Sources {
-    samples::sources(course, &format!("templates/{}/", package.exercise.id))
+    let folder = format!("templates/{}/", package.exercise.id);
+    samples::to_sources(course.texts(&folder))
+}
+
+fn settings_path(package: &Package) -> String {
+    format!("exercises/{}/exercise.toml", package.exercise.id)
 }

@@ -15,68 +15,87 @@ use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 
 /// Returns a message for each difference. The reference must have passed all checks.
+///
+/// Only the absence of differences is cached.
 pub(super) async fn differences(
     grader: &Grader,
     package: &Package,
 ) -> Result<Vec<String>, RunError> {
     let sources = reference::sources(&grader.env.course, package);
-    let results = grader.cache_key(package, &sources, &Scope::All).to_string();
-    let key = Key::new(sources.digest(), &["cargo test", &results]);
-    if grader
-        .cache
-        .as_ref()
-        .is_some_and(|cache| cache.get(key).is_some())
+    let results_key = grader.cache_key(package, &sources, &Scope::All).to_string();
+    let key = Key::new(sources.digest(), &["cargo test", &results_key]);
+    if let Some(cache) = &grader.cache
+        && cache.get(key).is_some()
     {
         return Ok(Vec::new());
     }
-    let (env, own) = (Arc::clone(&grader.env), package.clone());
-    let run = move || env.kit.cargo_test(&env.course, &own, &env.toolchain);
-    let found = compare(
-        package,
-        &grader
-            .env
-            .scheduler
-            .queue()
-            .run_now(Stage::Kit, run)
-            .await?,
-    );
-    if let Some(cache) = grader.cache.as_ref().filter(|_| found.is_empty()) {
-        let (checks, findings) = Default::default();
-        cache.insert(key, &RunResults::Graded { checks, findings });
+
+    let cargo = run_cargo_test(grader, package.clone()).await?;
+    let messages = compare(package, &cargo);
+
+    if let Some(cache) = &grader.cache
+        && messages.is_empty()
+    {
+        // The cache holds only results, so empty ones record the agreement.
+        let marker = RunResults::Graded {
+            checks: Vec::new(),
+            findings: Vec::new(),
+        };
+        cache.insert(key, &marker);
     }
-    Ok(found)
+    Ok(messages)
 }
 
+async fn run_cargo_test(grader: &Grader, package: Package) -> Result<CargoTests, RunError> {
+    let env = Arc::clone(&grader.env);
+    let job = move || env.kit.cargo_test(&env.course, &package, &env.toolchain);
+    let queue = grader.env.scheduler.queue();
+    Ok(queue.run_now(Stage::Kit, job).await?)
+}
+
+/// Describes the tests that fail under cargo, and those that only cargo or only the listing has.
 fn compare(package: &Package, cargo: &CargoTests) -> Vec<String> {
-    let mut found = Vec::from_iter(
-        cargo
-            .failed
-            .iter()
-            .map(|name| format!("`{name}` passes here, but fails under `cargo test`")),
-    );
-    if let Some(log) = cargo.error.as_ref().filter(|_| found.is_empty()) {
+    if let Some(log) = &cargo.error
+        && cargo.failed.is_empty()
+    {
         return vec![format!("`cargo test` fails:\n{log}")];
     }
-    let programs = package.suite.listing.programs.iter();
-    let (doctests, others): (Vec<_>, Vec<_>) =
-        programs.partition(|listed| listed.kind == TargetKind::Doc);
-    let ours: BTreeSet<_> = others.iter().flat_map(|listed| &listed.tests).collect();
-    let theirs: BTreeSet<_> = cargo.tests.iter().collect();
-    let path = Listing::path(&package.exercise.id);
-    found.extend(theirs.difference(&ours).map(|name| {
-        format!("`cargo test` runs `{name}`, which `{path}` lacks, so it is not graded")
-    }));
-    found.extend(
-        ours.difference(&theirs)
-            .map(|name| format!("`{path}` lists `{name}`, which `cargo test` does not run")),
-    );
-    // The names of doctests hold line numbers, so the checks have others.
-    let count: usize = doctests.iter().map(|listed| listed.examples.len()).sum();
-    if count != cargo.doctests.len() {
-        let names = cargo.doctests.join(", ");
-        found.push(format!(
-            "`{path}` lists {count} doctests, but `cargo test` has these: {names}"
+    let mut messages = Vec::new();
+    for name in &cargo.failed {
+        messages.push(format!(
+            "`{name}` passes here, but fails under `cargo test`"
         ));
     }
-    found
+
+    let mut listed_tests = BTreeSet::new();
+    let mut listed_doctests = 0;
+    for program in &package.suite.listing.programs {
+        if program.kind == TargetKind::Doc {
+            listed_doctests += program.examples.len();
+        } else {
+            listed_tests.extend(&program.tests);
+        }
+    }
+
+    let path = Listing::path(&package.exercise.id);
+    let cargo_tests: BTreeSet<_> = cargo.tests.iter().collect();
+    for name in cargo_tests.difference(&listed_tests) {
+        messages.push(format!(
+            "`cargo test` runs `{name}`, which `{path}` lacks, so it is not graded"
+        ));
+    }
+    for name in listed_tests.difference(&cargo_tests) {
+        messages.push(format!(
+            "`{path}` lists `{name}`, which `cargo test` does not run"
+        ));
+    }
+
+    // Cargo's names of doctests hold line numbers and ours do not, so only the counts can agree.
+    if listed_doctests != cargo.doctests.len() {
+        let names = cargo.doctests.join(", ");
+        messages.push(format!(
+            "`{path}` lists {listed_doctests} doctests, but `cargo test` has these: {names}"
+        ));
+    }
+    messages
 }

@@ -3,13 +3,14 @@
 
 use std::cell::Cell;
 
-use futures_util::future::{OptionFuture, try_join_all};
+use futures_util::future::try_join_all;
 
-use super::batch::{Batch, Member, Version};
+use super::batch::{Batches, Member, Version};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
+use moulinette_engine::run::result_cache::Key;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::progress::Event;
 use moulinette_model::run_results::RunResults;
@@ -33,48 +34,26 @@ pub struct VerifyCase<'p> {
     pub judge: Expectation<'p>,
 }
 
+impl VerifyCase<'_> {
+    /// Returns the key under which the results of this case are cached.
+    pub(super) fn cache_key(&self, grader: &Grader, package: &Package) -> Key {
+        grader.cache_key(package, &self.sources, &self.scope)
+    }
+}
+
 /// The outcome of one case.
 pub struct Outcome {
     /// The differences from the expected results.
-    pub found: Vec<String>,
+    pub differences: Vec<String>,
     /// Whether the results came from the cache.
     pub(super) cached: bool,
     /// The batch binary that ran the case, if any.
     pub(super) version: Option<Version>,
 }
 
-/// A scope split in two, because budgets cannot be measured on a batch binary.
-struct Parts {
-    functional: Option<Scope>,
-    budgets: Option<Scope>,
-}
-
-impl Parts {
-    fn of(scope: &Scope, package: &Package) -> Self {
-        let selected = package
-            .checks
-            .iter()
-            .map(|check| check.id.clone())
-            .filter(|id| scope.contains(id));
-        let (budgets, others): (Vec<_>, Vec<_>) =
-            selected.partition(|id| id.kind() == CheckKind::Budget);
-        Self {
-            functional: match scope {
-                Scope::All | Scope::Unmeasured => Some(Scope::Unmeasured),
-                _ if others.is_empty() && !budgets.is_empty() => None,
-                Scope::Only(_) => Some(Scope::Only(others)),
-                Scope::FailFast(_) => Some(Scope::FailFast(others)),
-            },
-            budgets: (!budgets.is_empty()).then_some(Scope::Only(budgets)),
-        }
-    }
-
-    /// Returns the public and hidden checks, unless all of them are selected.
-    fn listed_checks(&self) -> Option<&[CheckId]> {
-        match &self.functional {
-            Some(Scope::Only(ids) | Scope::FailFast(ids)) => Some(ids),
-            _ => None,
-        }
+impl Outcome {
+    pub(super) fn is_right(&self) -> bool {
+        self.differences.is_empty()
     }
 }
 
@@ -85,98 +64,181 @@ pub async fn run(
     package: &Package,
     cases: &[VerifyCase<'_>],
 ) -> Result<Vec<Outcome>, RunError> {
-    let key = |case: &VerifyCase<'_>| grader.cache_key(package, &case.sources, &case.scope);
-    let cached: Vec<_> = cases
-        .iter()
-        .map(|case| grader.cache.as_ref()?.get(key(case)))
-        .collect();
-    let parts: Vec<_> = cases
-        .iter()
-        .map(|case| Parts::of(&case.scope, package))
-        .collect();
-    let members = (0..cases.len())
-        // A batch rewrites the library, which would hide its unit tests and programs.
-        .filter(|_| package.suite.is_library_with_integration_tests())
-        .filter(|&number| {
-            cached[number].is_none() && cases[number].compiles && parts[number].functional.is_some()
-        })
-        .map(|number| Member {
-            number,
-            sources: &cases[number].sources,
-            checks: parts[number].listed_checks(),
-        });
+    let mut jobs = Vec::new();
+    for (number, case) in cases.iter().enumerate() {
+        jobs.push(Job::new(grader, package, number, case));
+    }
+
     let reference = reference::sources(&grader.env.course, package);
-    let batches = Batch::group(grader, package, &reference, members.collect());
+    let members = jobs.iter().filter_map(Job::as_batch_member).collect();
+    let batches = Batches::group(grader, package, &reference, members);
 
     let done = Cell::new(0);
-    let outcome = async |number: usize| {
-        let case = &cases[number];
-        let found = if let Some(results) = &cached[number] {
-            (case.judge)(results)
-        } else {
-            let results = run_case(
-                grader,
-                package,
-                &batches,
-                number,
-                &case.sources,
-                &parts[number],
-            )
-            .await?;
-            if let Some(cache) = &grader.cache {
-                cache.insert(key(case), &results);
-            }
-            (case.judge)(&results)
-        };
+    let runs = jobs.iter().map(async |job| {
+        let outcome = job.run(&batches).await?;
         done.set(done.get() + 1);
         grader.env.observer.on(Event::Verified {
             exercise: package.exercise.id.clone(),
             done: done.get(),
             total: cases.len(),
         });
-        Ok(Outcome {
-            found,
-            cached: cached[number].is_some(),
-            version: batches.iter().find_map(|batch| batch.version(number)),
-        })
-    };
-    try_join_all((0..cases.len()).map(&outcome)).await
+        Ok(outcome)
+    });
+    try_join_all(runs).await
 }
 
-async fn run_case(
-    grader: &Grader,
-    package: &Package,
-    batches: &[Batch<'_>],
+/// A case that is about to run.
+struct Job<'a> {
+    grader: &'a Grader,
+    package: &'a Package,
+    /// The index of the case.
     number: usize,
-    sources: &Sources,
-    parts: &Parts,
-) -> Result<RunResults, RunError> {
-    let functional = parts.functional.as_ref().map(|scope| async move {
-        for batch in batches {
-            if let Some(results) = batch.check(number, scope, grader.options.seed).await? {
-                return Ok(results);
+    case: &'a VerifyCase<'a>,
+    scope: SplitScope,
+    cached: Option<RunResults>,
+}
+
+impl<'a> Job<'a> {
+    fn new(
+        grader: &'a Grader,
+        package: &'a Package,
+        number: usize,
+        case: &'a VerifyCase<'a>,
+    ) -> Self {
+        let cached = match &grader.cache {
+            Some(cache) => cache.get(case.cache_key(grader, package)),
+            None => None,
+        };
+        Self {
+            grader,
+            package,
+            number,
+            case,
+            scope: SplitScope::new(&case.scope, package),
+            cached,
+        }
+    }
+
+    /// Returns the case as a member of a batch, unless it cannot be in one or has no use for one.
+    fn as_batch_member(&self) -> Option<Member<'_>> {
+        // A batch rewrites the library, which would hide its unit tests and programs.
+        let allows_batches = self.package.suite.is_library_with_integration_tests();
+        if !allows_batches || !self.case.compiles || self.cached.is_some() {
+            return None;
+        }
+
+        let checks = match self.scope.functional.as_ref()? {
+            Scope::Only(ids) | Scope::FailFast(ids) => Some(ids.as_slice()),
+            Scope::All | Scope::Unmeasured => None,
+        };
+        Some(Member {
+            number: self.number,
+            sources: &self.case.sources,
+            checks,
+        })
+    }
+
+    /// Grades the case unless its results are cached, and judges the results.
+    async fn run(&self, batches: &Batches<'_>) -> Result<Outcome, RunError> {
+        let differences = match &self.cached {
+            Some(results) => (self.case.judge)(results),
+            None => {
+                let results = self.grade(batches).await?;
+                if let Some(cache) = &self.grader.cache {
+                    cache.insert(self.case.cache_key(self.grader, self.package), &results);
+                }
+                (self.case.judge)(&results)
+            }
+        };
+
+        Ok(Outcome {
+            differences,
+            cached: self.cached.is_some(),
+            version: batches.version(self.number),
+        })
+    }
+
+    /// Runs both parts of the scope concurrently, and merges their results.
+    async fn grade(&self, batches: &Batches<'_>) -> Result<RunResults, RunError> {
+        let (functional, budgets) =
+            tokio::join!(biased; self.check_functional(batches), self.measure_budgets());
+
+        match (functional?, budgets?) {
+            (Some(mut results), Some(budgets)) => {
+                if let RunResults::Graded { checks, .. } = &mut results
+                    && let RunResults::Graded {
+                        checks: measured, ..
+                    } = budgets
+                {
+                    checks.extend(measured);
+                }
+                Ok(results)
+            }
+            (Some(results), None) | (None, Some(results)) => Ok(results),
+            (None, None) => unreachable!("every scope has at least one part"),
+        }
+    }
+
+    /// Runs the public and hidden checks, if any, in a batch or else on a build of their own.
+    async fn check_functional(
+        &self,
+        batches: &Batches<'_>,
+    ) -> Result<Option<RunResults>, RunError> {
+        let Some(scope) = &self.scope.functional else {
+            return Ok(None);
+        };
+        let seed = self.grader.options.seed;
+        match batches.check(self.number, scope, seed).await? {
+            Some(results) => Ok(Some(results)),
+            None => Ok(Some(self.check_alone(scope).await?)),
+        }
+    }
+
+    async fn measure_budgets(&self) -> Result<Option<RunResults>, RunError> {
+        match &self.scope.budgets {
+            Some(scope) => Ok(Some(self.check_alone(scope).await?)),
+            None => Ok(None),
+        }
+    }
+
+    async fn check_alone(&self, scope: &Scope) -> Result<RunResults, RunError> {
+        let sources = self.case.sources.clone();
+        self.grader.check(self.package, sources, scope).await
+    }
+}
+
+/// A scope split in two, because budgets cannot be measured on a batch binary.
+struct SplitScope {
+    /// The public and hidden checks. `None` if the scope lists only budgets.
+    functional: Option<Scope>,
+    /// The budgets, if the scope has any.
+    budgets: Option<Scope>,
+}
+
+impl SplitScope {
+    fn new(scope: &Scope, package: &Package) -> Self {
+        let mut budget_ids: Vec<CheckId> = Vec::new();
+        let mut functional_ids = Vec::new();
+        for check in &package.checks {
+            if !scope.contains(&check.id) {
+                continue;
+            }
+            match check.id.kind() {
+                CheckKind::Budget => budget_ids.push(check.id.clone()),
+                _ => functional_ids.push(check.id.clone()),
             }
         }
-        grader.check(package, sources.clone(), scope).await
-    });
-    let budgets = parts
-        .budgets
-        .as_ref()
-        .map(|scope| grader.check(package, sources.clone(), scope));
-    let (functional, budgets) =
-        tokio::join!(biased; OptionFuture::from(functional), OptionFuture::from(budgets));
-    Ok(match (functional.transpose()?, budgets.transpose()?) {
-        (
-            Some(RunResults::Graded { checks, findings }),
-            Some(RunResults::Graded {
-                checks: budgets, ..
-            }),
-        ) => RunResults::Graded {
-            checks: [checks, budgets].concat(),
-            findings,
-        },
-        (functional, budgets) => functional
-            .or(budgets)
-            .expect("every scope has at least one part"),
-    })
+
+        let has_budgets = !budget_ids.is_empty();
+        let functional = match scope {
+            Scope::All | Scope::Unmeasured => Some(Scope::Unmeasured),
+            _ if has_budgets && functional_ids.is_empty() => None,
+            Scope::Only(_) => Some(Scope::Only(functional_ids)),
+            Scope::FailFast(_) => Some(Scope::FailFast(functional_ids)),
+        };
+        Self {
+            functional,
+            budgets: has_budgets.then_some(Scope::Only(budget_ids)),
+        }
+    }
 }

@@ -10,56 +10,71 @@ use moulinette_model::concepts::Concepts;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Coverage {
     /// The number of concepts that have a check.
-    pub checked: usize,
+    checked: usize,
     /// The number of concepts.
     pub total: usize,
-    /// The code, title and reason of each concept that is marked `unchecked`.
-    pub unchecked: Vec<(String, String, String)>,
+    unchecked: Vec<Unchecked>,
     /// The problems found.
     pub problems: Vec<String>,
+}
+
+/// A concept that is marked `unchecked`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Unchecked {
+    code: String,
+    title: String,
+    reason: String,
 }
 
 impl Coverage {
     /// Compares the course's concepts with those that its requirements list. [`super::files`]
     /// checks that each requirement has a check.
     pub fn of(catalog: &Catalog) -> Self {
-        let requirements = catalog
-            .packages
-            .values()
-            .flat_map(|package| &package.exercise.requirements);
-        let named = requirements.flat_map(|requirement| &requirement.concepts);
-        Self::between(
-            &catalog.rules.concepts,
-            &named.map(String::as_str).collect(),
-        )
+        let mut covered = BTreeSet::new();
+        for package in catalog.packages.values() {
+            for requirement in &package.exercise.requirements {
+                covered.extend(requirement.concepts.iter().map(String::as_str));
+            }
+        }
+        Self::between(&catalog.rules.concepts, &covered)
     }
 
-    fn between(concepts: &Concepts, named: &BTreeSet<&str>) -> Self {
+    /// Each concept must be either among the `covered` codes or marked `unchecked`, and each
+    /// covered code must be a concept.
+    fn between(concepts: &Concepts, covered: &BTreeSet<&str>) -> Self {
         let mut coverage = Self {
             checked: 0,
             total: concepts.len(),
             unchecked: Vec::new(),
             problems: Vec::new(),
         };
+
         for (code, concept) in concepts {
-            match (named.contains(code.as_str()), &concept.unchecked) {
-                (true, None) => coverage.checked += 1,
-                (false, Some(reason)) => {
-                    let unchecked = (code.clone(), concept.title.base().to_owned(), reason.clone());
-                    coverage.unchecked.push(unchecked);
-                }
-                (true, Some(_)) => coverage.report(code, "is marked `unchecked` but has checks; remove `unchecked`"),
-                (false, None) => coverage.report(
+            let is_covered = covered.contains(code.as_str());
+            match &concept.unchecked {
+                None if is_covered => coverage.checked += 1,
+                None => coverage.report(
                     code,
                     "is not covered by any requirement; add one, or give a reason under `unchecked`",
                 ),
+                Some(_) if is_covered => {
+                    coverage.report(code, "is marked `unchecked` but has checks; remove `unchecked`");
+                }
+                Some(reason) => coverage.unchecked.push(Unchecked {
+                    code: code.clone(),
+                    title: concept.title.base().to_owned(),
+                    reason: reason.clone(),
+                }),
             }
         }
-        for code in named.iter().filter(|code| !concepts.contains_key(**code)) {
-            coverage.report(
-                code,
-                "is in a requirement, but not in this file; add it, or correct the code in exercise.toml",
-            );
+
+        for code in covered {
+            if !concepts.contains_key(*code) {
+                coverage.report(
+                    code,
+                    "is in a requirement, but not in this file; add it, or correct the code in exercise.toml",
+                );
+            }
         }
         coverage
     }
@@ -77,7 +92,12 @@ impl fmt::Display for Coverage {
             "concepts: {} of {} have checks",
             self.checked, self.total
         )?;
-        for (code, title, reason) in &self.unchecked {
+        for Unchecked {
+            code,
+            title,
+            reason,
+        } in &self.unchecked
+        {
             write!(f, "\n  {code} {title}: {reason}")?;
         }
         for problem in &self.problems {
@@ -108,10 +128,12 @@ mod tests {
             ("5.4.1.c".to_owned(), concept(None)),
             ("5.4.1.d".to_owned(), concept(Some("a name"))),
         ]);
+
         let coverage = Coverage::between(
             &concepts,
             &BTreeSet::from(["5.4.1.a", "5.4.1.d", "5.4.9.z"]),
         );
+
         assert_eq!((coverage.checked, coverage.total), (1, 4));
         assert_eq!(coverage.unchecked.len(), 1);
         let about: Vec<&str> = coverage

@@ -3,57 +3,95 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use syn::{Block, ImplItem, Item, Signature, TraitItem, Type, Visibility};
+use syn::{Block, ImplItem, Item, ItemImpl, ItemTrait, Signature, TraitItem, Type};
 
+use super::api::is_public;
 use super::outline;
 use moulinette_submission::load::Sources;
 
-/// A public function, a method of a trait implementation or a provided method of a trait.
-struct Function {
+/// Identifies a function across the versions of a crate.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct FunctionId {
     /// `Type::method` or `function`.
     name: String,
     /// The implemented trait, which tells `Display::fmt` from `Debug::fmt`.
     of_trait: Option<String>,
+}
+
+/// A public function, a method of a trait implementation or a provided method of a trait.
+struct Function {
+    id: FunctionId,
     /// The byte range of the body, braces included.
     body: Range<usize>,
     returns_impl_trait: bool,
 }
 
+impl Function {
+    /// `owner` is the type or the trait of a method.
+    fn new(
+        owner: Option<&str>,
+        of_trait: Option<&str>,
+        signature: &Signature,
+        body: &Block,
+    ) -> Self {
+        let name = match owner {
+            Some(owner) => format!("{owner}::{}", signature.ident),
+            None => signature.ident.to_string(),
+        };
+        Self {
+            id: FunctionId {
+                name,
+                of_trait: of_trait.map(str::to_owned),
+            },
+            body: outline::byte_range(body),
+            returns_impl_trait: outline::returns_impl_trait(signature),
+        }
+    }
+
+    /// Returns a body that panics, in place of the function's body in `text`.
+    fn stub(&self, text: &str) -> String {
+        let todo = format!("todo!(\"`{}` is not a core operation\")", self.id.name);
+        if self.returns_impl_trait {
+            // Only the old body gives an `impl Trait` its type.
+            let old_body = &text[self.body.clone()];
+            format!("{{ if true {{ {todo} }} {old_body} }}")
+        } else {
+            format!("{{ {todo} }}")
+        }
+    }
+}
+
 /// Returns the names of the API's functions, as `Type::method` or `function`.
 pub(super) fn names(sources: &Sources) -> BTreeSet<String> {
-    let all = sources.files.values().flat_map(|text| functions(text));
-    all.map(|function| function.name).collect()
+    let mut names = BTreeSet::new();
+    for text in sources.files.values() {
+        for function in functions(text) {
+            names.insert(function.id.name);
+        }
+    }
+    names
 }
 
 /// Returns `sources` with `todo!()` in each function that `starter` leaves to the student and that
 /// is not in `core`.
 pub(super) fn stub_others(sources: &Sources, starter: &Sources, core: &[String]) -> Sources {
-    let mut others = BTreeSet::new();
+    let mut to_stub = BTreeSet::new();
     for text in starter.files.values() {
-        let is_other =
-            |it: &Function| text[it.body.clone()].contains("todo!") && !core.contains(&it.name);
-        others.extend(
-            functions(text)
-                .into_iter()
-                .filter(is_other)
-                .map(|it| (it.name, it.of_trait)),
-        );
+        for function in functions(text) {
+            let is_left_to_student = text[function.body].contains("todo!");
+            if is_left_to_student && !core.contains(&function.id.name) {
+                to_stub.insert(function.id);
+            }
+        }
     }
+
     let mut stubbed = sources.clone();
     for text in stubbed.files.values_mut() {
+        // From the end, so that an edit does not move the bodies that are still to come.
         for function in functions(text).into_iter().rev() {
-            let stub = format!("todo!(\"`{}` is not a core operation\")", function.name);
-            if others.contains(&(function.name, function.of_trait)) {
-                // Only the old body gives an `impl Trait` its type.
-                let body = if function.returns_impl_trait {
-                    format!(
-                        "{{ if true {{ {stub} }} {} }}",
-                        &text[function.body.clone()]
-                    )
-                } else {
-                    format!("{{ {stub} }}")
-                };
-                text.replace_range(function.body, &body);
+            if to_stub.contains(&function.id) {
+                let stub = function.stub(text);
+                text.replace_range(function.body, &stub);
             }
         }
     }
@@ -62,79 +100,76 @@ pub(super) fn stub_others(sources: &Sources, starter: &Sources, core: &[String])
 
 /// Returns the functions in the order of the file. A syntax error is reported by the compiler.
 fn functions(text: &str) -> Vec<Function> {
-    let mut found = Vec::new();
-    if let Ok(file) = syn::parse_file(text) {
-        collect(&file.items, &mut found);
+    match syn::parse_file(text) {
+        Ok(file) => functions_of_items(&file.items),
+        Err(_) => Vec::new(),
     }
-    found
 }
 
-fn collect(items: &[Item], found: &mut Vec<Function>) {
-    let is_public = |visibility: &Visibility| matches!(visibility, Visibility::Public(_));
-    let last_name = |path: &syn::Path| {
-        path.segments
-            .last()
-            .map(|segment| segment.ident.to_string())
-    };
+fn functions_of_items(items: &[Item]) -> Vec<Function> {
+    let mut functions = Vec::new();
     for item in items {
         match item {
             Item::Fn(function) if is_public(&function.vis) => {
-                found.push(describe(None, None, &function.sig, &function.block));
+                functions.push(Function::new(None, None, &function.sig, &function.block));
             }
-            Item::Mod(module) => collect(
-                module.content.as_ref().map_or(&[], |(_, items)| items),
-                found,
-            ),
-            Item::Impl(block) => {
-                let Type::Path(owner) = &*block.self_ty else {
-                    continue;
-                };
-                let of_trait = block.trait_.as_ref().and_then(|(path, _)| last_name(path));
-                for item in &block.items {
-                    if let ImplItem::Fn(method) = item
-                        && (of_trait.is_some() || is_public(&method.vis))
-                    {
-                        found.push(describe(
-                            last_name(&owner.path),
-                            of_trait.clone(),
-                            &method.sig,
-                            &method.block,
-                        ));
-                    }
+            Item::Mod(module) => {
+                if let Some((_, inner_items)) = &module.content {
+                    functions.extend(functions_of_items(inner_items));
                 }
             }
-            Item::Trait(block) => {
-                for item in &block.items {
-                    if let TraitItem::Fn(method) = item
-                        && let Some(body) = &method.default
-                    {
-                        found.push(describe(
-                            Some(block.ident.to_string()),
-                            None,
-                            &method.sig,
-                            body,
-                        ));
-                    }
-                }
-            }
+            Item::Impl(block) => functions.extend(methods_of_impl(block)),
+            Item::Trait(definition) => functions.extend(provided_methods(definition)),
             _ => {}
         }
     }
+    functions
 }
 
-fn describe(
-    owner: Option<String>,
-    of_trait: Option<String>,
-    signature: &Signature,
-    body: &Block,
-) -> Function {
-    let braces = body.brace_token.span;
-    Function {
-        name: owner.map(|owner| owner + "::").unwrap_or_default() + &signature.ident.to_string(),
-        of_trait,
-        body: braces.open().byte_range().start..braces.close().byte_range().end,
-        returns_impl_trait: outline::returns_impl_trait(signature),
+/// Returns the public methods of an `impl` block, or all of them if it implements a trait.
+fn methods_of_impl(block: &ItemImpl) -> Vec<Function> {
+    let Type::Path(self_type) = &*block.self_ty else {
+        return Vec::new();
+    };
+    let owner = last_segment(&self_type.path);
+    let of_trait = block
+        .trait_
+        .as_ref()
+        .and_then(|(path, _)| last_segment(path));
+
+    let mut methods = Vec::new();
+    for item in &block.items {
+        if let ImplItem::Fn(method) = item
+            && (of_trait.is_some() || is_public(&method.vis))
+        {
+            methods.push(Function::new(
+                owner.as_deref(),
+                of_trait.as_deref(),
+                &method.sig,
+                &method.block,
+            ));
+        }
     }
+    methods
+}
+
+/// Returns the methods of a trait that have a body.
+fn provided_methods(definition: &ItemTrait) -> Vec<Function> {
+    let owner = definition.ident.to_string();
+    let mut methods = Vec::new();
+    for item in &definition.items {
+        if let TraitItem::Fn(method) = item
+            && let Some(body) = &method.default
+        {
+            methods.push(Function::new(Some(&owner), None, &method.sig, body));
+        }
+    }
+    methods
+}
+
+/// Returns `Display` for `fmt::Display`, and `Log` for `Log<T>`.
+fn last_segment(path: &syn::Path) -> Option<String> {
+    Some(path.segments.last()?.ident.to_string())
 }
 
 #[cfg(test)]
@@ -159,11 +194,13 @@ mod tests {
             mod log { impl<T> Log<T> { pub fn push(&self) { 2; } pub fn len(&self) -> u8 { 3 }
                 pub fn iter(&self) -> impl Iterator { 4..5 } } }
             impl Debug for Id { fn fmt(&self) { 6; } } impl Display for Id { fn fmt(&self) { 7; } }";
+
         let stubbed = stub_others(
             &sources(solution),
             &sources(&starter),
             &["Log::push".to_owned()],
         );
+
         let stub = |name: &str| format!("{{ todo!(\"`{name}` is not a core operation\") }}");
         let expected = solution
             .replace("{ 3 }", &stub("Log::len"))

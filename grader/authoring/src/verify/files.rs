@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::Problem;
+use super::{Problem, api, starter, translations};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::{discovery, samples, statement};
@@ -37,8 +37,65 @@ const OPTIONAL: &[&str] = &[
 /// The samples that an exercise must have if it has any.
 const REQUIRED_SAMPLES: &[&str] = &["perfect", "half-finished", "does-not-compile"];
 
-/// Returns the path of each missing or unexpected file of an exercise, with a message.
-pub fn check_layout(course: &Course, package: &Package) -> Vec<(String, &'static str)> {
+/// Returns the problems in the files of an exercise.
+pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) -> Vec<Problem> {
+    let exercise = &package.exercise;
+    let mut problems = check_layout(course, package);
+
+    let manifest_path = format!("templates/{}/Cargo.toml", exercise.id);
+    if package.is_specified()
+        && let Some(manifest) = course.text(&manifest_path)
+    {
+        for message in starter::check(course, exercise, &manifest) {
+            problems.push(Problem::new(&manifest_path, message));
+        }
+    }
+
+    let statement_path = format!("exercises/{}/statement.md", exercise.id);
+    if let Some(text) = course.text(&statement_path) {
+        for message in statement::validate(&text, &exercise.requirements) {
+            problems.push(Problem::new(&statement_path, message));
+        }
+    }
+
+    problems.extend(check_requirements(package));
+    if course.has_hidden_checks(&exercise.id) {
+        problems.extend(check_judge(course, package));
+    }
+    if package.is_specified() {
+        problems.extend(check_public_items(course, package));
+    }
+    problems.extend(translations::problems(course, package, rules));
+    problems
+}
+
+/// Returns a problem for each missing or unexpected file of an exercise.
+pub fn check_layout(course: &Course, package: &Package) -> Vec<Problem> {
+    let id = &package.exercise.id;
+    let mut problems = Vec::new();
+
+    let required = required_paths(course, package);
+    for path in &required {
+        if course.bytes(path).is_none() {
+            problems.push(Problem::new(path, "is missing"));
+        }
+    }
+
+    let translations = Language::ALL.map(|language| statement::translation_path(id, language));
+    for name in course.entries(&format!("exercises/{id}")) {
+        let path = format!("exercises/{id}/{name}");
+        let is_used = required.contains(&path)
+            || OPTIONAL.contains(&name.as_str())
+            || translations.contains(&path);
+        if !is_used {
+            problems.push(Problem::new(path, "is not used; remove it"));
+        }
+    }
+    problems
+}
+
+/// Returns the paths of the files that the course must have for an exercise.
+fn required_paths(course: &Course, package: &Package) -> Vec<String> {
     let id = &package.exercise.id;
     let mut names = REQUIRED.to_vec();
     if course.has_judge(id) {
@@ -47,183 +104,127 @@ pub fn check_layout(course: &Course, package: &Package) -> Vec<(String, &'static
     if !package.exercise.budgets.is_empty() {
         names.push("workload.rs");
     }
-    let mut required: Vec<String> = names
-        .iter()
-        .map(|name| format!("exercises/{id}/{name}"))
-        .collect();
-    required.push(format!("reference/{id}/{}", package.exercise.entry));
-    required.push(format!("templates/{id}/Cargo.toml"));
-    required.push(format!("rubrics/{id}.toml"));
-    if !course
-        .entries(&format!("{}/{id}", samples::FOLDER))
-        .is_empty()
-    {
-        let path = |name| format!("{}/{id}/{name}/{}", samples::FOLDER, samples::EXPECTED);
-        required.extend(REQUIRED_SAMPLES.iter().map(path));
+
+    let mut paths = Vec::new();
+    for name in names {
+        paths.push(format!("exercises/{id}/{name}"));
     }
-    required.retain(|path| course.bytes(path).is_none());
-    let mut found: Vec<_> = required
-        .into_iter()
-        .map(|path| (path, "is missing"))
-        .collect();
-    let translations = Language::ALL.map(|language| statement::translation_path(id, language));
-    for name in course.entries(&format!("exercises/{id}")) {
-        let path = format!("exercises/{id}/{name}");
-        if !names.contains(&name.as_str())
-            && !OPTIONAL.contains(&name.as_str())
-            && !translations.contains(&path)
-        {
-            found.push((path, "is not used; remove it"));
+    paths.push(format!("reference/{id}/{}", package.exercise.entry));
+    paths.push(format!("templates/{id}/Cargo.toml"));
+    paths.push(format!("rubrics/{id}.toml"));
+
+    let samples_folder = format!("{}/{id}", samples::FOLDER);
+    let has_samples = !course.entries(&samples_folder).is_empty();
+    if has_samples {
+        for name in REQUIRED_SAMPLES {
+            paths.push(format!("{samples_folder}/{name}/{}", samples::EXPECTED));
         }
     }
-    found
+    paths
 }
 
-/// Returns the problems in the files of an exercise.
-pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) -> Vec<Problem> {
-    let mut found = Vec::new();
-    let mut report = |location: String, message: String| {
-        found.push(Problem {
-            exercise: package.exercise.id.clone(),
-            location,
-            message,
-        })
-    };
-    for (path, message) in check_layout(course, package) {
-        report(path, message.to_owned());
-    }
-    let manifest = format!("templates/{}/Cargo.toml", package.exercise.id);
-    if let Some(text) = course.text(&manifest).filter(|_| package.is_specified()) {
-        for message in super::starter::check(course, &package.exercise, &text) {
-            report(manifest.clone(), message);
-        }
-    }
-    let path = format!("exercises/{}/statement.md", package.exercise.id);
-    if let Some(text) = course.text(&path) {
-        for message in statement::validate(&text, &package.exercise.requirements) {
-            report(path.clone(), message);
-        }
-    }
-    requirements(package, &mut report);
-    if course.has_hidden_checks(&package.exercise.id) {
-        steps(course, package, &mut report);
-    }
-    if package.is_specified() {
-        items(course, package, &mut report);
-    }
-    found.extend(super::translations::problems(course, package, rules));
-    found
-}
-
-/// Checks that checks name only existing requirements, and that every requirement has a check.
-fn requirements(package: &Package, report: &mut impl FnMut(String, String)) {
-    let id = &package.exercise.id;
-    let known: BTreeSet<&str> = package
-        .exercise
-        .requirements
-        .iter()
+/// Checks that checks are unique and name only existing requirements, and that every requirement
+/// has a check.
+fn check_requirements(package: &Package) -> Vec<Problem> {
+    let folder = format!("exercises/{}", package.exercise.id);
+    let requirements = package.exercise.requirements.iter();
+    let declared: BTreeSet<&str> = requirements
         .map(|requirement| requirement.id.as_str())
         .collect();
-    let mut checked = BTreeSet::new();
-    let mut seen = BTreeSet::new();
+
+    let mut problems = Vec::new();
+    let mut seen_checks = BTreeSet::new();
+    let mut covered = BTreeSet::new();
     for check in &package.checks {
-        if !seen.insert(&check.id) {
-            report(
-                format!("exercises/{id}"),
-                format!("the check `{}` is defined twice; rename one", check.id),
-            );
+        let id = &check.id;
+        if !seen_checks.insert(id) {
+            let message = format!("the check `{id}` is defined twice; rename one");
+            problems.push(Problem::new(&folder, message));
         }
         for requirement in &check.requirements {
-            if !known.contains(requirement.as_str()) {
-                report(
-                    format!("exercises/{id}"),
-                    format!(
-                        "`{}` refers to `{requirement}`, which exercise.toml does not have",
-                        check.id
-                    ),
-                );
+            if !declared.contains(requirement.as_str()) {
+                let message =
+                    format!("`{id}` refers to `{requirement}`, which exercise.toml does not have");
+                problems.push(Problem::new(&folder, message));
             }
-            checked.insert(requirement.as_str());
+            covered.insert(requirement.as_str());
         }
     }
-    for requirement in known.difference(&checked) {
-        report(
-            format!("exercises/{id}/exercise.toml"),
-            format!("no check covers `{requirement}`; write one, or drop the requirement"),
-        );
+
+    for requirement in declared.difference(&covered) {
+        let message =
+            format!("no check covers `{requirement}`; write one, or drop the requirement");
+        problems.push(Problem::new(format!("{folder}/exercise.toml"), message));
     }
+    problems
 }
 
-/// Checks that the judge uses every step of the protocol.
-fn steps(course: &Course, package: &Package, report: &mut impl FnMut(String, String)) {
-    let id = &package.exercise.id;
-    let location = format!("exercises/{id}/protocol.rs");
-    let Some(text) = course.text(&location) else {
-        return;
+/// Checks that the judge has a hidden check, and mentions every step of the protocol.
+fn check_judge(course: &Course, package: &Package) -> Vec<Problem> {
+    let folder = format!("exercises/{}", package.exercise.id);
+    let protocol_path = format!("{folder}/protocol.rs");
+    // `check_layout` reports a missing protocol.
+    let Some(protocol) = course.text(&protocol_path) else {
+        return Vec::new();
     };
-    let names = match discovery::protocol_steps(&location, &text) {
-        Ok(names) => names,
-        Err(problem) => return report(location, problem.message),
+    let steps = match discovery::protocol_steps(&protocol_path, &protocol) {
+        Ok(steps) => steps,
+        Err(invalid) => return vec![Problem::new(protocol_path, invalid.message)],
     };
-    let judges: Vec<_> = course
-        .below(&format!("exercises/{id}"))
-        .filter(|(path, _)| path.ends_with("judge.rs") || path.contains("/judge/"))
-        .map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned())
-        .collect();
-    for name in names {
-        let mentioned = |text: &String| {
-            text.split(|c: char| !c.is_alphanumeric() && c != '_')
-                .any(|word| word == name)
-        };
-        if !judges.iter().any(mentioned) {
-            report(
-                location.clone(),
-                format!("no judge uses the step `{name}`; use it in a check, or drop it"),
-            );
+
+    let mut judge_words = BTreeSet::new();
+    for (path, bytes) in course.below(&folder) {
+        if path.ends_with("judge.rs") || path.contains("/judge/") {
+            judge_words.extend(api::words(&String::from_utf8_lossy(bytes)));
         }
     }
-    let hidden = package
-        .checks
-        .iter()
-        .filter(|check| check.id.kind() == CheckKind::Hidden)
-        .count();
-    if hidden == 0 {
-        report(
-            format!("exercises/{id}/judge.rs"),
-            "has no hidden check".to_owned(),
-        );
+
+    let mut problems = Vec::new();
+    for step in steps {
+        if !judge_words.contains(&step) {
+            let message = format!("no judge uses the step `{step}`; use it in a check, or drop it");
+            problems.push(Problem::new(&protocol_path, message));
+        }
     }
+
+    let mut checks = package.checks.iter();
+    if !checks.any(|check| check.id.kind() == CheckKind::Hidden) {
+        problems.push(Problem::new(
+            format!("{folder}/judge.rs"),
+            "has no hidden check",
+        ));
+    }
+    problems
 }
 
 /// Checks that every public item of the reference is used by a public check, the driver or a
 /// workload.
-fn items(course: &Course, package: &Package, report: &mut impl FnMut(String, String)) {
-    let id = &package.exercise.id;
-    let below = |folder: &str| -> Vec<String> {
-        let rust = course
-            .below(folder)
-            .filter(|(path, _)| path.ends_with(".rs"));
-        rust.map(|(_, bytes)| String::from_utf8_lossy(bytes).into_owned())
-            .collect()
-    };
-    let reference = below(&format!("reference/{id}/src"));
-    let mut checks: Vec<String> = package
-        .driver
-        .iter()
-        .map(|(_, text)| text.clone())
-        .collect();
-    checks.extend(
-        package
-            .suite
-            .files
-            .values()
-            .map(|bytes| String::from_utf8_lossy(bytes).into_owned()),
-    );
-    checks.extend(package.workload.clone());
-    for name in super::api::unused(reference.iter().map(String::as_str), &checks) {
+fn check_public_items(course: &Course, package: &Package) -> Vec<Problem> {
+    let folder = format!("reference/{}", package.exercise.id);
+    let mut reference = Vec::new();
+    for (path, bytes) in course.below(&format!("{folder}/src")) {
+        if path.ends_with(".rs") {
+            reference.push(String::from_utf8_lossy(bytes).into_owned());
+        }
+    }
+
+    let mut users = Vec::new();
+    for (_, text) in &package.driver {
+        users.push(text.clone());
+    }
+    for bytes in package.suite.files.values() {
+        users.push(String::from_utf8_lossy(bytes).into_owned());
+    }
+    if let Some(workload) = &package.workload {
+        users.push(workload.clone());
+    }
+
+    let mut problems = Vec::new();
+    for name in api::unused(&reference, &users) {
         let message = format!(
             "no public check, step or workload uses `{name}`; use it in one, or make it private"
         );
-        report(format!("reference/{id}"), message);
+        problems.push(Problem::new(&folder, message));
     }
+    problems
 }

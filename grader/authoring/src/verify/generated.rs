@@ -4,12 +4,14 @@
 //! skipped, because a slower mutant is not incorrect.
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::process::{Command, Stdio};
+use std::{fmt, io};
 
 use serde::Deserialize;
 
 use super::case::{self, VerifyCase};
+use super::mutants;
+use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{BuildStage, Grader};
 use moulinette_engine::run::RunError;
@@ -21,17 +23,28 @@ use moulinette_submission::load::Sources;
 /// The share of mutants that must be caught, not counting unviable ones and allowed survivors.
 const MIN_CAUGHT_SHARE: f64 = 0.9;
 
+/// The message of [`judge`] for a mutant that does not compile.
+const UNVIABLE: &str = "unviable";
+/// The message of [`judge`] for a mutant that passes every check.
+const SURVIVES: &str = "survives";
+
 /// The results for the generated mutants of one exercise.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Generated {
-    /// The exercise.
-    pub exercise: ExerciseId,
+    exercise: ExerciseId,
     /// The number of mutants that fail a check.
-    pub caught: usize,
+    caught: usize,
     /// The number of mutants that do not compile.
-    pub unviable: usize,
-    /// The mutants that pass every check, each with its reason if mutants.toml allows it.
-    pub survivors: Vec<(String, Option<String>)>,
+    unviable: usize,
+    survivors: Vec<Survivor>,
+}
+
+/// A mutant that passes every check.
+#[derive(Debug, Clone, PartialEq)]
+struct Survivor {
+    name: String,
+    /// The reason, if mutants.toml allows it to survive.
+    reason: Option<String>,
 }
 
 /// One mutant as cargo-mutants lists it.
@@ -49,31 +62,71 @@ pub enum GeneratedError {
     #[error(
         "cannot list mutants with cargo-mutants: {0}; install it with `cargo install --locked cargo-mutants`"
     )]
-    List(String),
+    List(#[from] ListError),
     /// Grading failed.
     #[error(transparent)]
     Run(#[from] RunError),
 }
 
+/// The reason why cargo-mutants gave no usable list.
+#[derive(Debug, thiserror::Error)]
+pub enum ListError {
+    /// Cargo cannot be started.
+    #[error(transparent)]
+    Start(#[from] io::Error),
+    /// It failed, with this error output.
+    #[error("{0}")]
+    Failed(String),
+    /// Its output is not a list of mutants.
+    #[error(transparent)]
+    Output(#[from] serde_json::Error),
+    /// The diff of a mutant cannot be applied.
+    #[error("{mutant}: {error}")]
+    Diff {
+        /// The mutant's name.
+        mutant: String,
+        /// The fault of its diff.
+        error: DiffError,
+    },
+}
+
+/// The reason why a diff cannot be applied to the reference.
+#[derive(Debug, thiserror::Error)]
+pub enum DiffError {
+    /// It changes a file that the reference lacks.
+    #[error("the reference has no `{0}`")]
+    UnknownFile(String),
+    /// It is malformed.
+    #[error(transparent)]
+    Parse(#[from] diffy::ParsePatchError),
+    /// It does not match the file.
+    #[error(transparent)]
+    Apply(#[from] diffy::ApplyError),
+}
+
 impl Generated {
     /// Returns whether enough mutants were caught. Allowed survivors do not count.
     pub fn is_enough(&self) -> bool {
-        let wrong = self.caught + self.survivors.len() - self.permitted();
-        wrong == 0 || self.caught as f64 >= MIN_CAUGHT_SHARE * wrong as f64
+        let to_catch = self.viable() - self.allowed_survivors();
+        to_catch == 0 || self.caught as f64 >= MIN_CAUGHT_SHARE * to_catch as f64
     }
 
-    fn permitted(&self) -> usize {
-        self.survivors
-            .iter()
-            .filter(|(_, reason)| reason.is_some())
+    fn viable(&self) -> usize {
+        self.caught + self.survivors.len()
+    }
+
+    fn allowed_survivors(&self) -> usize {
+        let survivors = self.survivors.iter();
+        survivors
+            .filter(|survivor| survivor.reason.is_some())
             .count()
     }
 }
 
 impl fmt::Display for Generated {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let viable = self.caught + self.survivors.len();
-        let share = if viable == 0 {
+        let viable = self.viable();
+        let percent = if viable == 0 {
             100.0
         } else {
             100.0 * self.caught as f64 / viable as f64
@@ -81,20 +134,18 @@ impl fmt::Display for Generated {
         let judgement = if self.is_enough() { "" } else { ": TOO FEW" };
         write!(
             f,
-            "{} generated mutants: {} of {viable} caught ({share:.1} %), {} survive with a reason, {} do not compile{judgement}",
+            "{} generated mutants: {} of {viable} caught ({percent:.1} %), {} survive with a reason, {} do not compile{judgement}",
             self.exercise,
             self.caught,
-            self.permitted(),
+            self.allowed_survivors(),
             self.unviable
         )?;
-        for (name, reason) in &self.survivors {
-            write!(
-                f,
-                "\n  survives: {name}\n    {}",
-                reason
-                    .as_deref()
-                    .unwrap_or("no reason is given in mutants.toml")
-            )?;
+
+        for Survivor { name, reason } in &self.survivors {
+            let reason = reason
+                .as_deref()
+                .unwrap_or("no reason is given in mutants.toml");
+            write!(f, "\n  survives: {name}\n    {reason}")?;
         }
         Ok(())
     }
@@ -102,108 +153,118 @@ impl fmt::Display for Generated {
 
 /// Lists and grades the generated mutants of one exercise.
 pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, GeneratedError> {
+    // cargo-mutants reads the reference in the kit's folder, so the kit must be built.
     BuildStage::new(grader, package).context().await?;
-    let reference = moulinette_compile::reference::sources(&grader.env.course, package);
-    let reasons = super::mutants::reasons(&grader.env.course, &package.exercise.id);
-    let functional: Vec<_> = package
-        .checks
-        .iter()
-        .filter(|check| check.id.kind() != CheckKind::Budget)
-        .map(|check| check.id.clone())
-        .collect();
-    let listed = list(grader, package)?;
-    let mut cases = Vec::new();
-    for mutant in &listed {
-        let sources = mutate(&reference, package, mutant)?;
-        let judge = |results: &RunResults| match results {
-            RunResults::Graded { checks, .. }
-                if checks.iter().all(|check| check.verdict.earns()) =>
-            {
-                vec!["survives".to_owned()]
-            }
-            RunResults::BuildFailed { .. } => vec!["unviable".to_owned()],
-            _ => Vec::new(),
-        };
-        cases.push(VerifyCase {
-            location: mutant.name.clone(),
-            sources,
-            scope: Scope::FailFast(functional.clone()),
-            compiles: true,
-            judge: Box::new(judge),
-        });
-    }
+    let cases = to_cases(grader, package, list(grader, package)?)?;
     let outcomes = case::run(grader, package, &cases).await?;
+
+    let reasons = mutants::survivor_reasons(&grader.env.course, &package.exercise.id);
     let mut generated = Generated {
         exercise: package.exercise.id.clone(),
         caught: 0,
         unviable: 0,
         survivors: Vec::new(),
     };
-    for (mutant, outcome) in listed.into_iter().zip(outcomes) {
-        match outcome.found.first().map(String::as_str) {
+    for (case, outcome) in cases.into_iter().zip(outcomes) {
+        match outcome.differences.first().map(String::as_str) {
             None => generated.caught += 1,
-            Some("unviable") => generated.unviable += 1,
-            Some(_) => {
-                let reason = find_reason(&reasons, &mutant.name);
-                generated.survivors.push((mutant.name, reason));
-            }
+            Some(UNVIABLE) => generated.unviable += 1,
+            Some(_) => generated.survivors.push(Survivor {
+                reason: find_reason(&reasons, &case.location),
+                name: case.location,
+            }),
         }
     }
     Ok(generated)
 }
 
+/// Returns a case for each mutant, which runs the public and hidden checks until one fails. Its
+/// location is the mutant's name.
+fn to_cases(
+    grader: &Grader,
+    package: &Package,
+    mutants: Vec<Listed>,
+) -> Result<Vec<VerifyCase<'static>>, ListError> {
+    let reference = reference::sources(&grader.env.course, package);
+    let mut functional_checks = Vec::new();
+    for check in &package.checks {
+        if check.id.kind() != CheckKind::Budget {
+            functional_checks.push(check.id.clone());
+        }
+    }
+
+    let mut cases = Vec::new();
+    for mutant in mutants {
+        let sources = mutate(&reference, package, &mutant).map_err(|error| ListError::Diff {
+            mutant: mutant.name.clone(),
+            error,
+        })?;
+        cases.push(VerifyCase {
+            location: mutant.name,
+            sources,
+            scope: Scope::FailFast(functional_checks.clone()),
+            compiles: true,
+            judge: Box::new(judge),
+        });
+    }
+    Ok(cases)
+}
+
+/// Returns [`SURVIVES`] or [`UNVIABLE`], or nothing for a mutant that is caught.
+fn judge(results: &RunResults) -> Vec<String> {
+    match results {
+        RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
+            vec![SURVIVES.to_owned()]
+        }
+        RunResults::BuildFailed { .. } => vec![UNVIABLE.to_owned()],
+        _ => Vec::new(),
+    }
+}
+
 /// Matches by suffix, because a mutant's name begins with a line number, which changes.
 fn find_reason(reasons: &BTreeMap<String, String>, name: &str) -> Option<String> {
-    reasons
-        .iter()
-        .find(|(mutant, _)| name.ends_with(mutant.as_str()))
-        .map(|(_, reason)| reason.clone())
-}
-
-fn list(grader: &Grader, package: &Package) -> Result<Vec<Listed>, GeneratedError> {
-    let folder = grader
-        .env
-        .kit
-        .folder(&grader.env.course, &package.exercise.id);
-    let failed = |text: &dyn fmt::Display| GeneratedError::List(text.to_string());
-    let output = Command::new("cargo")
-        .args([
-            "mutants",
-            "--list",
-            "--json",
-            "--diff",
-            "--no-config",
-            "--package",
-            package.exercise.id.as_str(),
-            "--dir",
-        ])
-        .arg(&folder)
-        .stdin(Stdio::null())
-        .output()
-        .map_err(|error| failed(&error))?;
-    if !output.status.success() {
-        return Err(failed(&String::from_utf8_lossy(&output.stderr).trim()));
+    for (suffix, reason) in reasons {
+        if name.ends_with(suffix) {
+            return Some(reason.clone());
+        }
     }
-    serde_json::from_slice(&output.stdout).map_err(|error| failed(&error))
+    None
 }
 
-fn mutate(
-    reference: &Sources,
-    package: &Package,
-    mutant: &Listed,
-) -> Result<Sources, GeneratedError> {
+/// Asks cargo-mutants for the mutants of the reference, with their diffs.
+fn list(grader: &Grader, package: &Package) -> Result<Vec<Listed>, ListError> {
+    let id = &package.exercise.id;
+    let output = Command::new("cargo")
+        .args(["mutants", "--list", "--json", "--diff", "--no-config"])
+        .args(["--package", id.as_str()])
+        .arg("--dir")
+        .arg(grader.env.kit.folder(&grader.env.course, id))
+        .stdin(Stdio::null())
+        .output()?;
+
+    if !output.status.success() {
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        return Err(ListError::Failed(stderr.trim().to_owned()));
+    }
+    Ok(serde_json::from_slice(&output.stdout)?)
+}
+
+/// Returns the reference with the diff of `mutant` applied.
+fn mutate(reference: &Sources, package: &Package, mutant: &Listed) -> Result<Sources, DiffError> {
     let root = format!("reference/{}/", package.exercise.id);
     let file = mutant.file.strip_prefix(&root).unwrap_or(&mutant.file);
-    let wrong = |text: String| GeneratedError::List(format!("{}: {text}", mutant.name));
-    let original = reference
-        .files
-        .get(file)
-        .ok_or_else(|| wrong(format!("the reference has no `{file}`")))?;
+    let Some(original) = reference.files.get(file) else {
+        return Err(DiffError::UnknownFile(file.to_owned()));
+    };
+
     // Replace the header: it has the mutant's name in place of a file name, which may not parse.
-    let hunks = mutant.diff.find("@@").map_or("", |at| &mutant.diff[at..]);
+    let hunks = match mutant.diff.find("@@") {
+        Some(start) => &mutant.diff[start..],
+        None => "",
+    };
     let diff = format!("--- reference\n+++ mutant\n{hunks}");
-    let patch = diffy::Patch::from_str(&diff).map_err(|error| wrong(error.to_string()))?;
-    let mutated = diffy::apply(original, &patch).map_err(|error| wrong(error.to_string()))?;
+    let mutated = diffy::apply(original, &diffy::Patch::from_str(&diff)?)?;
+
     let mut sources = reference.clone();
     sources.files.insert(file.to_owned(), mutated);
     Ok(sources)

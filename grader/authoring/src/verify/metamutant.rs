@@ -6,7 +6,6 @@
 //! bodies, or does not compile among the others, is built separately.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::ops::Range;
 
 use super::outline::{Body, Outline};
@@ -35,29 +34,39 @@ pub(super) struct Metamutant<'r> {
     changes: BTreeMap<usize, Vec<Change>>,
 }
 
-/// The location of a body in the combined sources: version number, file and lines.
-type Lines = (usize, String, Range<u32>);
+/// Lines of the combined sources in which a compile error rules out a version.
+struct Blame {
+    version: usize,
+    file: String,
+    lines: Range<u32>,
+}
+
+/// A [`Change`], and the number of the version that makes it.
+type VersionChange<'c> = (usize, &'c Change);
 
 impl<'r> Metamutant<'r> {
-    /// Batches the versions that differ from the base only in function bodies. `entry` is the crate
-    /// root.
+    /// Batches the numbered versions that differ from the base only in function bodies. `entry` is
+    /// the crate root.
     pub fn of<'m>(
         base: &'r Sources,
         entry: &'r str,
         versions: impl IntoIterator<Item = (usize, &'m Sources)>,
     ) -> Self {
-        let outlines = base
-            .files
-            .iter()
-            .map(|(file, text)| (file.as_str(), Outline::of(text)))
-            .collect();
-        let changes = versions
-            .into_iter()
-            .filter_map(|(number, version)| Some((number, changes(&outlines, version)?)));
+        let mut outlines = BTreeMap::new();
+        for (file, text) in &base.files {
+            outlines.insert(file.as_str(), Outline::of(text));
+        }
+
+        let mut changes = BTreeMap::new();
+        for (number, version) in versions {
+            if let Some(changed_bodies) = find_changes(&outlines, version) {
+                changes.insert(number, changed_bodies);
+            }
+        }
         Self {
             base,
             entry,
-            changes: changes.collect(),
+            changes,
         }
     }
 
@@ -73,84 +82,129 @@ impl<'r> Metamutant<'r> {
 
     /// Removes the versions that `errors` point at. Returns whether any were removed.
     pub fn leave_out(&mut self, errors: &[CompileError]) -> bool {
-        let before = self.changes.len();
-        let (_, lines) = self.assembled();
-        for (number, file, lines) in lines {
-            if errors
+        let count_before = self.len();
+        let (_, blames) = self.assemble();
+
+        for blame in blames {
+            let has_error = errors
                 .iter()
-                .any(|error| error.file == file && lines.contains(&error.line))
-            {
-                self.changes.remove(&number);
+                .any(|error| error.file == blame.file && blame.lines.contains(&error.line));
+            if has_error {
+                self.changes.remove(&blame.version);
             }
         }
-        self.changes.len() < before
+        self.len() < count_before
     }
 
     /// Returns the combined sources. They behave as the base unless a known version is selected.
     pub fn sources(&self) -> Sources {
-        self.assembled().0
+        let (sources, _) = self.assemble();
+        sources
     }
 
-    fn assembled(&self) -> (Sources, Vec<Lines>) {
-        let (mut sources, mut lines) = (self.base.clone(), Vec::new());
+    /// Returns the combined sources, and the lines of them that each version is to blame for.
+    fn assemble(&self) -> (Sources, Vec<Blame>) {
+        let mut sources = self.base.clone();
+        let mut blames = Vec::new();
+
         for (file, text) in &mut sources.files {
-            let all = self.changes.iter();
-            let all = all
-                .flat_map(|(number, changes)| changes.iter().map(move |change| (*number, change)));
-            let mut changes: Vec<(usize, &Change)> =
-                all.filter(|(_, change)| change.file == *file).collect();
-            changes.sort_by_key(|(_, change)| change.location.bytes.start);
-            let (mut out, mut done) = (String::new(), 0);
-            for versions in changes.chunk_by(|(_, one), (_, other)| one.location == other.location)
-            {
-                let location = &versions[0].1.location;
-                out.push_str(&text[done..location.bytes.start]);
-                out.push_str("{ match crate::moulinette_version() {\n");
-                for (number, change) in versions {
-                    let first = line(&out);
-                    writeln!(out, "{}", arm(location, &number.to_string(), &change.body))
-                        .expect("writing to a String cannot fail");
-                    lines.push((*number, file.clone(), first..line(&out)));
-                }
-                // An error in the base's arm rules out every version that changes this function.
-                let first = line(&out);
-                writeln!(
-                    out,
-                    "{} }} }}",
-                    arm(location, "_", &text[location.bytes.clone()])
-                )
-                .expect("writing to a String cannot fail");
-                let all = versions
-                    .iter()
-                    .map(|(number, _)| (*number, file.clone(), first..line(&out)));
-                lines.extend(all);
-                done = location.bytes.end;
+            let changes = self.changes_in(file);
+            let changes_by_body =
+                changes.chunk_by(|(_, one), (_, other)| one.location == other.location);
+
+            let mut combined = String::new();
+            let mut copied_until = 0;
+            for alternatives in changes_by_body {
+                let (_, first) = alternatives[0];
+                let base_body = first.location.bytes.clone();
+                combined += &text[copied_until..base_body.start];
+                copied_until = base_body.end;
+                blames.extend(append_match(&mut combined, &text[base_body], alternatives));
             }
-            out.push_str(&text[done..]);
+            combined += &text[copied_until..];
+
             if file == self.entry {
-                out.push_str(&version());
+                combined += &version_function();
             }
-            *text = out;
+            *text = combined;
         }
-        (sources, lines)
+        (sources, blames)
+    }
+
+    /// Returns the changes of all versions to one file, in the order of the bodies.
+    fn changes_in(&self, file: &str) -> Vec<VersionChange<'_>> {
+        let mut in_file = Vec::new();
+        for (number, changes) in &self.changes {
+            for change in changes {
+                if change.file == file {
+                    in_file.push((*number, change));
+                }
+            }
+        }
+        in_file.sort_by_key(|(_, change)| change.location.bytes.start);
+        in_file
     }
 }
 
-/// A version of a body as an arm of a `match`.
-fn arm(location: &Body, version: &str, body: &str) -> String {
+/// Appends a function body that selects one of the `alternatives` to `base_body`, and returns the
+/// lines that each version is to blame for. There must be at least one alternative.
+///
+/// ```text
+/// { match crate::moulinette_version() {
+/// 3 => { BODY OF VERSION 3 }
+/// _ => { BODY OF THE BASE } } }
+/// ```
+fn append_match(
+    out: &mut String,
+    base_body: &str,
+    alternatives: &[VersionChange<'_>],
+) -> Vec<Blame> {
+    let (_, first) = alternatives[0];
+    let blame = |version, lines| Blame {
+        version,
+        file: first.file.clone(),
+        lines,
+    };
+    let mut blames = Vec::new();
+
+    *out += "{ match crate::moulinette_version() {\n";
+    for (version, change) in alternatives {
+        let arm = match_arm(&first.location, &version.to_string(), &change.body);
+        blames.push(blame(*version, append_lines(out, &arm)));
+    }
+
+    // An error in the base's arm rules out every version that changes this function.
+    let base_arm = match_arm(&first.location, "_", base_body);
+    let base_lines = append_lines(out, &format!("{base_arm} }} }}"));
+    for (version, _) in alternatives {
+        blames.push(blame(*version, base_lines.clone()));
+    }
+    blames
+}
+
+/// Returns a version of the body at `location` as an arm of a `match`.
+fn match_arm(location: &Body, pattern: &str, body: &str) -> String {
     match &location.bounds {
-        Some(bounds) => format!("{version} => Box::new({body}) as Box<dyn {bounds}>,"),
-        None => format!("{version} => {body}"),
+        Some(bounds) => format!("{pattern} => Box::new({body}) as Box<dyn {bounds}>,"),
+        None => format!("{pattern} => {body}"),
     }
 }
 
-/// The number of the line that is being written.
-fn line(text: &str) -> u32 {
+/// Appends `text` and a newline. Returns the numbers of the lines that it takes, from 1.
+fn append_lines(out: &mut String, text: &str) -> Range<u32> {
+    let first_line = current_line(out);
+    out.push_str(text);
+    out.push('\n');
+    first_line..current_line(out)
+}
+
+/// Returns the number of the line on which `text` ends.
+fn current_line(text: &str) -> u32 {
     u32::try_from(text.matches('\n').count() + 1).unwrap_or(u32::MAX)
 }
 
 /// Returns the source of the function that reads the selected version, `usize::MAX` by default.
-fn version() -> String {
+fn version_function() -> String {
     format!(
         "\npub(crate) fn moulinette_version() -> usize {{\n    \
              static VERSION: std::sync::LazyLock<usize> = std::sync::LazyLock::new(|| {{\n        \
@@ -160,28 +214,34 @@ fn version() -> String {
     )
 }
 
-/// Returns the bodies that `version` changes, or `None` if it changes anything else.
-fn changes(outlines: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option<Vec<Change>> {
-    if !outlines.keys().copied().eq(version.files.keys()) {
+/// Returns the bodies that `version` changes, or `None` if it changes anything else. `base` has the
+/// outline of each file of the base.
+fn find_changes(base: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option<Vec<Change>> {
+    let has_same_files = base.keys().copied().eq(version.files.keys());
+    if !has_same_files {
         return None;
     }
+
     let mut changes = Vec::new();
     for (file, text) in &version.files {
-        let original = &outlines[file.as_str()];
+        let original = &base[file.as_str()];
         if original.text == text {
             continue;
         }
-        let other = Outline::of(text);
-        if original.outside() != other.outside() {
+        let edited = Outline::of(text);
+        if original.outside() != edited.outside() {
             return None;
         }
-        for (location, changed) in original.bodies.iter().zip(&other.bodies) {
-            let body = &text[changed.bytes.clone()];
-            if original.text[location.bytes.clone()] != *body {
+
+        // Equal outlines have the same functions in the same order.
+        for (original_body, edited_body) in original.bodies.iter().zip(&edited.bodies) {
+            let old_text = &original.text[original_body.bytes.clone()];
+            let new_text = &text[edited_body.bytes.clone()];
+            if old_text != new_text {
                 changes.push(Change {
                     file: file.clone(),
-                    location: location.clone(),
-                    body: body.to_owned(),
+                    location: original_body.clone(),
+                    body: new_text.to_owned(),
                 });
             }
         }
@@ -253,6 +313,7 @@ mod tests {
             sources(&TEXT.replace("x * 2", "x\n")),
         ];
         let mut all = Metamutant::of(&reference, "src/lib.rs", mutants.iter().enumerate());
+
         let text = all.sources().files.remove("src/lib.rs").unwrap();
         syn::parse_file(&text).unwrap();
         let wrong = text
@@ -267,6 +328,7 @@ mod tests {
             message: String::new(),
             rendered: String::new(),
         };
+
         assert!(!all.leave_out(&[error(1), error(u32::MAX)]));
         assert!(all.leave_out(&[error(u32::try_from(wrong).unwrap())]));
         assert!(!all.has(0) && all.has(1));

@@ -5,15 +5,17 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use super::case::VerifyCase;
+use super::{Problem, results};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
+/// The contents of mutants.toml.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct File {
@@ -32,21 +34,6 @@ struct Survivor {
     reason: String,
 }
 
-/// Returns the reason for each allowed survivor, by mutant name.
-pub(super) fn reasons(course: &Course, exercise: &ExerciseId) -> BTreeMap<String, String> {
-    let text = course
-        .text(&format!("exercises/{exercise}/mutants.toml"))
-        .unwrap_or_default();
-    let file: Result<File, _> = toml::from_str(&text);
-    file.map(|file| {
-        file.survivor
-            .into_iter()
-            .map(|survivor| (survivor.mutant, survivor.reason))
-            .collect()
-    })
-    .unwrap_or_default()
-}
-
 /// One wrong version, as mutants.toml declares it.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -55,10 +42,10 @@ pub struct Declaration {
     mistake: String,
     /// Whether the mistake does harm, so that the mark must be capped.
     #[serde(default)]
-    pub safety: bool,
+    pub(super) safety: bool,
     /// Whether the mistake must cost points without capping the mark.
     #[serde(default)]
-    pub harmless: bool,
+    pub(super) harmless: bool,
     /// Whether the mistake shows only in some interleavings of threads.
     #[serde(default)]
     pub race: bool,
@@ -74,18 +61,63 @@ pub struct Mutant {
     /// Its entry in mutants.toml.
     pub declared: Declaration,
     /// The file and the name, for diagnostics.
-    pub location: String,
+    pub(super) location: String,
     pub(super) sources: Sources,
 }
 
+/// A fault in the declaration of a mutant.
+#[derive(Debug, thiserror::Error)]
+enum InvalidMutant {
+    #[error("`caught_by` names `{0}`, which the exercise does not have")]
+    UnknownCheck(CheckId),
+    #[error("`caught_by` is empty; name the checks that must fail")]
+    NoChecks,
+    #[error(
+        "it breaks safety but is not capped; make one of its `caught_by` critical in rubrics/{0}.toml"
+    )]
+    SafetyNotCapped(ExerciseId),
+    #[error(
+        "it is harmless, but the critical check `{0}` catches it; move the exact rule to an ordinary check"
+    )]
+    HarmlessCapped(CheckId),
+    #[error("the reference has no file `{0}`")]
+    UnknownFile(String),
+    #[error("`find` occurs {count} times in `{file}`; it must occur once")]
+    NotUnique { file: String, count: usize },
+}
+
+/// Returns the path of an exercise's mutants.toml in the course.
+pub(super) fn path(exercise: &ExerciseId) -> String {
+    format!("exercises/{exercise}/mutants.toml")
+}
+
+/// Parses an exercise's mutants.toml. A missing file counts as an empty one.
+fn parse(course: &Course, exercise: &ExerciseId) -> Result<File, toml::de::Error> {
+    toml::from_str(&course.text(&path(exercise)).unwrap_or_default())
+}
+
+/// Returns the reason for each allowed survivor, by mutant name. [`read`] reports an invalid file.
+pub(super) fn survivor_reasons(course: &Course, exercise: &ExerciseId) -> BTreeMap<String, String> {
+    let mut reasons = BTreeMap::new();
+    if let Ok(file) = parse(course, exercise) {
+        for survivor in file.survivor {
+            reasons.insert(survivor.mutant, survivor.reason);
+        }
+    }
+    reasons
+}
+
 /// Returns the mutants of an exercise, or the problems in its mutants.toml.
-pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<(String, String)>> {
-    let path = format!("exercises/{}/mutants.toml", package.exercise.id);
-    let text = course.text(&path).unwrap_or_default();
-    let file: File =
-        toml::from_str(&text).map_err(|error| vec![(path.clone(), error.to_string())])?;
+pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<Problem>> {
+    let path = path(&package.exercise.id);
+    let file = match parse(course, &package.exercise.id) {
+        Ok(file) => file,
+        Err(error) => return Err(vec![Problem::new(path, error)]),
+    };
     let reference = reference::sources(course, package);
-    let (mut mutants, mut problems) = (Vec::new(), Vec::new());
+
+    let mut mutants = Vec::new();
+    let mut problems = Vec::new();
     for declared in file.mutant {
         let kind = if declared.race {
             "race mutant"
@@ -93,15 +125,20 @@ pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<(Stri
             "mutant"
         };
         let location = format!("{path}: {kind} `{}`", declared.name);
-        match validate(&declared, package).and_then(|()| apply(&declared, reference.clone())) {
+
+        match declared
+            .validate(package)
+            .and_then(|()| declared.apply(&reference))
+        {
             Ok(sources) => mutants.push(Mutant {
                 declared,
                 location,
                 sources,
             }),
-            Err(message) => problems.push((location, message)),
+            Err(error) => problems.push(Problem::new(location, error)),
         }
     }
+
     if problems.is_empty() {
         Ok(mutants)
     } else {
@@ -109,124 +146,147 @@ pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<(Stri
     }
 }
 
-fn validate(mutant: &Declaration, package: &Package) -> Result<(), String> {
-    let is_unknown = |id: &&CheckId| package.checks.iter().all(|check| check.id != **id);
-    if let Some(id) = mutant.caught_by.iter().find(is_unknown) {
-        return Err(format!(
-            "`caught_by` names `{id}`, which the exercise does not have"
-        ));
-    }
-    if mutant.caught_by.is_empty() {
-        return Err("`caught_by` is empty; name the checks that must fail".to_owned());
-    }
-    // All of `caught_by` must fail, so a critical check among them proves the cap.
-    let critical = &package.rubric.critical().checks;
-    match mutant.caught_by.iter().find(|id| critical.contains(id)) {
-        None if mutant.safety => Err(format!(
-            "it breaks safety but is not capped; make one of its `caught_by` critical in rubrics/{}.toml",
-            package.exercise.id
-        )),
-        Some(id) if mutant.harmless => Err(format!(
-            "it is harmless, but the critical check `{id}` catches it; move the exact rule to an ordinary check"
-        )),
-        _ => Ok(()),
-    }
-}
+impl Declaration {
+    /// Checks that `caught_by` names existing checks, which cap the mark if and only if they should.
+    fn validate(&self, package: &Package) -> Result<(), InvalidMutant> {
+        for id in &self.caught_by {
+            let exists = package.checks.iter().any(|check| check.id == *id);
+            if !exists {
+                return Err(InvalidMutant::UnknownCheck(id.clone()));
+            }
+        }
+        if self.caught_by.is_empty() {
+            return Err(InvalidMutant::NoChecks);
+        }
 
-fn apply(
-    Declaration {
-        file,
-        find,
-        replace,
-        ..
-    }: &Declaration,
-    mut sources: Sources,
-) -> Result<Sources, String> {
-    let text = sources.files.get_mut(file);
-    let text = text.ok_or_else(|| format!("the reference has no file `{file}`"))?;
-    match text.matches(find).count() {
-        1 => *text = text.replacen(find, replace, 1),
-        count => {
-            return Err(format!(
-                "`find` occurs {count} times in `{file}`; it must occur once"
-            ));
+        // All of `caught_by` must fail, so a critical check among them proves the cap.
+        let critical = &package.rubric.critical().checks;
+        let capping_check = self.caught_by.iter().find(|id| critical.contains(id));
+        match capping_check {
+            None if self.safety => Err(InvalidMutant::SafetyNotCapped(package.exercise.id.clone())),
+            Some(id) if self.harmless => Err(InvalidMutant::HarmlessCapped(id.clone())),
+            _ => Ok(()),
         }
     }
-    Ok(sources)
+
+    /// Returns the reference with the one occurrence of `find` replaced.
+    fn apply(&self, reference: &Sources) -> Result<Sources, InvalidMutant> {
+        let mut sources = reference.clone();
+        let Some(text) = sources.files.get_mut(&self.file) else {
+            return Err(InvalidMutant::UnknownFile(self.file.clone()));
+        };
+
+        let count = text.matches(&self.find).count();
+        if count != 1 {
+            let file = self.file.clone();
+            return Err(InvalidMutant::NotUnique { file, count });
+        }
+        *text = text.replacen(&self.find, &self.replace, 1);
+        Ok(sources)
+    }
 }
 
 impl Mutant {
     /// Returns the case that every check of `caught_by` fails.
     pub fn case<'p>(&self) -> VerifyCase<'p> {
-        let (caught_by, mistake) = (
-            self.declared.caught_by.clone(),
-            self.declared.mistake.clone(),
-        );
+        let caught_by = self.declared.caught_by.clone();
+        let mistake = self.declared.mistake.clone();
         VerifyCase {
             location: self.location.clone(),
             sources: self.sources.clone(),
             scope: Scope::Only(caught_by.clone()),
             compiles: true,
-            judge: Box::new(move |results| check_caught(results, &caught_by, &mistake)),
+            judge: Box::new(move |results| check_caught_by_all(results, &caught_by, &mistake)),
         }
     }
 
     /// Returns the case that one of `checks` fails.
-    pub fn case_for_any<'p>(&self, checks: Vec<CheckId>) -> VerifyCase<'p> {
+    pub(super) fn case_for_any<'p>(&self, checks: Vec<CheckId>) -> VerifyCase<'p> {
         let mistake = self.declared.mistake.clone();
         VerifyCase {
             scope: Scope::Only(checks.clone()),
-            judge: Box::new(move |results| {
-                let each = checks
-                    .chunks(1)
-                    .map(|id| check_caught(results, id, &mistake));
-                each.min_by_key(Vec::len).unwrap_or_default()
-            }),
+            judge: Box::new(move |results| check_caught_by_any(results, &checks, &mistake)),
             ..self.case()
         }
     }
 
     /// Returns the critical checks of `caught_by`, in its order.
-    pub fn critical_checks(&self, package: &Package) -> Vec<CheckId> {
-        let checks = self.declared.caught_by.iter();
-        let critical = checks.filter(|id| package.rubric.critical().checks.contains(id));
-        critical.cloned().collect()
+    pub(super) fn critical_checks(&self, package: &Package) -> Vec<CheckId> {
+        let mut checks = self.declared.caught_by.clone();
+        checks.retain(|id| package.rubric.critical().checks.contains(id));
+        checks
     }
 }
 
 /// Describes each check of `caught_by` that does not fail.
-pub fn check_caught(results: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
+fn check_caught_by_all(results: &RunResults, caught_by: &[CheckId], mistake: &str) -> Vec<String> {
+    let records = match graded_checks(results) {
+        Ok(records) => records,
+        Err(reason) => return vec![reason.to_string()],
+    };
+
+    let mut messages = Vec::new();
+    for id in caught_by {
+        if records
+            .iter()
+            .any(|record| record.id == *id && may_pass(record.verdict))
+        {
+            messages.push(format!("`{id}` does not catch it ({mistake})"));
+        }
+    }
+    // A mutant may remove an item that a check needs, but budgets must still compile.
+    for record in records {
+        if record.id.kind() == CheckKind::Budget && record.verdict == Verdict::NotCompiled {
+            messages.push(NotGraded::BuildFailed(record.detail.clone()).to_string());
+        }
+    }
+    messages
+}
+
+/// Judges the mutant by each of `checks` alone, and returns the shortest list of messages. That is
+/// empty if any of them catches it.
+fn check_caught_by_any(results: &RunResults, checks: &[CheckId], mistake: &str) -> Vec<String> {
+    let mut alternatives = Vec::new();
+    for id in checks {
+        alternatives.push(check_caught_by_all(
+            results,
+            std::slice::from_ref(id),
+            mistake,
+        ));
+    }
+    alternatives
+        .into_iter()
+        .min_by_key(Vec::len)
+        .unwrap_or_default()
+}
+
+fn may_pass(verdict: Verdict) -> bool {
+    verdict.earns() || verdict == Verdict::Inconclusive
+}
+
+/// The reason why no check ran on a mutant. This is a fault of the mutant, and not a catch.
+#[derive(Debug, thiserror::Error)]
+pub enum NotGraded {
+    /// It does not compile, with this error.
+    #[error("the mutant does not compile: {0}")]
+    BuildFailed(String),
+    /// It is missing, or the policy refuses it.
+    #[error("it was not graded")]
+    Rejected,
+    /// Grading stopped for this reason.
+    #[error("it was not graded: {0}")]
+    Unfinished(String),
+}
+
+/// Returns the checks that ran on a mutant.
+pub fn graded_checks(results: &RunResults) -> Result<&[CheckRecord], NotGraded> {
     match results {
-        RunResults::Graded { checks, .. } => {
-            let passes = |id: &&CheckId| {
-                checks.iter().any(|check| {
-                    check.id == **id
-                        && (check.verdict.earns() || check.verdict == Verdict::Inconclusive)
-                })
-            };
-            // A mutant may remove an item that a check needs, but budgets must still compile.
-            let unmeasured = checks
-                .iter()
-                .filter(|check| {
-                    check.id.kind() == CheckKind::Budget && check.verdict == Verdict::NotCompiled
-                })
-                .map(|check| format!("the mutant does not compile: {}", check.detail));
-            let missed: Vec<_> = caught_by.iter().filter(passes).collect();
-            missed
-                .into_iter()
-                .map(|id| format!("`{id}` does not catch it ({mistake})"))
-                .chain(unmeasured)
-                .collect()
-        }
+        RunResults::Graded { checks, .. } => Ok(checks),
         RunResults::BuildFailed { errors, .. } => {
-            let first = errors
-                .first()
-                .map(|error| format!("{}:{}: {}", error.file, error.line, error.message))
-                .unwrap_or_default();
-            vec![format!("the mutant does not compile: {first}")]
+            Err(NotGraded::BuildFailed(results::first_error(errors)))
         }
-        RunResults::Refused { .. } | RunResults::Missing => vec!["it was not graded".to_owned()],
-        RunResults::Unfinished { reason } => vec![format!("it was not graded: {reason}")],
+        RunResults::Refused { .. } | RunResults::Missing => Err(NotGraded::Rejected),
+        RunResults::Unfinished { reason } => Err(NotGraded::Unfinished(reason.to_string())),
     }
 }
 
@@ -241,6 +301,7 @@ mod tests {
         let course = moulinette_course::testing::built_in_course();
         for (id, mut package) in Catalog::read(&course, &[]).unwrap().packages {
             assert_eq!(read(&course, &package).err(), None);
+
             package.rubric = package.rubric.with_critical(Critical::default());
             let problems = read(&course, &package)
                 .err()
@@ -248,7 +309,7 @@ mod tests {
             assert!(
                 problems
                     .iter()
-                    .all(|(_, message)| message.contains("is not capped"))
+                    .all(|problem| problem.message.contains("is not capped"))
             );
         }
     }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 use syn::spanned::Spanned as _;
 use syn::visit::{self, Visit};
-use syn::{Block, ReturnType, Signature, Type, TypeParamBound};
+use syn::{Block, ReturnType, Signature, Type, TypeImplTrait, TypeParamBound};
 
 /// The body of a function in some text.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -26,52 +26,96 @@ pub(super) struct Outline<'t> {
 }
 
 impl<'t> Outline<'t> {
+    /// Finds the bodies in `text`. A file with a syntax error has none.
     pub fn of(text: &'t str) -> Self {
-        let mut bodies = Bodies {
+        let mut outline = Self {
             text,
-            found: Vec::new(),
+            bodies: Vec::new(),
         };
         if let Ok(file) = syn::parse_file(text) {
-            bodies.visit_file(&file);
+            outline.visit_file(&file);
         }
-        let bodies = bodies.found;
-        Self { text, bodies }
+        outline
     }
 
     /// Returns the file's tokens without bodies and comments.
     pub fn outside(&self) -> String {
-        let starts = [0]
-            .into_iter()
-            .chain(self.bodies.iter().map(|body| body.bytes.end));
-        let ends = self
-            .bodies
-            .iter()
-            .map(|body| body.bytes.start)
-            .chain([self.text.len()]);
-        let pieces: Vec<&str> = starts
-            .zip(ends)
-            .map(|(start, end)| &self.text[start..end])
-            .collect();
-        let tokens = pieces.join("{}").parse::<TokenStream>();
-        // A file that cannot be tokenized only matches an identical file.
-        tokens.map_or_else(
-            |_| self.text.to_owned(),
-            |tokens| strip_docs(tokens).to_string(),
-        )
+        let mut without_bodies = String::new();
+        let mut copied_until = 0;
+        for body in &self.bodies {
+            without_bodies += &self.text[copied_until..body.bytes.start];
+            without_bodies += "{}";
+            copied_until = body.bytes.end;
+        }
+        without_bodies += &self.text[copied_until..];
+
+        match without_bodies.parse::<TokenStream>() {
+            Ok(tokens) => strip_docs(tokens).to_string(),
+            // A file that cannot be tokenized only matches an identical file.
+            Err(_) => self.text.to_owned(),
+        }
+    }
+
+    /// Records a body if it can be switched. Nested functions count as part of it.
+    fn add_body(&mut self, signature: &Signature, body: &Block) {
+        if signature.constness.is_some() {
+            return;
+        }
+
+        let bounds = match count_impl_traits(signature) {
+            0 => None,
+            1 if let ReturnType::Type(_, result) = &signature.output
+                && let Type::ImplTrait(impl_trait) = &**result =>
+            {
+                Some(self.bounds_for_box(impl_trait))
+            }
+            // No box can replace an `impl Trait` inside another type.
+            _ => return,
+        };
+        let bytes = byte_range(body);
+        self.bodies.push(Body { bytes, bounds });
+    }
+
+    /// Returns the bounds of a `Box<dyn ..>` that can stand for `impl_trait`: `Iterator + '_` for
+    /// `impl Iterator`.
+    fn bounds_for_box(&self, impl_trait: &TypeImplTrait) -> String {
+        let bounds = &self.text[impl_trait.bounds.span().byte_range()];
+        let mut each_bound = impl_trait.bounds.iter();
+        let has_only_traits = each_bound.all(|bound| matches!(bound, TypeParamBound::Trait(_)));
+
+        // The returned value may borrow from the arguments.
+        if has_only_traits {
+            format!("{bounds} + '_")
+        } else {
+            bounds.to_owned()
+        }
     }
 }
 
-/// Removes doc comments.
+impl Visit<'_> for Outline<'_> {
+    fn visit_item_fn(&mut self, function: &syn::ItemFn) {
+        self.add_body(&function.sig, &function.block);
+    }
+
+    fn visit_impl_item_fn(&mut self, function: &syn::ImplItemFn) {
+        self.add_body(&function.sig, &function.block);
+    }
+
+    fn visit_trait_item_fn(&mut self, function: &syn::TraitItemFn) {
+        if let Some(body) = &function.default {
+            self.add_body(&function.sig, body);
+        }
+    }
+}
+
+/// Removes doc comments, which the tokenizer has turned into `#[doc = ..]` or `#![doc = ..]`.
 fn strip_docs(tokens: TokenStream) -> TokenStream {
     let mut kept: Vec<TokenTree> = Vec::new();
     for token in tokens {
         match token {
-            TokenTree::Group(group) if is_comment(&group) => {
-                for mark in ['!', '#'] {
-                    kept.pop_if(
-                        |last| matches!(last, TokenTree::Punct(last) if last.as_char() == mark),
-                    );
-                }
+            TokenTree::Group(group) if is_doc_attribute(&group) => {
+                kept.pop_if(|last| is_punctuation(last, '!'));
+                kept.pop_if(|last| is_punctuation(last, '#'));
             }
             TokenTree::Group(group) => {
                 let inner = strip_docs(group.stream());
@@ -83,91 +127,40 @@ fn strip_docs(tokens: TokenStream) -> TokenStream {
     kept.into_iter().collect()
 }
 
-/// Whether it is `[doc = ..]`.
-fn is_comment(group: &Group) -> bool {
+/// Returns whether the group is `[doc ..]`.
+fn is_doc_attribute(group: &Group) -> bool {
     let first = group.stream().into_iter().next();
     group.delimiter() == Delimiter::Bracket
         && matches!(first, Some(TokenTree::Ident(name)) if name == "doc")
 }
 
-#[derive(Default)]
-struct Bodies<'t> {
-    text: &'t str,
-    found: Vec<Body>,
+fn is_punctuation(token: &TokenTree, mark: char) -> bool {
+    matches!(token, TokenTree::Punct(punct) if punct.as_char() == mark)
 }
 
-impl Bodies<'_> {
-    /// Records a body. Nested functions count as part of it.
-    fn take(&mut self, signature: &Signature, body: &Block) {
-        let bounds = match &signature.output {
-            ReturnType::Type(_, result) => match self.bounds(result) {
-                Ok(bounds) => bounds,
-                Err(Opaque) => return,
-            },
-            ReturnType::Default => None,
-        };
-        if signature.constness.is_none() {
-            let braces = body.brace_token.span;
-            let bytes = braces.open().byte_range().start..braces.close().byte_range().end;
-            self.found.push(Body { bytes, bounds });
-        }
-    }
-
-    /// Returns the bounds of an `impl Trait` type, or `None` for a concrete type.
-    fn bounds(&self, result: &Type) -> Result<Option<String>, Opaque> {
-        let mut opaque = Opaques::default();
-        opaque.visit_type(result);
-        match (result, opaque.count) {
-            (_, 0) => Ok(None),
-            (Type::ImplTrait(found), 1) => {
-                let names_lifetime = found
-                    .bounds
-                    .iter()
-                    .any(|bound| !matches!(bound, TypeParamBound::Trait(_)));
-                let bounds = &self.text[found.bounds.span().byte_range()];
-                let lifetime = if names_lifetime { "" } else { " + '_" };
-                Ok(Some(format!("{bounds}{lifetime}")))
-            }
-            _ => Err(Opaque),
-        }
-    }
-}
-
-impl Visit<'_> for Bodies<'_> {
-    fn visit_item_fn(&mut self, function: &syn::ItemFn) {
-        self.take(&function.sig, &function.block);
-    }
-
-    fn visit_impl_item_fn(&mut self, function: &syn::ImplItemFn) {
-        self.take(&function.sig, &function.block);
-    }
-
-    fn visit_trait_item_fn(&mut self, function: &syn::TraitItemFn) {
-        if let Some(body) = &function.default {
-            self.take(&function.sig, body);
-        }
-    }
+/// Returns the byte range of a block in its file, braces included.
+pub(super) fn byte_range(block: &Block) -> Range<usize> {
+    let braces = block.brace_token.span;
+    braces.open().byte_range().start..braces.close().byte_range().end
 }
 
 /// Returns whether the return type contains an `impl Trait`.
 pub(super) fn returns_impl_trait(signature: &Signature) -> bool {
-    let mut opaque = Opaques::default();
-    opaque.visit_return_type(&signature.output);
-    opaque.count > 0
+    count_impl_traits(signature) > 0
 }
 
-/// A type with an `impl Trait` inside, which no box can replace.
-struct Opaque;
+/// Counts the `impl Trait` in the return type, at any depth.
+fn count_impl_traits(signature: &Signature) -> usize {
+    struct Counter(usize);
 
-/// Counts the `impl Trait` of a type.
-#[derive(Default)]
-struct Opaques {
-    count: usize,
-}
-
-impl Visit<'_> for Opaques {
-    fn visit_type_impl_trait(&mut self, found: &syn::TypeImplTrait) {
-        self.count += 1;
-        visit::visit_type_impl_trait(self, found);
+    impl Visit<'_> for Counter {
+        fn visit_type_impl_trait(&mut self, impl_trait: &TypeImplTrait) {
+            self.0 += 1;
+            visit::visit_type_impl_trait(self, impl_trait);
+        }
     }
+
+    let mut counter = Counter(0);
+    counter.visit_return_type(&signature.output);
+    counter.0
 }

@@ -1,20 +1,24 @@
 //! Sample submissions and the verdicts that they must get.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
+use super::Problem;
 use super::case::VerifyCase;
-use super::{differences, score_results};
+use super::results::{self, Verdicts, score_results};
 use moulinette_course::catalog::Package;
 use moulinette_course::{Course, samples};
 use moulinette_engine::run::checks::record;
-use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
+
+/// The start of the message for a wrong verdict.
+const MISMATCH: &str = "does not match expected.toml";
 
 /// The contents of a sample's expected.toml.
 #[derive(Debug, Clone, PartialEq, Deserialize)]
@@ -38,32 +42,120 @@ pub struct Range {
     pub max: f64,
 }
 
+/// A fault in a sample's expected.toml.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum InvalidExpected {
+    #[error("is missing; list the sample's expected verdicts in it")]
+    Missing,
+    #[error(transparent)]
+    Syntax(#[from] toml::de::Error),
+    #[error("`{name}` is not a check of {exercise}")]
+    UnknownCheck { name: String, exercise: ExerciseId },
+}
+
 impl Expected {
     /// Returns the expected verdict of every check. Fails if an unknown check is listed.
-    pub fn verdicts(&self, package: &Package) -> Result<BTreeMap<CheckId, Verdict>, String> {
-        let default = self
-            .verdicts
-            .get("default")
-            .copied()
-            .unwrap_or(Verdict::Passed);
-        let mut all: BTreeMap<CheckId, Verdict> = package
-            .checks
-            .iter()
-            .map(|check| (check.id.clone(), default))
-            .collect();
-        for (name, verdict) in self.verdicts.iter().filter(|(name, _)| *name != "default") {
-            let known = name.parse::<CheckId>().ok().and_then(|id| all.get_mut(&id));
-            *known
-                .ok_or_else(|| format!("`{name}` is not a check of {}", package.exercise.id))? =
-                *verdict;
+    fn verdict_of_each_check(&self, package: &Package) -> Result<Verdicts, InvalidExpected> {
+        let default = self.verdicts.get("default").unwrap_or(&Verdict::Passed);
+        let mut all = Verdicts::new();
+        for check in &package.checks {
+            all.insert(check.id.clone(), *default);
+        }
+
+        for (name, verdict) in &self.verdicts {
+            if name == "default" {
+                continue;
+            }
+            match name.parse::<CheckId>() {
+                Ok(id) if all.contains_key(&id) => all.insert(id, *verdict),
+                _ => {
+                    return Err(InvalidExpected::UnknownCheck {
+                        name: name.clone(),
+                        exercise: package.exercise.id.clone(),
+                    });
+                }
+            };
         }
         Ok(all)
     }
 }
 
-/// Returns the sources of the crate in a folder of the course.
-pub(super) fn sources(course: &Course, root: &str) -> Sources {
-    to_sources(course.texts(root))
+/// A sample of the course, whose files have not been read.
+pub(super) struct Sample {
+    /// `exNN/NAME`.
+    name: String,
+}
+
+impl Sample {
+    pub fn all(course: &Course, exercise: &ExerciseId) -> Vec<Self> {
+        let mut all = Vec::new();
+        for entry in course.entries(&format!("{}/{exercise}", samples::FOLDER)) {
+            let name = format!("{exercise}/{entry}");
+            all.push(Self { name });
+        }
+        all
+    }
+
+    fn folder(&self) -> String {
+        format!("{}/{}", samples::FOLDER, self.name)
+    }
+
+    fn expected_path(&self) -> String {
+        format!("{}/{}", self.folder(), samples::EXPECTED)
+    }
+
+    pub fn read_expected(&self, course: &Course) -> Result<Expected, InvalidExpected> {
+        let text = course
+            .text(&self.expected_path())
+            .ok_or(InvalidExpected::Missing)?;
+        Ok(toml::from_str(&text)?)
+    }
+
+    /// Returns the case that the sample gets the verdicts and the mark of its expected.toml.
+    fn case<'p>(
+        &self,
+        course: &Course,
+        package: &'p Package,
+        rules: &'p CourseRules,
+    ) -> Result<VerifyCase<'p>, Problem> {
+        let files = samples::files(course, &self.name)
+            .map_err(|error| Problem::new(self.folder(), error))?;
+        let invalid = |error| Problem::new(self.expected_path(), error);
+        let expected = self.read_expected(course).map_err(invalid)?;
+        let wanted = expected.verdict_of_each_check(package).map_err(invalid)?;
+
+        Ok(VerifyCase {
+            location: self.folder(),
+            sources: to_sources(files),
+            scope: choose_scope(&expected, &wanted),
+            compiles: results::expects_build(&wanted),
+            judge: Box::new(move |results| {
+                judge(package, rules, results, &wanted, expected.points)
+            }),
+        })
+    }
+}
+
+/// Returns the samples of an exercise as cases, or the problems in their files.
+pub(super) fn cases<'p>(
+    course: &Course,
+    package: &'p Package,
+    rules: &'p CourseRules,
+) -> Result<Vec<VerifyCase<'p>>, Vec<Problem>> {
+    let mut cases = Vec::new();
+    let mut problems = Vec::new();
+    for sample in Sample::all(course, &package.exercise.id) {
+        match sample.case(course, package, rules) {
+            Ok(case) => cases.push(case),
+            Err(problem) => problems.push(problem),
+        }
+    }
+
+    if problems.is_empty() {
+        Ok(cases)
+    } else {
+        Err(problems)
+    }
 }
 
 /// Selects the manifest and the Rust sources among a crate's files.
@@ -81,141 +173,110 @@ pub fn to_sources(files: samples::Files) -> Sources {
 
 /// Selects the checks to run. Budgets need a slow optimized build, so they are only measured if
 /// expected.toml lists one or expects full marks.
-fn scope(wanted: &BTreeMap<CheckId, Verdict>, expected: &Expected) -> Scope {
-    let of_budgets = expected
+fn choose_scope(expected: &Expected, wanted: &Verdicts) -> Scope {
+    let lists_budget = expected
         .verdicts
         .keys()
         .any(|name| name.starts_with("budget/"));
-    if of_budgets || wanted.values().all(|verdict| *verdict == Verdict::Passed) {
+    let passes_all = wanted.values().all(|verdict| *verdict == Verdict::Passed);
+
+    if lists_budget || passes_all {
         Scope::All
     } else {
         Scope::Unmeasured
     }
 }
 
-/// Adds the expected verdicts of unmeasured budgets, so that a mark can be computed.
-fn with_budgets(results: &RunResults, wanted: &BTreeMap<CheckId, Verdict>) -> RunResults {
-    let mut results = results.clone();
-    if let RunResults::Graded { checks, .. } = &mut results {
-        let measured: BTreeSet<CheckId> = checks.iter().map(|check| check.id.clone()).collect();
-        let budgets = wanted
-            .iter()
-            .filter(|(id, _)| id.kind() == CheckKind::Budget);
-        let missing = budgets.filter(|(id, _)| !measured.contains(id));
-        checks.extend(missing.map(|(id, verdict)| record(id.clone(), *verdict, "")));
+/// Describes the verdicts that differ from `wanted`, and a mark outside the range `points`.
+fn judge(
+    package: &Package,
+    rules: &CourseRules,
+    results: &RunResults,
+    wanted: &Verdicts,
+    points: Range,
+) -> Vec<String> {
+    let mut messages = results::differences(results, wanted, MISMATCH);
+
+    let score = score_results(package, rules, &with_budgets(results, wanted));
+    let mark = score.percentage.number();
+    if let Some(cap) = score.cap
+        && cap.limit.number() < points.min
+    {
+        messages.push(format!(
+            "`{}` caps it at {}; expected.toml says at least {}",
+            cap.checks[0], cap.limit, points.min
+        ));
+    } else if !(points.min..=points.max).contains(&mark) {
+        messages.push(format!(
+            "it gets {mark} points; expected.toml says {} to {}",
+            points.min, points.max
+        ));
     }
-    results
+    messages
 }
 
-/// Returns the samples of an exercise as cases, or the problems in their files.
-pub(super) fn cases<'p>(
-    course: &Course,
-    package: &'p Package,
-    rules: &'p CourseRules,
-) -> Result<Vec<VerifyCase<'p>>, Vec<(String, String)>> {
-    let folder = format!("{}/{}", samples::FOLDER, package.exercise.id);
-    let (mut cases, mut problems) = (Vec::new(), Vec::new());
-    for name in course.entries(&folder) {
-        let root = format!("{folder}/{name}");
-        let files = match samples::files(course, &format!("{}/{name}", package.exercise.id)) {
-            Ok(files) => files,
-            Err(error) => {
-                problems.push((root, error.to_string()));
-                continue;
+/// Adds the expected verdicts of unmeasured budgets, so that a mark can be computed.
+fn with_budgets(results: &RunResults, wanted: &Verdicts) -> RunResults {
+    let mut completed = results.clone();
+    if let RunResults::Graded { checks, .. } = &mut completed {
+        for (id, verdict) in wanted {
+            let has_record = checks.iter().any(|check| check.id == *id);
+            if id.kind() == CheckKind::Budget && !has_record {
+                checks.push(record(id.clone(), *verdict, ""));
             }
-        };
-        let location = format!("{root}/{}", samples::EXPECTED);
-        let read = course
-            .text(&location)
-            .ok_or_else(|| "is missing; list the sample's expected verdicts in it".to_owned());
-        let read = read
-            .and_then(|text| toml::from_str::<Expected>(&text).map_err(|error| error.to_string()));
-        match read.and_then(|expected| Ok((expected.verdicts(package)?, expected))) {
-            Ok((wanted, expected)) => {
-                let scope = scope(&wanted, &expected);
-                let points = expected.points;
-                let compiles = wanted
-                    .values()
-                    .any(|verdict| *verdict != Verdict::NotCompiled);
-                let judge = move |results: &RunResults| {
-                    let mut found = differences(results, &wanted, "does not match expected.toml");
-                    let score = score_results(package, rules, &with_budgets(results, &wanted));
-                    let mark = score.percentage.number();
-                    if let Some(cap) = score.cap.filter(|cap| points.min > cap.limit.number()) {
-                        found.push(format!(
-                            "`{}` caps it at {}; expected.toml says at least {}",
-                            cap.checks[0], cap.limit, points.min
-                        ));
-                    } else if !(points.min..=points.max).contains(&mark) {
-                        found.push(format!(
-                            "it gets {mark} points; expected.toml says {} to {}",
-                            points.min, points.max
-                        ));
-                    }
-                    found
-                };
-                cases.push(VerifyCase {
-                    sources: to_sources(files),
-                    location: root,
-                    scope,
-                    compiles,
-                    judge: Box::new(judge),
-                });
-            }
-            Err(message) => problems.push((location, message)),
         }
     }
-    if problems.is_empty() {
-        Ok(cases)
-    } else {
-        Err(problems)
-    }
+    completed
 }
 
-/// Returns the samples that must pass everything, as cases for the selected checks. Invalid
-/// samples are left to [`cases`].
+/// Returns the samples that must pass everything, as cases for the checks that `selects` picks.
 pub fn correct_cases<'p>(
     course: &Course,
     package: &Package,
     selects: impl Fn(&CheckId) -> bool,
 ) -> Vec<VerifyCase<'p>> {
     selected_cases(course, package, Verdict::Passed, |expected, id| {
-        selects(id)
-            && expected
-                .verdicts
-                .values()
-                .all(|verdict| *verdict == Verdict::Passed)
+        let mut verdicts = expected.verdicts.values();
+        selects(id) && verdicts.all(|verdict| *verdict == Verdict::Passed)
     })
 }
 
 /// Returns a case for each sample of which `selects` picks some checks. They must give `verdict`.
+///
+/// Invalid samples are skipped. [`super::exercise`] reports them.
 pub fn selected_cases<'p>(
     course: &Course,
     package: &Package,
     verdict: Verdict,
     selects: impl Fn(&Expected, &CheckId) -> bool,
 ) -> Vec<VerifyCase<'p>> {
-    let id = &package.exercise.id;
-    let case = |name: String| {
-        let location = format!("{}/{id}/{name}", samples::FOLDER);
-        let expected: Expected =
-            toml::from_str(&course.text(&format!("{location}/{}", samples::EXPECTED))?).ok()?;
-        let ids = package.checks.iter().map(|check| check.id.clone());
-        let selected: Vec<_> = ids.filter(|id| selects(&expected, id)).collect();
-        let wanted = selected.iter().map(|id| (id.clone(), verdict)).collect();
-        (!selected.is_empty()).then_some(VerifyCase {
-            location,
-            sources: to_sources(samples::files(course, &format!("{id}/{name}")).ok()?),
-            scope: Scope::Only(selected),
-            compiles: true,
-            judge: Box::new(move |results| {
-                differences(results, &wanted, "does not match expected.toml")
-            }),
-        })
-    };
-    course
-        .entries(&format!("{}/{id}", samples::FOLDER))
-        .into_iter()
-        .filter_map(case)
-        .collect()
+    let mut cases = Vec::new();
+    for sample in Sample::all(course, &package.exercise.id) {
+        let Ok(expected) = sample.read_expected(course) else {
+            continue;
+        };
+        let Ok(files) = samples::files(course, &sample.name) else {
+            continue;
+        };
+
+        let mut selected = Vec::new();
+        let mut wanted = Verdicts::new();
+        for check in &package.checks {
+            if selects(&expected, &check.id) {
+                selected.push(check.id.clone());
+                wanted.insert(check.id.clone(), verdict);
+            }
+        }
+
+        if !selected.is_empty() {
+            cases.push(VerifyCase {
+                location: sample.folder(),
+                sources: to_sources(files),
+                scope: Scope::Only(selected),
+                compiles: true,
+                judge: Box::new(move |results| results::differences(results, &wanted, MISMATCH)),
+            });
+        }
+    }
+    cases
 }

@@ -4,16 +4,17 @@
 use std::fmt;
 
 use futures_util::future::try_join_all;
+use tokio::sync::OnceCell;
 
-use super::batch::{Batch, Member};
+use super::batch::{Batches, Member};
 use super::case::VerifyCase;
-use super::mutants::{self, Mutant};
-use super::samples;
+use super::{Problem, mutants, samples};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::CheckKind;
+use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 
 /// The results of one exercise on several seeds.
@@ -22,8 +23,8 @@ pub struct SeedReport {
     seeds: u64,
     mutants: usize,
     samples: usize,
-    /// One message for each case that had a wrong result on some seed.
-    pub problems: Vec<String>,
+    /// One problem for each case that is invalid or had a wrong result on some seed.
+    pub problems: Vec<Problem>,
 }
 
 impl fmt::Display for SeedReport {
@@ -36,9 +37,10 @@ impl fmt::Display for SeedReport {
             self.seeds,
             self.problems.len()
         )?;
-        self.problems
-            .iter()
-            .try_for_each(|problem| write!(f, "\n  {problem}"))
+        for problem in &self.problems {
+            write!(f, "\n  {problem}")?;
+        }
+        Ok(())
     }
 }
 
@@ -46,85 +48,123 @@ impl fmt::Display for SeedReport {
 pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedReport, RunError> {
     let course = &grader.env.course;
     let mut problems = Vec::new();
-    let mut selected = mutants::read(course, package).unwrap_or_else(|found| {
-        problems.extend(
-            found
-                .iter()
-                .map(|(location, message)| format!("{location}: {message}")),
-        );
-        Vec::new()
-    });
-    selected.retain(|mutant| mutant.declared.safety);
-    let to_case = |mutant: &Mutant| mutant.case_for_any(mutant.critical_checks(package));
-    let mut cases: Vec<_> = selected.iter().map(to_case).collect();
-    let mutants = cases.len();
+    let mut cases = Vec::new();
+
+    match mutants::read(course, package) {
+        Ok(mutants) => {
+            for mutant in mutants {
+                if mutant.declared.safety {
+                    cases.push(mutant.case_for_any(mutant.critical_checks(package)));
+                }
+            }
+        }
+        Err(invalid) => problems = invalid,
+    }
+    let mutant_count = cases.len();
+
+    // Only hidden checks use the seed.
     cases.extend(samples::correct_cases(course, package, |id| {
         id.kind() == CheckKind::Hidden
     }));
+
     problems.extend(run_cases(grader, package, &cases, seeds).await?);
     Ok(SeedReport {
         seeds,
-        mutants,
-        samples: cases.len() - mutants,
+        mutants: mutant_count,
+        samples: cases.len() - mutant_count,
         problems,
     })
 }
 
-/// Runs each case on the seeds 1 to `seeds`, and describes those that had a wrong result.
+/// Runs each case on the seeds 1 to `seeds`, without the cache. Returns a problem for each case
+/// that had a wrong result, with all such seeds and the first difference.
 pub async fn run_cases(
     grader: &Grader,
     package: &Package,
     cases: &[VerifyCase<'_>],
     seeds: u64,
-) -> Result<Vec<String>, RunError> {
+) -> Result<Vec<Problem>, RunError> {
+    let mut members = Vec::new();
+    for (number, case) in cases.iter().enumerate() {
+        members.push(Member {
+            number,
+            sources: &case.sources,
+            checks: match &case.scope {
+                Scope::Only(ids) => Some(ids),
+                _ => None,
+            },
+        });
+    }
     let reference = reference::sources(&grader.env.course, package);
-    let members = cases.iter().enumerate().map(|(number, case)| Member {
-        number,
-        sources: &case.sources,
-        checks: match &case.scope {
-            Scope::Only(ids) => Some(ids),
-            _ => None,
-        },
-    });
-    let batches = Batch::group(grader, package, &reference, members.collect());
-    let runs = cases.iter().enumerate();
-    let runs = runs.map(|(number, case)| run_case(grader, package, &batches, number, case, seeds));
-    Ok(try_join_all(runs).await?.into_iter().flatten().collect())
+    let batches = Batches::group(grader, package, &reference, members);
+
+    let mut runs = Vec::new();
+    for (number, case) in cases.iter().enumerate() {
+        runs.push(grade_on_seeds(
+            grader, package, &batches, number, case, seeds,
+        ));
+    }
+    let results_by_case = try_join_all(runs).await?;
+
+    let mut problems = Vec::new();
+    for (case, results) in cases.iter().zip(&results_by_case) {
+        if let Some(problem) = judge_seeds(case, results) {
+            problems.push(problem);
+        }
+    }
+    Ok(problems)
 }
 
-/// Compiles a case at most once, and describes its first wrong result.
-async fn run_case(
+/// Returns the results of case `number` on the seeds 1 to `seeds`. A case that its batch cannot run
+/// is compiled alone, once for all seeds.
+async fn grade_on_seeds(
     grader: &Grader,
     package: &Package,
-    batches: &[Batch<'_>],
+    batches: &Batches<'_>,
     number: usize,
     case: &VerifyCase<'_>,
     seeds: u64,
-) -> Result<Option<String>, RunError> {
+) -> Result<Vec<RunResults>, RunError> {
     let stage = BuildStage::new(grader, package);
-    let alone = tokio::sync::OnceCell::new();
-    let compile = || stage.build(case.sources.clone(), BuildMode::Clean(&case.scope));
-    let check = async |seed| {
-        for batch in batches {
-            if let Some(results) = batch.check(number, &case.scope, seed).await? {
+    let own_build = OnceCell::new();
+
+    let runs = (1..=seeds).map(|seed| {
+        let stage = &stage;
+        let own_build = &own_build;
+        async move {
+            if let Some(results) = batches.check(number, &case.scope, seed).await? {
                 return Ok(results);
             }
+
+            let compile = || stage.build(case.sources.clone(), BuildMode::Clean(&case.scope));
+            let options = RunOptions {
+                seed,
+                ..grader.options.clone()
+            };
+            match own_build.get_or_try_init(compile).await? {
+                Ok(build) => build.run_checks(&case.scope, &options).await,
+                Err(rejected) => Ok(rejected.clone()),
+            }
         }
-        let options = RunOptions {
-            seed,
-            ..grader.options.clone()
-        };
-        match alone.get_or_try_init(&compile).await? {
-            Ok(build) => build.run_checks(&case.scope, &options).await,
-            Err(rejected) => Ok(rejected.clone()),
+    });
+    try_join_all(runs).await
+}
+
+/// Describes the wrong ones among `results_by_seed`, which start with seed 1.
+fn judge_seeds(case: &VerifyCase<'_>, results_by_seed: &[RunResults]) -> Option<Problem> {
+    let mut wrong_seeds = Vec::new();
+    let mut all_differences = Vec::new();
+    for (index, results) in results_by_seed.iter().enumerate() {
+        let differences = (case.judge)(results);
+        if !differences.is_empty() {
+            wrong_seeds.push(index + 1);
+            all_differences.extend(differences);
         }
-    };
-    let results = try_join_all((1..=seeds).map(&check)).await?;
-    let (wrong, messages): (Vec<u64>, Vec<String>) = (1..)
-        .zip(&results)
-        .filter_map(|(seed, results)| Some((seed, (case.judge)(results).into_iter().next()?)))
-        .unzip();
-    Ok(messages
-        .first()
-        .map(|message| format!("{}: seeds {wrong:?}: {message}", case.location)))
+    }
+
+    let first = all_differences.first()?;
+    Some(Problem::new(
+        &case.location,
+        format!("seeds {wrong_seeds:?}: {first}"),
+    ))
 }

@@ -22,89 +22,116 @@ struct Locked {
 
 /// Returns a message for each difference between the `starter` manifest and the prebuilt crates.
 pub(super) fn check(course: &Course, exercise: &Exercise, starter: &str) -> Vec<String> {
-    compare(course, &exercise.crates, starter)
-        .unwrap_or_else(|error| vec![format!("cannot be checked: {error}")])
+    match compare(course, &exercise.crates, starter) {
+        Ok(messages) => messages,
+        Err(error) => vec![format!("cannot be checked: {error}")],
+    }
 }
 
+/// Checks that the starter depends on exactly the `allowed` crates, and that each of its
+/// dependencies has the version and the features of the course's workspace.
 fn compare(
     course: &Course,
     allowed: &[String],
-    starter: &str,
+    starter_text: &str,
 ) -> Result<Vec<String>, toml::de::Error> {
-    let starter: Manifest = toml::from_str(starter)?;
+    let starter: Manifest = toml::from_str(starter_text)?;
     let root: Manifest = toml::from_str(&course.text("Cargo.toml").unwrap_or_default())?;
     let lockfile: Lockfile = toml::from_str(&course.text("Cargo.lock").unwrap_or_default())?;
-    let prebuilt = root
-        .workspace
-        .map(|workspace| workspace.dependencies)
-        .unwrap_or_default();
-    let mut problems = Vec::new();
+
+    let mut messages = Vec::new();
     if BTreeSet::from_iter(starter.dependencies.keys()) != BTreeSet::from_iter(allowed) {
-        problems.push(format!(
+        messages.push(format!(
             "`[dependencies]` must list exactly the `crates` of exercise.toml: {allowed:?}"
         ));
     }
+
+    let Some(workspace) = root.workspace else {
+        return Ok(messages);
+    };
     // Cargo adds the features of dev-dependencies to the library when it builds tests.
-    for (name, given) in starter
-        .dependencies
-        .iter()
-        .chain(&starter.dev_dependencies)
-        .chain(&starter.build_dependencies)
-    {
-        let is_published =
-            |expected: &&Dependency| expected.detail().is_none_or(|detail| detail.path.is_none());
-        let Some(expected) = prebuilt.get(name).filter(is_published) else {
-            continue;
-        };
-        let versions = lockfile
-            .package
-            .iter()
-            .filter(|locked| locked.name == *name)
-            .map(|locked| &locked.version);
-        // A crate that the course adds to the built-in ones has an exact version in place of a
-        // lock.
-        let pinned = expected
-            .try_req()
-            .ok()
-            .and_then(|req| req.to_string().strip_prefix('=')?.parse::<Version>().ok());
-        let Some(version) = versions
-            .chain(&pinned)
-            .filter(|version| expected.try_req().is_ok_and(|req| req.matches(version)))
-            .max()
-        else {
-            problems.push(format!(
-                "`{name}` is not locked; give it an exact version, such as `=1.2.3`, in the course's Cargo.toml"
-            ));
-            continue;
-        };
-        let expected = render(&format!("={version}"), expected);
-        if !given
-            .try_req()
-            .is_ok_and(|req| render(&req.to_string(), given) == expected)
-        {
-            problems.push(format!(
-                "`{name}` differs from the prebuilt crate; write `{name} = {expected}`"
-            ));
+    for table in [
+        &starter.dependencies,
+        &starter.dev_dependencies,
+        &starter.build_dependencies,
+    ] {
+        for (name, given) in table {
+            if let Some(prebuilt) = workspace.dependencies.get(name)
+                && let Some(message) = compare_dependency(name, given, prebuilt, &lockfile)
+            {
+                messages.push(message);
+            }
         }
     }
-    Ok(problems)
+    Ok(messages)
+}
+
+/// Returns a message unless the starter's dependency `given` pins the version that is `prebuilt`,
+/// with the same features. A path crate has no version to pin.
+fn compare_dependency(
+    name: &str,
+    given: &Dependency,
+    prebuilt: &Dependency,
+    lockfile: &Lockfile,
+) -> Option<String> {
+    let is_path_crate = prebuilt
+        .detail()
+        .is_some_and(|detail| detail.path.is_some());
+    if is_path_crate {
+        return None;
+    }
+    let Some(version) = prebuilt_version(name, prebuilt, lockfile) else {
+        return Some(format!(
+            "`{name}` is not locked; give it an exact version, such as `=1.2.3`, in the course's Cargo.toml"
+        ));
+    };
+
+    let expected = render(&format!("={version}"), prebuilt);
+    if let Ok(requirement) = given.try_req()
+        && render(&requirement.to_string(), given) == expected
+    {
+        return None;
+    }
+    Some(format!(
+        "`{name}` differs from the prebuilt crate; write `{name} = {expected}`"
+    ))
+}
+
+/// Returns the newest locked version of the crate `name` that `prebuilt` accepts.
+fn prebuilt_version(name: &str, prebuilt: &Dependency, lockfile: &Lockfile) -> Option<Version> {
+    let requirement = prebuilt.try_req().ok()?;
+
+    let mut versions = Vec::new();
+    for locked in &lockfile.package {
+        if locked.name == name {
+            versions.push(locked.version.clone());
+        }
+    }
+    // A crate that the course adds to the built-in ones has an exact version in place of a lock.
+    if let Some(exact) = requirement.to_string().strip_prefix('=')
+        && let Ok(version) = exact.parse()
+    {
+        versions.push(version);
+    }
+
+    versions.retain(|version| requirement.matches(version));
+    versions.into_iter().max()
 }
 
 /// Writes a dependency as a TOML value, with its features sorted.
 fn render(version: &str, dependency: &Dependency) -> String {
+    let has_default_features = dependency
+        .detail()
+        .is_none_or(|detail| detail.default_features);
     let mut features = dependency.req_features().to_vec();
     features.sort();
-    match (
-        dependency
-            .detail()
-            .is_none_or(|detail| detail.default_features),
-        features.is_empty(),
-    ) {
-        (true, true) => format!("{version:?}"),
-        (true, false) => format!("{{ version = {version:?}, features = {features:?} }}"),
-        (false, _) => format!(
-            "{{ version = {version:?}, default-features = false, features = {features:?} }}"
-        ),
+
+    if !has_default_features {
+        format!("{{ version = {version:?}, default-features = false, features = {features:?} }}")
+    } else if features.is_empty() {
+        format!("{version:?}")
+    } else {
+        format!("{{ version = {version:?}, features = {features:?} }}")
     }
 }
 
@@ -118,14 +145,9 @@ mod tests {
         let starter = course
             .text("templates/ex21/Cargo.toml")
             .expect("starter manifest");
-        let problems = |text: &str| {
-            compare(
-                &course,
-                &["chrono", "tokio", "uuid"].map(String::from),
-                text,
-            )
-            .expect("valid TOML")
-        };
+        let allowed = ["chrono", "tokio", "uuid"].map(String::from);
+        let problems = |text: &str| compare(&course, &allowed, text).expect("valid TOML");
+
         assert_eq!(problems(&starter), [""; 0]);
         for (from, to) in [
             ("default-features = false, ", ""),

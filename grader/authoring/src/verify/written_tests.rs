@@ -3,20 +3,19 @@
 //!
 //! The mutants of a batch share their library, so their tests are compiled into one program too.
 
-use std::ffi::OsString;
 use std::sync::Arc;
 
 use futures_util::future::try_join_all;
 
+use super::Problem;
 use super::batch::Version;
 use super::case::VerifyCase;
-use super::metamutant::VERSION;
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
 use moulinette_compile::rustc::Executable;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{BuildMode, BuildStage, Grader};
-use moulinette_engine::replay::TestCrate;
+use moulinette_engine::replay::{TestCrate, TestProgram};
 use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::{self, RunError, RunOptions};
 use moulinette_model::ids::{CheckId, CheckKind};
@@ -24,31 +23,41 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// A case, with its runner if it was just compiled in a batch.
-pub(super) type Subject<'a> = (&'a VerifyCase<'a>, Option<Version>);
+/// The reference or a mutant.
+pub(super) struct Subject<'a> {
+    pub case: &'a VerifyCase<'a>,
+    /// Its runner, if it was just compiled in a batch.
+    pub version: Option<Version>,
+}
 
 /// The result of [`prove`].
 #[derive(Default)]
 pub(super) struct Proof {
     /// The number of mutants with a proven test.
     pub proven: usize,
-    /// The location and the fault of each test that is offered but wrong.
-    pub problems: Vec<(String, String)>,
+    /// The tests that are offered but wrong.
+    pub problems: Vec<Problem>,
 }
 
 /// The test that is offered for a mutant.
 struct Offer<'a> {
     case: &'a VerifyCase<'a>,
     version: Version,
+    /// The failed check whose counterexample became the test.
     record: CheckRecord,
+    /// The name of the test function, which is unique among the offers.
     name: String,
     body: String,
 }
 
-struct Prover<'a> {
-    grader: &'a Grader,
-    stage: BuildStage<'a>,
-    context: Context,
+/// One run of an offered test, on its mutant or on the reference.
+struct Trial<'a> {
+    offer: &'a Offer<'a>,
+    version: &'a Version,
+    /// The verdict of the check on this version, with which the test must agree.
+    verdict: Verdict,
+    /// The message if it does not agree.
+    fault: &'static str,
 }
 
 /// Proves one test for each mutant that is offered any.
@@ -56,214 +65,270 @@ pub(super) async fn prove(
     grader: &Grader,
     package: &Package,
     reference: Subject<'_>,
-    mut mutants: Vec<Subject<'_>>,
+    mutants: Vec<Subject<'_>>,
 ) -> Result<Proof, RunError> {
     let mut proof = Proof::default();
-    mutants.retain(|(case, _)| {
-        let cached = grader
-            .cache
-            .as_ref()
-            .and_then(|cache| cache.get(key(grader, package, case)));
-        if let Some(RunResults::Graded { checks, .. }) = &cached {
-            proof.proven += checks.len();
+    let mut unproven = Vec::new();
+    for mutant in mutants {
+        match recall(grader, package, mutant.case) {
+            Some(proven) => proof.proven += proven,
+            None => unproven.push(mutant),
         }
-        cached.is_none()
-    });
-    if mutants.is_empty() {
+    }
+    if unproven.is_empty() {
         return Ok(proof);
     }
-    let stage = BuildStage::new(grader, package);
-    let context = stage.context().await?.clone();
-    let prover = Prover {
-        grader,
-        stage,
-        context,
-    };
-    let offers = mutants
-        .into_iter()
-        .enumerate()
-        .map(|(index, mutant)| prover.find_offer(index, mutant));
-    let offers: Vec<Offer<'_>> = try_join_all(offers).await?.into_iter().flatten().collect();
-    if !offers.is_empty()
-        && let Some(reference) = prover.build(reference).await?
-    {
-        let mut runners: Vec<_> = offers
-            .iter()
-            .map(|offer| &offer.version.0)
-            .chain([&reference.0])
-            .collect();
-        runners.sort_by_key(|runner| Arc::as_ptr(runner));
-        runners.dedup_by_key(|runner| Arc::as_ptr(runner));
-        let runs = runners
-            .into_iter()
-            .map(|runner| prover.run_tests(runner, &reference, &offers));
-        proof.problems = try_join_all(runs).await?.concat();
-        for offer in offers {
-            if proof
-                .problems
-                .iter()
-                .all(|(location, _)| *location != offer.case.location)
-            {
-                proof.proven += 1;
-                prover.remember(offer.case, Some(offer.record));
-            }
-        }
-        // One compiler error affects all tests of a program.
-        proof.problems.dedup_by(|a, b| a.1 == b.1);
-        proof.problems.sort();
+
+    let prover = Prover::new(grader, package).await?;
+    let offers = prover.find_offers(unproven).await?;
+    if offers.is_empty() {
+        return Ok(proof);
     }
+    let Some(reference_version) = prover.build(reference).await? else {
+        return Ok(proof);
+    };
+
+    proof.problems = prover.run_offers(&offers, &reference_version).await?;
+    for offer in offers {
+        let mut problems = proof.problems.iter();
+        let is_wrong = problems.any(|problem| problem.location == offer.case.location);
+        if !is_wrong {
+            proof.proven += 1;
+            remember(grader, package, offer.case, Some(offer.record));
+        }
+    }
+
+    // One compiler error affects all tests of a program.
+    proof
+        .problems
+        .dedup_by(|one, other| one.message == other.message);
+    proof.problems.sort();
     Ok(proof)
 }
 
-fn key(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Key {
+/// Caches the check whose test was proven for a mutant, or that no test is offered.
+fn remember(
+    grader: &Grader,
+    package: &Package,
+    case: &VerifyCase<'_>,
+    proven: Option<CheckRecord>,
+) {
+    if let Some(cache) = &grader.cache {
+        let results = RunResults::Graded {
+            checks: Vec::from_iter(proven),
+            findings: Vec::new(),
+        };
+        cache.insert(proof_key(grader, package, case), &results);
+    }
+}
+
+/// Returns the number of proven tests, 0 or 1, that [`remember`] has cached for a mutant.
+fn recall(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Option<usize> {
+    let cache = grader.cache.as_ref()?;
+    match cache.get(proof_key(grader, package, case))? {
+        RunResults::Graded { checks, .. } => Some(checks.len()),
+        _ => Some(0),
+    }
+}
+
+/// A proof depends on the mutant's results, and on the dependencies of the starter.
+fn proof_key(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Key {
     let starter = format!("templates/{}/Cargo.toml", package.exercise.id);
-    let results = format!(
-        "test of {:?}",
-        grader.cache_key(package, &case.sources, &case.scope)
-    );
+    let results = format!("test of {:?}", case.cache_key(grader, package));
     Key::new(grader.env.course.digest(&[&starter]), &[&results])
 }
 
-fn select((_, number): &Version) -> Vec<(OsString, OsString)> {
-    vec![(VERSION.into(), number.to_string().into())]
+/// Finds and runs the tests of one exercise.
+struct Prover<'a> {
+    grader: &'a Grader,
+    package: &'a Package,
+    stage: BuildStage<'a>,
+    context: Context,
 }
 
-impl Prover<'_> {
-    /// Caches the check whose test was proven, or that no test is offered.
-    fn remember(&self, case: &VerifyCase<'_>, proven: Option<CheckRecord>) {
-        if let Some(cache) = &self.grader.cache {
-            let results = RunResults::Graded {
-                checks: proven.into_iter().collect(),
-                findings: Vec::new(),
-            };
-            cache.insert(key(self.grader, &self.context.package, case), &results);
-        }
+impl<'p> Prover<'p> {
+    async fn new(grader: &'p Grader, package: &'p Package) -> Result<Self, RunError> {
+        let stage = BuildStage::new(grader, package);
+        let context = stage.context().await?.clone();
+        Ok(Self {
+            grader,
+            package,
+            stage,
+            context,
+        })
     }
 
-    /// Returns `None` for a case that does not compile, which is reported elsewhere.
-    async fn build(&self, (case, version): Subject<'_>) -> Result<Option<Version>, RunError> {
-        if version.is_some() {
-            return Ok(version);
+    /// Returns the subject's runner, after building it unless a batch has. Returns `None` for a
+    /// case that does not compile, which is reported elsewhere.
+    async fn build(&self, subject: Subject<'_>) -> Result<Option<Version>, RunError> {
+        if subject.version.is_some() {
+            return Ok(subject.version);
         }
-        let scope = Scope::Only(self.hidden_checks(case));
-        let sources = case.sources.clone();
-        let built = self.stage.build(sources, BuildMode::Clean(&scope)).await?;
-        Ok(built
-            .ok()
-            .and_then(|build| Some((build.programs.runner?, 0))))
+
+        let scope = Scope::Only(self.hidden_checks(subject.case));
+        let sources = subject.case.sources.clone();
+        let Ok(build) = self.stage.build(sources, BuildMode::Clean(&scope)).await? else {
+            return Ok(None);
+        };
+        // A separate build has only one version, and ignores the number.
+        Ok(build
+            .programs
+            .runner
+            .map(|runner| Version { runner, number: 0 }))
     }
 
+    /// Returns the hidden checks in the scope of `case`.
     fn hidden_checks(&self, case: &VerifyCase<'_>) -> Vec<CheckId> {
-        let all = self
-            .context
-            .package
-            .checks
-            .iter()
-            .map(|check| check.id.clone());
-        all.filter(|id| id.kind() == CheckKind::Hidden && case.scope.contains(id))
-            .collect()
+        let mut ids = Vec::new();
+        for check in &self.package.checks {
+            if check.id.kind() == CheckKind::Hidden && case.scope.contains(&check.id) {
+                ids.push(check.id.clone());
+            }
+        }
+        ids
+    }
+
+    /// Returns the offers for those mutants that get one.
+    async fn find_offers<'a>(&self, mutants: Vec<Subject<'a>>) -> Result<Vec<Offer<'a>>, RunError> {
+        let mut searches = Vec::new();
+        for (index, mutant) in mutants.into_iter().enumerate() {
+            searches.push(self.find_offer(index, mutant));
+        }
+        let offers = try_join_all(searches).await?;
+        Ok(offers.into_iter().flatten().collect())
     }
 
     /// Runs the checks that catch a mutant, with shrinking as in grading, until one offers a test.
+    /// `index` makes the test's name unique. If no check offers one, that is cached.
     async fn find_offer<'a>(
         &self,
         index: usize,
         mutant: Subject<'a>,
     ) -> Result<Option<Offer<'a>>, RunError> {
-        let case = mutant.0;
-        if let Some(version) = self.build(mutant).await? {
-            let programs = Programs {
-                runner: Some(Arc::clone(&version.0)),
-                ..Programs::default()
-            };
-            let options = RunOptions {
-                shrink: true,
-                env: select(&version),
-                ..self.grader.options.clone()
-            };
-            for id in self.hidden_checks(case) {
-                let record =
-                    run::replay::whole_check(&self.context, &programs, id, &options).await?;
-                if let Some(body) = record
-                    .counterexample
-                    .as_ref()
-                    .and_then(|example| example.test.clone())
-                {
-                    let name = format!("{}_{index}", record.id.name());
-                    return Ok(Some(Offer {
-                        case,
-                        version,
-                        record,
-                        name,
-                        body,
-                    }));
-                }
-                tracing::debug!(
-                    "{}: no test for {}: {}",
-                    case.location,
-                    record.id,
-                    record.detail
-                );
+        let case = mutant.case;
+        let Some(version) = self.build(mutant).await? else {
+            remember(self.grader, self.package, case, None);
+            return Ok(None);
+        };
+        let programs = Programs {
+            runner: Some(Arc::clone(&version.runner)),
+            ..Programs::default()
+        };
+        let options = RunOptions {
+            shrink: true,
+            env: version.environment(),
+            ..self.grader.options.clone()
+        };
+
+        for id in self.hidden_checks(case) {
+            let record = run::replay::whole_check(&self.context, &programs, id, &options).await?;
+            if let Some(counterexample) = &record.counterexample
+                && let Some(body) = counterexample.test.clone()
+            {
+                let name = format!("{}_{index}", record.id.name());
+                return Ok(Some(Offer {
+                    case,
+                    version,
+                    record,
+                    name,
+                    body,
+                }));
             }
+            tracing::debug!(
+                "{}: no test for {}: {}",
+                case.location,
+                record.id,
+                record.detail
+            );
         }
-        self.remember(case, None);
+
+        remember(self.grader, self.package, case, None);
         Ok(None)
     }
 
-    /// Runs the tests on the versions in the library of `runner`, and returns the problems.
-    async fn run_tests(
+    /// Runs each offered test on its mutant and on the reference, and returns the problems.
+    async fn run_offers(
+        &self,
+        offers: &[Offer<'_>],
+        reference: &Version,
+    ) -> Result<Vec<Problem>, RunError> {
+        let mut trials = Vec::new();
+        for offer in offers {
+            trials.push(Trial {
+                offer,
+                version: &offer.version,
+                verdict: offer.record.verdict,
+                fault: "does not fail on the mutant",
+            });
+            trials.push(Trial {
+                offer,
+                version: reference,
+                verdict: Verdict::Passed,
+                fault: "does not pass on the reference",
+            });
+        }
+
+        // Trials with the same runner share a library, and therefore a test program.
+        trials.sort_by_key(|trial| Arc::as_ptr(&trial.version.runner));
+        let groups =
+            trials.chunk_by(|one, other| Arc::ptr_eq(&one.version.runner, &other.version.runner));
+        let runs = groups.map(|group| self.run_trials(&group[0].version.runner, group));
+        Ok(try_join_all(runs).await?.concat())
+    }
+
+    /// Compiles the tests of `trials` against the library of `runner`, runs them, and returns the
+    /// problems.
+    async fn run_trials(
         &self,
         runner: &Arc<Executable>,
-        reference: &Version,
-        offers: &[Offer<'_>],
-    ) -> Result<Vec<(String, String)>, RunError> {
-        let mut runs = Vec::new();
-        for offer in offers {
-            runs.push((
-                offer,
-                &offer.version,
-                offer.record.verdict,
-                "does not fail on the mutant",
-            ));
-            runs.push((
-                offer,
-                reference,
-                Verdict::Passed,
-                "does not pass on the reference",
-            ));
+        trials: &[Trial<'_>],
+    ) -> Result<Vec<Problem>, RunError> {
+        let mut tests = Vec::new();
+        for trial in trials {
+            tests.push((trial.offer.name.as_str(), &trial.offer.record));
         }
-        runs.retain(|(_, version, ..)| Arc::ptr_eq(&version.0, runner));
-        let mut tests: Vec<_> = runs
-            .iter()
-            .map(|(offer, ..)| (&*offer.name, &offer.record))
-            .collect();
+        // A mutant that is in the reference's batch has both its trials here.
         tests.dedup();
-        let context = &self.context;
-        let program = &TestCrate::new(context, runner, &tests)
-            .compile(context, runner, "2024".to_owned())
+
+        let test_crate = TestCrate::new(&self.context, runner, &tests);
+        let edition = "2024".to_owned();
+        let program = match test_crate.compile(&self.context, runner, edition).await? {
+            Ok(program) => program,
+            Err(error) => {
+                let message = format!(
+                    "the tests for counterexamples do not compile in the starter crate: {error}"
+                );
+                let locations = trials.iter().map(|trial| &trial.offer.case.location);
+                return Ok(locations
+                    .map(|location| Problem::new(location, &message))
+                    .collect());
+            }
+        };
+
+        let runs = trials.iter().map(|trial| self.run_trial(&program, trial));
+        let problems = try_join_all(runs).await?;
+        Ok(problems.into_iter().flatten().collect())
+    }
+
+    /// Runs one test, and returns a problem if it disagrees with the verdict of its check.
+    async fn run_trial(
+        &self,
+        program: &TestProgram,
+        trial: &Trial<'_>,
+    ) -> Result<Option<Problem>, RunError> {
+        let offer = trial.offer;
+        let environment = trial.version.environment();
+        let confirmation = program
+            .confirm(&self.context, &offer.name, trial.verdict, environment)
             .await?;
-        let runs = runs
-            .into_iter()
-            .map(|(offer, version, verdict, fault)| async move {
-                let problem = match program {
-                    Ok(program) => {
-                        let output = program
-                            .confirm(context, &offer.name, verdict, select(version))
-                            .await?
-                            .err();
-                        output.map(|output| {
-                            format!(
-                                "the test for `{}` {fault}: {output}\n{}",
-                                offer.record.id, offer.body
-                            )
-                        })
-                    }
-                    Err(error) => Some(format!(
-                        "the tests for counterexamples do not compile in the starter crate: {error}"
-                    )),
-                };
-                Ok::<_, RunError>(problem.map(|message| (offer.case.location.clone(), message)))
-            });
-        Ok(try_join_all(runs).await?.into_iter().flatten().collect())
+        let Err(output) = confirmation else {
+            return Ok(None);
+        };
+
+        let message = format!(
+            "the test for `{}` {}: {output}\n{}",
+            offer.record.id, trial.fault, offer.body
+        );
+        Ok(Some(Problem::new(&offer.case.location, message)))
     }
 }

@@ -1,0 +1,123 @@
+//! Scores the results of a case, and describes how they differ from the expected ones.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+
+use moulinette_course::catalog::Package;
+use moulinette_model::ids::CheckId;
+use moulinette_model::result::{ExerciseResult, Session};
+use moulinette_model::rules::CourseRules;
+use moulinette_model::run_results::{CheckRecord, CompileError, RunResults};
+use moulinette_model::scorecard::{Digests, ExerciseDigests, ExerciseScore, SandboxReport};
+use moulinette_model::verdict::{Finding, Verdict};
+use moulinette_score as score;
+
+/// The verdict that each check must get. A check that is not listed must pass.
+pub(super) type Verdicts = BTreeMap<CheckId, Verdict>;
+
+/// Scores `results` as an exercise that was submitted on time.
+pub fn score_results(
+    package: &Package,
+    rules: &CourseRules,
+    results: &RunResults,
+) -> ExerciseScore {
+    let result = ExerciseResult {
+        exercise: &package.exercise,
+        rubric: &package.rubric,
+        checks: &package.checks,
+        folder: String::new(),
+        results: results.clone(),
+        digests: ExerciseDigests::default(),
+        wall_ms: 0.0,
+        cached: false,
+    };
+    let session = Session {
+        hand_marks: None,
+        digests: Digests::default(),
+        toolchain: String::new(),
+        seed: 0,
+        sandbox: SandboxReport::default(),
+        submitted_at: None,
+        notes: Vec::new(),
+        ignored: Vec::new(),
+        started_at: Timestamp::UNIX_EPOCH,
+        wall_ms: 0.0,
+        jobs: 1,
+        stages_ms: BTreeMap::new(),
+    };
+
+    let mut scorecard = score::score(&[result], rules, &session);
+    scorecard.exercises.remove(0)
+}
+
+/// Describes each verdict that differs from `wanted`. Messages begin with `rule`.
+///
+/// A failed build is no difference if every check is wanted as `not_compiled`.
+pub(super) fn differences(results: &RunResults, wanted: &Verdicts, rule: &str) -> Vec<String> {
+    match results {
+        RunResults::Graded { checks, .. } => {
+            let mut messages = Vec::new();
+            for check in checks {
+                let expected = wanted.get(&check.id).copied().unwrap_or(Verdict::Passed);
+                if check.verdict != expected {
+                    messages.push(describe_wrong_verdict(check, expected, rule));
+                }
+            }
+            messages
+        }
+        RunResults::BuildFailed { .. } if !expects_build(wanted) => Vec::new(),
+        RunResults::BuildFailed { errors, .. } => {
+            let error = first_error(errors);
+            vec![format!("{rule}, but it does not compile: {error}")]
+        }
+        RunResults::Refused { findings } => {
+            vec![format!(
+                "{rule}, but it is refused:{}",
+                list_findings(findings)
+            )]
+        }
+        other => vec![format!("{rule}, but nothing was checked: {other:?}")],
+    }
+}
+
+/// Returns whether the sources must compile to get the `wanted` verdicts.
+pub(super) fn expects_build(wanted: &Verdicts) -> bool {
+    wanted
+        .values()
+        .any(|verdict| *verdict != Verdict::NotCompiled)
+}
+
+/// Describes a verdict, with the steps of its counterexample on the following lines.
+fn describe_wrong_verdict(check: &CheckRecord, expected: Verdict, rule: &str) -> String {
+    let mut message = format!(
+        "{rule}: `{}` is {} instead of {expected}: {}",
+        check.id, check.verdict, check.detail
+    );
+    if let Some(counterexample) = &check.counterexample {
+        for step in &counterexample.steps {
+            message += &format!("\n        {}  // {}", step.call, step.actual);
+        }
+    }
+    message
+}
+
+/// Returns the first error as `file:line: message`, or an empty string if there is none.
+pub(super) fn first_error(errors: &[CompileError]) -> String {
+    match errors.first() {
+        Some(error) => format!("{}:{}: {}", error.file, error.line, error.message),
+        None => String::new(),
+    }
+}
+
+/// Writes each finding on a new, indented line.
+pub(super) fn list_findings(findings: &[Finding]) -> String {
+    let mut text = String::new();
+    for finding in findings {
+        text += &format!(
+            "\n    {}:{}: {}",
+            finding.file, finding.line, finding.message
+        );
+    }
+    text
+}

@@ -1,0 +1,126 @@
+//! Tests of the checks of translations.
+
+use super::*;
+use moulinette_course::catalog::Catalog;
+
+#[test]
+fn the_shipped_course_is_fully_translated() {
+    let course = moulinette_course::testing::built_in_course();
+    let Catalog { packages, rules } = Catalog::read(&course, &[]).unwrap();
+    assert_eq!(rules.languages, Language::ALL);
+
+    let found: Vec<String> = packages
+        .values()
+        .flat_map(|package| problems(&course, package, &rules))
+        .map(|problem| problem.to_string())
+        .collect();
+
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
+#[test]
+fn missing_translations_are_reported_only_for_the_languages_of_the_course() {
+    let course = moulinette_course::testing::built_in_course();
+    let Catalog {
+        mut packages,
+        mut rules,
+    } = Catalog::read(&course, &["ex00".parse().unwrap()]).unwrap();
+    let (_, mut package) = packages.pop_first().unwrap();
+    package.exercise.id = "untranslated".parse().unwrap();
+    package.exercise.requirements[0].text = "Counters start at 0.".into();
+    package.exercise.requirements[1].title = Some(Text::Translated(
+        [(Language::English, "Merge".into())].into(),
+    ));
+
+    let found = problems(&course, &package, &rules);
+    assert_eq!(
+        found
+            .iter()
+            .map(|problem| &problem.message)
+            .collect::<Vec<_>>(),
+        [
+            "the text of `R1` has no `fr` version; translate it",
+            "the title of `R2` has no `fr` version; translate it",
+            "is missing; translate statement.md"
+        ]
+    );
+
+    rules.languages = vec![Language::English];
+    assert!(problems(&course, &package, &rules).is_empty());
+}
+
+#[test]
+fn statements_may_differ_only_in_prose() {
+    let requirements = ["R1", "R2"].map(|id| Requirement {
+        id: id.to_owned(),
+        ..Requirement::default()
+    });
+    let original = "prose R1\n```rust\n/// prose\nfn f(/* prose */) -> u8;\n```\n\
+        ```rust\nfn g(… /* prose */); // prose\n```\n{{requirements}}\n{{points prose}}";
+    let compare = |from, to| {
+        compare_statements(original, &original.replace(from, to), &requirements).join("\n")
+    };
+
+    assert_eq!(compare("prose", "l'énoncé"), "");
+    assert!(compare("u8", "u16").contains("code blocks differ"));
+    assert!(compare("fn g", "fn h").contains("code blocks differ"));
+    assert!(compare("R1", "R2").contains("requirement IDs differ"));
+    assert!(compare("{{requirements}}", "{{requirements R1}}").contains("placeholders differ"));
+}
+
+/// Checks the French version of a starter with one file, and returns `location: message` lines.
+fn check(source: &str, translated: Option<&str>) -> Vec<String> {
+    let mut course = moulinette_course::testing::built_in_course();
+    course.insert("templates/lists/lib.rs".to_owned(), source.to_owned());
+    if let Some(text) = translated {
+        course.insert("templates/fr/lists.toml".to_owned(), text.to_owned());
+    }
+
+    let problems = starter::check(&course, "lists", Language::French);
+    problems.iter().map(Problem::to_string).collect()
+}
+
+/// Returns the text that `verify` proposes for a missing translation.
+fn draft(source: &str) -> String {
+    let found = check(source, None).concat();
+    assert!(
+        found.starts_with("templates/fr/lists.toml: is missing"),
+        "{found}"
+    );
+    found.split_once("\n\n").unwrap().1.to_owned()
+}
+
+#[test]
+fn missing_and_stale_comments_are_reported_with_their_lines() {
+    let source = "//! \"One\"\n//! line\n\n/// Two\npub fn f() {}\n";
+    let translated = draft(source).replace("Two", "Deux");
+    assert_eq!(check(source, Some(&translated)), [""; 0]);
+
+    let found = check(&source.replace("Two", "Three"), Some(&translated));
+    let [missing, stale] = &found[..] else {
+        panic!("{found:?}")
+    };
+    assert!(
+        missing.starts_with("templates/lists/lib.rs:4: has no `fr`"),
+        "{missing}"
+    );
+    assert!(missing.ends_with("= \"Three\""), "{missing}");
+    let location = format!(
+        "templates/fr/lists.toml:{}: `f-",
+        translated.lines().count()
+    );
+    assert!(stale.starts_with(&location), "{stale}");
+
+    assert_eq!(
+        check(source, Some(&translated.replace("Deux", ""))).len(),
+        1
+    );
+    assert!(check(source, Some("[")).concat().contains("is invalid"));
+}
+
+#[test]
+fn a_translation_may_not_change_a_string() {
+    let source = "const TEXT: &str = \"\n// One\n\";\n";
+    let found = check(source, Some(&draft(source).replace("One", "Un"))).concat();
+    assert!(found.contains("changes the code of `lib.rs`"), "{found}");
+}
