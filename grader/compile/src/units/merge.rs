@@ -65,6 +65,14 @@ struct MacroPlan {
     clashing: BTreeSet<String>,
 }
 
+/// One of the submission's modules, with the course's items that go into it.
+struct Destination<'a> {
+    module: &'a Module,
+    course_items: Vec<&'a TestItem>,
+    /// The names that the module already binds, which the course's items must not import again.
+    taken: BTreeSet<String>,
+}
+
 /// The code that is added to one of the submission's modules.
 struct Additions {
     /// The text before its first item.
@@ -149,29 +157,33 @@ impl Merge<'_> {
 
         // The tests need their import of a macro, even if the submission has an item of that name.
         let taken = &bound_names(&kept, text) - &plan.called;
-
-        let mut additions = Additions {
-            start: self.include(&course_items, Position::Start, module, &taken, plan, course),
-            end: self.include(&course_items, Position::End, module, &taken, plan, course),
+        let destination = Destination {
+            module,
+            course_items,
+            taken,
         };
-        additions.end += &self.closing_items(module, &course_items);
-        module_patches(module, text, &replaced, additions)
+
+        let start = self.include(&destination, Position::Start, plan, course);
+        let mut end = self.include(&destination, Position::End, plan, course);
+        end += &self.closing_items(module, &destination.course_items);
+        module_patches(module, text, &replaced, Additions { start, end })
     }
 
-    /// Adds a file to `course` with those `course_items` of `module` that belong at `position`.
+    /// Adds a file to `course` with the course's items that belong at `position` of a module.
     /// Returns the `include!` of that file, or an empty string if there are no such items.
-    ///
-    /// `taken` has the names that the module already binds.
     fn include(
         &self,
-        course_items: &[&TestItem],
+        destination: &Destination<'_>,
         position: Position,
-        module: &Module,
-        taken: &BTreeSet<String>,
         plan: &MacroPlan,
         course: &mut Files,
     ) -> String {
-        let mut items = course_items.to_vec();
+        let Destination {
+            module,
+            course_items,
+            taken,
+        } = destination;
+        let mut items = course_items.clone();
         items.retain(|item| item.position == position);
         let Some(first) = items.first() else {
             return String::new();
