@@ -76,17 +76,21 @@ impl Context {
     ) -> Result<Self, KitError> {
         // Kits share one target directory. Waiting here keeps them in order and blocks no thread.
         static BUILDING: Mutex<()> = Mutex::const_new(());
+
         let package = Arc::new(package.clone());
         let prepare = {
-            let (env, package) = (Arc::clone(env), Arc::clone(&package));
+            let env = Arc::clone(env);
+            let package = Arc::clone(&package);
             move || env.prepare_kit(&package)
         };
-        let kit = if env.kit.find(&env.course, &package.exercise.id).is_some() {
+        let is_built = env.kit.find(&env.course, &package.exercise.id).is_some();
+        let kit = if is_built {
             queue.run(Stage::Kit, prepare).await?
         } else {
             let _building = BUILDING.lock().await;
             queue.run_now(Stage::Kit, prepare).await?
         };
+
         Ok(Self {
             env: Arc::clone(env),
             package,
@@ -151,6 +155,7 @@ impl Context {
 }
 
 impl Environment {
+    /// Validates or builds the exercise's kit, and lets sandboxed jobs read it.
     fn prepare_kit(&self, package: &Package) -> Result<ExerciseKit, KitError> {
         let kit = self.kit.prepare(
             &self.course,
@@ -158,12 +163,10 @@ impl Environment {
             &self.toolchain,
             &*self.observer,
         )?;
+
         // The modes of cargo's output follow the umask of whoever built the kit.
-        let top = self
-            .kit
-            .directory()
-            .parent()
-            .unwrap_or(self.kit.directory());
+        let directory = self.kit.directory();
+        let top = directory.parent().unwrap_or(directory);
         for tree in kit.generated.iter().chain([&kit.dependencies]) {
             // The kit may be read-only. If jobs really cannot read it, the control program fails.
             if let Err(error) = permissions::share(tree, top) {

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use super::context::Context;
-use super::programs::build_checks;
-use super::rustc::{BuildError, Builder, Control, Crates};
+use super::programs::{Programs, build_checks};
+use super::rustc::{BuildError, Builder, Control, Crates, NotCompiled};
 use super::{reference, scaffold};
 use moulinette_host::advice;
 use moulinette_host::workdir::Workdir;
@@ -29,34 +29,45 @@ impl Control for Context {
     }
 }
 
+/// Builds the checks with the reference, or with the starter if the course has no reference.
 fn build_known_code(
     context: &Context,
     builder: &Builder<'_>,
     workdir: &Arc<Workdir>,
 ) -> Result<(), BuildError> {
-    let (course, package) = (&context.env.course, &context.package);
-    let (exercise, mut sources) = (&package.exercise, reference::sources(course, package));
+    let course = &context.env.course;
+    let package = &context.package;
+    let mut sources = reference::sources(course, package);
     let is_starter = sources.files.is_empty();
     if is_starter {
         sources = reference::starter(course, package);
     }
-    let admitted = reference::admit(exercise, sources)?;
-    let built = build_checks(context, builder, workdir, &admitted, &Scope::Unmeasured)?;
-    let tests = built.iter().flat_map(|programs| &programs.tests);
-    let mut failures =
-        tests.flat_map(|tests| tests.programs.values().filter_map(|it| it.as_ref().err()));
-    let error = match (&built, failures.next()) {
-        (Err(rejected), _) => reference::rejection(exercise, rejected),
-        (_, Some(message)) => reference::invalid(exercise, message.clone()),
-        _ => return Ok(()),
+
+    let admitted = reference::admit(&package.exercise, sources)?;
+    let error = match build_checks(context, builder, workdir, &admitted, &Scope::Unmeasured)? {
+        Err(rejected) => reference::rejection(&package.exercise, &rejected),
+        Ok(programs) => match first_test_error(&programs) {
+            Some(error) => reference::invalid(&package.exercise, error),
+            None => return Ok(()),
+        },
     };
     if !is_starter {
         return Err(error);
     }
-    // Some starters are meant not to compile.
-    builder
-        .program(&scaffold::control(&[], "fn main() {}"), &Crates::default())
-        .map(drop)
+
+    // Some starters are meant not to compile, so an empty program has to do.
+    let empty = scaffold::control(&[], "fn main() {}");
+    builder.program(&empty, &Crates::default())?;
+    Ok(())
+}
+
+/// Returns the error of the first test program that did not compile.
+fn first_test_error(programs: &Programs) -> Option<&NotCompiled> {
+    let tests = programs.tests.as_ref()?;
+    tests
+        .programs
+        .values()
+        .find_map(|program| program.as_ref().err())
 }
 
 /// Returns the error for a control that failed in the way described by `how`.
@@ -70,6 +81,7 @@ pub fn failure(context: &Context, how: &str) -> BuildError {
         .filter(|line| !is_command(line))
         .collect();
     let mut reason = format!("the control program {}", lines.join("\n"));
+
     let scratch = &context.env.scratch;
     if advice::is_full(scratch) {
         reason += &format!(
@@ -77,6 +89,7 @@ pub fn failure(context: &Context, how: &str) -> BuildError {
             scratch.display()
         );
     }
+
     BuildError::Control {
         exercise: context.package.exercise.id.clone(),
         reason,

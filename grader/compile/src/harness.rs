@@ -4,7 +4,7 @@
 
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 
 use fs_err as fs;
 use runner::wire;
@@ -27,40 +27,58 @@ pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit";
 /// The environment variable with the name of the test to report on.
 pub const TEST_VARIABLE: &str = "MOULINETTE_TEST";
 
+/// A failure to compile the harness.
+#[derive(Debug, thiserror::Error)]
+pub enum HarnessError {
+    /// A file could not be written, or the compiler could not be started.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// The compiler failed.
+    #[error("cannot compile the test harness: {status}\n{log}")]
+    Compiler {
+        /// How it ended.
+        status: ExitStatus,
+        /// Its standard error.
+        log: String,
+    },
+}
+
 /// Compiles the harness into `directory`, and returns the path of the library.
-pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> io::Result<PathBuf> {
+pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf, HarnessError> {
     let scratch = tempfile::tempdir_in(directory)?;
     fs::write(scratch.path().join("lib.rs"), SOURCE)?;
+
+    // A handout stores one copy for all exercises, so the output must not depend on the folder.
+    let remap = format!(
+        "--remap-path-prefix={}=.",
+        scratch.path().canonicalize()?.display()
+    );
     let output = Command::new(toolchain.trusted_rustc())
         .args([
             "lib.rs",
             "--crate-name=moulinette_harness",
             "--crate-type=rlib",
-        ])
-        .args([
             "--edition=2024",
             "--cap-lints=allow",
             "-Cembed-bitcode=no",
             "-Ccodegen-units=1",
+            &remap,
         ])
-        // A handout stores one copy for all exercises, so the output must not depend on the folder.
-        .arg(format!(
-            "--remap-path-prefix={}=.",
-            scratch.path().canonicalize()?.display()
-        ))
         .env("DEBUG_VARIABLE", wire::DEBUG_VARIABLE)
         .env("OS_ERROR_MARKER", runner::os_error::MARKER)
         .current_dir(scratch.path())
         .stdin(Stdio::null())
         .output()?;
     if !output.status.success() {
-        let (status, log) = (output.status, String::from_utf8_lossy(&output.stderr));
-        return Err(io::Error::other(format!(
-            "cannot compile the test harness: {status}\n{log}"
-        )));
+        return Err(HarnessError::Compiler {
+            status: output.status,
+            log: String::from_utf8_lossy(&output.stderr).into_owned(),
+        });
     }
-    fs::rename(scratch.path().join(LIBRARY), directory.join(LIBRARY))?;
-    Ok(directory.join(LIBRARY))
+
+    let library = directory.join(LIBRARY);
+    fs::rename(scratch.path().join(LIBRARY), &library)?;
+    Ok(library)
 }
 
 /// Returns the name under which tests import the harness. It is a digest of the submission, so no
@@ -95,12 +113,9 @@ pub struct Reply {
 
 /// Returns the input for the harness of one process.
 pub fn request(token: u64) -> Vec<u8> {
-    format!(
-        "{token:016x} {} {}",
-        status(token, true),
-        status(token, false)
-    )
-    .into_bytes()
+    let passed = status(token, true);
+    let failed = status(token, false);
+    format!("{token:016x} {passed} {failed}").into_bytes()
 }
 
 /// Returns the exit status that must accompany a reply. It depends on the token, so a fixed status
@@ -114,18 +129,24 @@ impl Reply {
     /// Parses what a process sent before it exited with `exit_status`. Returns `None` unless the
     /// reply has the `token` and the status agrees with it.
     pub fn authenticate(sent: &[u8], exit_status: i32, token: u64) -> Option<Self> {
-        let text = str::from_utf8(sent)
-            .ok()?
-            .strip_prefix(&format!("{token:016x} "))?;
-        let (head, rest) = text.split_once('\n')?;
-        let ((result, cpu_us), (place, message)) = (head.split_once(' ')?, rest.split_once('\n')?);
-        let result = match result {
+        // The format is `TOKEN RESULT CPU_US`, a line with the place, and then the message.
+        let text = str::from_utf8(sent).ok()?;
+        let after_token = text.strip_prefix(&format!("{token:016x} "))?;
+        let (first_line, panic) = after_token.split_once('\n')?;
+        let (result_word, cpu_us) = first_line.split_once(' ')?;
+        let (place, message) = panic.split_once('\n')?;
+
+        let result = match result_word {
             "passed" => TestResult::Passed,
             "failed" => TestResult::Failed,
             "unavailable" => TestResult::Unavailable,
             _ => return None,
         };
-        (exit_status == status(token, result == TestResult::Passed)).then_some(Self {
+        if exit_status != status(token, result == TestResult::Passed) {
+            return None;
+        }
+
+        Some(Self {
             result,
             cpu_us: cpu_us.parse().ok()?,
             place: place.to_owned(),
@@ -141,15 +162,18 @@ mod tests {
     #[test]
     fn a_reply_needs_the_token_and_a_matching_status() {
         for token in (0..1000_u64).map(|n| n.wrapping_mul(0x9e37_79b9_7f4a_7c15)) {
-            let (passed, failed) = (status(token, true), status(token, false));
+            let passed = status(token, true);
+            let failed = status(token, false);
             assert!((10..100).contains(&passed) && (10..100).contains(&failed));
+
             let result = |sent: &str, status| {
                 Some(Reply::authenticate(sent.as_bytes(), status, token)?.result)
             };
-            let [pass, failure] =
-                ["passed", "failed"].map(|word| format!("{token:016x} {word} 7\n\n"));
+            let pass = format!("{token:016x} passed 7\n\n");
+            let failure = format!("{token:016x} failed 7\n\n");
             assert_eq!(result(&pass, passed), Some(TestResult::Passed));
             assert_eq!(result(&failure, failed), Some(TestResult::Failed));
+
             for (sent, status) in [
                 (pass.as_str(), 0),
                 (&pass, failed),

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::{fs, io};
 
 use super::context::{Context, PrepareError};
-use super::programs::{Built, Programs, build_checks, build_in_new_dir};
+use super::programs::{Built, DebugInfo, Programs, build_checks, build_in_new_dir};
 use super::rustc::{BuildError, Builder, OUT};
 use moulinette_host::scheduler::{self, Stage};
 use moulinette_host::workdir::{Workdir, remove_tree};
@@ -42,24 +42,33 @@ impl Incremental {
                 None => Arc::new(context.build_dir()?),
             };
             let built = build(context, &workdir, &admitted);
-            let is_explained = match &built {
-                Ok(Err(RunResults::BuildFailed { errors, .. })) => {
-                    errors.iter().any(|error| error.line > 0)
-                }
-                other => other.is_ok(),
-            };
-            if is_explained || scheduler::is_cancelled() {
+
+            if is_reliable(&built) || scheduler::is_cancelled() {
                 *kept = Some(workdir);
                 return Ok(built?);
             }
+
             // The state may be damaged, so discard it and let a clean build decide.
             drop(workdir);
-            build_in_new_dir(context, &admitted, &Scope::Unmeasured, false)
+            build_in_new_dir(context, &admitted, &Scope::Unmeasured, DebugInfo::Without)
         };
         context.job(Stage::Build, job).await
     }
 }
 
+/// Returns false if damaged incremental state may be the cause of `built`: the build failed, and no
+/// error points to a line of the sources.
+fn is_reliable(built: &Result<Built<Programs>, BuildError>) -> bool {
+    match built {
+        Ok(Err(RunResults::BuildFailed { errors, .. })) => {
+            errors.iter().any(|error| error.line > 0)
+        }
+        Ok(_) => true,
+        Err(_) => false,
+    }
+}
+
+/// Builds the checks in `workdir`, with the state that the previous build left there.
 fn build(
     context: &Context,
     workdir: &Arc<Workdir>,
@@ -69,6 +78,7 @@ fn build(
         path: workdir.path().to_owned(),
         source,
     })?;
+
     let state = workdir.path().join(OUT).join(STATE);
     let builder = Builder {
         incremental: Some(&state),
@@ -79,20 +89,20 @@ fn build(
 
 /// Removes the previous sources, some of which the student may have deleted, and their output.
 fn clean(workdir: &Workdir) -> io::Result<()> {
-    for (parent, kept) in [
-        (workdir.path().to_owned(), OUT),
-        (workdir.path().join(OUT), STATE),
-    ] {
-        for entry in fs::read_dir(parent)? {
-            let entry = entry?;
-            if entry.file_type()?.is_dir() {
-                if entry.file_name() != kept {
-                    remove_tree(&entry.path())?;
-                }
-            } else if kept == STATE {
-                // The only file outside the output directory is the working directory's lock.
-                fs::remove_file(entry.path())?;
-            }
+    // The only file outside the output directory is the working directory's lock, which must stay.
+    for entry in fs::read_dir(workdir.path())? {
+        let entry = entry?;
+        if entry.file_type()?.is_dir() && entry.file_name() != OUT {
+            remove_tree(&entry.path())?;
+        }
+    }
+
+    for entry in fs::read_dir(workdir.path().join(OUT))? {
+        let entry = entry?;
+        if !entry.file_type()?.is_dir() {
+            fs::remove_file(entry.path())?;
+        } else if entry.file_name() != STATE {
+            remove_tree(&entry.path())?;
         }
     }
     Ok(())

@@ -3,10 +3,12 @@
 //! The flags are LLVM's, which Rust does not promise to keep. See `docs/races.md`.
 
 use std::io;
+use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
 use fs_err as fs;
+use nix::libc::SIGKILL;
 
 use moulinette_host::cache;
 use moulinette_host::toolchain::Toolchain;
@@ -23,74 +25,92 @@ pub const COMPILER_FLAGS: [&str; 4] = [
 pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--undefined=MOULINETTE_HOOKS,--wrap=syscall,--wrap=sched_yield,\
     --wrap=nanosleep,--wrap=clock_nanosleep,--wrap=pthread_join,--wrap=epoll_wait";
 
+/// A failure of the host that leaves open whether the toolchain supports the flags.
+#[derive(Debug, thiserror::Error)]
+pub enum ToolchainTestError {
+    /// A file could not be written, or a program could not be started.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// A step ended with this output, for which the host may be to blame.
+    #[error("cannot test the toolchain: {}", describe(.0))]
+    Disturbed(Output),
+}
+
 /// Returns whether the scheduler in the workspace `runtime` finds a known race with `toolchain`.
 ///
 /// # Errors
 /// Fails if the host may be the cause, so that a passing fault does not disable race checks.
-pub(super) fn is_supported(toolchain: &Toolchain, runtime: &Path) -> io::Result<bool> {
-    let (out, passed) = (
-        runtime.join("known-race"),
-        runtime.join("known-race.passed"),
-    );
-    if passed.is_file() {
+pub(super) fn is_supported(
+    toolchain: &Toolchain,
+    runtime: &Path,
+) -> Result<bool, ToolchainTestError> {
+    let stamp = runtime.join("known-race.passed");
+    if stamp.is_file() {
         return Ok(true);
     }
+
+    let out = runtime.join("known-race");
     fs::create_dir_all(&out)?;
-    let sources = runtime.join("grader/runner/instrumentation");
-    let rustc = |source: &Path| {
-        let mut command = Command::new(toolchain.trusted_rustc());
-        command
-            .arg(source)
-            .args(["--edition=2024", "--cap-lints=allow"]);
-        command
-    };
-    let mut callbacks = rustc(&sources.join("callbacks.rs"));
-    callbacks.args(["--crate-type=lib", "--emit=obj", "-O", "-Cpanic=abort"]);
-    // As in the runner's build script, which gives the reason.
-    callbacks.args(
-        toolchain
-            .host()
-            .starts_with("aarch64")
-            .then_some("-Ctarget-feature=-outline-atomics"),
-    );
-    let mut program = rustc(&sources.join("known_race.rs"));
-    program
-        .args(COMPILER_FLAGS)
-        .args([LINKER_FLAG, "-Clink-arg=callbacks.o"]);
-    let run = |mut command: Command| command.current_dir(&out).stdin(Stdio::null()).output();
-    for command in [callbacks, program, Command::new(out.join("known_race"))] {
-        let output = run(command)?;
+    for step in known_race_steps(toolchain, runtime, &out) {
+        let output = run_in(&out, step)?;
         if output.status.success() {
             continue;
         }
-        fs::write(
-            out.join("control.rs"),
-            "fn main() { std::thread::spawn(|| {}).join().unwrap() }",
-        )?;
-        let control = run(rustc(Path::new("control.rs")))?;
-        let is_killed = std::os::unix::process::ExitStatusExt::signal(&output.status)
-            == Some(nix::libc::SIGKILL);
-        if is_killed
-            || !control.status.success()
-            || runner::os_error::is_mentioned(&describe(&output))
-        {
-            return Err(io::Error::other(format!(
-                "cannot test the toolchain: {}",
-                describe(&output)
-            )));
+        if may_be_host_fault(&output, toolchain, &out)? {
+            return Err(ToolchainTestError::Disturbed(output));
         }
         tracing::warn!("race checks will be undecided: {}", describe(&output));
         return Ok(false);
     }
+
     fs::remove_dir_all(&out)?;
-    cache::write_atomically(&passed, b"")?;
+    cache::write_atomically(&stamp, b"")?;
     Ok(true)
 }
 
+/// Returns the commands that compile the callbacks, compile the program with the known race, and
+/// run it. All of them must be started in `out`.
+fn known_race_steps(toolchain: &Toolchain, runtime: &Path, out: &Path) -> [Command; 3] {
+    let sources = runtime.join("grader/runner/instrumentation");
+
+    let mut callbacks = rustc(toolchain, &sources.join("callbacks.rs"));
+    callbacks.args(["--crate-type=lib", "--emit=obj", "-O", "-Cpanic=abort"]);
+    // As in the runner's build script, which gives the reason.
+    if toolchain.host().starts_with("aarch64") {
+        callbacks.arg("-Ctarget-feature=-outline-atomics");
+    }
+
+    let mut program = rustc(toolchain, &sources.join("known_race.rs"));
+    program.args(COMPILER_FLAGS);
+    program.args([LINKER_FLAG, "-Clink-arg=callbacks.o"]);
+
+    [callbacks, program, Command::new(out.join("known_race"))]
+}
+
+/// Returns whether the `failed` step was killed or met a system error, or whether the host cannot
+/// compile even an ordinary program in `out`.
+fn may_be_host_fault(failed: &Output, toolchain: &Toolchain, out: &Path) -> io::Result<bool> {
+    let ordinary = "fn main() { std::thread::spawn(|| {}).join().unwrap() }";
+    fs::write(out.join("control.rs"), ordinary)?;
+    let control = run_in(out, rustc(toolchain, Path::new("control.rs")))?;
+
+    let is_killed = failed.status.signal() == Some(SIGKILL);
+    let has_system_error = runner::os_error::is_mentioned(&describe(failed));
+    Ok(is_killed || has_system_error || !control.status.success())
+}
+
+fn rustc(toolchain: &Toolchain, source: &Path) -> Command {
+    let mut command = Command::new(toolchain.trusted_rustc());
+    command.arg(source);
+    command.args(["--edition=2024", "--cap-lints=allow"]);
+    command
+}
+
+fn run_in(directory: &Path, mut command: Command) -> io::Result<Output> {
+    command.current_dir(directory).stdin(Stdio::null()).output()
+}
+
 fn describe(output: &Output) -> String {
-    format!(
-        "{}\n{}",
-        output.status,
-        String::from_utf8_lossy(&output.stderr).trim()
-    )
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    format!("{}\n{}", output.status, stderr.trim())
 }

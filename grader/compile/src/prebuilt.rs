@@ -12,22 +12,30 @@ use super::context::{Context, Environment, PrepareError};
 use super::kit::file_error;
 use super::partial::{Disabled, Losses};
 use super::rustc::{BuildError, Builder, Crates, Program, flags};
-use super::scaffold::{self, Parts, Scaffold};
+use super::scaffold::{self, Parts};
 use super::{reference, suite};
 use moulinette_course::catalog::Package;
 use moulinette_host::scheduler::Stage;
 use moulinette_host::{cache, permissions};
 use moulinette_submission::policy::Admitted;
 
+/// The use of a program, which decides its compiler flags.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    /// For checks, with debug assertions.
+    Checking,
+    /// For budgets, without debug assertions.
+    Measuring,
+}
+
 /// Returns the reference's runner, and builds it if needed. A public-only handout has none.
 pub fn runner(context: &Context) -> Result<Option<Program>, PrepareError> {
-    let package = &context.package;
-    let mut path = context.kit.reference_runner.clone();
-    if path.is_none() && context.env.course.handout().is_none() {
-        let plan = scaffold::runner(package, Parts::Driver);
-        path = Some(scaffolded(context, &plan, false)?);
-    }
-    Ok(path.map(|path| Program {
+    let path = match &context.kit.reference_runner {
+        Some(prebuilt) => prebuilt.clone(),
+        None if context.env.course.handout().is_some() => return Ok(None),
+        None => build_runner(context, Parts::Driver, Purpose::Checking)?,
+    };
+    Ok(Some(Program {
         path,
         lost: Losses::default(),
     }))
@@ -44,82 +52,90 @@ pub fn test_program(
     if prebuilt.is_some() || context.env.course.handout().is_some() {
         return Ok(prebuilt.cloned());
     }
+
     let name = format!("tests{index}");
     if !may_build {
-        return Ok(Some(stored_path(context, &name)).filter(|path| is_intact(path)));
+        let stored = stored_path(context, &name);
+        return Ok(is_intact(&stored).then_some(stored));
     }
+
     let build = |builder: &Builder<'_>, admitted: &Admitted, crates: &Crates| {
         let listed = &context.package.suite.listing.programs[index];
         Ok(suite::build_one(builder, admitted, crates, listed)?.path)
     };
-    build_once(context, &name, false, build).map(Some)
+    build_once(context, &name, Purpose::Checking, build).map(Some)
 }
 
 /// Returns the path of the baseline: the reference's workloads, which budgets are measured
 /// against. Builds it if it is missing or damaged.
 pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {
-    let plan = scaffold::runner(&context.package, Parts::Workloads);
-    context
-        .kit
-        .baseline
-        .clone()
-        .map_or_else(|| scaffolded(context, &plan, true), Ok)
+    match &context.kit.baseline {
+        Some(prebuilt) => Ok(prebuilt.clone()),
+        None => build_runner(context, Parts::Workloads, Purpose::Measuring),
+    }
 }
 
-fn scaffolded(
+/// Returns the stored runner of the reference that has these `parts`, and builds it if needed.
+fn build_runner(
     context: &Context,
-    plan: &Scaffold,
-    is_measured: bool,
+    parts: Parts,
+    purpose: Purpose,
 ) -> Result<PathBuf, PrepareError> {
-    let name = format!("{:.8}", blake3::hash(plan.main.as_bytes()).to_hex());
-    build_once(context, &name, is_measured, |builder, _, crates| {
-        let program = builder.program(plan, crates)?;
-        match program.lost.parts.first() {
-            None => Ok(program.path),
-            Some(Disabled { name, loss, .. }) => Err(reference::invalid(
-                &context.package.exercise,
-                format!(
-                    "`{name}` does not compile with the reference: {}",
-                    loss.message
-                ),
-            )),
+    let scaffold = scaffold::runner(&context.package, parts);
+    let name = format!("{:.8}", blake3::hash(scaffold.main.as_bytes()).to_hex());
+
+    build_once(context, &name, purpose, |builder, _, crates| {
+        let program = builder.program(&scaffold, crates)?;
+        // Only a submission may lack an item that the checks need.
+        if let Some(Disabled { name, loss, .. }) = program.lost.parts.first() {
+            let problem = format!(
+                "`{name}` does not compile with the reference: {}",
+                loss.message
+            );
+            return Err(reference::invalid(&context.package.exercise, problem));
         }
+        Ok(program.path)
     })
 }
 
 /// Stores the program that `build` makes from the reference in the kit, unless an intact copy is
-/// there.
+/// there. Returns its path.
 fn build_once(
     context: &Context,
     name: &str,
-    is_measured: bool,
+    purpose: Purpose,
     build: impl FnOnce(&Builder<'_>, &Admitted, &Crates) -> Result<PathBuf, BuildError>,
 ) -> Result<PathBuf, PrepareError> {
-    let (package, path) = (&context.package, stored_path(context, name));
+    let path = stored_path(context, name);
     if is_intact(&path) {
         return Ok(path);
     }
+
     let directory = path.parent().unwrap_or(&path);
     permissions::create_dir_all(directory).map_err(file_error("create", directory))?;
     let _lock = cache::lock(&path.with_extension("lock")).map_err(file_error("lock", &path))?;
-    if !is_intact(&path) {
-        let (workdir, sources) = (
-            context.build_dir()?,
-            reference::sources(&context.env.course, package),
-        );
-        let builder = Builder {
-            is_measured,
-            ..context.builder(&workdir)
-        };
-        let (admitted, crates) = reference::crates(&builder, &package.exercise, sources)?;
-        install(&build(&builder, &admitted, &crates)?, &path)
-            .map_err(file_error("write", &path))?;
+    // Another job may have built it while this one waited for the lock.
+    if is_intact(&path) {
+        return Ok(path);
     }
+
+    let workdir = context.build_dir()?;
+    let builder = Builder {
+        is_measured: purpose == Purpose::Measuring,
+        ..context.builder(&workdir)
+    };
+    let sources = reference::sources(&context.env.course, &context.package);
+    let (admitted, crates) = reference::crates(&builder, &context.package.exercise, sources)?;
+    let built = build(&builder, &admitted, &crates)?;
+
+    install(&built, &path).map_err(file_error("write", &path))?;
     Ok(path)
 }
 
+/// Returns the place of the program `name` for this version of the exercise, kit and flags.
 fn stored_path(context: &Context, name: &str) -> PathBuf {
-    let (Package { exercise, key, .. }, kit) = (&*context.package, &context.env.kit);
+    let Package { exercise, key, .. } = &*context.package;
+    let kit = &context.env.kit;
     let file = format!(
         "{}-{key}-{}-{}-{name}",
         exercise.id,
@@ -129,42 +145,49 @@ fn stored_path(context: &Context, name: &str) -> PathBuf {
     kit.directory().join("baselines").join(file)
 }
 
+/// Returns whether the program exists and has the digest that [`install`] recorded.
 fn is_intact(path: &Path) -> bool {
-    let recorded = fs::read_to_string(path.with_extension("digest"));
-    recorded.is_ok_and(|recorded| cache::digest(path).is_ok_and(|actual| actual == recorded))
+    let Ok(recorded) = fs::read_to_string(path.with_extension("digest")) else {
+        return false;
+    };
+    cache::digest(path).is_ok_and(|actual| actual == recorded)
 }
 
+/// Copies the program `built` to `path` atomically, and records its digest.
 fn install(built: &Path, path: &Path) -> io::Result<()> {
     let staged = path.with_extension("new");
     fs::copy(built, &staged)?;
     fs::set_permissions(&staged, Permissions::from_mode(0o755))?;
     fs::rename(&staged, path)?;
-    cache::write_atomically(
-        &path.with_extension("digest"),
-        cache::digest(built)?.as_bytes(),
-    )
+
+    let digest = cache::digest(built)?;
+    cache::write_atomically(&path.with_extension("digest"), digest.as_bytes())
 }
 
 /// Builds everything for an exercise that does not depend on a submission. The kit of the returned
 /// context includes the reference's programs.
 pub async fn prebuild(env: &Arc<Environment>, package: &Package) -> Result<Context, PrepareError> {
-    let build = |context: &Context| {
-        let mut built = context.clone();
-        let kit = Arc::make_mut(&mut built.kit);
-        // Without a judge, a handout needs no program that contains the solution.
-        if kit.judged.is_none() {
-            return Ok(built);
-        }
-        for index in 0..context.package.suite.listing.programs.len() {
-            kit.reference_tests
-                .extend(test_program(context, index, true)?.map(|path| (index, path)));
-        }
-        kit.reference_runner = runner(context)?.map(|program| program.path);
-        if context.package.workload.is_some() {
-            kit.baseline = Some(baseline(context)?);
-        }
-        Ok(built)
-    };
     let context = Context::prepare(env, package, &env.scheduler.queue()).await?;
-    context.job(Stage::Kit, build).await
+    context.job(Stage::Kit, with_reference_programs).await
+}
+
+/// Builds the reference's programs, and returns a copy of `context` whose kit names them.
+fn with_reference_programs(context: &Context) -> Result<Context, PrepareError> {
+    let mut extended = context.clone();
+    let kit = Arc::make_mut(&mut extended.kit);
+    // Without a judge, a handout needs no program that contains the solution.
+    if kit.judged.is_none() {
+        return Ok(extended);
+    }
+
+    for index in 0..context.package.suite.listing.programs.len() {
+        if let Some(path) = test_program(context, index, true)? {
+            kit.reference_tests.insert(index, path);
+        }
+    }
+    kit.reference_runner = runner(context)?.map(|program| program.path);
+    if context.package.workload.is_some() {
+        kit.baseline = Some(baseline(context)?);
+    }
+    Ok(extended)
 }

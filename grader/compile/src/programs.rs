@@ -4,16 +4,18 @@
 //! Budgets are measured without debug assertions. Most submissions have none, and their library is
 //! compiled once. The others get a second library and runner for their budgets.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::context::{Context, PrepareError};
 use super::partial::Losses;
 use super::prebuilt;
 use super::reference::{self, is_reference};
-use super::rustc::{BuildError, Builder, Emit, Executable, Program};
+use super::rustc::{BuildError, Builder, Crates, Emit, Executable, NotCompiled, Program};
 use super::scaffold::{self, Parts};
 use super::suite::{self, Tests};
 use moulinette_course::listing::TargetKind;
+use moulinette_course::suite::Suite;
 use moulinette_host::scheduler::Stage;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::Module;
@@ -35,9 +37,16 @@ pub struct Programs {
     pub runner: Option<Arc<Executable>>,
     /// Runs the workloads of budgets, and is usually the same program as `runner`. Holds the
     /// compiler's first error if it does not compile.
-    pub bench: Option<Result<Arc<Executable>, String>>,
+    pub bench: Option<Result<Arc<Executable>, NotCompiled>>,
     /// The findings of the policy and the compiler.
     pub findings: Vec<Finding>,
+}
+
+/// Whether backtraces have line numbers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum DebugInfo {
+    With,
+    Without,
 }
 
 /// Builds the programs that the checks in `scope` need.
@@ -47,22 +56,7 @@ pub async fn compile(
     scope: &Scope,
 ) -> Result<Built<Programs>, PrepareError> {
     let scope = scope.clone();
-    let job = move |context: &Context| {
-        let mut built = Ok(Programs {
-            findings: admitted.findings().to_vec(),
-            ..Programs::default()
-        });
-        if needs(context, &scope, CheckKind::Spec) || needs(context, &scope, CheckKind::Hidden) {
-            built = build_in_new_dir(context, &admitted, &scope, false)?;
-        }
-        if let Ok(programs @ Programs { bench: None, .. }) = &mut built
-            && needs(context, &scope, CheckKind::Budget)
-        {
-            programs.bench =
-                Some(build_bench(context, &admitted)?.map_err(|rejected| first_error(&rejected)));
-        }
-        Ok(built)
-    };
+    let job = move |context: &Context| build_all(context, &admitted, &scope);
     context.job(Stage::Build, job).await
 }
 
@@ -72,7 +66,8 @@ pub async fn compile_for_debugging(
     admitted: Admitted,
     scope: Scope,
 ) -> Result<Built<Programs>, PrepareError> {
-    let job = move |context: &Context| build_in_new_dir(context, &admitted, &scope, true);
+    let job =
+        move |context: &Context| build_in_new_dir(context, &admitted, &scope, DebugInfo::With);
     context.job(Stage::Build, job).await
 }
 
@@ -91,6 +86,35 @@ pub async fn lint(
     context.job(Stage::Build, lint).await
 }
 
+/// Builds the programs for the public and hidden checks, and then a separate bench if the runner
+/// cannot serve as one.
+fn build_all(
+    context: &Context,
+    admitted: &Admitted,
+    scope: &Scope,
+) -> Result<Built<Programs>, PrepareError> {
+    let has_functional_checks =
+        needs(context, scope, CheckKind::Spec) || needs(context, scope, CheckKind::Hidden);
+    let mut programs = if has_functional_checks {
+        match build_in_new_dir(context, admitted, scope, DebugInfo::Without)? {
+            Ok(programs) => programs,
+            Err(rejected) => return Ok(Err(rejected)),
+        }
+    } else {
+        Programs {
+            findings: admitted.findings().to_vec(),
+            ..Programs::default()
+        }
+    };
+
+    if programs.bench.is_none() && needs(context, scope, CheckKind::Budget) {
+        let bench = build_bench(context, admitted)?;
+        programs.bench = Some(bench.map_err(bench_error));
+    }
+    Ok(Ok(programs))
+}
+
+/// Returns whether `scope` has a check of this `kind`.
 fn needs(context: &Context, scope: &Scope, kind: CheckKind) -> bool {
     let mut checks = context.package.checks.iter();
     checks.any(|check| check.id.kind() == kind && scope.contains(&check.id))
@@ -98,27 +122,37 @@ fn needs(context: &Context, scope: &Scope, kind: CheckKind) -> bool {
 
 /// Returns whether the submission behaves the same with and without debug assertions.
 fn can_be_measured(admitted: &Admitted) -> bool {
-    let (sources, exercise) = (admitted.sources(), admitted.exercise());
-    let included = sources
+    // Debug assertions also make the standard library check the preconditions of unsafe functions.
+    if admitted.exercise().may_use(Module::Unsafe) {
+        return false;
+    }
+
+    let sources = admitted.sources();
+    let code = sources.files.values().map(String::as_str);
+    // `include!` can turn any text file into code.
+    let text_assets = sources
         .assets
         .values()
         .filter_map(|bytes| str::from_utf8(bytes).ok());
-    let mut texts = sources.files.values().map(String::as_str).chain(included);
-    // Debug assertions also make the standard library check the preconditions of unsafe functions.
-    !exercise.may_use(Module::Unsafe) && !texts.any(|text| text.contains("debug_assert"))
+    !code
+        .chain(text_assets)
+        .any(|text| text.contains("debug_assert"))
 }
 
+/// Calls [`build_checks`] in a new directory. If the checks do not compile with the submission but
+/// do with the reference, the submission is rejected instead of the course.
 pub(super) fn build_in_new_dir(
     context: &Context,
     admitted: &Admitted,
     scope: &Scope,
-    has_debug_info: bool,
+    debug_info: DebugInfo,
 ) -> Result<Built<Programs>, PrepareError> {
     let workdir = Arc::new(context.build_dir()?);
     let builder = Builder {
-        has_debug_info,
+        has_debug_info: debug_info == DebugInfo::With,
         ..context.builder(&workdir)
     };
+
     match build_checks(context, &builder, &workdir, admitted, scope) {
         // Errors in generic code and clashing symbols only show when the whole program is built.
         Err(BuildError::Checks { errors, .. }) if checks_are_valid(context, admitted, scope)? => {
@@ -138,18 +172,20 @@ fn checks_are_valid(
 ) -> Result<bool, PrepareError> {
     let package = &context.package;
     let sources = reference::sources(&context.env.course, package);
-    if sources.files.is_empty() || is_reference(context, admitted) {
-        return Ok(sources.files.is_empty());
+    if sources.files.is_empty() {
+        return Ok(true);
     }
-    let (workdir, reference) = (
-        Arc::new(context.build_dir()?),
-        reference::admit(&package.exercise, sources)?,
-    );
+    if is_reference(context, admitted) {
+        return Ok(false);
+    }
+
+    let workdir = Arc::new(context.build_dir()?);
+    let solution = reference::admit(&package.exercise, sources)?;
     match build_checks(
         context,
         &context.builder(&workdir),
         &workdir,
-        &reference,
+        &solution,
         scope,
     ) {
         Err(BuildError::Checks { .. }) => Ok(false),
@@ -172,67 +208,112 @@ pub(super) fn build_checks(
         is_measured: package.workload.is_some() && can_be_measured(admitted),
         ..*builder
     };
-    let (selected, is_judged, has_budgets) = (
-        suite::selected(&package.suite, scope),
-        needs(context, scope, CheckKind::Hidden),
-        needs(context, scope, CheckKind::Budget) && measured.is_measured,
-    );
+    let selected_tests = suite::selected(&package.suite, scope);
+    let has_hidden_checks = needs(context, scope, CheckKind::Hidden);
+    let has_budgets = needs(context, scope, CheckKind::Budget) && measured.is_measured;
+
     // Unit tests compile their own crate again, so then its machine code is not needed.
-    let first = package
-        .suite
-        .targets
-        .first()
-        .map_or(TargetKind::Lib, |target| target.kind);
-    let is_own = |index: &usize| package.suite.listing.programs[*index].kind == first;
-    let is_unused =
-        !is_judged && !has_budgets && !selected.is_empty() && selected.iter().all(is_own);
-    let emit = if is_unused {
-        Emit::Metadata
-    } else {
+    let needs_code = has_hidden_checks
+        || has_budgets
+        || !are_tests_of_first_crate(&package.suite, &selected_tests);
+    let emit = if needs_code {
         Emit::Code
+    } else {
+        Emit::Metadata
     };
     let (crates, findings) = match measured.crates(admitted, emit)? {
         Ok(built) => built,
         Err(rejected) => return Ok(Err(rejected)),
     };
-    let mut programs = Programs {
-        findings,
-        ..Programs::default()
+
+    let runners = Runners {
+        context,
+        builder: &measured,
+        workdir,
+        crates: &crates,
     };
-    let build_runner = |parts| {
-        let program = measured.program(&scaffold::runner(package, parts), &crates)?;
-        let workdir = Arc::clone(workdir);
-        Ok(Arc::new(Executable { program, workdir }))
-    };
-    // The allocator's counters are atomic, so a race would preempt threads at every allocation.
-    if has_budgets && !(context.kit.has_races && scaffold::counts_allocations(package)) {
-        match build_runner(if is_judged {
+    let mut bench = None;
+    if has_budgets {
+        let parts = if has_hidden_checks {
             Parts::Both
         } else {
             Parts::Workloads
-        }) {
-            // An error that only the workloads cause must cost only the budgets.
-            Err(BuildError::Checks { .. }) => {}
-            runner => programs.bench = Some(Ok(runner?)),
-        }
-    }
-    if is_judged {
-        let shared = programs.bench.iter().flatten().next().cloned();
-        programs.runner = Some(shared.map_or_else(|| build_runner(Parts::Driver), Ok)?);
-    }
-    if needs(context, scope, CheckKind::Spec) {
-        let built = match suite::build(context, builder, admitted, &crates, &selected) {
-            Err(BuildError::Refused(findings)) => return Ok(Err(RunResults::Refused { findings })),
-            built => built?,
         };
-        programs.tests = Some(Arc::new(Tests {
-            programs: built,
+        bench = runners.try_bench(parts)?;
+    }
+    let runner = match &bench {
+        _ if !has_hidden_checks => None,
+        Some(shared) => Some(Arc::clone(shared)),
+        None => Some(runners.build(Parts::Driver)?),
+    };
+
+    let mut tests = None;
+    if needs(context, scope, CheckKind::Spec) {
+        let programs = match suite::build(context, builder, admitted, &crates, &selected_tests) {
+            Ok(programs) => programs,
+            Err(BuildError::Refused(findings)) => return Ok(Err(RunResults::Refused { findings })),
+            Err(error) => return Err(error),
+        };
+        tests = Some(Arc::new(Tests {
+            programs,
             crates,
             admitted: admitted.clone(),
             workdir: Arc::clone(workdir),
         }));
     }
-    Ok(Ok(programs))
+
+    Ok(Ok(Programs {
+        tests,
+        runner,
+        bench: bench.map(Ok),
+        findings,
+    }))
+}
+
+/// Returns whether some test programs are `selected`, and all are of the kind of the first target.
+fn are_tests_of_first_crate(suite: &Suite, selected: &BTreeSet<usize>) -> bool {
+    let first_kind = suite
+        .targets
+        .first()
+        .map_or(TargetKind::Lib, |target| target.kind);
+    let programs = &suite.listing.programs;
+    !selected.is_empty()
+        && selected
+            .iter()
+            .all(|index| programs[*index].kind == first_kind)
+}
+
+/// Builds runners against the compiled crates of one submission.
+struct Runners<'a> {
+    context: &'a Context,
+    builder: &'a Builder<'a>,
+    workdir: &'a Arc<Workdir>,
+    crates: &'a Crates,
+}
+
+impl Runners<'_> {
+    fn build(&self, parts: Parts) -> Result<Arc<Executable>, BuildError> {
+        let sources = scaffold::runner(&self.context.package, parts);
+        Ok(Arc::new(Executable {
+            program: self.builder.program(&sources, self.crates)?,
+            workdir: Arc::clone(self.workdir),
+        }))
+    }
+
+    /// Builds a runner that has the workloads. Returns `None` if they need a bench of their own.
+    fn try_bench(&self, parts: Parts) -> Result<Option<Arc<Executable>>, BuildError> {
+        // The allocator's counters are atomic, so a race would preempt threads at every allocation.
+        if self.context.kit.has_races && scaffold::counts_allocations(&self.context.package) {
+            return Ok(None);
+        }
+
+        match self.build(parts) {
+            Ok(bench) => Ok(Some(bench)),
+            // An error that only the workloads cause must cost only the budgets.
+            Err(BuildError::Checks { .. }) => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
 }
 
 /// Builds a library and a runner that serve only the budgets.
@@ -242,38 +323,46 @@ fn build_bench(
 ) -> Result<Built<Arc<Executable>>, PrepareError> {
     let workdir = Arc::new(context.build_dir()?);
     // The reference's own bench is the baseline: same sources, flags and compiler.
-    let program = if is_reference(context, admitted) {
-        Program {
+    if is_reference(context, admitted) {
+        let program = Program {
             path: prebuilt::baseline(context)?,
             lost: Losses::default(),
-        }
-    } else {
-        let builder = Builder {
-            is_measured: true,
-            ..context.builder(&workdir)
         };
-        let (crates, findings) = match builder.crates(admitted, Emit::Code)? {
-            Ok(built) => built,
-            Err(rejected) => return Ok(Err(rejected)),
-        };
-        match builder.program(
-            &scaffold::runner(&context.package, Parts::Workloads),
-            &crates,
-        ) {
-            // The baseline shows that the workloads compile with the reference.
-            Err(BuildError::Checks { errors, .. }) => {
-                return prebuilt::baseline(context)
-                    .map(|_| Err(RunResults::BuildFailed { errors, findings }));
-            }
-            program => program?,
-        }
+        return Ok(Ok(Arc::new(Executable { program, workdir })));
+    }
+
+    let builder = Builder {
+        is_measured: true,
+        ..context.builder(&workdir)
     };
-    Ok(Ok(Arc::new(Executable { program, workdir })))
+    let (crates, findings) = match builder.crates(admitted, Emit::Code)? {
+        Ok(built) => built,
+        Err(rejected) => return Ok(Err(rejected)),
+    };
+
+    let runners = Runners {
+        context,
+        builder: &builder,
+        workdir: &workdir,
+        crates: &crates,
+    };
+    match runners.build(Parts::Workloads) {
+        Ok(bench) => Ok(Ok(bench)),
+        Err(BuildError::Checks { errors, .. }) => {
+            // The submission is at fault only if the workloads compile with the reference.
+            prebuilt::baseline(context)?;
+            Ok(Err(RunResults::BuildFailed { errors, findings }))
+        }
+        Err(error) => Err(error.into()),
+    }
 }
 
-fn first_error(rejected: &RunResults) -> String {
-    match rejected {
-        RunResults::BuildFailed { errors, .. } if !errors.is_empty() => errors[0].message.clone(),
-        _ => "the submission does not compile without debug assertions".to_owned(),
+/// Returns the reason to show for the budgets of a submission whose bench was `rejected`.
+fn bench_error(rejected: RunResults) -> NotCompiled {
+    if let RunResults::BuildFailed { errors, .. } = rejected
+        && let Some(first) = errors.into_iter().next()
+    {
+        return NotCompiled::FirstError(first);
     }
+    NotCompiled::WithoutDebugAssertions
 }

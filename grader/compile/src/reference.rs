@@ -1,5 +1,7 @@
 //! Compiles known-good code, such as the reference solution, the same way as a submission.
 
+use std::fmt::Display;
+
 use super::context::Context;
 use super::rustc::{BuildError, Builder, Crates, Emit};
 use moulinette_course::Course;
@@ -8,7 +10,10 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::Sources;
 use moulinette_submission::policy::{self, Admission, Admitted};
-use moulinette_submission::student_manifest as manifest;
+use moulinette_submission::student_manifest;
+
+/// The top-level entries of a crate that are left out when it is treated as a submission.
+const UNUSED: [&str; 5] = ["Cargo.lock", "benches", "build.rs", "examples", "tests"];
 
 /// Returns the reference solution as a submission. It has no files if the course omits references.
 pub fn sources(course: &Course, package: &Package) -> Sources {
@@ -20,28 +25,37 @@ pub fn starter(course: &Course, package: &Package) -> Sources {
     sources_below(course, &format!("templates/{}/", package.exercise.id))
 }
 
+/// Returns the course's crate in the folder `root`, which ends with a slash, as a submission.
 fn sources_below(course: &Course, root: &str) -> Sources {
-    const UNUSED: [&str; 5] = ["Cargo.lock", "benches", "build.rs", "examples", "tests"];
     let mut sources = Sources::default();
-    for (path, bytes) in course.below(root) {
-        let (path, text) = (&path[root.len()..], || {
-            String::from_utf8_lossy(bytes).replace("\r\n", "\n")
-        });
-        match path {
-            manifest::FILE => sources.manifest = Some(text()),
-            _ if UNUSED.contains(&path.split('/').next().unwrap_or(path)) => {}
-            _ if path.ends_with(".rs") => _ = sources.files.insert(path.to_owned(), text()),
-            _ => _ = sources.assets.insert(path.to_owned(), bytes.to_vec()),
+    for (full_path, bytes) in course.below(root) {
+        let path = &full_path[root.len()..];
+        let top_level = path.split('/').next().unwrap_or(path);
+        if UNUSED.contains(&top_level) {
+            continue;
+        }
+
+        if path == student_manifest::FILE {
+            sources.manifest = Some(to_text(bytes));
+        } else if path.ends_with(".rs") {
+            sources.files.insert(path.to_owned(), to_text(bytes));
+        } else {
+            sources.assets.insert(path.to_owned(), bytes.to_vec());
         }
     }
-    if sources
+
+    let may_inherit = sources
         .manifest
         .as_ref()
-        .is_some_and(|text| text.contains("workspace"))
-    {
+        .is_some_and(|text| text.contains("workspace"));
+    if may_inherit {
         sources.workspace = course.text("Cargo.toml").map(Into::into);
     }
     sources
+}
+
+fn to_text(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).replace("\r\n", "\n")
 }
 
 /// Applies the policy to known-good `sources`.
@@ -71,33 +85,39 @@ pub(super) fn crates(
 
 /// Returns the error for known-good sources that got these results instead of being built.
 pub(super) fn rejection(exercise: &Exercise, rejected: &RunResults) -> BuildError {
+    invalid(exercise, describe_rejection(rejected).join("\n  "))
+}
+
+/// Describes sources that were refused or do not compile: a heading, and a line for each cause.
+/// Returns no lines for other results.
+pub fn describe_rejection(rejected: &RunResults) -> Vec<String> {
     let mut lines = Vec::new();
     match rejected {
         RunResults::BuildFailed { errors, .. } => {
             lines.push("it does not compile".to_owned());
-            lines.extend(
-                errors
-                    .iter()
-                    .map(|it| format!("{}:{}: {}", it.file, it.line, it.message)),
-            );
+            for error in errors {
+                lines.push(format!("{}:{}: {}", error.file, error.line, error.message));
+            }
         }
         RunResults::Refused { findings } => {
             lines.push("the policy refuses it".to_owned());
-            lines.extend(
-                findings
-                    .iter()
-                    .map(|it| format!("{}:{}: {}", it.file, it.line, it.message)),
-            );
+            for finding in findings {
+                lines.push(format!(
+                    "{}:{}: {}",
+                    finding.file, finding.line, finding.message
+                ));
+            }
         }
         _ => {}
     }
-    invalid(exercise, lines.join("\n  "))
+    lines
 }
 
-pub(super) fn invalid(exercise: &Exercise, text: String) -> BuildError {
+/// Returns the error for a `problem` of the course's own code.
+pub(super) fn invalid(exercise: &Exercise, problem: impl Display) -> BuildError {
     BuildError::Checks {
         exercise: exercise.id.clone(),
-        text,
+        text: problem.to_string(),
         errors: Vec::new(),
     }
 }

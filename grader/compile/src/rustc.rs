@@ -7,9 +7,8 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use sandbox::{Job, Outcome, Profile, Sandbox, Termination};
+use sandbox::{Job, Outcome, Profile, Sandbox};
 
-use crate::diagnostics::{self, Message};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use crate::kit::{ExerciseKit, Library};
 use moulinette_course::suite::Suite;
@@ -17,22 +16,25 @@ use moulinette_host::toolchain::{self, Toolchain};
 use moulinette_host::{permissions, retry};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::limits::Limits;
-use moulinette_model::run_results::CompileError;
 
 mod artifact;
 mod causes;
 mod doctests;
 mod error;
-mod evidence;
+mod failed_call;
 pub(super) mod flags;
 mod integration_test;
 mod library;
+mod lints;
+mod manifest_settings;
 mod program;
+mod restrictions;
 mod self_test;
 mod test_program;
 mod unit_tests;
 
-pub use error::BuildError;
+pub use error::{BuildError, NotCompiled};
+pub use integration_test::TestRejected;
 pub use library::{Compiled, Emit};
 pub use program::{Executable, Program};
 pub use self_test::{SelfTestError, self_test};
@@ -83,53 +85,60 @@ impl Builder<'_> {
             Profile::Compile,
         );
         job.args = vec!["--crate-name".into(), name.into()];
-        job.args.extend(flags::COMMON.iter().map(OsString::from));
-        job.args
-            .extend(self.is_measured.then_some(flags::MEASURED.into()));
-        if self.has_debug_info {
-            job.args
-                .extend(flags::DEBUG_INFO.iter().map(OsString::from));
-        }
-        if let Some(state) = self.incremental {
-            job.args.push(flag("-Cincremental=", state));
-        } else {
-            job.args.push("-Ccodegen-units=1".into());
-        }
+        self.add_codegen_flags(&mut job);
         job.args.push(flag("--remap-path-prefix=", &root.join("=")));
-        if let Some(judged) = self
-            .kit
-            .judged
-            .as_ref()
-            .filter(|_| self.kit.is_instrumented)
+
+        if self.kit.is_instrumented
+            && let Some(judged) = &self.kit.judged
         {
             // A program that does not import the runner takes only its callbacks from the archive.
-            job.args
-                .extend([LINKER_FLAG.into(), flag("-Clink-arg=", &judged.runner.path)]);
+            job.args.push(LINKER_FLAG.into());
+            job.args.push(flag("-Clink-arg=", &judged.runner.path));
         }
+
         // Backtraces join relative paths to the compiler's working directory.
         job.args
             .push(flag("--remap-path-prefix=", &self.out().join("=.")));
         job.args.push(flag("-Ldependency=", &self.kit.dependencies));
+
         job.reads = vec![self.kit.dependencies.clone()];
         job.reads.extend(self.toolchain.readable());
         job.env = vec![("PATH".into(), toolchain::PATH.into())];
-        if let Some(generated) = &self.kit.generated {
-            job.reads.push(generated.clone());
-            job.env.push(("OUT_DIR".into(), generated.into()));
-            job.env.extend(
-                self.kit
-                    .script_env
-                    .iter()
-                    .map(|(name, value)| (name.into(), value.into())),
-            );
-            job.args.extend(
-                self.kit
-                    .script_cfgs
-                    .iter()
-                    .map(|cfg| format!("--cfg={cfg}").into()),
-            );
-        }
+        self.add_build_script_output(&mut job);
         job
+    }
+
+    /// Adds the common flags, and those for measuring, debugging and incremental builds.
+    fn add_codegen_flags(&self, job: &mut Job) {
+        job.args.extend(flags::COMMON.iter().map(OsString::from));
+        if self.is_measured {
+            job.args.push(flags::MEASURED.into());
+        }
+        if self.has_debug_info {
+            job.args
+                .extend(flags::DEBUG_INFO.iter().map(OsString::from));
+        }
+        match self.incremental {
+            Some(state) => job.args.push(flag("-Cincremental=", state)),
+            None => job.args.push("-Ccodegen-units=1".into()),
+        }
+    }
+
+    /// Gives a job the files and settings from the reference's build script, if the exercise has
+    /// generated code.
+    fn add_build_script_output(&self, job: &mut Job) {
+        let Some(generated) = &self.kit.generated else {
+            return;
+        };
+
+        job.reads.push(generated.clone());
+        job.env.push(("OUT_DIR".into(), generated.into()));
+        for (name, value) in &self.kit.script_env {
+            job.env.push((name.into(), value.into()));
+        }
+        for cfg in &self.kit.script_cfgs {
+            job.args.push(format!("--cfg={cfg}").into());
+        }
     }
 
     /// Lets the runner preempt threads in the code that `job` generates, if the exercise has races.
@@ -146,46 +155,54 @@ impl Builder<'_> {
 
     /// Lets a job import the submission's library and the prebuilt `libraries`.
     fn link_crates(&self, job: &mut Job, crates: &Crates, libraries: &[&[Library]]) {
-        let prebuilt = libraries.iter().copied().flatten();
-        let mut named: BTreeMap<_, _> = prebuilt
-            .map(|library| (&library.name, &library.path))
-            .collect();
+        // A later crate replaces an earlier one of the same name.
+        let mut externs = BTreeMap::new();
+        for library in libraries.iter().copied().flatten() {
+            externs.insert(&library.name, &library.path);
+        }
         if let Some(library) = &crates.library {
-            named.insert(&self.suite.crate_name, library);
+            externs.insert(&self.suite.crate_name, library);
             job.reads.extend(library.parent().map(Path::to_owned));
         }
-        job.args.extend(
-            named
-                .iter()
-                .map(|(name, path)| flag(&format!("--extern={name}="), path)),
-        );
+
+        for (name, path) in externs {
+            job.args.push(extern_flag(name, path));
+        }
     }
 
-    /// Runs a compiler job that writes the file `output`. Unless this fails, the host is not the
-    /// cause of the outcome.
+    /// Runs a compiler job that writes the file `output`, and repeats it if it fails without
+    /// evidence. Unless this returns an error, the host is not the cause of the outcome.
     fn run(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
-        let is_built = |outcome: &Outcome| outcome.termination.success() && output.is_file();
-        let attempt = || {
-            let outcome = self.sandbox.run(job)?;
-            if is_built(&outcome) {
-                let truncated = || BuildError::Truncated(output.to_owned());
-                // The metadata of a program is an empty file.
-                let is_empty = output.extension() == Some("rmeta".as_ref())
-                    && job.args.contains(&"--crate-type=bin".into());
-                return (is_empty || artifact::is_complete(output))
-                    .then_some(outcome)
-                    .ok_or_else(truncated);
-            }
-            // A damaged library or generated file can cause errors anywhere.
-            self.kit
-                .damaged()
-                .pop()
-                .map(BuildError::DamagedKit)
-                .map_or(Ok(outcome), Err)
-        };
         let is_final = |outcome: &Outcome| {
-            is_built(outcome) || evidence::has_evidence(outcome, &job.limits, self.sandbox)
+            is_built(outcome, output)
+                || failed_call::has_evidence(outcome, &job.limits, self.sandbox)
         };
+        self.with_retries(|| self.run_once(job, output), is_final)
+    }
+
+    /// Runs a compiler job once. Fails if its output is truncated, or if the kit is damaged.
+    fn run_once(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
+        let outcome = self.sandbox.run(job)?;
+        if is_built(&outcome, output) {
+            // The metadata of a program is an empty file.
+            let may_be_empty = output.extension() == Some("rmeta".as_ref())
+                && job.args.contains(&"--crate-type=bin".into());
+            if !may_be_empty && !artifact::is_complete(output) {
+                return Err(BuildError::Truncated(output.to_owned()));
+            }
+        } else if let Some(file) = self.kit.damaged().pop() {
+            // A damaged library or generated file can cause errors anywhere.
+            return Err(BuildError::DamagedKit(file));
+        }
+        Ok(outcome)
+    }
+
+    /// Calls `attempt`, and repeats it between runs of the control until its outcome `is_final`.
+    fn with_retries(
+        &self,
+        attempt: impl Fn() -> Result<Outcome, BuildError>,
+        is_final: impl Fn(&Outcome) -> bool,
+    ) -> Result<Outcome, BuildError> {
         match self.control {
             Some(control) => retry::with_control(attempt, is_final, || control.compile()),
             None => attempt(),
@@ -196,6 +213,10 @@ impl Builder<'_> {
     fn out(&self) -> PathBuf {
         self.directory.join(OUT)
     }
+}
+
+fn is_built(outcome: &Outcome, output: &Path) -> bool {
+    outcome.termination.success() && output.is_file()
 }
 
 fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), BuildError> {
@@ -213,35 +234,7 @@ fn flag(prefix: &str, path: &Path) -> OsString {
     argument
 }
 
-/// Returns the compiler's errors or, if it printed none, how it terminated.
-fn errors(messages: &[Message], outcome: &Outcome, root: &Path, entry: &str) -> Vec<CompileError> {
-    let mut errors = diagnostics::errors(messages, root);
-    if errors.is_empty() {
-        errors.push(CompileError {
-            file: entry.to_owned(),
-            line: 0,
-            code: String::new(),
-            message: format!("the compiler did not finish: {}", describe(outcome)),
-            rendered: String::new(),
-        });
-    }
-    errors
-}
-
-/// Describes how the compiler ended, with the cause if it printed one outside its diagnostics.
-fn describe(outcome: &Outcome) -> String {
-    let stderr = String::from_utf8_lossy(&outcome.stderr);
-    // The text of a crash has paths and thread IDs, which would vary between scorecards.
-    let is_crash = !matches!(outcome.termination, Termination::Exited(status) if status != 101);
-    let mut lines = stderr
-        .lines()
-        .filter(|line| !line.is_empty() && !line.starts_with('{'));
-    match lines.find(|line| !is_crash || runner::os_error::is_mentioned(line)) {
-        Some(line) => format!(
-            "it {}: {}",
-            outcome.termination,
-            diagnostics::plain(line, 400)
-        ),
-        None => format!("it {}", outcome.termination),
-    }
+/// Returns the flag that makes the compiled `library` available as the crate `name`.
+fn extern_flag(name: &str, library: &Path) -> OsString {
+    flag(&format!("--extern={name}="), library)
 }

@@ -32,8 +32,11 @@ pub struct Scaffold {
 pub fn runner(package: &Package, parts: Parts) -> Scaffold {
     let protocol = format!("{}_protocol", package.exercise.id.crate_name());
     // rustc reuses the generic instances of loaded crates, so the baseline must load the same ones.
-    let (mut main, mut checks) = (format!("use {protocol} as _;\n"), Vec::new());
-    let (mut scripts, mut works) = ("None".to_owned(), "&[]");
+    let mut main = format!("use {protocol} as _;\n");
+    let mut checks = Vec::new();
+
+    // `scripts` and `works` are the source text of the two fields of `runner::Runner`.
+    let mut scripts = "None".to_owned();
     if parts != Parts::Workloads {
         main += "mod driver;\n";
         scripts = format!(
@@ -41,7 +44,11 @@ pub fn runner(package: &Package, parts: Parts) -> Scaffold {
         );
         checks.clone_from(&package.driver);
     }
-    if let Some(workload) = package.workload.as_ref().filter(|_| parts != Parts::Driver) {
+
+    let mut works = "&[]";
+    if parts != Parts::Driver
+        && let Some(workload) = &package.workload
+    {
         main += "mod workload;\n";
         works = "workload::WORKLOADS";
         checks.push(("workload.rs".to_owned(), workload.clone()));
@@ -49,10 +56,12 @@ pub fn runner(package: &Package, parts: Parts) -> Scaffold {
             main += "#[global_allocator]\nstatic ALLOCATOR: runner::Counting = runner::Counting;\n";
         }
     }
+
     let run = format!("runner::run(&runner::Runner {{ scripts: {scripts}, works: {works} }})");
     main +=
         &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");
     main += include_str!("hash_keys.rs.in");
+
     Scaffold {
         name: "runner",
         main,

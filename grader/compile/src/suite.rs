@@ -5,11 +5,10 @@ use std::sync::Arc;
 
 use super::context::{Context, PrepareError};
 use super::macros::Macros;
-use super::partial::Disabled;
-use super::rustc::{BuildError, Builder, Crates, TestProgram};
+use super::rustc::{BuildError, Builder, Crates, NotCompiled, TestProgram};
 use super::{harness, reference, units};
 use moulinette_course::listing::{Listed, Listing, TargetKind};
-use moulinette_course::suite::Suite;
+use moulinette_course::suite::{Suite, Target};
 use moulinette_host::workdir::Workdir;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
@@ -19,7 +18,7 @@ use moulinette_submission::policy::Admitted;
 #[derive(Debug)]
 pub struct Tests {
     /// Each selected program by its index in the listing, or the reason why it does not compile.
-    pub programs: BTreeMap<usize, Result<TestProgram, String>>,
+    pub programs: BTreeMap<usize, Result<TestProgram, NotCompiled>>,
     /// The submission's own crates.
     pub crates: Crates,
     /// The submission.
@@ -33,18 +32,24 @@ pub struct Tests {
 pub(super) fn selected(suite: &Suite, scope: &Scope) -> BTreeSet<usize> {
     let tests = suite.tests.iter().filter(|test| scope.contains(&test.id));
     let mut indices: BTreeSet<_> = tests.filter_map(|test| test.program).collect();
-    if suite.tests.iter().all(|test| scope.contains(&test.id)) {
-        // A handout has no files for secret tests.
-        let has_file = |listed| {
-            suite.target(listed).is_some_and(|target| {
-                target.kind != TargetKind::Test || suite.files.contains_key(&target.path)
-            })
-        };
-        let programs = suite.listing.programs.iter().enumerate();
-        let empty = programs.filter(|(_, listed)| listed.tests.is_empty() && has_file(listed));
-        indices.extend(empty.map(|(index, _)| index));
+
+    let has_all_tests = suite.tests.iter().all(|test| scope.contains(&test.id));
+    if has_all_tests {
+        for (index, listed) in suite.listing.programs.iter().enumerate() {
+            if listed.tests.is_empty() && has_sources(suite, listed) {
+                indices.insert(index);
+            }
+        }
     }
     indices
+}
+
+/// Returns whether the program can be built. A handout has no files for secret tests.
+fn has_sources(suite: &Suite, listed: &Listed) -> bool {
+    let Some(target) = suite.target(listed) else {
+        return false;
+    };
+    target.kind != TargetKind::Test || suite.files.contains_key(&target.path)
 }
 
 /// Builds the programs with these indices.
@@ -54,52 +59,70 @@ pub(super) fn build(
     admitted: &Admitted,
     crates: &Crates,
     indices: &BTreeSet<usize>,
-) -> Result<BTreeMap<usize, Result<TestProgram, String>>, BuildError> {
+) -> Result<BTreeMap<usize, Result<TestProgram, NotCompiled>>, BuildError> {
     let suite = &context.package.suite;
-    let mut order = Vec::from_iter(
-        indices
-            .iter()
-            .map(|index| (*index, &suite.listing.programs[*index])),
-    );
-    // A submission's macro could include the compiler's output in a later, public test.
-    order.sort_by_key(|(_, listed)| suite.is_secret(listed));
+    let listings = &suite.listing.programs;
+    // Secret programs come last: a submission's macro could include the compiler's output in a
+    // later, public test.
+    let mut order: Vec<usize> = indices.iter().copied().collect();
+    order.sort_by_key(|index| suite.is_secret(&listings[*index]));
+
     let mut programs = BTreeMap::new();
-    for (index, listed) in order {
+    for index in order {
+        let listed = &listings[index];
         let program = match build_one(builder, admitted, crates, listed) {
-            Err(BuildError::Checks { text, errors, .. }) => {
-                Err(errors.first().map_or(text, |it| it.message.clone()))
+            Ok(program) => {
+                check_listing_is_current(context, admitted, listed, &program)?;
+                Ok(program)
             }
-            program => Ok(program?),
+            Err(BuildError::Checks { text, errors, .. }) => match errors.into_iter().next() {
+                Some(first) => Err(NotCompiled::FirstError(first)),
+                None => Err(NotCompiled::Other { reason: text }),
+            },
+            Err(error) => return Err(error),
         };
-        let mut found = program.iter().flat_map(|program| &program.listed);
-        if let Some(name) = found.find(|name| !listed.tests.contains(name))
-            && reference::is_reference(context, admitted)
-        {
-            let path = Listing::path(&context.package.exercise.id);
-            let text = format!("`{path}` lacks the test `{name}`; delete that file");
-            return Err(builder.checks_error(&text, Vec::new()));
-        }
         programs.insert(index, program);
     }
     Ok(programs)
 }
 
+/// Fails if `program` was built with the reference and has a test that `tests.lock` lacks.
+fn check_listing_is_current(
+    context: &Context,
+    admitted: &Admitted,
+    listed: &Listed,
+    program: &TestProgram,
+) -> Result<(), BuildError> {
+    let unlisted = program
+        .listed
+        .iter()
+        .find(|name| !listed.tests.contains(name));
+    if let Some(name) = unlisted
+        && reference::is_reference(context, admitted)
+    {
+        let exercise = &context.package.exercise;
+        let path = Listing::path(&exercise.id);
+        let problem = format!("`{path}` lacks the test `{name}`; delete that file");
+        return Err(reference::invalid(exercise, problem));
+    }
+    Ok(())
+}
+
+/// Builds one program of the listing, in the way that its kind of tests requires.
 pub(super) fn build_one(
     builder: &Builder<'_>,
     admitted: &Admitted,
     crates: &Crates,
     listed: &Listed,
 ) -> Result<TestProgram, BuildError> {
-    let unknown = || {
-        builder.checks_error(
-            &format!("there is no target `{}`", listed.target),
-            Vec::new(),
-        )
+    let Some(target) = builder.suite.target(listed) else {
+        let problem = format!("there is no target `{}`", listed.target);
+        return Err(builder.checks_error(&problem, Vec::new()));
     };
-    let target = builder.suite.target(listed).ok_or_else(unknown)?;
+
     match listed.kind {
         TargetKind::Lib | TargetKind::Bin => {
-            builder.unit_test_program(admitted, crates, (target, listed))
+            builder.unit_test_program(admitted, crates, target, listed)
         }
         TargetKind::Test => builder.test_program(admitted, crates, target),
         TargetKind::Doc => builder.doctest_program(admitted, crates, listed),
@@ -113,72 +136,98 @@ pub(super) fn build_one(
 /// Returns [`BuildError::Checks`] if the reference or a part of its tests does not compile.
 pub fn list(context: &Context) -> Result<Listing, PrepareError> {
     let package = &context.package;
-    let (suite, workdir) = (&package.suite, context.build_dir()?);
+    let suite = &package.suite;
+    let workdir = context.build_dir()?;
     let builder = context.builder(&workdir);
     let sources = reference::sources(&context.env.course, package);
     let (admitted, crates) = reference::crates(&builder, &package.exercise, sources)?;
-    let invalid = |problem| reference::invalid(&package.exercise, problem);
+
     let code = &admitted.sources().files;
     let may_have_unit_tests = code.values().any(|text| text.contains("test"));
     let mut programs = Vec::new();
     for target in suite.targets.iter().filter(|target| target.has_tests) {
-        let mut listed = Listed {
-            kind: target.kind,
-            target: target.name.clone(),
-            ..Listed::default()
-        };
-        let is_unit = target.kind != TargetKind::Test;
-        if is_unit && !may_have_unit_tests {
+        let is_integration_test = target.kind == TargetKind::Test;
+        if !is_integration_test && !may_have_unit_tests {
             continue;
-        } else if is_unit {
-            listed.unit_tests = builder
-                .extract_unit_tests(&admitted, target)
-                .map_err(invalid)?;
         }
-        let program =
-            build_one(&builder, &admitted, &crates, &listed).map_err(|error| match error {
-                BuildError::Refused(findings) => {
-                    reference::rejection(&package.exercise, &RunResults::Refused { findings })
-                }
-                error => error,
-            })?;
-        if is_unit {
-            units::check_complete(&listed.unit_tests, &program.listed)
-                .map_err(|error| invalid(error.to_string()))?;
-        }
-        // A test whose body does not compile is still listed, and can be voided. Anything else
-        // that was disabled may have been the source of further tests.
-        if let Some(Disabled {
-            file, name, loss, ..
-        }) = program.lost.parts.iter().find(|part| !part.is_listed)
-        {
-            let part = if name.is_empty() {
-                "a macro call".to_owned()
-            } else {
-                format!("`{name}`")
-            };
-            let problem = format!("{part} in `{file}` does not compile: {loss}");
-            return Err(
-                invalid(units::clean(&problem, &harness::alias(admitted.sources()))).into(),
-            );
-        }
-        listed.ignored = builder.list_tests(&program.path, &["--ignored"])?;
-        listed.ignored.dedup();
-        listed.tests = program.listed.into_iter().collect();
+
+        let listed = list_target(&builder, &admitted, &crates, target)?;
         // Test code without tests still has to compile.
-        let has_code = !is_unit || !listed.unit_tests.items.is_empty();
-        programs.extend((has_code || !listed.tests.is_empty()).then_some(listed));
+        let has_test_code = is_integration_test || !listed.unit_tests.items.is_empty();
+        if has_test_code || !listed.tests.is_empty() {
+            programs.push(listed);
+        }
     }
-    if let Some(library) = suite.library().filter(|library| library.has_doctests) {
-        programs.extend(
-            builder
-                .list_doctests(&admitted, &crates, library)?
-                .map_err(invalid)?,
-        );
+
+    if let Some(library) = suite.library()
+        && library.has_doctests
+    {
+        programs.extend(builder.list_doctests(&admitted, &crates, library)?);
     }
+
     Ok(Listing {
         digest: suite.listing.digest.clone(),
         tested_macros: Macros::of(code.values()).redefined(),
         programs,
     })
+}
+
+/// Builds the tests of one `target` with the reference `solution`, and asks the program for them.
+fn list_target(
+    builder: &Builder<'_>,
+    solution: &Admitted,
+    crates: &Crates,
+    target: &Target,
+) -> Result<Listed, BuildError> {
+    let exercise = solution.exercise();
+    let has_unit_tests = target.kind != TargetKind::Test;
+    let mut listed = Listed {
+        kind: target.kind,
+        target: target.name.clone(),
+        ..Listed::default()
+    };
+    if has_unit_tests {
+        listed.unit_tests = builder.extract_unit_tests(solution, target)?;
+    }
+
+    let program = match build_one(builder, solution, crates, &listed) {
+        Ok(program) => program,
+        Err(BuildError::Refused(findings)) => {
+            return Err(reference::rejection(
+                exercise,
+                &RunResults::Refused { findings },
+            ));
+        }
+        Err(error) => return Err(error),
+    };
+    if has_unit_tests {
+        units::check_complete(&listed.unit_tests, &program.listed)
+            .map_err(|problem| reference::invalid(exercise, problem))?;
+    }
+    check_no_test_is_lost(solution, &program)?;
+
+    listed.ignored = builder.list_tests(&program.path, &["--ignored"])?;
+    listed.ignored.dedup();
+    listed.tests = program.listed.into_iter().collect();
+    Ok(listed)
+}
+
+/// Fails if a part of the reference's `program` was disabled that may have been the source of
+/// further tests. A test whose body does not compile is still listed, and can be voided.
+fn check_no_test_is_lost(solution: &Admitted, program: &TestProgram) -> Result<(), BuildError> {
+    let Some(disabled) = program.lost.parts.iter().find(|part| !part.is_listed) else {
+        return Ok(());
+    };
+
+    let part = if disabled.name.is_empty() {
+        "a macro call".to_owned()
+    } else {
+        format!("`{}`", disabled.name)
+    };
+    let problem = format!(
+        "{part} in `{}` does not compile: {}",
+        disabled.file, disabled.loss
+    );
+    let cleaned = units::clean(&problem, &harness::alias(solution.sources()));
+    Err(reference::invalid(solution.exercise(), cleaned))
 }

@@ -1,8 +1,7 @@
 //! Runs `cargo test` on a reference, as its author would: outside the sandbox.
 
+use std::path::PathBuf;
 use std::process::Output;
-
-use toml::{Table, Value};
 
 use super::{Kit, KitError, PROFILE, cargo, file_error, workspace};
 use moulinette_course::Course;
@@ -33,9 +32,10 @@ impl Kit {
         package: &Package,
         toolchain: &Toolchain,
     ) -> Result<CargoTests, KitError> {
-        let (exercise, suite) = (&package.exercise, &package.suite);
+        let exercise = &package.exercise;
         let lock = self.directory.join("lock");
         let _lock = cache::lock(&lock).map_err(file_error("lock", &lock))?;
+
         let root = tempfile::tempdir_in(&self.directory)?;
         // Without a judge, the kit is not instrumented, so its crates can be reused.
         let profile = if course.has_judge(&exercise.id) {
@@ -45,100 +45,111 @@ impl Kit {
         };
         workspace::write_reference(root.path(), course, package, profile)?;
 
-        let is_graded = |kind| exercise.tests.kinds.contains(&kind);
-        let mut selections = Vec::new();
-        if is_graded(TestKind::Unit) && is_graded(TestKind::Integration) {
-            selections.push(vec!["--tests".to_owned()]);
-        } else {
-            let targets = suite.targets.iter().filter(|target| target.has_tests);
-            let flags = targets.map(|target| match target.kind {
-                TargetKind::Bin => format!("--bin={}", target.name),
-                TargetKind::Test => format!("--test={}", target.name),
-                TargetKind::Lib | TargetKind::Doc => "--lib".to_owned(),
-            });
-            selections.extend(Some(Vec::from_iter(flags)).filter(|flags| !flags.is_empty()));
+        let cargo = CargoTest {
+            directory: root.path().join(format!("reference/{}", exercise.id)),
+            target: self.directory.join("target"),
+            profile,
+            toolchain,
+        };
+        let mut results = CargoTests::default();
+
+        let selection = select_tests(package);
+        if !selection.is_empty() {
+            results.tests = cargo.list_and_run(&selection, exercise.tests.ignored, &mut results)?;
         }
-        if suite.targets.iter().any(|target| target.has_doctests) {
-            selections.push(vec!["--doc".to_owned()]);
+        if package
+            .suite
+            .targets
+            .iter()
+            .any(|target| target.has_doctests)
+        {
+            results.doctests = cargo.list_and_run(&["--doc".to_owned()], false, &mut results)?;
         }
-        let mut found = CargoTests::default();
-        for selection in selections {
-            let is_doc = selection == ["--doc"];
-            let run = |arguments: &[&str]| {
-                let mut command = cargo::command(
-                    &root.path().join(format!("reference/{}", exercise.id)),
-                    toolchain,
-                );
-                command.args([
-                    "test",
-                    "--no-fail-fast",
-                    "--profile",
-                    profile,
-                    "--target",
-                    toolchain.host(),
-                ]);
-                command
-                    .arg("--target-dir")
-                    .arg(self.directory.join("target"));
-                command.env(
-                    "RUSTDOC",
-                    toolchain.trusted_rustc().with_file_name("rustdoc"),
-                );
-                command
-                    .args(&selection)
-                    .arg("--")
-                    .args(arguments)
-                    .output()
-                    .map_err(KitError::NoCargo)
-            };
-            let listed = run(&["--list"])?;
-            let names = lines(&listed, |line| line.strip_suffix(": test"));
-            let mut last = listed;
-            if !names.is_empty() {
-                let ignored = exercise.tests.ignored && !is_doc;
-                last = run(&["--test-threads=1", "--include-ignored"][..1 + usize::from(ignored)])?;
-                found.failed.extend(lines(&last, |line| {
-                    line.strip_prefix("test ")?.strip_suffix(" ... FAILED")
-                }));
-            }
-            if is_doc {
-                &mut found.doctests
-            } else {
-                &mut found.tests
-            }
-            .extend(names);
-            if !last.status.success() {
-                found.error = Some(cargo::end_of_log(&last.stderr));
-            }
-        }
-        Ok(found)
+        Ok(results)
     }
 }
 
-fn lines(output: &Output, select: impl Fn(&str) -> Option<&str>) -> Vec<String> {
-    let printed = String::from_utf8_lossy(&output.stdout);
-    printed
+/// Returns cargo's flags that select the graded unit and integration tests. There may be none.
+fn select_tests(package: &Package) -> Vec<String> {
+    let kinds = &package.exercise.tests.kinds;
+    if kinds.contains(&TestKind::Unit) && kinds.contains(&TestKind::Integration) {
+        return vec!["--tests".to_owned()];
+    }
+
+    let targets = package
+        .suite
+        .targets
+        .iter()
+        .filter(|target| target.has_tests);
+    let flags = targets.map(|target| match target.kind {
+        TargetKind::Bin => format!("--bin={}", target.name),
+        TargetKind::Test => format!("--test={}", target.name),
+        TargetKind::Lib | TargetKind::Doc => "--lib".to_owned(),
+    });
+    flags.collect()
+}
+
+/// The settings of `cargo test` for one reference.
+struct CargoTest<'a> {
+    /// The reference's folder in its temporary workspace.
+    directory: PathBuf,
+    /// Cargo's target directory.
+    target: PathBuf,
+    profile: &'a str,
+    toolchain: &'a Toolchain,
+}
+
+impl CargoTest<'_> {
+    /// Returns the tests that cargo's flags `selection` select. If there are any, runs them and
+    /// adds their failures to `results`.
+    fn list_and_run(
+        &self,
+        selection: &[String],
+        include_ignored: bool,
+        results: &mut CargoTests,
+    ) -> Result<Vec<String>, KitError> {
+        let mut output = self.run(selection, &["--list"])?;
+        let names = names_between(&output, "", ": test");
+
+        if !names.is_empty() {
+            let mut arguments = vec!["--test-threads=1"];
+            if include_ignored {
+                arguments.push("--include-ignored");
+            }
+            output = self.run(selection, &arguments)?;
+            results
+                .failed
+                .extend(names_between(&output, "test ", " ... FAILED"));
+        }
+
+        if !output.status.success() {
+            results.error = Some(cargo::end_of_log(&output.stderr));
+        }
+        Ok(names)
+    }
+
+    /// Runs `cargo test` with the flags `selection`, and passes `arguments` to the test programs.
+    fn run(&self, selection: &[String], arguments: &[&str]) -> Result<Output, KitError> {
+        let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
+        cargo::command(&self.directory, self.toolchain)
+            .args(["test", "--no-fail-fast", "--profile", self.profile])
+            .args(["--target", self.toolchain.host()])
+            .arg("--target-dir")
+            .arg(&self.target)
+            .env("RUSTDOC", rustdoc)
+            .args(selection)
+            .arg("--")
+            .args(arguments)
+            .output()
+            .map_err(KitError::NoCargo)
+    }
+}
+
+/// Returns the middle of each printed line that starts with `prefix` and ends with `suffix`.
+fn names_between(output: &Output, prefix: &str, suffix: &str) -> Vec<String> {
+    String::from_utf8_lossy(&output.stdout)
         .lines()
-        .filter_map(select)
+        .filter_map(|line| line.strip_prefix(prefix)?.strip_suffix(suffix))
         .map(str::to_owned)
         .collect()
-}
-
-/// Returns the settings of the reference's manifest that change its behaviour, for a package
-/// override in a profile. The reference itself is not worth optimising.
-pub(super) fn profile_override(manifest: &Table) -> Table {
-    let mut settings = toml::toml! { opt-level = 0 };
-    for profile in ["dev", "test"]
-        .iter()
-        .filter_map(|name| manifest.get("profile")?.get(name))
-    {
-        for key in ["overflow-checks", "debug-assertions"] {
-            settings.extend(
-                profile
-                    .get(key)
-                    .map(|value: &Value| (key.to_owned(), value.clone())),
-            );
-        }
-    }
-    settings
 }

@@ -9,27 +9,28 @@ use moulinette_submission::sources::words;
 /// Returns the crates that a submission may use: the reference's dependencies with its features,
 /// the `crates` of the exercise, and the starter's dependencies. The first entry for a name wins.
 pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Table {
-    let [reference, starter] = folders(exercise);
+    let reference = reference_folder(exercise);
+    let reference_manifest = read(course, &reference);
     let mut tables = Table::new();
-    let manifest = read(course, &reference);
-    tables.extend(
-        manifest
-            .get_key_value("features")
-            .map(|(key, value)| (key.clone(), value.clone())),
-    );
+    if let Some(features) = reference_manifest.get("features") {
+        tables.insert("features".to_owned(), features.clone());
+    }
     add(
         &mut tables,
-        &manifest,
+        &reference_manifest,
         &reference,
         "dependencies",
         &|_, _| true,
     );
-    let inherited = exercise
-        .crates
-        .iter()
-        .map(|name| (name.clone(), toml::toml! { workspace = true }.into()));
-    let listed = Table::from_iter([("dependencies".to_owned(), Value::Table(inherited.collect()))]);
-    add(&mut tables, &listed, "", "dependencies", &|_, _| true);
+
+    for name in &exercise.crates {
+        let inherited = toml::toml! { workspace = true };
+        table_at(&mut tables, &["dependencies"])
+            .entry(name)
+            .or_insert(inherited.into());
+    }
+
+    let starter = starter_folder(exercise);
     let is_required =
         |_: &str, entry: &Value| entry.get("optional").and_then(Value::as_bool) != Some(true);
     add(
@@ -45,30 +46,29 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Table {
 /// Returns the dev-dependencies of the reference and the starter that a test may name. Those of
 /// benchmarks and examples can take minutes to build.
 pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Table {
-    let [reference, starter] = folders(exercise);
-    let spec = course.text(&format!("exercises/{}/spec.rs", exercise.id));
-    let mut sources = course.texts(&reference);
-    sources.retain(|path, _| {
-        path.ends_with(".rs") && !path.starts_with("benches/") && !path.starts_with("examples/")
-    });
+    let reference = reference_folder(exercise);
+    let mut tests = Vec::new();
+    let mut benches_and_examples = Vec::new();
+    for (path, text) in course.texts(&reference) {
+        if path.starts_with("benches/") || path.starts_with("examples/") {
+            benches_and_examples.push(text);
+        } else if path.ends_with(".rs") {
+            tests.push(text);
+        }
+    }
+    if let Some(spec) = course.text(&format!("exercises/{}/spec.rs", exercise.id)) {
+        tests.push(spec.into_owned());
+    }
+
     // The library of a package may have another name, so only benchmarks and examples rule one out.
-    let mentions = |text: &str, name: &str| words(text).any(|word| word == name.replace('-', "_"));
-    let others =
-        ["benches", "examples"].map(|folder| course.texts(&format!("{reference}/{folder}")));
-    let is_needed = |name: &str, _: &Value| {
-        let mut tests = sources.values().map(String::as_str).chain(spec.as_deref());
-        tests.any(|text| mentions(text, name))
-            || !others
-                .iter()
-                .flat_map(|it| it.values())
-                .any(|text| mentions(text, name))
-    };
+    let is_needed =
+        |name: &str, _: &Value| mention(&tests, name) || !mention(&benches_and_examples, name);
     let mut tables = Table::new();
-    for folder in [&reference, &starter] {
+    for folder in [reference, starter_folder(exercise)] {
         add(
             &mut tables,
-            &read(course, folder),
-            folder,
+            &read(course, &folder),
+            &folder,
             "dev-dependencies",
             &is_needed,
         );
@@ -76,50 +76,61 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Table {
     tables
 }
 
+/// Returns whether one of the `sources` has the name of `package` as an identifier.
+fn mention(sources: &[String], package: &str) -> bool {
+    let identifier = package.replace('-', "_");
+    sources
+        .iter()
+        .any(|text| words(text).any(|word| word == identifier))
+}
+
 /// Gives the reference's `manifest` the dependencies that grading compiles it and its tests with.
 pub(super) fn complete(manifest: &mut Table, course: &Course, exercise: &Exercise) {
     // Crates that only benchmarks use are not worth building.
     manifest.remove("dev-dependencies");
+
     for (key, tables) in [
         ("dependencies", allowed(course, exercise)),
         ("dev-dependencies", for_tests(course, exercise)),
     ] {
-        for (name, entry) in tables
-            .get("dependencies")
-            .and_then(Value::as_table)
-            .into_iter()
-            .flatten()
-        {
+        for (name, entry) in entries(tables.get("dependencies")) {
+            // The reference is two folders below the course, not one.
             table_at(manifest, &[key]).insert(name.clone(), moved(entry, ".."));
         }
     }
 }
 
-/// Returns the `[patch]` table of the course and of the package in `folder`, for the course's root.
-pub(super) fn patches(course: &Course, folder: &str) -> Option<(String, Value)> {
+/// Returns the `[patch]` entries of the course and of the package in `package_folder`, with paths
+/// relative to the course's root.
+pub(super) fn patches(course: &Course, package_folder: &str) -> Table {
     let mut all = Table::new();
-    for folder in ["", folder] {
+    for folder in ["", package_folder] {
         let manifest = read(course, folder);
-        for (source, entries) in manifest
-            .get("patch")
-            .and_then(Value::as_table)
-            .into_iter()
-            .flatten()
-        {
-            let entries = entries.as_table().into_iter().flatten();
-            table_at(&mut all, &[source])
-                .extend(entries.map(|(name, entry)| (name.clone(), moved(entry, folder))));
+        for (registry, crates) in entries(manifest.get("patch")) {
+            let patched = table_at(&mut all, &[registry]);
+            for (name, entry) in entries(Some(crates)) {
+                patched.insert(name.clone(), moved(entry, folder));
+            }
         }
     }
-    (!all.is_empty()).then(|| ("patch".to_owned(), all.into()))
+    all
 }
 
-fn folders(exercise: &Exercise) -> [String; 2] {
-    ["reference", "templates"].map(|part| format!("{part}/{}", exercise.id))
+fn reference_folder(exercise: &Exercise) -> String {
+    format!("reference/{}", exercise.id)
 }
 
-/// Treats an invalid manifest as empty: the catalog or `verify` reports it.
-fn read(course: &Course, folder: &str) -> Table {
+fn starter_folder(exercise: &Exercise) -> String {
+    format!("templates/{}", exercise.id)
+}
+
+/// Returns the keys and values of `table`. A value that is missing or no table has none.
+fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
+    table.and_then(Value::as_table).into_iter().flatten()
+}
+
+/// Parses the manifest in `folder`. Treats an invalid one as empty: the catalog or `verify` reports it.
+pub(super) fn read(course: &Course, folder: &str) -> Table {
     let bytes = course.bytes(&path_crates::join(folder, "Cargo.toml"));
     toml::from_slice(bytes.unwrap_or_default()).unwrap_or_default()
 }
@@ -133,19 +144,20 @@ fn add(
     key: &str,
     keep: &dyn Fn(&str, &Value) -> bool,
 ) {
-    let platforms = manifest
-        .get("target")
-        .and_then(Value::as_table)
-        .into_iter()
-        .flatten();
-    let platforms =
-        platforms.map(|(name, table)| (vec!["target", name, "dependencies"], table.get(key)));
-    for (keys, entries) in platforms.chain([(vec!["dependencies"], manifest.get(key))]) {
-        for (name, entry) in entries.and_then(Value::as_table).into_iter().flatten() {
+    // Each section pairs the keys of a table in `tables` with the entries that go there.
+    let mut sections = Vec::new();
+    for (platform, table) in entries(manifest.get("target")) {
+        sections.push((vec!["target", platform, "dependencies"], table.get(key)));
+    }
+    sections.push((vec!["dependencies"], manifest.get(key)));
+
+    for (destination, section) in sections {
+        for (name, entry) in entries(section) {
             if keep(name, entry) {
-                table_at(tables, &keys)
+                let relocated = moved(entry, &format!("../{folder}"));
+                table_at(tables, &destination)
                     .entry(name)
-                    .or_insert_with(|| moved(entry, &format!("../{folder}")));
+                    .or_insert(relocated);
             }
         }
     }
@@ -162,10 +174,12 @@ fn moved(entry: &Value, folder: &str) -> Value {
 
 /// Returns the nested table under `keys`, and creates it if needed.
 pub(super) fn table_at<'t>(root: &'t mut Table, keys: &[&str]) -> &'t mut Table {
-    keys.iter().fold(root, |table, key| {
+    let mut table = root;
+    for key in keys {
         let value = table.entry(*key).or_insert_with(|| Table::new().into());
-        value
+        table = value
             .as_table_mut()
-            .expect("only tables are stored under these keys")
-    })
+            .expect("only tables are stored under these keys");
+    }
+    table
 }

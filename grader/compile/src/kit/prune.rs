@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use fs_err as fs;
 
-use super::Kit;
+use super::{Kit, PROFILE};
 use moulinette_model::ids::ExerciseId;
 
 impl Kit {
@@ -14,47 +14,70 @@ impl Kit {
     pub fn unused(&self, exercise_keys: &[String]) -> Vec<PathBuf> {
         let mut unused = self.directories();
         unused.retain(|path| *path != self.directory);
-        let runtime = format!("runtime-{}", self.key);
-        let is_current = |name: &str| {
-            name.contains(&self.key) && exercise_keys.iter().any(|key| name.contains(key))
-        };
-        for (name, path) in
-            entries(&self.directory).chain(entries(&self.directory.join("baselines")))
-        {
-            let is_versioned = name.starts_with("runtime-") || name.matches('-').count() >= 2;
-            if is_versioned && name != runtime && !is_current(&name) {
-                unused.push(path);
-            }
-        }
-        let exercises = entries(&self.directory).filter_map(|(name, _)| exercise_of(&name));
-        let crates: BTreeSet<String> = exercises
-            .flat_map(|id| {
-                ["", "_protocol", "_judge", "_allowed", "_dev"]
-                    .map(|suffix| id.crate_name() + suffix)
-            })
-            .collect();
-        let is_of_exercise = |name: &str| {
-            let stem = name.split('.').next().unwrap_or_default();
-            let without_hash = stem.rsplit_once('-').map_or(stem, |(name, _)| name);
-            crates.contains(&stem.replace('-', "_")) || crates.contains(without_hash)
-        };
-        let outputs = entries(&self.directory.join("target"))
-            .map(|(_, platform)| platform.join(super::PROFILE));
-        for (name, path) in
-            outputs.flat_map(|output| entries(&output).chain(entries(&output.join("deps"))))
-        {
-            let name = name.strip_prefix("lib").unwrap_or(&name);
-            // Cargo's list of sources shows which version of a runtime an artifact was built from.
-            let is_old_runtime = (name.starts_with("judge-") || name.starts_with("runner-"))
-                && fs::read_to_string(path.with_file_name(name).with_extension("d"))
-                    .is_ok_and(|sources| !sources.contains(&runtime));
-            // Exercise artifacts have been copied out of the target, and cargo never reuses them.
-            if is_old_runtime || is_of_exercise(name) {
-                unused.push(path);
-            }
-        }
+        unused.extend(self.other_versions(exercise_keys));
+        unused.extend(self.unused_artifacts());
         unused.sort();
         unused
+    }
+
+    /// Returns the workspaces, libraries and programs whose names have other keys than the current.
+    fn other_versions(&self, exercise_keys: &[String]) -> Vec<PathBuf> {
+        let runtime = self.runtime_name();
+        let baselines = self.directory.join("baselines");
+
+        let mut others = Vec::new();
+        for (name, path) in entries(&self.directory).chain(entries(&baselines)) {
+            // The files of an exercise are named `<exercise>-<key>-<kit key>`.
+            let is_versioned = name.starts_with("runtime-") || name.matches('-').count() >= 2;
+            let has_current_keys =
+                name.contains(&self.key) && exercise_keys.iter().any(|key| name.contains(key));
+            if is_versioned && name != runtime && !has_current_keys {
+                others.push(path);
+            }
+        }
+        others
+    }
+
+    /// Returns the files in cargo's target that belong to an exercise or to an old runtime.
+    fn unused_artifacts(&self) -> Vec<PathBuf> {
+        let exercise_crates = self.exercise_crates();
+
+        let mut unused = Vec::new();
+        for (_, platform) in entries(&self.directory.join("target")) {
+            let output = platform.join(PROFILE);
+            for (file_name, path) in entries(&output).chain(entries(&output.join("deps"))) {
+                let name = file_name.strip_prefix("lib").unwrap_or(&file_name);
+                // Exercise artifacts have been copied out of the target, and cargo never reuses them.
+                if self.is_of_old_runtime(name, &path) || is_of_crate(name, &exercise_crates) {
+                    unused.push(path);
+                }
+            }
+        }
+        unused
+    }
+
+    /// Returns the names of the crates of every exercise that has files in the kit.
+    fn exercise_crates(&self) -> BTreeSet<String> {
+        let mut crates = BTreeSet::new();
+        for (name, _) in entries(&self.directory) {
+            if let Some(id) = exercise_of(&name) {
+                for suffix in ["", "_protocol", "_judge", "_allowed", "_dev"] {
+                    crates.insert(id.crate_name() + suffix);
+                }
+            }
+        }
+        crates
+    }
+
+    /// Returns whether the artifact at `path` was built from another version of the judge or runner
+    /// crate. `name` is its file name without `lib`.
+    fn is_of_old_runtime(&self, name: &str, path: &Path) -> bool {
+        if !name.starts_with("judge-") && !name.starts_with("runner-") {
+            return false;
+        }
+        // Cargo's list of sources shows which version of a runtime an artifact was built from.
+        let dep_info = path.with_file_name(name).with_extension("d");
+        fs::read_to_string(dep_info).is_ok_and(|sources| !sources.contains(&self.runtime_name()))
     }
 
     /// Returns the kit directories of all toolchains and handouts in the cache, sorted.
@@ -67,6 +90,14 @@ impl Kit {
         directories.sort();
         directories
     }
+}
+
+/// Returns whether an artifact such as `ex00-judge` or `ex00_protocol-1a2b.rlib` is that of one of
+/// the `crates`.
+fn is_of_crate(artifact: &str, crates: &BTreeSet<String>) -> bool {
+    let stem = artifact.split('.').next().unwrap_or_default();
+    let without_hash = stem.rsplit_once('-').map_or(stem, |(name, _)| name);
+    crates.contains(&stem.replace('-', "_")) || crates.contains(without_hash)
 }
 
 /// Returns the exercise of a file named `<exercise>-<key>-<kit key>`.
@@ -123,6 +154,7 @@ mod tests {
             }
         }
         write(&cache.path().join("other/lock"), "").unwrap();
+
         let mut expected = old.map(|name| kit.directory.join(name)).to_vec();
         expected.push(cache.path().join("other"));
         assert_eq!(kit.unused(&["E2".to_owned()]), expected);

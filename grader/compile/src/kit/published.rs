@@ -24,10 +24,9 @@ pub(super) fn read(
     root: &Path,
 ) -> Result<ExerciseKit, Damaged> {
     let index = index(exercise);
-    let kit = serde_json::from_slice::<ExerciseKit>(&handout.read(&index)?);
-    Ok(kit
-        .map_err(|_| Damaged(handout.root.join(index)))?
-        .map_paths(|path| root.join(path)))
+    let kit: ExerciseKit = serde_json::from_slice(&handout.read(&index)?)
+        .map_err(|_| Damaged(handout.root.join(&index)))?;
+    Ok(kit.map_paths(|path| root.join(path)))
 }
 
 /// Checks the exercise's files, and copies them to `mirror` if jobs cannot use them in place.
@@ -40,6 +39,7 @@ pub(super) fn prepare(
     if let Some(file) = kit.damaged().pop() {
         return Err(Damaged(file).into());
     }
+
     // Under root, jobs run as other users, who cannot enter root's home directory.
     let is_unreachable = sandbox::is_root() && cache::closed_to_others(&kit.dependencies).is_some();
     // Zip files and CI artifacts often drop file modes.
@@ -47,22 +47,31 @@ pub(super) fn prepare(
     if !is_unreachable && !lost_modes {
         return Ok(kit);
     }
+    copy_to_mirror(handout, exercise, mirror)
+}
+
+/// Copies the exercise's files that are missing or damaged in `mirror`, and returns that kit.
+fn copy_to_mirror(
+    handout: &Handout,
+    exercise: &ExerciseId,
+    mirror: &Path,
+) -> Result<ExerciseKit, KitError> {
     let kit = read(handout, exercise, mirror)?;
     if kit.damaged().is_empty() {
         return Ok(kit);
     }
+
     permissions::create_dir_all(mirror)?;
     let _lock = cache::lock(&mirror.join("lock")).map_err(file_error("lock", mirror))?;
     for copy in kit.damaged() {
+        let original = handout
+            .root
+            .join(copy.strip_prefix(mirror).unwrap_or(&copy));
         permissions::create_dir_all(copy.parent().unwrap_or(mirror))?;
+
         // Another exercise's compiler may be scanning the shared library directory.
         let staged = mirror.join("staged");
-        fs::copy(
-            handout
-                .root
-                .join(copy.strip_prefix(mirror).unwrap_or(&copy)),
-            &staged,
-        )?;
+        fs::copy(original, &staged)?;
         fs::set_permissions(&staged, Permissions::from_mode(0o755))?;
         fs::rename(&staged, &copy)?;
     }

@@ -1,7 +1,6 @@
 //! Removes damaged files from a kit. Cargo only compares modification times, so it would not
 //! rebuild them otherwise.
 
-use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
@@ -13,53 +12,62 @@ use super::KitError;
 /// Cargo's target directory.
 const TARGET: &str = "target";
 
-/// The directories of programs that are linked against cargo's output.
-const DEPENDENTS: [&str; 1] = ["baselines"];
+/// The directory of the programs that are linked against cargo's output.
+const BASELINES: &str = "baselines";
 
 /// Removes damaged files and their hard links in cargo's target, so that cargo rebuilds them and
 /// their dependents.
 pub(super) fn remove(damaged: &[PathBuf], kit: &Path) -> Result<(), KitError> {
-    let identity = |metadata: Metadata| (metadata.dev(), metadata.ino());
-    let inodes: Vec<_> = damaged
-        .iter()
-        .filter_map(|path| fs::metadata(path).ok())
-        .map(identity)
-        .collect();
-    let names = WalkDir::new(kit.join(TARGET))
-        .into_iter()
-        .flatten()
-        .filter(|entry| {
-            let metadata = entry.metadata().ok().filter(Metadata::is_file);
-            metadata.is_some_and(|metadata| inodes.contains(&identity(metadata)))
-        });
-    let names: Vec<PathBuf> = names.map(walkdir::DirEntry::into_path).collect();
-    for path in names.iter().chain(damaged).filter(|path| path.exists()) {
-        fs::remove_file(path)?;
+    let links = hard_links(damaged, &kit.join(TARGET));
+    for path in links.iter().chain(damaged) {
+        if path.exists() {
+            fs::remove_file(path)?;
+        }
     }
-    if names.is_empty() {
-        return Ok(());
+
+    if !links.is_empty() {
+        // Other exercises may have been built with them since.
+        discard(kit, BASELINES)?;
     }
-    // Other exercises may have been built with them since.
-    discard(kit, &DEPENDENTS)
+    Ok(())
+}
+
+/// Returns the files below `folder` that share their inode with one of the `files`.
+fn hard_links(files: &[PathBuf], folder: &Path) -> Vec<PathBuf> {
+    let mut inodes = Vec::new();
+    for path in files {
+        if let Ok(metadata) = fs::metadata(path) {
+            inodes.push((metadata.dev(), metadata.ino()));
+        }
+    }
+
+    let mut links = Vec::new();
+    for entry in WalkDir::new(folder).into_iter().flatten() {
+        if let Ok(metadata) = entry.metadata()
+            && metadata.is_file()
+            && inodes.contains(&(metadata.dev(), metadata.ino()))
+        {
+            links.push(entry.into_path());
+        }
+    }
+    links
 }
 
 /// Removes everything that is compiled.
 pub(super) fn remove_all(kit: &Path) -> Result<(), KitError> {
-    discard(kit, &[TARGET])?;
-    discard(kit, &DEPENDENTS)
+    discard(kit, TARGET)?;
+    discard(kit, BASELINES)
 }
 
-/// Removes `folders` and every completion stamp, so that cargo checks each exercise again.
-fn discard(kit: &Path, folders: &[&str]) -> Result<(), KitError> {
-    let entries = fs::read_dir(kit)?;
-    for entry in entries.flatten().map(|entry| entry.path()) {
-        if folders.iter().any(|folder| entry.ends_with(folder)) {
-            fs::remove_dir_all(&entry)?;
-        } else if entry
-            .extension()
-            .is_some_and(|extension| extension == "json")
-        {
-            fs::remove_file(&entry)?;
+/// Removes `folder` and every completion stamp, so that cargo checks each exercise again.
+fn discard(kit: &Path, folder: &str) -> Result<(), KitError> {
+    for entry in fs::read_dir(kit)?.flatten() {
+        let path = entry.path();
+        let is_stamp = path.extension() == Some("json".as_ref());
+        if path.ends_with(folder) {
+            fs::remove_dir_all(&path)?;
+        } else if is_stamp {
+            fs::remove_file(&path)?;
         }
     }
     Ok(())
@@ -71,22 +79,21 @@ mod tests {
 
     /// The files below a folder, in order.
     fn files(folder: &Path) -> Vec<String> {
-        let files = WalkDir::new(folder)
+        let mut files = Vec::new();
+        for entry in WalkDir::new(folder)
             .sort_by_file_name()
             .into_iter()
-            .flatten();
-        let files = files.filter(|entry| entry.file_type().is_file());
-        let below = |entry: walkdir::DirEntry| {
-            Some(
-                entry
+            .flatten()
+        {
+            if entry.file_type().is_file() {
+                let relative = entry
                     .path()
                     .strip_prefix(folder)
-                    .ok()?
-                    .display()
-                    .to_string(),
-            )
-        };
-        files.filter_map(below).collect()
+                    .expect("it is below the folder");
+                files.push(relative.display().to_string());
+            }
+        }
+        files
     }
 
     fn kit(names: &[&str]) -> tempfile::TempDir {
@@ -112,6 +119,7 @@ mod tests {
         fs::create_dir(path("ex00.lib")).expect("it can be made");
         fs::hard_link(path("target/deps/liba.rlib"), path("ex00.lib/liba.rlib"))
             .expect("it can be linked");
+
         remove(&[path("ex00.judge/judge")], kit.path()).expect("it can be removed");
         let left = [
             "ex00.lib/liba.rlib",
@@ -120,6 +128,7 @@ mod tests {
             "target/deps/libb.rlib",
         ];
         assert_eq!(files(kit.path()), left, "a copy has no link in the target");
+
         let damaged = [path("ex00.lib/liba.rlib"), path("ex00.lib/gone.rlib")];
         remove(&damaged, kit.path()).expect("all can be removed");
         assert_eq!(

@@ -47,51 +47,82 @@ struct Allowed {
 pub(super) fn describe(course: &Course) -> String {
     let Manifest { mut workspace } = parse(course, "Cargo.toml");
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
-    let mut pending = vec![
+    let roots = root_crates(course, &locked);
+    let used = reachable(&roots, &locked);
+
+    // Entries of `[workspace.dependencies]` only affect the direct dependencies of members.
+    let mut direct: BTreeSet<&str> = roots.iter().map(String::as_str).collect();
+    let mut third_party = BTreeSet::new();
+    for package in used {
+        if package.source.is_some() {
+            third_party.insert((&package.name, &package.version, &package.source));
+        } else {
+            direct.extend(
+                package
+                    .dependencies
+                    .iter()
+                    .map(|dependency| split(dependency).0),
+            );
+        }
+    }
+    workspace
+        .dependencies
+        .retain(|name, _| direct.contains(name));
+
+    let Workspace {
+        package,
+        lints,
+        dependencies,
+    } = workspace;
+    format!("{package}{lints}{dependencies}{third_party:?}")
+}
+
+/// Returns the names of the crates that a kit may build directly: the two runtimes, each exercise's
+/// checks with its reference, and the crates that exercises allow.
+fn root_crates(course: &Course, locked: &[Locked]) -> Vec<String> {
+    let mut roots = vec![
         "moulinette-runner".to_owned(),
         "moulinette-judge".to_owned(),
     ];
     for member in locked.iter().filter(|package| package.source.is_none()) {
         if let Some(reference) = member.name.strip_suffix("-checks") {
-            pending.extend([member.name.clone(), reference.to_owned()]);
+            roots.extend([member.name.clone(), reference.to_owned()]);
         }
     }
+
     for id in course.entries("exercises") {
-        pending.extend(parse::<Allowed>(course, &format!("exercises/{id}/exercise.toml")).crates);
+        let allowed: Allowed = parse(course, &format!("exercises/{id}/exercise.toml"));
+        roots.extend(allowed.crates);
     }
-    // Entries of `[workspace.dependencies]` only affect direct dependencies.
-    let mut direct: BTreeSet<String> = pending.iter().cloned().collect();
-    let mut used = BTreeSet::new();
+    roots
+}
+
+/// Returns the locked packages that are among the `roots`, or that those depend on at any depth.
+fn reachable<'a>(roots: &[String], locked: &'a [Locked]) -> Vec<&'a Locked> {
+    let mut pending = roots.to_vec();
+    let mut seen = BTreeSet::new();
+    let mut reached = Vec::new();
     while let Some(dependency) = pending.pop() {
         let (name, version) = split(&dependency);
-        let matches = |package: &&Locked| {
-            package.name == name && version.is_none_or(|it| it == package.version)
-        };
-        for package in locked.iter().filter(matches) {
-            if used.insert((&package.name, &package.version, &package.source)) {
+        for package in locked {
+            let is_meant =
+                package.name == name && version.is_none_or(|wanted| wanted == package.version);
+            if is_meant && seen.insert((&package.name, &package.version, &package.source)) {
                 pending.extend_from_slice(&package.dependencies);
-                if package.source.is_none() {
-                    direct.extend(package.dependencies.iter().map(|it| split(it).0.to_owned()));
-                }
+                reached.push(package);
             }
         }
     }
-    used.retain(|(_, _, source)| source.is_some());
-    workspace
-        .dependencies
-        .retain(|name, _| direct.contains(name));
-    format!(
-        "{}{}{}{used:?}",
-        workspace.package, workspace.lints, workspace.dependencies
-    )
+    reached
 }
 
+/// Splits a lockfile's dependency, such as `syn 2.0.1` or `serde`, into its name and version.
 fn split(dependency: &str) -> (&str, Option<&str>) {
     let mut words = dependency.split(' ');
     (words.next().unwrap_or_default(), words.next())
 }
 
-/// Treats an invalid file as empty: the catalog or cargo reports the error.
+/// Parses a TOML file of the course. Treats an invalid one as empty: the catalog or cargo reports the error.
 fn parse<T: DeserializeOwned + Default>(course: &Course, path: &str) -> T {
     toml::from_str(&course.text(path).unwrap_or_default()).unwrap_or_default()
 }

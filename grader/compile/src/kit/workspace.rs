@@ -5,8 +5,8 @@ use std::path::Path;
 use fs_err as fs;
 use toml::{Table, Value};
 
-use super::cargo_test::profile_override;
-use super::{KitError, PROFILE, dependencies, file_error};
+use super::dependencies::{self, table_at};
+use super::{KitError, ManifestError, PROFILE, file_error};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_host::cache;
@@ -42,7 +42,8 @@ pub(super) fn write_exercise(
     exercise: &Exercise,
 ) -> Result<bool, KitError> {
     let id = &exercise.id;
-    let (checks, reference) = (format!("exercises/{id}"), format!("reference/{id}"));
+    let checks = format!("exercises/{id}");
+    let reference = format!("reference/{id}");
     let mut members = vec!["allowed", "dev"];
     if course.has_judge(id) {
         members.push(&checks);
@@ -50,30 +51,26 @@ pub(super) fn write_exercise(
     if course.has_judge(id) || exercise.generated {
         members.push(&reference);
     }
-    write_root(
-        root,
-        manifest(course, &members, &format!("../{runtime}/"))?,
-        course,
-        exercise,
-        &members,
-    )?;
-    let packages = [
-        ("allowed", dependencies::allowed(course, exercise)),
-        ("dev", dependencies::for_tests(course, exercise)),
-    ];
-    for (folder, tables) in &packages {
-        let name = format!("{id}-{folder}");
-        let mut manifest = toml::toml! { package = { name = name, edition = "2024" } };
-        manifest.extend(tables.clone());
-        write(
-            &root.join(folder).join("Cargo.toml"),
-            manifest.to_string().as_bytes(),
-        )?;
-        write(&root.join(folder).join("src/lib.rs"), b"")?;
-    }
-    Ok(packages
-        .iter()
-        .any(|(_, tables)| tables.keys().any(|key| key != "features")))
+    let root_manifest = manifest(course, &members, &format!("../{runtime}/"))?;
+    write_root(root, root_manifest, course, exercise, &members)?;
+
+    let allowed = dependencies::allowed(course, exercise);
+    let dev = dependencies::for_tests(course, exercise);
+    let has_dependencies = allowed
+        .keys()
+        .chain(dev.keys())
+        .any(|key| key != "features");
+    write_empty_package(&root.join("allowed"), format!("{id}-allowed"), allowed)?;
+    write_empty_package(&root.join("dev"), format!("{id}-dev"), dev)?;
+    Ok(has_dependencies)
+}
+
+/// Writes a library without code, whose manifest has the given `tables`.
+fn write_empty_package(folder: &Path, name: String, tables: Table) -> Result<(), KitError> {
+    let mut manifest = toml::toml! { package = { name = name, edition = "2024" } };
+    manifest.extend(tables);
+    write(&folder.join("Cargo.toml"), manifest.to_string().as_bytes())?;
+    write(&folder.join("src/lib.rs"), b"")
 }
 
 /// Writes a workspace in which cargo can test the reference with `profile`. The package gets the
@@ -88,62 +85,92 @@ pub(super) fn write_reference(
         exercise, suite, ..
     } = package;
     let folder = format!("reference/{}", exercise.id);
-    let mut own: Table = toml::from_slice(
-        course
-            .bytes(&format!("{folder}/Cargo.toml"))
-            .unwrap_or_default(),
-    )
-    .unwrap_or_default();
-    let mut table = manifest(course, &[&folder], "")?;
-    dependencies::table_at(&mut table, &["profile", "test"])
-        .insert("debug".to_owned(), false.into());
-    dependencies::table_at(&mut table, &["profile", "test"])
-        .insert("incremental".to_owned(), false.into());
-    *dependencies::table_at(&mut table, &["profile", profile, "package", &suite.package]) =
-        profile_override(&own);
-    write_root(root, table, course, exercise, &[&folder])?;
+    let mut own_manifest = dependencies::read(course, &folder);
+
+    let mut root_manifest = manifest(course, &[&folder], "")?;
+    let test_profile = table_at(&mut root_manifest, &["profile", "test"]);
+    test_profile.insert("debug".to_owned(), false.into());
+    test_profile.insert("incremental".to_owned(), false.into());
+    let override_keys = ["profile", profile, "package", &suite.package];
+    *table_at(&mut root_manifest, &override_keys) = profile_override(&own_manifest);
+    write_root(root, root_manifest, course, exercise, &[&folder])?;
+
+    // Add the course's tests and data, secret ones included, that the reference lacks.
     for (path, bytes) in suite.files_for(true) {
         let is_own = course.bytes(&format!("{folder}/{path}")).is_some();
         if !is_own {
             overwrite(&root.join(&folder).join(path), bytes)?;
         }
     }
-    own.retain(|key, _| !ROOT_KEYS.contains(&key));
-    dependencies::complete(&mut own, course, exercise);
+
+    own_manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
+    dependencies::complete(&mut own_manifest, course, exercise);
     overwrite(
         &root.join(folder).join("Cargo.toml"),
-        own.to_string().as_bytes(),
+        own_manifest.to_string().as_bytes(),
     )
+}
+
+/// Returns the settings of the reference's manifest that change its behaviour, for a package
+/// override in a profile. The reference itself is not worth optimising.
+fn profile_override(manifest: &Table) -> Table {
+    let mut settings = toml::toml! { opt-level = 0 };
+    let Some(profiles) = manifest.get("profile") else {
+        return settings;
+    };
+
+    // `test` inherits from `dev`, so its settings win.
+    for name in ["dev", "test"] {
+        for key in ["overflow-checks", "debug-assertions"] {
+            if let Some(profile) = profiles.get(name)
+                && let Some(value) = profile.get(key)
+            {
+                settings.insert(key.to_owned(), value.clone());
+            }
+        }
+    }
+    settings
 }
 
 /// Writes a workspace's manifest and lockfile, the `members` that the course has, and its path
 /// crates.
 fn write_root(
     root: &Path,
-    mut table: Table,
+    mut manifest: Table,
     course: &Course,
     exercise: &Exercise,
     members: &[&str],
 ) -> Result<(), KitError> {
     let reference = format!("reference/{}", exercise.id);
-    table.extend(dependencies::patches(course, &reference));
-    write(&root.join("Cargo.toml"), table.to_string().as_bytes())?;
+    let patches = dependencies::patches(course, &reference);
+    if !patches.is_empty() {
+        manifest.insert("patch".to_owned(), patches.into());
+    }
+    write(&root.join("Cargo.toml"), manifest.to_string().as_bytes())?;
+
     let own_lock = course.bytes(&format!("{reference}/Cargo.lock"));
     if let Some(lock) = own_lock.or(course.bytes("Cargo.lock")) {
         write(&root.join("Cargo.lock"), lock)?;
     }
+
     for folder in members.iter().copied().chain(course.path_crates()) {
-        for (path, bytes) in course.below(folder) {
-            let parsed = (path == format!("{folder}/Cargo.toml"))
-                .then(|| toml::from_slice::<Table>(bytes).ok());
-            let member = parsed.flatten().map(|mut manifest| {
-                manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
-                manifest.to_string()
-            });
-            overwrite(
-                &root.join(path),
-                member.as_ref().map_or(bytes, String::as_bytes),
-            )?;
+        copy_member(root, course, folder)?;
+    }
+    Ok(())
+}
+
+/// Copies the course's crate in `folder` to the same place below `root`, without the tables of its
+/// manifest that would make it a workspace of its own.
+fn copy_member(root: &Path, course: &Course, folder: &str) -> Result<(), KitError> {
+    let manifest_path = format!("{folder}/Cargo.toml");
+    for (path, bytes) in course.below(folder) {
+        if path == manifest_path
+            && let Ok(mut manifest) = toml::from_slice::<Table>(bytes)
+        {
+            manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
+            overwrite(&root.join(path), manifest.to_string().as_bytes())?;
+        } else {
+            overwrite(&root.join(path), bytes)?;
         }
     }
     Ok(())
@@ -152,59 +179,59 @@ fn write_root(
 /// Returns a workspace manifest with the course's dependency versions. `runtime` is the path prefix
 /// of the runner and judge crates.
 fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, KitError> {
-    let text = course
-        .text("Cargo.toml")
-        .ok_or_else(|| KitError::Manifest("the file is missing".to_owned()))?;
-    let course: Table = text
-        .parse()
-        .map_err(|error: toml::de::Error| KitError::Manifest(error.to_string()))?;
-    let workspace = course
-        .get("workspace")
-        .and_then(Value::as_table)
-        .ok_or_else(|| KitError::Manifest("it has no `[workspace]`".to_owned()))?;
-    let mut kept = Table::new();
-    for key in ["package", "lints", "dependencies"] {
-        if let Some(value) = workspace.get(key) {
-            kept.insert(key.to_owned(), value.clone());
-        }
-    }
-    if let Some(dependencies) = kept.get_mut("dependencies").and_then(Value::as_table_mut) {
+    let mut workspace = inherited_settings(course).map_err(KitError::Manifest)?;
+    if let Some(Value::Table(dependencies)) = workspace.get_mut("dependencies") {
         // The grader's own crates are not in the kit.
         dependencies.retain(|name, _| !name.starts_with("moulinette"));
         for name in ["runner", "judge"] {
-            let (package, path) = (
-                format!("moulinette-{name}"),
-                format!("{runtime}grader/{name}"),
-            );
-            let entry = [("package", package), ("path", path)]
-                .map(|(key, value)| (key.to_owned(), Value::from(value)));
-            dependencies.insert(name.to_owned(), Table::from_iter(entry).into());
+            let package = format!("moulinette-{name}");
+            let path = format!("{runtime}grader/{name}");
+            let entry = toml::toml! {
+                package = package
+                path = path
+            };
+            dependencies.insert(name.to_owned(), entry.into());
         }
     }
-    kept.insert("resolver".into(), "3".into());
-    kept.insert(
-        "members".into(),
-        Value::Array(members.iter().map(|member| Value::from(*member)).collect()),
-    );
-    let profile = Table::from_iter([
-        ("inherits".to_owned(), Value::from("dev")),
-        ("opt-level".to_owned(), 1.into()),
-        ("debug".to_owned(), false.into()),
-        ("incremental".to_owned(), false.into()),
+    workspace.insert("resolver".to_owned(), "3".into());
+    workspace.insert("members".to_owned(), members.to_vec().into());
+
+    let mut manifest = Table::new();
+    manifest.insert("workspace".to_owned(), workspace.into());
+    *table_at(&mut manifest, &["profile", PROFILE]) = toml::toml! {
+        inherits = "dev"
+        opt-level = 1
+        debug = false
+        incremental = false
         // Thin local LTO takes 40 % of a judge's build time and barely speeds it up.
-        ("lto".to_owned(), "off".into()),
-        ("strip".to_owned(), "debuginfo".into()),
-    ]);
-    let profiles = Table::from_iter([(PROFILE.to_owned(), Value::Table(profile))]);
-    Ok(Table::from_iter([
-        ("workspace".to_owned(), Value::Table(kept)),
-        ("profile".to_owned(), Value::Table(profiles)),
-    ]))
+        lto = "off"
+        strip = "debuginfo"
+    };
+    Ok(manifest)
+}
+
+/// Returns the tables of the course's `[workspace]` that its members can inherit.
+fn inherited_settings(course: &Course) -> Result<Table, ManifestError> {
+    let text = course.text("Cargo.toml").ok_or(ManifestError::Missing)?;
+    let manifest: Table = text
+        .parse()
+        .map_err(|error| ManifestError::Invalid(Box::new(error)))?;
+    let Some(Value::Table(workspace)) = manifest.get("workspace") else {
+        return Err(ManifestError::NoWorkspace);
+    };
+
+    let mut inherited = Table::new();
+    for key in ["package", "lints", "dependencies"] {
+        if let Some(value) = workspace.get(key) {
+            inherited.insert(key.to_owned(), value.clone());
+        }
+    }
+    Ok(inherited)
 }
 
 /// Writes a file only if its content differs, so that cargo does not rebuild it.
 fn write(path: &Path, bytes: &[u8]) -> Result<(), KitError> {
-    if fs::read(path).is_ok_and(|there| there == bytes) {
+    if fs::read(path).is_ok_and(|existing| existing == bytes) {
         return Ok(());
     }
     overwrite(path, bytes)
@@ -242,8 +269,10 @@ mod tests {
                 .and_then(|file| file.modified())
                 .expect("it is there")
         };
+
         write(&path, b"source").expect("it is there already");
         assert_eq!(modified(), old);
+
         overwrite(&path, b"source").expect("it can be replaced");
         assert_ne!(modified(), old);
     }

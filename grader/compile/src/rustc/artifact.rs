@@ -7,45 +7,61 @@ use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
+/// The first bytes of an archive.
+const ARCHIVE_MAGIC: &[u8; 8] = b"!<arch>\n";
+
 /// The size of the header of each member of an archive, in bytes.
 const MEMBER_HEADER: u64 = 60;
 
+/// The offset in that header of the member's size, which is ten characters of decimal text.
+const MEMBER_SIZE_OFFSET: u64 = 48;
+
+// The offsets of `e_shoff`, `e_shentsize` and `e_shnum` in a 64-bit ELF header. See `elf(5)`.
+const SECTION_TABLE_OFFSET: u64 = 0x28;
+const SECTION_HEADER_SIZE_OFFSET: u64 = 0x3a;
+const SECTION_COUNT_OFFSET: u64 = 0x3c;
+
 /// Returns whether the regular file at `path` is as long as its headers say.
 pub(super) fn is_complete(path: &Path) -> bool {
-    let check = || {
-        let file = File::open(path).ok()?;
-        let length = file.metadata().ok()?.len();
-        Some(match &read::<8>(&file, 0)? {
-            b"!<arch>\n" => archive_length(&file, length)? == length,
-            // Only 64-bit little-endian programs are inspected.
-            [0x7f, b'E', b'L', b'F', 2, 1, ..] => elf_length(&file)? <= length,
-            _ => true,
-        })
-    };
-    check() == Some(true)
+    has_declared_length(path) == Some(true)
+}
+
+/// Returns `None` if the file or one of its headers cannot be read. Unknown formats pass.
+fn has_declared_length(path: &Path) -> Option<bool> {
+    let file = File::open(path).ok()?;
+    let length = file.metadata().ok()?.len();
+    let magic = read::<8>(&file, 0)?;
+
+    Some(match &magic {
+        ARCHIVE_MAGIC => archive_length(&file, length)? == length,
+        // Only 64-bit little-endian programs are inspected.
+        [0x7f, b'E', b'L', b'F', 2, 1, ..] => elf_length(&file)? <= length,
+        _ => true,
+    })
 }
 
 /// Returns the end of the last member of an `ar` archive, such as an rlib.
 fn archive_length(file: &File, length: u64) -> Option<u64> {
-    let mut end = 8;
+    let mut end = ARCHIVE_MAGIC.len() as u64;
     while end < length {
-        let size: u64 = str::from_utf8(&read::<10>(file, end + 48)?)
-            .ok()?
-            .trim()
-            .parse()
-            .ok()?;
+        let digits = read::<10>(file, end + MEMBER_SIZE_OFFSET)?;
+        let size: u64 = str::from_utf8(&digits).ok()?.trim().parse().ok()?;
+        // Members are padded to an even size.
         end += MEMBER_HEADER + size.next_multiple_of(2);
     }
     Some(end)
 }
 
-/// Returns the end of the section headers, which linkers put last. See `elf(5)`.
+/// Returns the end of the section headers, which linkers put last.
 fn elf_length(file: &File) -> Option<u64> {
-    let half = |offset| read(file, offset).map(|bytes| u64::from(u16::from_le_bytes(bytes)));
-    u64::from_le_bytes(read(file, 0x28)?).checked_add(half(0x3a)? * half(0x3c)?)
+    let table_start = u64::from_le_bytes(read(file, SECTION_TABLE_OFFSET)?);
+    let header_size = u16::from_le_bytes(read(file, SECTION_HEADER_SIZE_OFFSET)?);
+    let count = u16::from_le_bytes(read(file, SECTION_COUNT_OFFSET)?);
+    table_start.checked_add(u64::from(header_size) * u64::from(count))
 }
 
 fn read<const N: usize>(file: &File, offset: u64) -> Option<[u8; N]> {
     let mut bytes = [0; N];
-    file.read_exact_at(&mut bytes, offset).ok().map(|()| bytes)
+    file.read_exact_at(&mut bytes, offset).ok()?;
+    Some(bytes)
 }

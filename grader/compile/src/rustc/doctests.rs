@@ -1,124 +1,36 @@
-//! Lists the doctests of the reference, and compiles them with a submission.
+//! Compiles the doctests of the reference with a submission.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::Path;
-use std::process::{Command, Stdio};
 
 use sandbox::{Job, Outcome};
 
-use super::{BuildError, Builder, Crates, TestProgram, describe, errors, flag, write};
-use crate::diagnostics::{self, Message};
+use super::failed_call::{describe, error_messages, errors};
+use super::{BuildError, Builder, Crates, TestProgram, flag, write};
+use crate::diagnostics::Message;
 use crate::doctests::{self, TEST, file, is_unresolved, offset_in};
 use crate::{harness, macros};
 use moulinette_course::extracted::{Example, Expectation};
 use moulinette_course::listing::Listed;
-use moulinette_course::suite::Target;
 use moulinette_submission::policy::Admitted;
+
+mod listing;
 
 /// The name that rustdoc gives the crate of an example.
 const CRATE: &str = "rust_out";
 
-impl Builder<'_> {
-    /// Returns the programs for the examples of the `reference`, whose library is `target`.
-    ///
-    /// The inner error is a problem of the course. rustdoc runs outside the sandbox.
-    pub fn list_doctests(
-        &self,
-        reference: &Admitted,
-        crates: &Crates,
-        target: &Target,
-    ) -> Result<Result<Vec<Listed>, String>, BuildError> {
-        let (sources, root) = (reference.sources(), self.directory.join("documented"));
-        if !sources
-            .files
-            .values()
-            .any(|text| doctests::may_have_examples(text))
-        {
-            return Ok(Ok(Vec::new()));
-        }
-        let files = sources
-            .files
-            .iter()
-            .map(|(path, text)| (path, text.as_bytes()));
-        for (path, bytes) in files.chain(
-            sources
-                .assets
-                .iter()
-                .map(|(path, bytes)| (path, &bytes[..])),
-        ) {
-            write(&root.join(path), bytes)?;
-        }
-        let job = self.example_job(reference, crates, &root);
-        let is_shared = |argument: &&OsString| {
-            let prefixes = ["--extern=", "--cfg=", "-L"];
-            prefixes
-                .iter()
-                .any(|prefix| argument.as_encoded_bytes().starts_with(prefix.as_bytes()))
-        };
-        let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
-        let output = Command::new(&rustdoc)
-            .args([
-                "-Zunstable-options",
-                "--output-format=doctest",
-                "--cap-lints=allow",
-            ])
-            .args([
-                "--crate-name",
-                &target.crate_name(),
-                "--edition",
-                &target.edition,
-                &target.path,
-            ])
-            .args(job.args.iter().filter(is_shared))
-            .envs(job.env)
-            // The format is unstable, so its version is checked.
-            .env("RUSTC_BOOTSTRAP", "1")
-            .current_dir(&root)
-            .stdin(Stdio::null())
-            .output();
-        let listed = match output {
-            Ok(output) if output.status.success() => {
-                doctests::parse(&output.stdout, target, self.toolchain.host())
-                    .map_err(|error| error.to_string())
-            }
-            Ok(output) => Err(format!(
-                "rustdoc failed:\n{}",
-                String::from_utf8_lossy(&output.stderr).trim_end()
-            )),
-            Err(error) => Err(format!("cannot run `{}`: {error}", rustdoc.display())),
-        };
-        let mut programs = match listed {
-            Ok(programs) => programs,
-            Err(problem) => {
-                return Ok(Err(format!(
-                    "{problem}\nto grade no doctests, set `kinds` under `[tests]`"
-                )));
-            }
-        };
-        let root = self.write_test_root(reference, false)?;
-        for listed in &mut programs {
-            for example in &mut listed.examples {
-                let (must_fail, path) =
-                    (example.expects == Expectation::CompileFail, file(example));
-                if !must_fail && !listed.ignored.contains(&example.test) {
-                    continue;
-                }
-                let outcome = self.compile_alone(reference, crates, example, &root)?;
-                if must_fail {
-                    let unresolved = errors_of(&outcome).into_iter().filter(is_unresolved);
-                    example.unresolved = unresolved
-                        .filter_map(|error| offset_in(&error, &path))
-                        .collect();
-                } else if !outcome.termination.success() {
-                    // `ignore` also marks fragments that were never meant to compile.
-                    listed.tests.retain(|test| *test != example.test);
-                }
-            }
-        }
-        Ok(Ok(programs))
-    }
+/// The sources of a test program in which each example is a test.
+struct ExampleCrate {
+    /// The text of each file, by path relative to the package.
+    files: BTreeMap<String, String>,
+    /// The root file.
+    entry: String,
+    /// The name under which the harness is imported.
+    alias: String,
+}
 
+impl Builder<'_> {
     /// Compiles the graded examples of `listed`. Each that does not compile costs only its own test.
     ///
     /// # Errors
@@ -130,48 +42,17 @@ impl Builder<'_> {
         crates: &Crates,
         listed: &Listed,
     ) -> Result<TestProgram, BuildError> {
-        let (alias, root) = (
-            harness::alias(admitted.sources()),
-            self.write_test_root(admitted, false)?,
-        );
-        let stub = |body: &str| doctests::test_function("", body, &alias);
-        let unavailable = |reason: &str| stub(&format!("::{alias}::unavailable({reason:?}) as ()"));
-        let is_graded = |example: &&Example| {
-            self.suite
-                .tests
-                .iter()
-                .any(|test| test.id.name() == example.name)
-        };
-        let examples: Vec<_> = listed.examples.iter().filter(is_graded).collect();
-        let (mut texts, mut modules) = (BTreeMap::new(), String::new());
-        for example in &examples {
-            let text = match example.expects {
-                Expectation::CompileFail => {
-                    let outcome = self.compile_alone(admitted, crates, example, &root)?;
-                    match wrong_failure(example, &outcome) {
-                        _ if outcome.termination.success() => {
-                            stub(r#"assert!(false, "the example must not compile")"#)
-                        }
-                        Some(reason) => unavailable(&reason),
-                        None => stub(""),
-                    }
-                }
-                _ => doctests::runnable(example, &alias),
-            };
-            if let Some((module, _)) = example.test.split_once("::") {
-                modules += &format!("#[path = {:?}] mod {module};\n", root.join(file(example)));
-            }
-            texts.insert(file(example), text);
-        }
+        let root = self.write_test_root(admitted, false)?;
+        let examples: Vec<_> = listed
+            .examples
+            .iter()
+            .filter(|example| self.is_graded(example))
+            .collect();
         let Some(first) = examples.first() else {
             return Err(self.checks_error("no example is graded", Vec::new()));
         };
-        let entry = if first.test == TEST {
-            file(first)
-        } else {
-            "doc/main.rs".to_owned()
-        };
-        texts.entry(entry.clone()).or_insert(modules);
+        let sources = self.example_crate(admitted, crates, &examples, &root)?;
+
         let output = self.out().join(file(first).replace('/', "-"));
         let mut job = self.test_job(admitted, crates, CRATE, &root);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
@@ -179,36 +60,10 @@ impl Builder<'_> {
             format!("--edition={}", first.edition).into(),
             "--cap-lints=allow".into(),
             flag("-o", &output),
-            root.join(&entry).into(),
+            root.join(&sources.entry).into(),
         ]);
-        let imports = format!(
-            "extern crate {alias};\n{}",
-            macros::import_standard(&self.suite.listing.tested_macros, &alias)
-        );
-        let mut intact: Vec<_> = examples.iter().map(|example| file(example)).collect();
-        loop {
-            for (path, text) in &texts {
-                write(
-                    &root.join(path),
-                    format!("{text}{}", if *path == entry { &imports } else { "" }),
-                )?;
-            }
-            let outcome = self.run(&job, &output)?;
-            if outcome.termination.success() {
-                break;
-            }
-            let (found, before) = (errors_of(&outcome), intact.len());
-            intact.retain(|path| {
-                let error = found.iter().find(|error| offset_in(error, path).is_some());
-                texts.extend(error.map(|error| (path.clone(), unavailable(&error.text))));
-                error.is_none()
-            });
-            if intact.len() == before {
-                return Err(
-                    self.checks_error(&describe(&outcome), errors(&found, &outcome, &root, &entry))
-                );
-            }
-        }
+        self.compile_replacing(sources, &examples, &root, || self.run(&job, &output))?;
+
         Ok(TestProgram {
             path: self.keep(&output, "debug/deps")?,
             root,
@@ -220,6 +75,111 @@ impl Builder<'_> {
         })
     }
 
+    fn is_graded(&self, example: &Example) -> bool {
+        self.suite
+            .tests
+            .iter()
+            .any(|test| test.id.name() == example.name)
+    }
+
+    /// Returns a crate with one file for each of the `examples`, of which there is at least one.
+    fn example_crate(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        examples: &[&Example],
+        root: &Path,
+    ) -> Result<ExampleCrate, BuildError> {
+        let alias = harness::alias(admitted.sources());
+        let mut files = BTreeMap::new();
+        let mut declarations = String::new();
+        for example in examples {
+            let text = if example.expects == Expectation::CompileFail {
+                let outcome = self.compile_alone(admitted, crates, example, root)?;
+                compile_fail_test(example, &outcome, &alias)
+            } else {
+                doctests::runnable(example, &alias)
+            };
+            files.insert(file(example), text);
+
+            if let Some((module, _)) = example.test.split_once("::") {
+                let path = root.join(file(example));
+                declarations += &format!("#[path = {path:?}] mod {module};\n");
+            }
+        }
+
+        // An example whose test is in no module is a crate of its own.
+        let entry = if examples[0].test == TEST {
+            file(examples[0])
+        } else {
+            "doc/main.rs".to_owned()
+        };
+        files.entry(entry.clone()).or_insert(declarations);
+        Ok(ExampleCrate {
+            files,
+            entry,
+            alias,
+        })
+    }
+
+    /// Writes `sources` below `root` and calls `compile` until it succeeds. Each example that has
+    /// an error is replaced by a test that reports the error.
+    fn compile_replacing(
+        &self,
+        mut sources: ExampleCrate,
+        examples: &[&Example],
+        root: &Path,
+        compile: impl Fn() -> Result<Outcome, BuildError>,
+    ) -> Result<(), BuildError> {
+        let mut unreplaced: Vec<String> = examples.iter().map(|example| file(example)).collect();
+        loop {
+            self.write_example_crate(&sources, root)?;
+            let outcome = compile()?;
+            if outcome.termination.success() {
+                return Ok(());
+            }
+
+            let messages = error_messages(&outcome);
+            let mut without_errors = Vec::new();
+            for path in &unreplaced {
+                match messages
+                    .iter()
+                    .find(|error| offset_in(error, path).is_some())
+                {
+                    Some(error) => {
+                        let replacement = unavailable_test(&error.text, &sources.alias);
+                        sources.files.insert(path.clone(), replacement);
+                    }
+                    None => without_errors.push(path.clone()),
+                }
+            }
+
+            // If no example was replaced, the next call would fail in the same way.
+            if without_errors.len() == unreplaced.len() {
+                let errors = errors(&messages, &outcome, root, &sources.entry);
+                return Err(self.checks_error(&describe(&outcome), errors));
+            }
+            unreplaced = without_errors;
+        }
+    }
+
+    /// Writes the files below `root`. The root file imports the harness and the standard macros.
+    fn write_example_crate(&self, sources: &ExampleCrate, root: &Path) -> Result<(), BuildError> {
+        let alias = &sources.alias;
+        for (path, text) in &sources.files {
+            if *path == sources.entry {
+                let macros = macros::import_standard(&self.suite.listing.tested_macros, alias);
+                write(
+                    &root.join(path),
+                    format!("{text}extern crate {alias};\n{macros}"),
+                )?;
+            } else {
+                write(&root.join(path), text)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Compiles an example as rustdoc does, but does not link it.
     fn compile_alone(
         &self,
@@ -228,12 +188,12 @@ impl Builder<'_> {
         example: &Example,
         root: &Path,
     ) -> Result<Outcome, BuildError> {
-        let (source, output) = (root.join(file(example)), self.out().join("example.o"));
-        let imports = macros::import_standard(
-            &self.suite.listing.tested_macros,
-            &harness::alias(admitted.sources()),
-        );
+        let source = root.join(file(example));
+        let alias = harness::alias(admitted.sources());
+        let imports = macros::import_standard(&self.suite.listing.tested_macros, &alias);
         write(&source, format!("{}\n{imports}", example.code))?;
+
+        let output = self.out().join("example.o");
         let mut job = self.example_job(admitted, crates, root);
         // Some errors are found only when code is generated.
         job.args
@@ -251,20 +211,38 @@ impl Builder<'_> {
     }
 }
 
-fn errors_of(outcome: &Outcome) -> Vec<Message> {
-    let messages = diagnostics::read(&outcome.stderr);
-    messages.into_iter().filter(Message::is_error).collect()
+/// Returns a test that stands for a `compile_fail` example. It only reports the result of compiling
+/// the example alone, which had this `outcome`.
+fn compile_fail_test(example: &Example, outcome: &Outcome, alias: &str) -> String {
+    if outcome.termination.success() {
+        let failing_body = r#"assert!(false, "the example must not compile")"#;
+        return doctests::test_function("", failing_body, alias);
+    }
+    match wrong_failure(example, outcome) {
+        Some(reason) => unavailable_test(&reason, alias),
+        None => doctests::test_function("", "", alias),
+    }
+}
+
+/// Returns a test whose verdict is `not_compiled`, with `reason` as its message.
+fn unavailable_test(reason: &str, alias: &str) -> String {
+    let body = format!("::{alias}::unavailable({reason:?}) as ()");
+    doctests::test_function("", &body, alias)
 }
 
 /// Returns why the failed compilation of a `compile_fail` example proves nothing, if so.
 fn wrong_failure(example: &Example, outcome: &Outcome) -> Option<String> {
-    let (errors, path) = (errors_of(outcome), file(example));
+    let errors = error_messages(outcome);
     if errors.iter().all(|error| error.spans.is_empty()) {
         return Some(format!(
             "the compiler did not finish: {}",
             describe(outcome)
         ));
     }
+
+    // An unresolved name means that the submission lacks an item, unless the reference has the
+    // same error.
+    let path = file(example);
     let is_intended = |error: &Message| {
         offset_in(error, &path).is_some_and(|offset| example.unresolved.contains(&offset))
     };

@@ -1,4 +1,4 @@
-//! Build failures that are not the submission's fault.
+//! Build failures, other than errors in the submission's own crates.
 
 use std::io;
 use std::path::PathBuf;
@@ -67,5 +67,23 @@ pub enum BuildError {
         path: PathBuf,
         /// The cause.
         source: io::Error,
+    },
+}
+
+/// The reason why a test program or a bench could not be built with a submission. It costs the
+/// checks of that program, and no others.
+#[derive(Debug, Clone, thiserror::Error)]
+pub enum NotCompiled {
+    /// The compiler reported errors, of which this is the first.
+    #[error("{}", .0.message)]
+    FirstError(CompileError),
+    /// The build for budgets was rejected without a compiler error.
+    #[error("the submission does not compile without debug assertions")]
+    WithoutDebugAssertions,
+    /// The grader gave up on the program, for example because its root file is missing.
+    #[error("{reason}")]
+    Other {
+        /// The explanation for the student.
+        reason: String,
     },
 }

@@ -4,9 +4,26 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::Path;
 
-use super::{BuildError, Builder, Program, describe, flag, write};
-use crate::diagnostics;
+use super::failed_call::{describe, error_messages};
+use super::{BuildError, Builder, Program, extern_flag, flag, write};
 use crate::partial::Losses;
+
+/// The reason why the compiler did not build an integration test.
+#[derive(Debug, thiserror::Error)]
+pub enum TestRejected {
+    /// It reported errors.
+    #[error("{rendered}")]
+    Error {
+        /// The first of them, as the compiler prints it.
+        rendered: String,
+    },
+    /// It ended without reporting an error.
+    #[error("{ending}")]
+    Unfinished {
+        /// A description of how it ended.
+        ending: String,
+    },
+}
 
 impl Builder<'_> {
     /// Compiles the crate root `root` and its `modules` against `library` and the allowed crates
@@ -18,47 +35,45 @@ impl Builder<'_> {
         library: &Path,
         crates: &[String],
         edition: &str,
-    ) -> Result<Result<Program, String>, BuildError> {
-        let (folder, program) = (self.directory.join("tests"), self.out().join("replay"));
-        write(&folder.join("replay.rs"), root)?;
+    ) -> Result<Result<Program, TestRejected>, BuildError> {
+        let folder = self.directory.join("tests");
+        let root_file = folder.join("replay.rs");
+        write(&root_file, root)?;
         for (path, text) in modules {
             write(&folder.join(path), text)?;
         }
+
+        let output = self.out().join("replay");
         let mut job = self.job("replay", self.directory);
         job.args
             .extend(["--test", "--edition", edition].map(OsString::from));
-        job.args.push(flag(
-            &format!("--extern={}=", self.suite.crate_name),
-            library,
-        ));
-        for prebuilt in self
-            .kit
-            .allowed
-            .iter()
-            .filter(|it| crates.contains(&it.name))
-        {
-            job.args.push(flag(
-                &format!("--extern={}=", prebuilt.name),
-                &prebuilt.path,
-            ));
+        job.args.push(extern_flag(&self.suite.crate_name, library));
+        for prebuilt in &self.kit.allowed {
+            if crates.contains(&prebuilt.name) {
+                job.args.push(extern_flag(&prebuilt.name, &prebuilt.path));
+            }
         }
-        job.args
-            .extend([flag("-o", &program), folder.join("replay.rs").into()]);
+        job.args.extend([flag("-o", &output), root_file.into()]);
+        job.reads.push(folder.clone());
         job.reads
-            .extend([&folder, library.parent().unwrap_or(&folder)].map(Path::to_owned));
-        let outcome = self.run(&job, &program)?;
-        if outcome.termination.success() {
-            return Ok(Ok(Program {
-                path: self.keep(&program, "bin")?,
-                lost: Losses::default(),
-            }));
+            .push(library.parent().unwrap_or(&folder).to_owned());
+
+        let outcome = self.run(&job, &output)?;
+        if !outcome.termination.success() {
+            let rejected = match error_messages(&outcome).into_iter().next() {
+                Some(first) => TestRejected::Error {
+                    rendered: first.rendered,
+                },
+                None => TestRejected::Unfinished {
+                    ending: describe(&outcome),
+                },
+            };
+            return Ok(Err(rejected));
         }
-        let first = diagnostics::read(&outcome.stderr)
-            .into_iter()
-            .find(|message| message.is_error());
-        Ok(Err(first.map_or_else(
-            || describe(&outcome),
-            |message| message.rendered,
-        )))
+
+        Ok(Ok(Program {
+            path: self.keep(&output, "bin")?,
+            lost: Losses::default(),
+        }))
     }
 }

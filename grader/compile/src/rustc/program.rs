@@ -6,8 +6,9 @@ use std::sync::Arc;
 
 use sandbox::{Outcome, Termination};
 
-use super::{BuildError, Builder, Crates, describe, errors, flag, write};
-use crate::diagnostics;
+use super::failed_call::{describe, errors};
+use super::{BuildError, Builder, Crates, flag, write};
+use crate::diagnostics::{self, Message};
 use crate::partial::{Editable, Editors, Losses, Role};
 use crate::scaffold::Scaffold;
 use moulinette_host::workdir::{Workdir, take_over};
@@ -15,6 +16,9 @@ use moulinette_model::run_results::CompileError;
 
 /// Editing rounds before all remaining checks are removed. One missing item takes two or three.
 const MAX_ROUNDS: usize = 12;
+
+/// The number of errors that are quoted for checks that do not compile.
+const MAX_QUOTED_ERRORS: usize = 3;
 
 /// A program built from a submission.
 #[derive(Debug)]
@@ -39,25 +43,22 @@ impl Builder<'_> {
     pub fn program(&self, scaffold: &Scaffold, crates: &Crates) -> Result<Program, BuildError> {
         let folder = self.directory.join(scaffold.name);
         write(&folder.join("main.rs"), &scaffold.main)?;
+
         let output = self.out().join(scaffold.name);
         let mut job = self.job(scaffold.name, self.directory);
         self.instrument(&mut job);
         job.args.extend(
             ["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from),
         );
-        let runtime = self
-            .kit
-            .judged
-            .iter()
-            .flat_map(|it| [it.runner.clone(), it.protocol.clone()]);
-        self.link_crates(
-            &mut job,
-            crates,
-            &[&runtime.collect::<Vec<_>>(), &self.kit.allowed],
-        );
+        let runtime = match &self.kit.judged {
+            Some(judged) => vec![judged.runner.clone(), judged.protocol.clone()],
+            None => Vec::new(),
+        };
+        self.link_crates(&mut job, crates, &[&runtime, &self.kit.allowed]);
         job.args
             .extend([flag("-o", &output), folder.join("main.rs").into()]);
         job.reads.push(folder);
+
         let sources = Editable {
             root: self.directory,
             folder: scaffold.name,
@@ -67,6 +68,7 @@ impl Builder<'_> {
             role: Role::Driver,
         };
         let lost = self.compile_editing(&sources, || self.run(&job, &output))?;
+
         let path = self.keep(&output, "bin")?;
         Ok(Program { path, lost })
     }
@@ -82,40 +84,45 @@ impl Builder<'_> {
         for (name, text) in sources.files {
             write(&folder.join(name), text)?;
         }
+
         let mut editors = Editors::new(*sources);
+        // Round `MAX_ROUNDS` removes all remaining checks, and one more round compiles the rest.
         for round in 0..=MAX_ROUNDS + 1 {
             let outcome = compile()?;
             if outcome.termination == Termination::Exited(0) {
                 return Ok(editors.finish());
             }
+
             let messages = diagnostics::read(&outcome.stderr);
-            let all_errors = || messages.iter().filter(|message| message.is_error());
+            let changed = editors.apply(&messages, round == MAX_ROUNDS);
             // A linker error or a crash points to no part, so nothing changes. Neither does a file
             // that only an old edition can parse.
-            let changed = editors.apply(&messages, round == MAX_ROUNDS);
+            if changed.is_empty() {
+                return Err(self.unfixable(&messages, &outcome, sources.root));
+            }
             for (name, text) in &changed {
                 write(&folder.join(name), text)?;
             }
-            if changed.is_empty() {
-                let text: Vec<_> = all_errors()
-                    .map(|message| message.rendered.clone())
-                    .take(3)
-                    .collect();
-                let text = if text.is_empty() {
-                    describe(&outcome)
-                } else {
-                    text.join("\n")
-                };
-                return Err(self.checks_error(
-                    &text,
-                    errors(&messages, &outcome, sources.root, "src/lib.rs"),
-                ));
-            }
         }
-        Err(self.checks_error(
-            "too many rounds of removing checks that do not compile",
-            Vec::new(),
-        ))
+
+        let problem = "too many rounds of removing checks that do not compile";
+        Err(self.checks_error(problem, Vec::new()))
+    }
+
+    /// Returns the error for a failed call whose errors no edit of the checks can remove.
+    fn unfixable(&self, messages: &[Message], outcome: &Outcome, root: &Path) -> BuildError {
+        let quoted: Vec<&str> = messages
+            .iter()
+            .filter(|message| message.is_error())
+            .map(|error| error.rendered.as_str())
+            .take(MAX_QUOTED_ERRORS)
+            .collect();
+        let text = if quoted.is_empty() {
+            describe(outcome)
+        } else {
+            quoted.join("\n")
+        };
+        self.checks_error(&text, errors(messages, outcome, root, "src/lib.rs"))
     }
 
     /// Returns the rules for editing this exercise's tests.
@@ -129,15 +136,13 @@ impl Builder<'_> {
 
     /// Moves a program to `folder`, which no sandboxed job can write to.
     pub(super) fn keep(&self, program: &Path, folder: &str) -> Result<PathBuf, BuildError> {
-        let kept = self
-            .directory
-            .join(folder)
-            .join(program.file_name().unwrap_or_default());
-        let copied = take_over(program, &kept);
-        copied.map(|()| kept).map_err(|source| BuildError::Keep {
+        let name = program.file_name().unwrap_or_default();
+        let kept = self.directory.join(folder).join(name);
+        take_over(program, &kept).map_err(|source| BuildError::Keep {
             path: program.to_owned(),
             source,
-        })
+        })?;
+        Ok(kept)
     }
 
     /// Returns the error for checks that do not compile, even in part.

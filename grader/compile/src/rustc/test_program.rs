@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 
 use sandbox::{Job, Outcome, Profile};
 
-use super::{BuildError, Builder, flag, write};
+use super::{BuildError, Builder, extern_flag, flag, write};
 use crate::partial::{Editable, Losses};
 use crate::{harness, macros};
 use moulinette_course::suite::Target;
-use moulinette_host::{permissions, retry};
+use moulinette_host::permissions;
 use moulinette_submission::policy::Admitted;
 
 /// A test program that was built with a submission.
@@ -43,11 +43,12 @@ impl TestProgram {
         if let Some(reason) = self.absent.get(name) {
             return Some(reason.clone());
         }
-        (!self.listed.contains(name)).then(|| {
-            self.lost.reason(name).map_or_else(
-                || "the test is not part of the compiled crate".to_owned(),
-                ToString::to_string,
-            )
+        if self.listed.contains(name) {
+            return None;
+        }
+        Some(match self.lost.reason(name) {
+            Some(loss) => loss.to_string(),
+            None => "the test is not part of the compiled crate".to_owned(),
         })
     }
 }
@@ -64,34 +65,10 @@ impl Builder<'_> {
         crates: &Crates,
         target: &Target,
     ) -> Result<TestProgram, BuildError> {
-        let (alias, is_secret) = (
-            harness::alias(admitted.sources()),
-            self.suite.secret.contains(&target.path),
-        );
+        let alias = harness::alias(admitted.sources());
+        let is_secret = self.suite.secret.contains(&target.path);
         let root = self.write_test_root(admitted, is_secret)?;
-        let folder = target.path.split('/').next().unwrap_or_default();
-        let sources = self.suite.files_for(is_secret).filter_map(|(path, bytes)| {
-            let name = path.strip_prefix(folder)?.strip_prefix('/')?;
-            let mut text = str::from_utf8(bytes)
-                .ok()
-                .filter(|_| name.ends_with(".rs"))?
-                .to_owned();
-            if path == target.path {
-                text += &format!("\nextern crate {alias};\n");
-                if text.contains("macro_use") {
-                    text += &macros::import_standard(&self.suite.listing.tested_macros, &alias);
-                }
-            }
-            Some((name.to_owned(), text))
-        });
-        let sources = Editable {
-            root: &root,
-            folder,
-            files: &sources.collect::<Vec<_>>(),
-            entry: target.path.split_once('/').map(|(_, entry)| entry),
-            stub: &format!("::{alias}::unavailable"),
-            role: self.test_role(),
-        };
+
         let output = self.out().join(format!("test-{}", target.crate_name()));
         let mut job = self.test_job(admitted, crates, &target.crate_name(), &root);
         job.args.extend([
@@ -101,16 +78,79 @@ impl Builder<'_> {
             root.join(&target.path).into(),
         ]);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
-        let lost = self.compile_editing(&sources, || self.run(&job, &output));
-        let hidden = self.suite.files_for(is_secret).map(|(path, _)| path);
-        for path in hidden
-            .filter(|path| self.suite.is_secret_source(path))
-            .map(|path| root.join(path))
-        {
-            fs_err::remove_file(&path).map_err(|source| BuildError::Write { path, source })?;
+
+        // Usually `tests`. Every Rust file in it may be edited.
+        let folder = target.path.split('/').next().unwrap_or_default();
+        let sources = Editable {
+            root: &root,
+            folder,
+            files: &self.test_sources(target, folder, is_secret, &alias),
+            entry: target.path.split_once('/').map(|(_, entry)| entry),
+            stub: &format!("::{alias}::unavailable"),
+            role: self.test_role(),
+        };
+        let compiled = self.compile_editing(&sources, || self.run(&job, &output));
+        // Tests can read `root`, so this is done even if the build has failed.
+        self.remove_secret_sources(&root, is_secret)?;
+
+        self.finish_test_program(&output, root, compiled?)
+    }
+
+    /// Returns the course's Rust files in `folder`, by path relative to it. The root file of
+    /// `target` imports the harness as `alias`.
+    fn test_sources(
+        &self,
+        target: &Target,
+        folder: &str,
+        is_secret: bool,
+        alias: &str,
+    ) -> Vec<(String, String)> {
+        let prefix = format!("{folder}/");
+        let mut sources = Vec::new();
+        for (path, bytes) in self.suite.files_for(is_secret) {
+            if let Some(name) = path.strip_prefix(&prefix)
+                && name.ends_with(".rs")
+                && let Ok(original) = str::from_utf8(bytes)
+            {
+                let mut text = original.to_owned();
+                if path == target.path {
+                    text += &self.root_imports(original, alias);
+                }
+                sources.push((name.to_owned(), text));
+            }
         }
-        let lost = lost?;
-        let path = self.keep(&output, "debug/deps")?;
+        sources
+    }
+
+    /// Returns the imports to append to the root file `text` of an integration test.
+    fn root_imports(&self, text: &str, alias: &str) -> String {
+        let mut imports = format!("\nextern crate {alias};\n");
+        // `#[macro_use]` would let the submission's macros replace standard ones, such as `assert!`.
+        if text.contains("macro_use") {
+            imports += &macros::import_standard(&self.suite.listing.tested_macros, alias);
+        }
+        imports
+    }
+
+    /// Removes the sources of secret tests that [`Self::write_test_root`] has written to `root`.
+    fn remove_secret_sources(&self, root: &Path, is_secret: bool) -> Result<(), BuildError> {
+        for (relative, _) in self.suite.files_for(is_secret) {
+            if self.suite.is_secret_source(relative) {
+                let path = root.join(relative);
+                fs_err::remove_file(&path).map_err(|source| BuildError::Write { path, source })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Keeps the executable `output`, which was compiled in `root`, and asks it for its tests.
+    pub(super) fn finish_test_program(
+        &self,
+        output: &Path,
+        root: PathBuf,
+        lost: Losses,
+    ) -> Result<TestProgram, BuildError> {
+        let path = self.keep(output, "debug/deps")?;
         Ok(TestProgram {
             listed: self.list_tests(&path, &[])?.into_iter().collect(),
             path,
@@ -148,11 +188,11 @@ impl Builder<'_> {
         job.args
             .extend(["--test", harness::LINKER_FLAG].map(OsString::from));
         let alias = harness::alias(admitted.sources());
-        job.args
-            .push(flag(&format!("--extern={alias}="), &self.kit.harness));
-        let features = self.suite.features.iter();
-        job.args
-            .extend(features.map(|name| format!("--cfg=feature=\"{name}\"").into()));
+        job.args.push(extern_flag(&alias, &self.kit.harness));
+        for name in &self.suite.features {
+            job.args.push(format!("--cfg=feature=\"{name}\"").into());
+        }
+
         self.add_cargo_variables(&mut job, admitted.manifest(), root);
         job.env.extend(crates.variables());
         // Tests run in a writable folder, whose path is not known yet.
@@ -171,18 +211,13 @@ impl Builder<'_> {
             path: scratch.clone(),
             source,
         })?;
+
         let mut job = Job::new(program, scratch, self.limits, Profile::Run);
-        job.args = ["--list", "--format=terse"]
-            .iter()
-            .chain(arguments)
-            .map(Into::into)
-            .collect();
-        let attempt = || Ok(self.sandbox.run(&job)?);
+        job.args = vec!["--list".into(), "--format=terse".into()];
+        job.args.extend(arguments.iter().map(OsString::from));
+
         let is_done = |outcome: &Outcome| outcome.termination.success();
-        let outcome = match self.control {
-            Some(control) => retry::with_control(attempt, is_done, || control.compile())?,
-            None => attempt()?,
-        };
+        let outcome = self.with_retries(|| Ok(self.sandbox.run(&job)?), is_done)?;
         if !is_done(&outcome) {
             let text = format!(
                 "the test program cannot list its tests: it {}",
@@ -190,6 +225,7 @@ impl Builder<'_> {
             );
             return Err(self.checks_error(&text, Vec::new()));
         }
+
         let printed = String::from_utf8_lossy(&outcome.stdout);
         let names = printed
             .lines()
@@ -211,19 +247,18 @@ pub fn test_files<'a>(
     admitted: &'a Admitted,
     given: impl Iterator<Item = (&'a str, &'a [u8])>,
 ) -> BTreeMap<&'a str, &'a [u8]> {
-    let sources = admitted.sources();
-    let code = sources
-        .files
-        .iter()
-        .map(|(path, text)| (path.as_str(), text.as_bytes()));
-    let assets = sources
-        .assets
-        .iter()
-        .map(|(path, bytes)| (path.as_str(), bytes.as_slice()));
     let mut files: BTreeMap<_, _> = given.collect();
-    files.extend(
-        code.chain(assets)
-            .filter(|(path, _)| path.starts_with("src/")),
-    );
+
+    let sources = admitted.sources();
+    for (path, text) in &sources.files {
+        if path.starts_with("src/") {
+            files.insert(path, text.as_bytes());
+        }
+    }
+    for (path, bytes) in &sources.assets {
+        if path.starts_with("src/") {
+            files.insert(path, bytes);
+        }
+    }
     files
 }

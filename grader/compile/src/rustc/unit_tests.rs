@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use sandbox::Outcome;
+use sandbox::{Job, Outcome};
 
-use super::library::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
-use super::{BuildError, Builder, Crates, TestProgram, errors, flag, write};
+use super::failed_call::errors;
+use super::manifest_settings::has_debug_assertions;
+use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
+use super::{BuildError, Builder, Crates, TestProgram, flag, write};
 use crate::diagnostics::{self, Message};
 use crate::harness;
 use crate::partial::Editable;
@@ -20,26 +22,32 @@ use moulinette_submission::modules;
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::sources::Sources;
 
+/// The code of the error for a name that is defined twice.
+const DUPLICATE_DEFINITION: &str = "E0428";
+
 impl Builder<'_> {
-    /// Returns the unit tests of `target` in the `reference`, or else a problem of the course.
+    /// Returns the unit tests of `target` in the `reference`.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`BuildError::Checks`] if they cannot be copied into a submission.
     pub fn extract_unit_tests(
         &self,
         reference: &Admitted,
         target: &Target,
-    ) -> Result<UnitTests, String> {
+    ) -> Result<UnitTests, BuildError> {
+        let secret = &self.suite.secret;
         let mut sources = reference.sources().clone();
-        sources
-            .files
-            .retain(|path, _| !self.suite.secret.contains(path));
-        let is_provided =
-            |path: &str| self.suite.secret.contains(path) || is_test_data(reference, path);
+        sources.files.retain(|path, _| !secret.contains(path));
+
+        let is_provided = |path: &str| secret.contains(path) || is_test_data(reference, path);
         units::extract(
             &sources,
             &target.path,
             &self.unit_cfg(reference),
             is_provided,
         )
-        .map_err(|error| error.to_string())
+        .map_err(|problem| self.checks_error(&problem.to_string(), Vec::new()))
     }
 
     /// Compiles `target` with the unit tests of `listed` in place of the submission's own.
@@ -52,49 +60,29 @@ impl Builder<'_> {
         &self,
         admitted: &Admitted,
         crates: &Crates,
-        (target, listed): (&Target, &Listed),
+        target: &Target,
+        listed: &Listed,
     ) -> Result<TestProgram, BuildError> {
-        let (sources, alias) = (admitted.sources(), harness::alias(admitted.sources()));
-        let is_first = self.suite.targets.first() == Some(target);
-        let moved = admitted
-            .manifest()
-            .entry(sources, &admitted.exercise().entry);
-        let entry = moved
-            .filter(|_| is_first)
-            .unwrap_or_else(|| target.path.clone());
-        if !sources.files.contains_key(&entry) {
+        let files = &admitted.sources().files;
+        let entry = self.root_file(admitted, target);
+        if !files.contains_key(&entry) {
             return Err(self.checks_error(&format!("the file `{entry}` is missing"), Vec::new()));
         }
+
+        let alias = harness::alias(admitted.sources());
+        let root = self
+            .directory
+            .join(format!("unit-{:?}-{}", target.kind, target.name));
         let merge = Merge {
             tests: &listed.unit_tests,
-            files: &sources.files,
+            files,
             entry: &entry,
             cfg: &self.unit_cfg(admitted),
             alias: &alias,
-            root: &self
-                .directory
-                .join(format!("unit-{:?}-{}", target.kind, target.name)),
+            root: &root,
         };
-        let compile =
-            |merged: &Merged| self.compile_merged(admitted, crates, target, &merge, merged);
-        let merged = merge.apply(false);
-        let mut program = match compile(&merged) {
-            // Such a crate has no `main` either, so only the linker complains.
-            Err(BuildError::Checks { .. })
-                if modules::is_configured_out(&sources.files[&entry], merge.cfg) =>
-            {
-                let text = format!(
-                    "a `#![cfg]` attribute in `{entry}` removes the whole crate, with its tests"
-                );
-                Err(self.checks_error(&text, Vec::new()))
-            }
-            // The submission's `cfg(test)` fields or statements may need its other test items.
-            Err(error @ BuildError::Checks { .. }) => match merge.apply(true) {
-                with_helpers if with_helpers != merged => compile(&with_helpers),
-                _ => Err(error),
-            },
-            program => program,
-        }?;
+        let mut program = self.merge_and_compile(admitted, crates, target, &merge)?;
+
         for test in &listed.tests {
             if let Some(module) = units::missing_module(merge.tests, test, &program.listed, &alias)
             {
@@ -104,12 +92,57 @@ impl Builder<'_> {
                 program.absent.insert(test.clone(), reason);
             }
         }
+        // The tests named after the harness only served to show which modules exist.
         program
             .listed
             .retain(|test| !test.ends_with(&alias) && !program.absent.contains_key(test));
         Ok(program)
     }
 
+    /// Returns the submission's root file for `target`. Its manifest may move that of the first.
+    fn root_file(&self, admitted: &Admitted, target: &Target) -> String {
+        let is_first = self.suite.targets.first() == Some(target);
+        let expected = &admitted.exercise().entry;
+        if is_first && let Some(moved) = admitted.manifest().entry(admitted.sources(), expected) {
+            return moved;
+        }
+        target.path.clone()
+    }
+
+    /// Compiles the course's tests without the submission's own test code. If that fails, tries
+    /// again with the submission's test helpers.
+    fn merge_and_compile(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        target: &Target,
+        merge: &Merge<'_>,
+    ) -> Result<TestProgram, BuildError> {
+        let without_helpers = merge.apply(false);
+        let error = match self.compile_merged(admitted, crates, target, merge, &without_helpers) {
+            Err(error @ BuildError::Checks { .. }) => error,
+            other => return other,
+        };
+
+        // Such a crate has no `main` either, so only the linker complains.
+        let entry = merge.entry;
+        if modules::is_configured_out(&merge.files[entry], merge.cfg) {
+            let text = format!(
+                "a `#![cfg]` attribute in `{entry}` removes the whole crate, with its tests"
+            );
+            return Err(self.checks_error(&text, Vec::new()));
+        }
+
+        // The submission's `cfg(test)` fields or statements may need its other test items.
+        let with_helpers = merge.apply(true);
+        if with_helpers == without_helpers {
+            return Err(error);
+        }
+        self.compile_merged(admitted, crates, target, merge, &with_helpers)
+    }
+
+    /// Compiles the `merged` sources into a test program, and disables the course's tests that do
+    /// not compile. The policy is applied to the submitted part after each compiler call.
     fn compile_merged(
         &self,
         admitted: &Admitted,
@@ -126,78 +159,92 @@ impl Builder<'_> {
             ..admitted.sources().clone()
         };
         write_sources(root, &submitted, admitted.exercise())?;
-        let is_submitted =
-            |path| submitted.files.contains_key(path) || submitted.assets.contains_key(path);
-        let given = self.suite.files_for(false);
-        let mut data: BTreeMap<_, _> = given
-            .filter(|(path, _)| is_test_data(admitted, path) || !is_submitted(*path))
-            .collect();
-        data.extend(
-            merge
-                .tests
-                .included
-                .iter()
-                .map(|(path, text)| (&**path, text.as_bytes())),
-        );
+        let data = self.course_data(admitted, &submitted, merge.tests);
         for (path, bytes) in &data {
             write(&root.join(path), bytes)?;
         }
 
         let output = self.out().join(root.file_name().unwrap_or_default());
-        let mut job = self.test_job(admitted, crates, &target.crate_name(), root);
-        let none = Crates::default();
-        let linked = if target.kind == TargetKind::Lib {
-            &none
-        } else {
-            crates
-        };
-        self.add_manifest_settings(&mut job, admitted.manifest(), linked);
-        self.link_crates(&mut job, &none, &[&self.kit.dev]);
-        // `--forbid` would apply to the course's tests too.
-        let forbids_unsafe = !admitted.exercise().may_use(Module::Unsafe);
-        let lints = UNSAFE_LINTS.iter().filter(|_| forbids_unsafe);
-        job.args
-            .extend(lints.map(|lint| format!("--force-warn={lint}").into()));
+        let mut job = self.unit_test_job(admitted, crates, target, root);
         job.args.extend([
-            "--cap-lints=allow".into(),
             flag("--emit=dep-info=-,link=", &output),
             flag("--out-dir=", &self.out()),
             root.join(entry).into(),
         ]);
+        let is_from_course =
+            |file: &str| merged.course.contains_key(file) || data.contains_key(file);
         let compile = || {
             let outcome = self.run(&job, &output)?;
             if self.files_read(&outcome, root).is_none() {
                 return Err(BuildError::Refused(vec![outside_file(entry)]));
             }
-            let is_ours = |file: &str| merged.course.contains_key(file) || data.contains_key(file);
-            self.check_submitted_part(&outcome, root, is_ours)
-                .map(|()| outcome)
+            self.check_submitted_part(&outcome, root, is_from_course)?;
+            Ok(outcome)
         };
-        let in_src = merged.course.keys().all(|path| path.starts_with("src/"));
-        let files = merged.course.iter();
-        let files = files.map(|(path, text)| {
-            (
-                path[if in_src { "src/".len() } else { 0 }..].to_owned(),
-                text.clone(),
-            )
-        });
+
+        let (folder, files) = editable_files(merged);
         let editable = Editable {
             root,
-            folder: if in_src { "src" } else { "" },
-            files: &files.collect::<Vec<_>>(),
+            folder,
+            files: &files,
             entry: None,
             stub: &format!("::{alias}::unavailable"),
             role: self.test_role(),
         };
         let lost = self.compile_editing(&editable, compile)?;
-        let path = self.keep(&output, "debug/deps")?;
-        Ok(TestProgram {
-            listed: self.list_tests(&path, &[])?.into_iter().collect(),
-            path,
-            root: root.to_owned(),
-            lost,
-            ..TestProgram::default()
-        })
+        self.finish_test_program(&output, root.to_owned(), lost)
+    }
+
+    /// Returns the course's files that are written next to the `submitted` ones: test data, files
+    /// that the submission lacks, and files that the `tests` include.
+    fn course_data<'d>(
+        &'d self,
+        admitted: &Admitted,
+        submitted: &Sources,
+        tests: &'d UnitTests,
+    ) -> BTreeMap<&'d str, &'d [u8]> {
+        let mut data = BTreeMap::new();
+        for (path, bytes) in self.suite.files_for(false) {
+            let is_submitted =
+                submitted.files.contains_key(path) || submitted.assets.contains_key(path);
+            if is_test_data(admitted, path) || !is_submitted {
+                data.insert(path, bytes);
+            }
+        }
+        for (path, text) in &tests.included {
+            data.insert(path, text.as_bytes());
+        }
+        data
+    }
+
+    /// Returns a compiler job for the unit tests of `target`. The caller adds the input and output.
+    fn unit_test_job(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        target: &Target,
+        root: &Path,
+    ) -> Job {
+        let mut job = self.test_job(admitted, crates, &target.crate_name(), root);
+
+        // A program imports the library, which does not import itself.
+        let no_crates = Crates::default();
+        let imported = if target.kind == TargetKind::Lib {
+            &no_crates
+        } else {
+            crates
+        };
+        self.add_manifest_settings(&mut job, admitted.manifest(), imported);
+        self.link_crates(&mut job, &no_crates, &[&self.kit.dev]);
+
+        // `--forbid` would apply to the course's tests too.
+        if !admitted.exercise().may_use(Module::Unsafe) {
+            for lint in UNSAFE_LINTS {
+                job.args.push(format!("--force-warn={lint}").into());
+            }
+        }
+        job.args.push("--cap-lints=allow".into());
+        job
     }
 
     /// Fails if the compiler reports unsafe code outside the course's files, or a name that is
@@ -206,44 +253,33 @@ impl Builder<'_> {
         &self,
         outcome: &Outcome,
         root: &Path,
-        is_ours: impl Fn(&str) -> bool,
+        is_from_course: impl Fn(&str) -> bool,
     ) -> Result<(), BuildError> {
         let messages = diagnostics::read(&outcome.stderr);
-        let is_in_tests = |message: &Message| {
-            message
-                .spans
-                .iter()
-                .any(|span| span.primary && is_ours(&span.file))
+
+        let is_about_course = |message: &Message| {
+            let mut spans = message.spans.iter();
+            spans.any(|span| span.primary && is_from_course(&span.file))
         };
-        let submitted: Vec<_> = messages
-            .iter()
-            .filter(|it| !is_in_tests(it))
-            .cloned()
-            .collect();
-        let findings = unsafe_code(&submitted, root);
+        let mut about_submission = messages.clone();
+        about_submission.retain(|message| !is_about_course(message));
+        let findings = unsafe_code(&about_submission, root);
         if !findings.is_empty() {
             return Err(BuildError::Refused(findings));
         }
-        // A warning does not stop the build, so none may be overlooked.
-        let printed = outcome.stderr.split(|byte| *byte == b'\n');
-        let warnings = printed
-            .filter(|line| line.starts_with(b"{") && line.len() > diagnostics::MAX_LINE_BYTES);
-        if outcome.termination.success() && (outcome.truncated || warnings.count() > 0) {
-            return Err(self.checks_error(
-                "the compiler's messages are too long to be checked",
-                Vec::new(),
-            ));
+
+        // Unsafe code is only a warning here and does not stop the build, so none may be overlooked.
+        if outcome.termination.success() && has_unread_messages(outcome) {
+            let problem = "the compiler's messages are too long to be checked";
+            return Err(self.checks_error(problem, Vec::new()));
         }
-        let clashes: Vec<_> = messages
-            .into_iter()
-            .filter(|message| message.code == "E0428")
-            .collect();
-        match clashes.first() {
-            Some(clash) => {
-                Err(self.checks_error(&clash.rendered, errors(&clashes, outcome, root, "")))
-            }
-            None => Ok(()),
+
+        let mut clashes = messages;
+        clashes.retain(|message| message.code == DUPLICATE_DEFINITION);
+        if let Some(first) = clashes.first() {
+            return Err(self.checks_error(&first.rendered, errors(&clashes, outcome, root, "")));
         }
+        Ok(())
     }
 
     /// Returns the configuration of a build of unit tests, without `test`.
@@ -251,9 +287,32 @@ impl Builder<'_> {
         let manifest = admitted.manifest();
         let mut features = manifest.features();
         features.extend(self.suite.features.iter().map(String::as_str));
-        let assertions = manifest.test_setting(|profile| profile.debug_assertions);
-        Cfg::new(self.toolchain.host(), &features, assertions.unwrap_or(true))
+        Cfg::new(
+            self.toolchain.host(),
+            &features,
+            has_debug_assertions(manifest),
+        )
     }
+}
+
+/// Returns the folder that holds all the course's test code, which is `src` or the root, and the
+/// files of that code by path relative to the folder.
+fn editable_files(merged: &Merged) -> (&'static str, Vec<(String, String)>) {
+    let is_all_in_src = merged.course.keys().all(|path| path.starts_with("src/"));
+    let prefix = if is_all_in_src { "src/" } else { "" };
+
+    let mut files = Vec::new();
+    for (path, text) in &merged.course {
+        files.push((path[prefix.len()..].to_owned(), text.clone()));
+    }
+    (prefix.trim_end_matches('/'), files)
+}
+
+/// Returns whether the compiler's output was cut off, or has a diagnostic that is too long to read.
+fn has_unread_messages(outcome: &Outcome) -> bool {
+    let mut lines = outcome.stderr.split(|byte| *byte == b'\n');
+    outcome.truncated
+        || lines.any(|line| line.starts_with(b"{") && line.len() > diagnostics::MAX_LINE_BYTES)
 }
 
 /// Returns whether the course's file at `path` replaces a submitted one.

@@ -1,9 +1,18 @@
-//! Decides whether a failed compiler call shows that the code is at fault.
+//! Reads a failed compiler call: its errors, and whether they show that the code is at fault.
+
+use std::path::Path;
 
 use sandbox::{Clock, Limits, Outcome, Resource, Sandbox, Termination};
 
 use crate::diagnostics::{self, Message};
 use moulinette_host::isolation;
+use moulinette_model::run_results::CompileError;
+
+/// The exit status of a compiler that has panicked.
+const PANIC_STATUS: i32 = 101;
+
+/// The number of characters of a line of plain output that a description quotes.
+const MAX_QUOTED_CHARS: usize = 400;
 
 /// Errors that rustc reports at a line of source when it cannot load a crate.
 const LOAD_ERRORS: [&str; 7] = [
@@ -15,9 +24,8 @@ const LOAD_ERRORS: [&str; 7] = [
 pub(super) fn has_evidence(outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> bool {
     match outcome.termination {
         Termination::Exited(1) => {
-            let messages = diagnostics::read(&outcome.stderr);
-            let errors = || messages.iter().filter(|message| message.is_error());
-            errors().next().is_some() && errors().all(is_in_code)
+            let errors = error_messages(outcome);
+            !errors.is_empty() && errors.iter().all(is_in_code)
         }
         Termination::TimedOut(Clock::Cpu) => isolation::has_exact_cpu_clock(sandbox),
         Termination::Exhausted(Resource::Output) => true,
@@ -27,11 +35,68 @@ pub(super) fn has_evidence(outcome: &Outcome, limits: &Limits, sandbox: &dyn San
     }
 }
 
+/// Returns whether an error points into the code, and is not about loading a file or a crate.
 fn is_in_code(error: &Message) -> bool {
     // Unreadable files and procedural macros are reported at the line that needs them.
     let is_system_error =
         runner::os_error::is_mentioned(&error.text) || error.text.contains(".so: ");
     !error.spans.is_empty() && !LOAD_ERRORS.contains(&error.code.as_str()) && !is_system_error
+}
+
+/// Returns the diagnostics of a call that are errors.
+pub(super) fn error_messages(outcome: &Outcome) -> Vec<Message> {
+    let mut messages = diagnostics::read(&outcome.stderr);
+    messages.retain(Message::is_error);
+    messages
+}
+
+/// Returns the compiler's errors or, if it printed none, how it terminated, as an error in `entry`.
+pub(super) fn errors(
+    messages: &[Message],
+    outcome: &Outcome,
+    root: &Path,
+    entry: &str,
+) -> Vec<CompileError> {
+    let mut errors = diagnostics::errors(messages, root);
+    if errors.is_empty() {
+        errors.push(CompileError {
+            file: entry.to_owned(),
+            line: 0,
+            code: String::new(),
+            message: format!("the compiler did not finish: {}", describe(outcome)),
+            rendered: String::new(),
+        });
+    }
+    errors
+}
+
+/// Describes how the compiler ended, with the cause if it printed one outside its diagnostics.
+pub(super) fn describe(outcome: &Outcome) -> String {
+    let termination = outcome.termination;
+    let is_crash = match termination {
+        Termination::Exited(status) => status == PANIC_STATUS,
+        _ => true,
+    };
+
+    let stderr = String::from_utf8_lossy(&outcome.stderr);
+    // Diagnostics are lines of JSON.
+    let mut plain_lines = stderr
+        .lines()
+        .filter(|line| !line.is_empty() && !line.starts_with('{'));
+    let cause = if is_crash {
+        // The text of a crash has paths and thread IDs, which would vary between scorecards.
+        plain_lines.find(|line| runner::os_error::is_mentioned(line))
+    } else {
+        plain_lines.next()
+    };
+
+    match cause {
+        Some(line) => format!(
+            "it {termination}: {}",
+            diagnostics::plain(line, MAX_QUOTED_CHARS)
+        ),
+        None => format!("it {termination}"),
+    }
 }
 
 #[cfg(test)]
@@ -57,10 +122,9 @@ mod tests {
 
     #[test]
     fn only_errors_in_the_code_are_evidence() {
-        let (syntax, linker) = (
-            error("expected `;`", "", SPAN),
-            error("linking with `cc` failed", "", ""),
-        );
+        let syntax = error("expected `;`", "", SPAN);
+        let linker = error("linking with `cc` failed", "", "");
+
         assert!(is_evidence(Termination::Exited(1), &syntax));
         for stderr in [
             String::new(),

@@ -1,0 +1,235 @@
+//! Runs `cargo build` on the workspace of an exercise, and notes which files it produces.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, BufReader, Read};
+use std::path::{Path, PathBuf};
+use std::process::{ChildStdout, Command, Stdio};
+use std::{env, thread};
+
+use cargo_metadata::{Artifact, BuildScript, Message, Metadata, PackageId};
+use nix::sys::signal::{Signal, kill};
+use nix::sys::wait::{Id, WaitPidFlag, waitid};
+use nix::unistd::Pid;
+
+use super::{KitError, PROFILE, cargo};
+use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
+use moulinette_host::scheduler;
+use moulinette_host::toolchain::Toolchain;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::progress::{Event, Observer};
+
+/// One build of the kit of one exercise.
+pub(super) struct Build<'a> {
+    pub workspace: &'a Path,
+    pub target: &'a Path,
+    /// The destination of the libraries that submissions are compiled with.
+    pub libraries: &'a Path,
+    /// The destination of the judge. In cargo's target, all versions of it have the same path.
+    pub judges: &'a Path,
+    /// The destination of the reference's generated code, if the exercise has any.
+    pub generated: Option<PathBuf>,
+    pub has_judge: bool,
+    pub is_instrumented: bool,
+    pub has_races: bool,
+    pub exercise: &'a ExerciseId,
+    pub toolchain: &'a Toolchain,
+}
+
+/// The result of a successful build.
+pub(super) struct Output {
+    /// The packages of the workspace and their dependencies.
+    pub metadata: Metadata,
+    pub artifacts: Artifacts,
+}
+
+/// The files that a build left in cargo's target.
+#[derive(Default)]
+pub(super) struct Artifacts {
+    /// The rlib or procedural macro of each package.
+    pub libraries: BTreeMap<PackageId, PathBuf>,
+    /// The features that each of those libraries was built with.
+    pub features: BTreeMap<PackageId, Vec<String>>,
+    pub judge: Option<PathBuf>,
+    /// The output of each package's build script.
+    pub scripts: BTreeMap<PackageId, BuildScript>,
+}
+
+impl Build<'_> {
+    /// Builds the workspace, and reports the progress to `observer`.
+    pub fn run(&self, observer: &dyn Observer) -> Result<Output, KitError> {
+        let metadata = self.metadata()?;
+        observer.on(Event::KitStarted {
+            exercise: self.exercise.clone(),
+            packages: metadata.packages.len(),
+        });
+
+        let artifacts = self.build(&metadata, observer)?;
+        Ok(Output {
+            metadata,
+            artifacts,
+        })
+    }
+
+    /// Returns the package of the reference, if the workspace has it.
+    pub fn reference<'m>(&self, metadata: &'m Metadata) -> Option<&'m PackageId> {
+        let manifest = format!("reference/{}/Cargo.toml", self.exercise);
+        let mut packages = metadata.packages.iter();
+        let reference = packages.find(|package| package.manifest_path.ends_with(&manifest))?;
+        Some(&reference.id)
+    }
+
+    /// Runs `cargo metadata`, which also downloads the crates.
+    fn metadata(&self) -> Result<Metadata, KitError> {
+        let mut command = cargo::command(self.workspace, self.toolchain);
+        command.args(["metadata", "--format-version", "1"]);
+        command.args(["--filter-platform", self.toolchain.host()]);
+
+        tracing::debug!("running `{command:?}`");
+        let output = command.output().map_err(KitError::NoCargo)?;
+        if !output.status.success() {
+            return Err(self.failed(&output.stderr));
+        }
+        serde_json::from_slice(&output.stdout)
+            .map_err(|error| self.failed(error.to_string().as_bytes()))
+    }
+
+    /// Runs `cargo build`, and stops it if the job is cancelled.
+    fn build(&self, metadata: &Metadata, observer: &dyn Observer) -> Result<Artifacts, KitError> {
+        let mut command = self.build_command(metadata);
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
+        tracing::debug!("running `{command:?}`");
+        let mut child = command.spawn().map_err(KitError::NoCargo)?;
+
+        let pid = Pid::from_raw(i32::try_from(child.id()).expect("process ids are small"));
+        let kill_on_cancel = scheduler::on_cancel(move || {
+            // It may have ended by itself.
+            let _ = kill(pid, Signal::SIGTERM);
+        });
+
+        // Both pipes are read at once, so that cargo never blocks on a full one.
+        let stdout = child.stdout.take().expect("piped");
+        let mut stderr = child.stderr.take().expect("piped");
+        let log_reader = thread::spawn(move || {
+            let mut text = Vec::new();
+            // A log that breaks off only shortens the message.
+            let _ = stderr.read_to_end(&mut text);
+            text
+        });
+        let artifacts = self.read_messages(stdout, metadata, observer);
+
+        // Wait without reaping, so that the process ID is not reused while it can still be
+        // signalled.
+        let ended = waitid(Id::Pid(pid), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT);
+        drop(kill_on_cancel);
+        ended.map_err(|errno| KitError::NoCargo(io::Error::from(errno)))?;
+        let status = child.wait().map_err(KitError::NoCargo)?;
+
+        let log = log_reader.join().unwrap_or_default();
+        if !status.success() {
+            return Err(self.failed(&log));
+        }
+        Ok(artifacts)
+    }
+
+    /// Returns the command that builds the allowed crates, those of the tests, and either the judge
+    /// or the reference if the workspace has one.
+    fn build_command(&self, metadata: &Metadata) -> Command {
+        let mut command = cargo::command(self.workspace, self.toolchain);
+        command.args(["build", "--profile", PROFILE, "--lib", "--bins"]);
+        command.arg("--message-format=json-render-diagnostics");
+
+        let id = self.exercise;
+        command.args(["-p", &format!("{id}-allowed")]);
+        command.args(["-p", &format!("{id}-dev")]);
+        if self.has_judge {
+            command.args(["-p", &format!("{id}-checks")]);
+        } else if let Some(reference) = self.reference(metadata) {
+            command.args(["-p", &reference.repr]);
+        }
+
+        // With an explicit target, the flags do not apply to build scripts and macros.
+        command.args(["--target", self.toolchain.host()]);
+        if self.is_instrumented {
+            let flags = [&COMPILER_FLAGS[..], &[LINKER_FLAG]].concat();
+            command.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
+        }
+
+        command.arg("--target-dir").arg(self.target);
+        command
+    }
+
+    /// Reads cargo's messages until it closes `stdout`, and reports each compiled package.
+    fn read_messages(
+        &self,
+        stdout: ChildStdout,
+        metadata: &Metadata,
+        observer: &dyn Observer,
+    ) -> Artifacts {
+        let mut artifacts = Artifacts::default();
+        // Progress is counted in packages, which may have several artifacts.
+        let mut reported = BTreeSet::new();
+
+        for message in Message::parse_stream(BufReader::new(stdout)).map_while(Result::ok) {
+            match message {
+                Message::BuildScriptExecuted(script) => {
+                    artifacts.scripts.insert(script.package_id.clone(), script);
+                }
+                Message::CompilerArtifact(artifact) => {
+                    let mut packages = metadata.packages.iter();
+                    if let Some(package) =
+                        packages.find(|package| package.id == artifact.package_id)
+                        && !artifact.target.is_custom_build()
+                        && reported.insert(&package.id)
+                    {
+                        observer.on(Event::KitCompiled {
+                            exercise: self.exercise.clone(),
+                            package: package.name.to_string(),
+                        });
+                    }
+                    artifacts.record(artifact);
+                }
+                _ => {}
+            }
+        }
+        artifacts
+    }
+
+    /// Returns the error for a cargo that failed and printed `stderr`.
+    fn failed(&self, stderr: &[u8]) -> KitError {
+        let exercise = self.exercise.clone();
+        let log = cargo::end_of_log(stderr);
+        if log.contains(&format!("could not compile `{exercise}")) {
+            KitError::Exercise { exercise, log }
+        } else {
+            KitError::Build { exercise, log }
+        }
+    }
+}
+
+impl Artifacts {
+    /// Notes an artifact if it is the judge, or a library that a submission could be compiled with.
+    fn record(&mut self, artifact: Artifact) {
+        if let Some(executable) = artifact.executable {
+            if artifact.target.name.ends_with("-judge") {
+                self.judge = Some(executable.into());
+            }
+            return;
+        }
+
+        let extension = if artifact.target.is_proc_macro() {
+            env::consts::DLL_EXTENSION
+        } else if artifact.profile.opt_level != "0" {
+            "rlib"
+        } else {
+            // Unoptimized libraries are the separate copies that build scripts and macros link.
+            return;
+        };
+
+        let mut files = artifact.filenames.into_iter();
+        if let Some(file) = files.find(|file| file.extension() == Some(extension)) {
+            self.features
+                .insert(artifact.package_id.clone(), artifact.features);
+            self.libraries.insert(artifact.package_id, file.into());
+        }
+    }
+}

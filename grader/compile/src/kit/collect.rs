@@ -1,0 +1,260 @@
+//! Takes the files of one exercise's kit out of cargo's target.
+//!
+//! A submission's compiler must not read the target, which also holds the judge and the reference.
+//! The next build may also overwrite the files there.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::{Path, PathBuf};
+
+use cargo_metadata::{Metadata, NodeDep, PackageId};
+use fs_err as fs;
+
+use super::cargo_build::{Artifacts, Build, Output};
+use super::{ExerciseKit, Judged, KitError, Library, file_error};
+use moulinette_host::cache;
+
+/// Links or copies the `output` of `build` to its destinations, and describes the result. The kit
+/// has no harness yet.
+pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<ExerciseKit, KitError> {
+    let mut collector = Collector {
+        build,
+        metadata: &output.metadata,
+        artifacts: &output.artifacts,
+        linked: BTreeMap::new(),
+    };
+    let id = build.exercise;
+    let allowed = dependencies(
+        &output.metadata,
+        collector.package(&format!("{id}-allowed"))?,
+    );
+    let dev = dependencies(&output.metadata, collector.package(&format!("{id}-dev"))?);
+    let mut protocol = None;
+    if build.has_judge {
+        protocol = Some(collector.package(&format!("{id}-checks"))?);
+    }
+
+    let direct = allowed.iter().chain(dev).collect();
+    let readable = collector.readable_packages(direct, protocol);
+    collector.link_libraries(&readable)?;
+
+    let mut kit = ExerciseKit {
+        is_instrumented: build.is_instrumented,
+        has_races: build.has_races,
+        ..ExerciseKit::default()
+    };
+    let mut files: Vec<PathBuf> = collector.linked.values().cloned().collect();
+    if let Some(protocol) = protocol {
+        let judged = collector.judged(protocol)?;
+        files.push(judged.judge.clone());
+        kit.judged = Some(judged);
+    }
+    if let Some(destination) = &build.generated {
+        files.extend(collector.copy_generated(destination, &mut kit)?);
+    }
+
+    for path in files {
+        let digest = cache::digest(&path).map_err(file_error("read", &path))?;
+        kit.digests.insert(path, digest);
+    }
+    kit.allowed = collector.libraries(allowed)?;
+    kit.dev = collector.libraries(dev)?;
+    Ok(kit)
+}
+
+/// A finished build whose files are being collected.
+struct Collector<'a> {
+    build: &'a Build<'a>,
+    metadata: &'a Metadata,
+    artifacts: &'a Artifacts,
+    /// The libraries that are in their destination, by package.
+    linked: BTreeMap<PackageId, PathBuf>,
+}
+
+impl<'a> Collector<'a> {
+    /// Returns the ID of the package `name`.
+    fn package(&self, name: &str) -> Result<&'a PackageId, KitError> {
+        match self
+            .metadata
+            .packages
+            .iter()
+            .find(|package| package.name == name)
+        {
+            Some(package) => Ok(&package.id),
+            None => Err(self.not_built(name)),
+        }
+    }
+
+    /// Returns the packages whose libraries a submission's compiler needs: the `direct`
+    /// dependencies, the `protocol`, and all that they depend on.
+    fn readable_packages(
+        &self,
+        mut direct: Vec<&'a NodeDep>,
+        protocol: Option<&'a PackageId>,
+    ) -> BTreeSet<&'a PackageId> {
+        let Some(protocol) = protocol else {
+            return with_dependencies(self.metadata, direct);
+        };
+
+        // The protocol shares a package with the judge, but must not use the judge's dependencies.
+        let reference = self.build.reference(self.metadata);
+        for dependency in dependencies(self.metadata, protocol) {
+            let is_for_judge = ["judge", "proptest"].contains(&dependency.name.as_str())
+                || Some(&dependency.pkg) == reference;
+            if !is_for_judge {
+                direct.push(dependency);
+            }
+        }
+
+        let mut packages = with_dependencies(self.metadata, direct);
+        packages.insert(protocol);
+        packages
+    }
+
+    /// Links the libraries of `packages` into their own directory, or copies them if that fails.
+    fn link_libraries(&mut self, packages: &BTreeSet<&PackageId>) -> io::Result<()> {
+        fs::create_dir_all(self.build.libraries)?;
+        for (id, built) in &self.artifacts.libraries {
+            if !packages.contains(id) {
+                continue;
+            }
+
+            let link = self
+                .build
+                .libraries
+                .join(built.file_name().unwrap_or_default());
+            if link.exists() {
+                fs::remove_file(&link)?;
+            }
+            if fs::hard_link(built, &link).is_err() {
+                fs::copy(built, &link)?;
+            }
+            self.linked.insert(id.clone(), link);
+        }
+        Ok(())
+    }
+
+    /// Copies the judge, and describes it with the two libraries that every runner links.
+    fn judged(&self, protocol: &PackageId) -> Result<Judged, KitError> {
+        let protocol_name = format!("{}_protocol", self.build.exercise.crate_name());
+        Ok(Judged {
+            judge: self.copy_judge()?,
+            protocol: self.library(&protocol_name, protocol)?,
+            runner: self.library("runner", self.package("moulinette-runner")?)?,
+        })
+    }
+
+    /// Copies the judge to its destination, and returns the path of the copy.
+    fn copy_judge(&self) -> Result<PathBuf, KitError> {
+        let Some(built) = &self.artifacts.judge else {
+            return Err(self.not_built("judge"));
+        };
+        fs::create_dir_all(self.build.judges)?;
+        let kept = self
+            .build
+            .judges
+            .join(built.file_name().unwrap_or_default());
+
+        // Graders may be running an older copy, or a damaged one.
+        let staged = kept.with_extension("new");
+        fs::copy(built, &staged)?;
+        fs::rename(&staged, &kept)?;
+        Ok(kept)
+    }
+
+    /// Copies the output of the reference's build script to `destination`, and adds the script's
+    /// settings to `kit`. Returns the paths of the copies.
+    fn copy_generated(
+        &self,
+        destination: &Path,
+        kit: &mut ExerciseKit,
+    ) -> Result<Vec<PathBuf>, KitError> {
+        let reference = self.build.reference(self.metadata);
+        let Some(script) = reference.and_then(|id| self.artifacts.scripts.get(id)) else {
+            return Err(self.not_built("generated code"));
+        };
+
+        kit.generated = Some(destination.to_owned());
+        kit.script_cfgs = script.cfgs.clone();
+        kit.script_env = script.env.clone();
+        copy_tree(script.out_dir.as_ref(), destination)
+    }
+
+    fn libraries(&self, dependencies: &[NodeDep]) -> Result<Vec<Library>, KitError> {
+        dependencies
+            .iter()
+            .map(|dependency| self.library(&dependency.name, &dependency.pkg))
+            .collect()
+    }
+
+    /// Describes the linked library of the package `id`, which is imported as `name`.
+    fn library(&self, name: &str, id: &PackageId) -> Result<Library, KitError> {
+        let Some(path) = self.linked.get(id) else {
+            return Err(self.not_built(name));
+        };
+
+        let package = &self.metadata[id];
+        let enabled = &self.artifacts.features[id];
+        let disabled = package
+            .features
+            .keys()
+            .filter(|feature| !enabled.contains(feature));
+        Ok(Library {
+            name: name.to_owned(),
+            path: path.clone(),
+            version: package.version.clone(),
+            disabled_features: disabled.cloned().collect(),
+        })
+    }
+
+    fn not_built(&self, library: &str) -> KitError {
+        KitError::NotBuilt {
+            exercise: self.build.exercise.clone(),
+            library: library.to_owned(),
+        }
+    }
+}
+
+/// Replaces `to` with a copy of `from`, and returns the paths of the copied files.
+fn copy_tree(from: &Path, to: &Path) -> Result<Vec<PathBuf>, KitError> {
+    if to.exists() {
+        fs::remove_dir_all(to)?;
+    }
+    fs::create_dir_all(to)?;
+
+    let mut copies = Vec::new();
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let path = entry.path();
+        let copy = to.join(entry.file_name());
+        if path.is_dir() {
+            copies.extend(copy_tree(&path, &copy)?);
+        } else {
+            fs::copy(&path, &copy)?;
+            copies.push(copy);
+        }
+    }
+    Ok(copies)
+}
+
+/// Returns the direct dependencies of a package.
+fn dependencies<'m>(metadata: &'m Metadata, id: &PackageId) -> &'m [NodeDep] {
+    let mut nodes = metadata.resolve.iter().flat_map(|resolve| &resolve.nodes);
+    nodes
+        .find(|node| node.id == *id)
+        .map_or(&[], |node| &node.deps)
+}
+
+/// Returns the packages in `pending` and their transitive dependencies.
+fn with_dependencies<'m>(
+    metadata: &'m Metadata,
+    mut pending: Vec<&'m NodeDep>,
+) -> BTreeSet<&'m PackageId> {
+    let mut reached = BTreeSet::new();
+    while let Some(dependency) = pending.pop() {
+        if reached.insert(&dependency.pkg) {
+            pending.extend(dependencies(metadata, &dependency.pkg));
+        }
+    }
+    reached
+}

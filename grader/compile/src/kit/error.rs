@@ -1,0 +1,94 @@
+//! Failures to build, read or repair a kit.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use crate::harness::HarnessError;
+use crate::instrumentation::ToolchainTestError;
+use moulinette_course::handout::Damaged;
+use moulinette_model::ids::ExerciseId;
+
+/// A failure to provide a kit. It is never the submission's fault.
+#[derive(Debug, thiserror::Error)]
+pub enum KitError {
+    /// The kit belongs to a damaged handout.
+    #[error(transparent)]
+    Handout(#[from] Damaged),
+    /// An I/O error whose message includes the path.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// An I/O error from a function that does not report the path.
+    #[error("cannot {action} `{path}`: {source}")]
+    File {
+        /// The operation, as a verb.
+        action: &'static str,
+        /// The file or directory.
+        path: PathBuf,
+        /// The cause.
+        source: io::Error,
+    },
+    /// The course's Cargo.toml cannot be used.
+    #[error("Cargo.toml of the course: {0}")]
+    Manifest(ManifestError),
+    /// The harness cannot be compiled.
+    #[error(transparent)]
+    Harness(#[from] HarnessError),
+    /// It cannot be decided whether the toolchain supports race checks.
+    #[error(transparent)]
+    ToolchainTest(#[from] ToolchainTestError),
+    /// Cargo cannot be started.
+    #[error("cannot start cargo ({0}); install Rust with rustup, or set CARGO to the cargo to use")]
+    NoCargo(io::Error),
+    /// The exercise's own files do not compile.
+    #[error("`exercises/{exercise}` or `reference/{exercise}` does not compile:\n{log}")]
+    Exercise {
+        /// The exercise being built.
+        exercise: ExerciseId,
+        /// The end of cargo's output.
+        log: String,
+    },
+    /// Cargo failed.
+    #[error(
+        "cargo could not build the kit of {exercise}:\n{log}\nthe kit's first build needs the crates of the course: check the network, or that they are in cargo's cache"
+    )]
+    Build {
+        /// The exercise being built.
+        exercise: ExerciseId,
+        /// The end of cargo's output.
+        log: String,
+    },
+    /// Cargo succeeded but did not report an expected artifact.
+    #[error(
+        "cargo built the kit of {exercise} but named no library for `{library}`; run `moulinette kit clean` and try again"
+    )]
+    NotBuilt {
+        /// The exercise being built.
+        exercise: ExerciseId,
+        /// The missing artifact.
+        library: String,
+    },
+}
+
+/// The reason why the course's Cargo.toml cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum ManifestError {
+    /// The course has no such file.
+    #[error("the file is missing")]
+    Missing,
+    /// The file is not valid TOML.
+    #[error(transparent)]
+    Invalid(Box<toml::de::Error>),
+    /// The file describes no workspace.
+    #[error("it has no `[workspace]`")]
+    NoWorkspace,
+}
+
+/// Returns a function that adds the `action` and the `path` to an I/O error.
+pub(crate) fn file_error(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> KitError {
+    let path = path.to_owned();
+    move |source| KitError::File {
+        action,
+        path,
+        source,
+    }
+}

@@ -1,0 +1,139 @@
+//! The description of the compiled files of one exercise, as the kit stores it.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use moulinette_host::cache;
+
+/// The compiled files of one exercise. Paths are absolute.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExerciseKit {
+    /// The parts for hidden checks and budgets, if the exercise has any.
+    pub judged: Option<Judged>,
+    /// The library of the [`harness`](crate::harness).
+    pub harness: PathBuf,
+    /// The crates that a submission may use.
+    pub allowed: Vec<Library>,
+    /// The crates that only tests may use.
+    pub dev: Vec<Library>,
+    /// The directory where rustc finds transitive dependencies.
+    pub dependencies: PathBuf,
+    /// The output of the reference's build script, if the exercise has generated code. Submissions
+    /// are compiled with it as `OUT_DIR`.
+    #[serde(default)]
+    pub generated: Option<PathBuf>,
+    /// The `rustc-cfg` values that the reference's build script printed.
+    #[serde(default)]
+    pub script_cfgs: Vec<String>,
+    /// The `rustc-env` variables that it printed.
+    #[serde(default)]
+    pub script_env: Vec<(String, String)>,
+    /// Whether the libraries call the runner at each atomic operation. Otherwise the toolchain
+    /// cannot control thread schedules, and race checks are undecided.
+    pub is_instrumented: bool,
+    /// Whether the protocol has a race step, so that submissions are instrumented too.
+    pub has_races: bool,
+    /// The reference's bench, if it is prebuilt. Otherwise `compile::prebuilt` builds it on demand.
+    pub baseline: Option<PathBuf>,
+    /// The reference's runner, if it is prebuilt.
+    pub reference_runner: Option<PathBuf>,
+    /// The reference's test programs that are prebuilt, by their index in the listing.
+    pub reference_tests: BTreeMap<usize, PathBuf>,
+    /// Every file that grading uses, with its digest at build time.
+    pub digests: BTreeMap<PathBuf, String>,
+}
+
+/// The parts of a kit that hidden checks and budgets need.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Judged {
+    /// The judge program. A public-only handout does not have the file.
+    pub judge: PathBuf,
+    /// The protocol crate, `ex00_protocol`.
+    pub protocol: Library,
+    /// The runner runtime.
+    pub runner: Library,
+}
+
+/// A compiled crate.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Library {
+    /// The name it is imported by.
+    pub name: String,
+    /// The compiled file.
+    pub path: PathBuf,
+    /// The version of its package.
+    pub version: semver::Version,
+    /// The features that the package defines and that this build lacks.
+    pub disabled_features: Vec<String>,
+}
+
+impl ExerciseKit {
+    /// Returns the judge program. The path is empty if the exercise has none.
+    pub fn judge(&self) -> &Path {
+        match &self.judged {
+            Some(judged) => &judged.judge,
+            None => Path::new(""),
+        }
+    }
+
+    /// Applies `map` to every path.
+    #[must_use]
+    pub fn map_paths(mut self, map: impl Fn(&Path) -> PathBuf) -> Self {
+        let mut paths = vec![&mut self.harness, &mut self.dependencies];
+        for library in self.allowed.iter_mut().chain(&mut self.dev) {
+            paths.push(&mut library.path);
+        }
+        if let Some(judged) = &mut self.judged {
+            paths.extend([
+                &mut judged.judge,
+                &mut judged.protocol.path,
+                &mut judged.runner.path,
+            ]);
+        }
+        let optional = [
+            &mut self.generated,
+            &mut self.baseline,
+            &mut self.reference_runner,
+        ];
+        paths.extend(optional.into_iter().flatten());
+        paths.extend(self.reference_tests.values_mut());
+
+        for path in paths {
+            *path = map(path);
+        }
+        self.digests = self
+            .digests
+            .into_iter()
+            .map(|(path, digest)| (map(&path), digest))
+            .collect();
+        self
+    }
+
+    /// Returns whether the libraries, the judge and the generated code exist. Reads none of them.
+    pub(super) fn is_complete(&self) -> bool {
+        let mut files = vec![&self.harness];
+        for library in self.allowed.iter().chain(&self.dev) {
+            files.push(&library.path);
+        }
+        if let Some(judged) = &self.judged {
+            files.extend([&judged.judge, &judged.protocol.path, &judged.runner.path]);
+        }
+
+        let has_generated_code = self.generated.as_ref().is_none_or(|folder| folder.is_dir());
+        has_generated_code && files.iter().all(|path| path.is_file())
+    }
+
+    /// Returns the files that are missing or have changed since they were built.
+    pub fn damaged(&self) -> Vec<PathBuf> {
+        let mut damaged = Vec::new();
+        for (path, expected) in &self.digests {
+            let is_intact = cache::digest(path).is_ok_and(|actual| actual == *expected);
+            if !is_intact {
+                damaged.push(path.clone());
+            }
+        }
+        damaged
+    }
+}

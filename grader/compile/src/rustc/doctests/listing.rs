@@ -1,0 +1,137 @@
+//! Asks rustdoc for the doctests of the reference.
+
+use std::ffi::OsStr;
+use std::fmt::Display;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use crate::doctests::{self, file, is_unresolved, offset_in};
+use crate::rustc::failed_call::error_messages;
+use crate::rustc::{BuildError, Builder, Crates, write};
+use moulinette_course::extracted::Expectation;
+use moulinette_course::listing::Listed;
+use moulinette_course::suite::Target;
+use moulinette_submission::policy::Admitted;
+
+impl Builder<'_> {
+    /// Returns the programs for the examples of the `reference`, whose library is `target`.
+    ///
+    /// rustdoc runs outside the sandbox.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`BuildError::Checks`] if rustdoc fails, or lists an example that cannot be graded.
+    pub fn list_doctests(
+        &self,
+        reference: &Admitted,
+        crates: &Crates,
+        target: &Target,
+    ) -> Result<Vec<Listed>, BuildError> {
+        let sources = reference.sources();
+        if !sources
+            .files
+            .values()
+            .any(|text| doctests::may_have_examples(text))
+        {
+            return Ok(Vec::new());
+        }
+
+        let documented = self.directory.join("documented");
+        for (path, text) in &sources.files {
+            write(&documented.join(path), text)?;
+        }
+        for (path, bytes) in &sources.assets {
+            write(&documented.join(path), bytes)?;
+        }
+        let json = self.run_rustdoc(reference, crates, target, &documented)?;
+        let mut programs = doctests::parse(&json, target, self.toolchain.host())
+            .map_err(|problem| self.listing_error(problem))?;
+
+        let root = self.write_test_root(reference, false)?;
+        for listed in &mut programs {
+            self.try_doubtful_examples(reference, crates, listed, &root)?;
+        }
+        Ok(programs)
+    }
+
+    /// Returns rustdoc's list of the examples of `target`, whose package is in `root`, as JSON.
+    fn run_rustdoc(
+        &self,
+        reference: &Admitted,
+        crates: &Crates,
+        target: &Target,
+        root: &Path,
+    ) -> Result<Vec<u8>, BuildError> {
+        let job = self.example_job(reference, crates, root);
+        let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
+        let output = Command::new(&rustdoc)
+            .args([
+                "-Zunstable-options",
+                "--output-format=doctest",
+                "--cap-lints=allow",
+            ])
+            .args(["--crate-name", &target.crate_name()])
+            .args(["--edition", &target.edition, &target.path])
+            .args(job.args.iter().filter(|flag| applies_to_rustdoc(flag)))
+            .envs(job.env)
+            // The format is unstable, so its version is checked.
+            .env("RUSTC_BOOTSTRAP", "1")
+            .current_dir(root)
+            .stdin(Stdio::null())
+            .output()
+            .map_err(|error| {
+                self.listing_error(format!("cannot run `{}`: {error}", rustdoc.display()))
+            })?;
+
+        if !output.status.success() {
+            let log = String::from_utf8_lossy(&output.stderr);
+            return Err(self.listing_error(format!("rustdoc failed:\n{}", log.trim_end())));
+        }
+        Ok(output.stdout)
+    }
+
+    /// Compiles the examples of `listed` that may not compile even with the `reference`.
+    ///
+    /// A `compile_fail` example gets the places of the unresolved names that it is meant to have.
+    /// An ignored example that does not compile is no longer a test.
+    fn try_doubtful_examples(
+        &self,
+        reference: &Admitted,
+        crates: &Crates,
+        listed: &mut Listed,
+        root: &Path,
+    ) -> Result<(), BuildError> {
+        for example in &mut listed.examples {
+            if example.expects == Expectation::CompileFail {
+                let outcome = self.compile_alone(reference, crates, example, root)?;
+                let path = file(example);
+                example.unresolved = error_messages(&outcome)
+                    .into_iter()
+                    .filter(is_unresolved)
+                    .filter_map(|error| offset_in(&error, &path))
+                    .collect();
+            } else if listed.ignored.contains(&example.test) {
+                // `ignore` also marks fragments that were never meant to compile.
+                let outcome = self.compile_alone(reference, crates, example, root)?;
+                if !outcome.termination.success() {
+                    listed.tests.retain(|test| *test != example.test);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the error for a `problem` that keeps the examples from being listed.
+    fn listing_error(&self, problem: impl Display) -> BuildError {
+        let text = format!("{problem}\nto grade no doctests, set `kinds` under `[tests]`");
+        self.checks_error(&text, Vec::new())
+    }
+}
+
+/// Returns whether a compiler flag names a crate, a configuration option or a search path.
+fn applies_to_rustdoc(flag: &OsStr) -> bool {
+    let bytes = flag.as_encoded_bytes();
+    ["--extern=", "--cfg=", "-L"]
+        .iter()
+        .any(|prefix| bytes.starts_with(prefix.as_bytes()))
+}

@@ -1,0 +1,82 @@
+//! Compiles again when only the grader's own settings keep a submission from building.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use sandbox::{Job, Outcome};
+
+use super::restrictions::UNSAFE_LINTS;
+use super::{BuildError, Builder, flags};
+use crate::diagnostics::{self, Message};
+use moulinette_submission::sources::{Sources, words};
+
+/// Maximum number of rebuilds with lints lowered to warnings. rustc lints in several passes.
+const MAX_RETRIES: usize = 3;
+
+/// The codes of errors that generating code can cause: none, a failed constant, and an overflow
+/// while evaluating a trait bound.
+const CODEGEN_ERRORS: [&str; 3] = ["", "E0080", "E0275"];
+
+impl Builder<'_> {
+    /// Runs the compiler, and reruns it with a failing lint as a warning if the submission names
+    /// it. Returns the last outcome and its diagnostics.
+    ///
+    /// Lint attributes and `[lints]` are disabled, so code that allows a deny-by-default lint would
+    /// otherwise build with cargo but not here.
+    pub(super) fn run_lowering_lints(
+        &self,
+        mut job: Job,
+        sources: &Sources,
+        output: &Path,
+    ) -> Result<(Outcome, Vec<Message>), BuildError> {
+        let mut retries = 0;
+        loop {
+            let outcome = self.run(&job, output)?;
+            let messages = diagnostics::read(&outcome.stderr);
+            let errors = messages.iter().filter(|message| message.is_error());
+            let codes: BTreeSet<&str> = errors.map(|error| error.code.as_str()).collect();
+
+            // An error of code generation may be in unused code, which cargo would not generate.
+            let failed_in_codegen = !outcome.termination.success()
+                && codes.iter().all(|code| CODEGEN_ERRORS.contains(code));
+            let eager_flag = job
+                .args
+                .iter()
+                .position(|flag| flag == flags::EAGER_CODEGEN);
+            if failed_in_codegen && let Some(index) = eager_flag {
+                job.args.remove(index);
+                continue;
+            }
+
+            let may_retry = retries < MAX_RETRIES
+                && !codes.is_empty()
+                && codes.iter().all(|code| may_lower(code, sources));
+            if !may_retry {
+                return Ok((outcome, messages));
+            }
+
+            for lint in codes {
+                job.args.push(format!("--force-warn={lint}").into());
+            }
+            retries += 1;
+        }
+    }
+}
+
+/// Returns whether `code` is a lint that the submission names in its code or its manifests, and
+/// that the policy does not rely on.
+fn may_lower(code: &str, sources: &Sources) -> bool {
+    // Other errors have a code such as `E0308`, or none.
+    let is_lint = code.starts_with(char::is_lowercase);
+    if !is_lint || UNSAFE_LINTS.contains(&code) {
+        return false;
+    }
+
+    let mut texts = sources
+        .files
+        .values()
+        .chain(&sources.manifest)
+        .chain(&sources.workspace);
+    // A manifest may spell a lint with hyphens.
+    texts.any(|text| words(&text.replace('-', "_")).any(|word| word == code))
+}

@@ -1,0 +1,106 @@
+//! The part of the policy that is enforced around the compiler: no unsafe code, and no files from
+//! outside the submission.
+
+use std::path::Path;
+
+use sandbox::Outcome;
+
+use super::{BuildError, Builder, write};
+use crate::diagnostics::{self, Message};
+use moulinette_model::exercise::{Exercise, Module};
+use moulinette_model::locale::msg;
+use moulinette_model::verdict::Finding;
+use moulinette_submission::policy::rules;
+use moulinette_submission::rewrite;
+use moulinette_submission::sources::{Sources, normalize};
+
+/// The forbidden lints. The second one covers `extern` blocks in editions before 2024.
+pub(super) const UNSAFE_LINTS: [&str; 2] = ["unsafe_code", "missing_unsafe_on_extern"];
+
+/// Maximum number of uses of unsafe code that are reported.
+const MAX_REFUSALS: usize = 20;
+
+/// Writes a submission below `root`, with its lint attributes disabled, and its assembly too unless
+/// the exercise allows unsafe code.
+pub(super) fn write_sources(
+    root: &Path,
+    sources: &Sources,
+    exercise: &Exercise,
+) -> Result<(), BuildError> {
+    let restrict = if exercise.may_use(Module::Unsafe) {
+        str::to_owned
+    } else {
+        rewrite::disable_assembly
+    };
+
+    for (path, text) in &sources.files {
+        let neutralized = rewrite::neutralize_attributes(text);
+        write(&root.join(path), restrict(&neutralized))?;
+    }
+    for (path, bytes) in &sources.assets {
+        // `include!` and `#[path]` can turn any text file into code.
+        match str::from_utf8(bytes) {
+            Ok(text) => write(&root.join(path), restrict(text))?,
+            Err(_) => write(&root.join(path), bytes)?,
+        }
+    }
+    Ok(())
+}
+
+impl Builder<'_> {
+    /// Returns the submitted files in the compiler's dep-info output, relative to `root`.
+    ///
+    /// Returns `None` if the compiler read a file that is neither submitted nor generated.
+    pub(super) fn files_read(&self, outcome: &Outcome, root: &Path) -> Option<Vec<String>> {
+        let mut submitted = Vec::new();
+        // Dep-info is a Makefile, with a rule `PATH:` for each file and with escaped spaces.
+        for line in String::from_utf8_lossy(&outcome.stdout).lines() {
+            if line.starts_with('#') {
+                continue;
+            }
+            let Some(escaped) = line.strip_suffix(':') else {
+                continue;
+            };
+            let path = escaped.replace("\\ ", " ");
+
+            let is_generated = match &self.kit.generated {
+                Some(folder) => relative_to(folder, &path).is_some(),
+                None => false,
+            };
+            if !is_generated {
+                submitted.push(relative_to(root, &path)?);
+            }
+        }
+        Some(submitted)
+    }
+}
+
+/// Returns `path` relative to `folder`, or `None` if it leads outside.
+fn relative_to(folder: &Path, path: &str) -> Option<String> {
+    let relative = Path::new(path).strip_prefix(folder).ok()?;
+    normalize(relative.to_str()?)
+}
+
+/// Returns the finding for a crate that reads a file outside its folder.
+pub(super) fn outside_file(entry: &str) -> Finding {
+    rules::INCLUSION.finding(entry, (0, 0), msg!("policy-outside-file"))
+}
+
+/// Returns a finding for each use of unsafe code in the compiler's `messages`, up to a limit.
+pub(super) fn unsafe_code(messages: &[Message], root: &Path) -> Vec<Finding> {
+    let uses = messages
+        .iter()
+        .filter(|message| UNSAFE_LINTS.contains(&message.code.as_str()));
+
+    let mut findings = Vec::new();
+    for message in uses.take(MAX_REFUSALS) {
+        let (file, line, column) = diagnostics::own_location(message, root).unwrap_or_default();
+        let subject = if message.code == "unsafe_code" {
+            message.text.as_str()
+        } else {
+            "an `extern` block"
+        };
+        findings.push(rules::UNSAFE.finding(&file, (line, column), subject.into()));
+    }
+    findings
+}
