@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use futures_util::future::try_join_all;
 
-use crate::run::result_cache::{Key, ResultCache};
+use crate::run::result_cache::ResultCache;
 use crate::run::{RunError, RunOptions};
 use moulinette_compile::context::Environment;
 use moulinette_course::catalog::{Catalog, Package};
@@ -15,13 +15,13 @@ use moulinette_host::scheduler::Queue;
 use moulinette_model::exercise::Network;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
-use moulinette_model::progress::Event;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_model::scorecard::Scorecard;
-use moulinette_submission::load::{LoadOutcome, Sources, Submission};
+use moulinette_submission::load::{Sources, Submission};
 
 mod build;
+mod caching;
 mod error;
 mod grading;
 pub mod listing;
@@ -136,16 +136,14 @@ impl Grader {
         submission: &Submission,
         results: &BTreeMap<ExerciseId, RunResults>,
     ) -> Scorecard {
-        let graded = results.iter().map(|(id, results)| Graded {
-            package: &catalog.packages[id],
-            results: results.clone(),
-            digest: None,
-            cached: false,
-            wall_ms: 0.0,
-            stages_ms: BTreeMap::new(),
-        });
-        let grading = Summary::start(&self.env, self.options.seed, &Request::default())
-            .finish(graded.collect(), submission);
+        let mut graded = Vec::new();
+        for (id, results) in results {
+            graded.push(Graded::new(&catalog.packages[id], results.clone()));
+        }
+        let request = Request::default();
+        let grading =
+            Summary::start(&self.env, self.options.seed, &request).finish(graded, submission);
+
         Scorecard {
             mark: None,
             letter: None,
@@ -158,104 +156,14 @@ impl Grader {
     pub fn unsupported(&self, package: &Package) -> Option<Message> {
         isolation::unsupported(&self.env.sandbox, self.env.sandbox_mode, &package.exercise)
     }
-
-    /// Returns the key under which the results for `sources` are cached.
-    pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
-        let settings = format!(
-            "{scope:?} {:?} {:?} {:?}",
-            self.options,
-            // A result from the host's loopback must not reach a scorecard that does not record it.
-            self.unsupported(package),
-            isolation::active_layers(&self.env.sandbox)
-        );
-        Key::new(
-            sources.digest(),
-            &[
-                &package.key,
-                self.env.kit.key(),
-                self.env.engine_digest,
-                &settings,
-            ],
-        )
-    }
-
-    /// Returns the cached results of an exercise, or runs `stages` until the request is stopped.
-    async fn cached_or<'a, F: Future<Output = Result<RunResults, RunError>>>(
-        &self,
-        package: &'a Package,
-        outcome: Option<&LoadOutcome>,
-        request: &Request,
-        stages: impl FnOnce(Sources, Queue) -> F,
-    ) -> Result<Graded<'a>, RunError> {
-        let queue = self.env.scheduler.queue();
-        let graded = |results, digest, cached| Graded {
-            package,
-            results,
-            digest,
-            cached,
-            wall_ms: queue.elapsed_ms(),
-            stages_ms: queue.stages_ms(),
-        };
-        let sources = match outcome {
-            Some(LoadOutcome::Received(sources)) => sources,
-            Some(LoadOutcome::Malformed(findings)) => {
-                return Ok(graded(
-                    RunResults::Refused {
-                        findings: findings.clone(),
-                    },
-                    None,
-                    false,
-                ));
-            }
-            None => return Ok(graded(RunResults::Missing, None, false)),
-        };
-        let key = self.cache_key(package, sources, &Scope::All);
-        // `verify` caches results even if the course is broken.
-        let readable = self
-            .cache
-            .as_ref()
-            .filter(|_| self.is_reference_checked(package));
-        let (results, cached) = match readable.and_then(|cache| cache.get(key)) {
-            Some(results) => (results, true),
-            None => {
-                // Identical sources share one run. If it fails or is stopped, a waiter takes over.
-                let shared = self
-                    .cache
-                    .as_ref()
-                    .map(|cache| cache.in_flight(key))
-                    .unwrap_or_default();
-                let mut cached = true;
-                let run = shared.get_or_try_init(|| async {
-                    cached = false;
-                    self.check_reference(package).await?;
-                    stages(sources.clone(), queue.clone()).await
-                });
-                let results = request.until_stopped(async { run.await.cloned() }).await?;
-                let cached = cached && shared.initialized();
-                (results, cached)
-            }
-        };
-        if !matches!(results, RunResults::Unfinished { .. }) {
-            if !cached && let Some(cache) = &self.cache {
-                cache.insert(key, &results);
-            }
-            self.env.observer.on(Event::Graded {
-                exercise: package.exercise.id.clone(),
-                cached,
-            });
-        }
-        Ok(graded(results, Some(sources.digest()), cached))
-    }
 }
 
 /// Orders exercises so that the short ones come last, when there is little left to overlap with.
 fn slowest_first(catalog: &Catalog) -> Vec<&Package> {
     let mut packages: Vec<_> = catalog.packages.values().collect();
     packages.sort_by_key(|package| {
-        Reverse((
-            package.exercise.network != Network::None,
-            package.checks.len(),
-        ))
+        let uses_network = package.exercise.network != Network::None;
+        Reverse((uses_network, package.checks.len()))
     });
     packages
 }

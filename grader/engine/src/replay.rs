@@ -8,19 +8,20 @@ pub use crate::run::replay::Replayed;
 use crate::run::{self, RunError};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Built;
-use moulinette_compile::rustc::Executable;
+use moulinette_compile::rustc::{Executable, TestRejected};
 use moulinette_course::catalog::Package;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckKind;
-use moulinette_model::run_results::{CheckRecord, StoredScript};
+use moulinette_model::run_results::StoredScript;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::sources::Sources;
 use moulinette_submission::student_manifest::Manifest;
 
 mod backtrace;
-mod manifest;
 mod rewrite;
+mod starter_manifest;
+mod support;
 mod test_crate;
 
 pub use test_crate::{TestCrate, TestProgram};
@@ -73,7 +74,7 @@ pub enum NoTest {
     #[error(
         "the test does not compile in this crate; use the starter's Cargo.toml, with `edition = \"2024\"`\n{0}"
     )]
-    Rejected(String),
+    Rejected(TestRejected),
 }
 
 impl Replay {
@@ -107,6 +108,7 @@ impl Replay {
         for call in &mut outcome.calls {
             call.output = backtrace::shorten(&call.output, &sources);
         }
+
         Ok(Ok(Self {
             outcome,
             context,
@@ -119,69 +121,99 @@ impl Replay {
     ///
     /// The code comes from this replay and never from the scorecard, which anyone may have edited.
     pub async fn test(&self) -> Result<Result<WrittenTest, NoTest>, RunError> {
-        let (
-            context,
-            CheckRecord {
-                id,
-                verdict,
-                counterexample,
-                ..
-            },
-        ) = (&self.context, &self.outcome.record);
-        let has_test = counterexample
+        let context = &self.context;
+        let record = &self.outcome.record;
+        let name = record.id.name();
+
+        let has_test_body = record
+            .counterexample
             .as_ref()
             .is_some_and(|example| example.test.is_some());
-        let Some(runner) = self.runner.as_ref().filter(|_| has_test) else {
-            return Ok(Err(match verdict {
-                _ if id.kind() == CheckKind::Spec => match context.package.suite.test(id) {
-                    Some(test) if test.is_secret => NoTest::Secret,
-                    // The ID of a doctest is not a name that cargo knows.
-                    _ if id.name().starts_with("doc::") => NoTest::Public("--doc".to_owned()),
-                    Some(test) if test.program.is_some() => NoTest::Public(test.name.clone()),
-                    _ => NoTest::Public("--no-run".to_owned()),
-                },
-                Verdict::Passed | Verdict::Inconclusive => NoTest::NoFailure,
-                Verdict::NotCompiled => NoTest::MissingItem,
-                _ => NoTest::Unreliable,
-            }));
+        let runner = match &self.runner {
+            Some(runner) if has_test_body => runner,
+            _ => return Ok(Err(self.why_no_test())),
         };
-        let tests = TestCrate::new(context, runner, &[(id.name(), &self.outcome.record)]);
-        let own_manifest = self.sources.manifest.as_deref().unwrap_or_default();
-        let mut needed = manifest::starter_dependencies(context);
-        needed.retain(|name, _| {
-            let path = format!("{}::", name.replace('-', "_"));
-            tests.support.values().any(|text| text.contains(&path))
-        });
-        let missing = manifest::missing(own_manifest, &needed);
+        let tests = TestCrate::new(context, runner, &[(name, record)]);
+
+        let missing = self.missing_dependencies(&tests);
         if !missing.is_empty() {
             return Ok(Err(NoTest::Dependencies(missing.join("\n"))));
         }
+
         let edition = Manifest::read(&self.sources).edition().to_string();
         let program = match tests.clone().compile(context, runner, edition).await? {
             Ok(program) => program,
-            Err(message) => return Ok(Err(NoTest::Rejected(message))),
+            Err(rejected) => return Ok(Err(NoTest::Rejected(rejected))),
         };
-        if program
-            .confirm(context, id.name(), *verdict, Vec::new())
-            .await?
-            .is_err()
-        {
+        let confirmed = program
+            .confirm(context, name, record.verdict, Vec::new())
+            .await?;
+        if confirmed.is_err() {
             return Ok(Err(NoTest::Unreliable));
         }
+
+        Ok(Ok(WrittenTest {
+            name: format!("replay_{name}"),
+            text: self.test_file(&tests.root),
+            support: tests.support,
+        }))
+    }
+
+    /// Explains a replay for which the judge wrote no test.
+    fn why_no_test(&self) -> NoTest {
+        let record = &self.outcome.record;
+        if record.id.kind() == CheckKind::Spec {
+            return match self.context.package.suite.test(&record.id) {
+                Some(test) if test.is_secret => NoTest::Secret,
+                // The ID of a doctest is not a name that cargo knows.
+                _ if record.id.name().starts_with("doc::") => NoTest::Public("--doc".to_owned()),
+                Some(test) if test.program.is_some() => NoTest::Public(test.name.clone()),
+                _ => NoTest::Public("--no-run".to_owned()),
+            };
+        }
+
+        match record.verdict {
+            Verdict::Passed | Verdict::Inconclusive => NoTest::NoFailure,
+            Verdict::NotCompiled => NoTest::MissingItem,
+            _ => NoTest::Unreliable,
+        }
+    }
+
+    /// Returns the starter's dependencies that `tests` use and the student's manifest lacks, as
+    /// lines of TOML.
+    fn missing_dependencies(&self, tests: &TestCrate) -> Vec<String> {
+        let mut needed = starter_manifest::starter_dependencies(&self.context);
+        needed.retain(|name, _| {
+            let path_prefix = format!("{}::", name.replace('-', "_"));
+            tests
+                .support
+                .values()
+                .any(|text| text.contains(&path_prefix))
+        });
+        starter_manifest::missing(self.own_manifest(), &needed)
+    }
+
+    /// Returns the file that the student gets: the crate `root` below an explanation.
+    fn test_file(&self, root: &str) -> String {
+        let id = &self.outcome.record.id;
         let mut text = format!(
             "//! A counterexample to `{id}`.\n//!\n\
              //! Each step is commented with the call that it makes to your code. This is one case of\n\
-             //! the check; once it passes, run `moulinette grade` for the others.\n\n{}",
-            tests.root
+             //! the check; once it passes, run `moulinette grade` for the others.\n\n{root}"
         );
-        let expected = context.package.suite.crate_name.clone();
-        if let Some(name) = manifest::library_name(own_manifest).filter(|name| *name != expected) {
+
+        // The driver imports the library by the course's name, which the student may have changed.
+        let expected = &self.context.package.suite.crate_name;
+        if let Some(name) = starter_manifest::library_name(self.own_manifest())
+            && name != *expected
+        {
             text += &format!("\nextern crate {name} as {expected};\n");
         }
-        Ok(Ok(WrittenTest {
-            name: format!("replay_{}", id.name()),
-            text,
-            support: tests.support,
-        }))
+        text
+    }
+
+    /// Returns the text of the student's Cargo.toml, which is empty if there is none.
+    fn own_manifest(&self) -> &str {
+        self.sources.manifest.as_deref().unwrap_or_default()
     }
 }

@@ -17,6 +17,7 @@ use crate::run::RunError;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
+use moulinette_model::run_results::RunResults;
 use moulinette_model::watch::Update;
 use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 
@@ -56,26 +57,29 @@ pub struct Watch<'a> {
     pub show: &'a dyn Fn(Update<'_>),
 }
 
-impl Watch<'_> {
+/// The state that lasts from one save to the next.
+struct Progress<'a> {
+    /// The submission as it was when watching began.
+    initial: Submission,
+    /// The version that is being graded.
+    current: Submission,
+    /// The exercises that wait to be graded, the one that changed last first.
+    due: VecDeque<ExerciseId>,
+    watched: BTreeMap<ExerciseId, Watched<'a>>,
+    /// The results of the last finished run of each exercise.
+    results: BTreeMap<ExerciseId, RunResults>,
+}
+
+impl<'a> Watch<'a> {
     /// Grades the exercise that was edited last, then each one that changes, until it is dropped.
     pub async fn run(&self) -> Result<Infallible, WatchError> {
         // Watch before reading, so that no save is missed.
-        let files = Files::watch(self.path, self.poll)
-            .map_err(|error| WatchError::Events(self.path.to_owned(), error))?;
-        let mut initial = self.load()?;
+        let files = Files::watch(self.path, self.poll).map_err(|error| self.events_error(error))?;
+        let initial = self.load()?;
         if initial.exercises.is_empty() {
-            initial.note_unpublished(&self.catalog.rules.unpublished);
-            let reason = if initial.is_empty {
-                Message::join(&initial.notes, "\n")
-            } else {
-                "it has none of the selected exercises".to_owned()
-            };
-            return Err(GradeError::Empty {
-                path: self.path.to_owned(),
-                reason,
-            }
-            .into());
+            return Err(self.nothing_to_watch(initial).into());
         }
+
         let (sender, receiver) = channel(initial);
         tokio::select! {
             biased;
@@ -84,14 +88,30 @@ impl Watch<'_> {
         }
     }
 
+    fn events_error(&self, error: io::Error) -> WatchError {
+        WatchError::Events(self.path.to_owned(), error)
+    }
+
+    /// Returns the error for a submission that has no exercise of the catalog.
+    fn nothing_to_watch(&self, mut submission: Submission) -> GradeError {
+        submission.note_unpublished(&self.catalog.rules.unpublished);
+        let reason = if submission.is_empty {
+            Message::join(&submission.notes, "\n")
+        } else {
+            "it has none of the selected exercises".to_owned()
+        };
+        GradeError::Empty {
+            path: self.path.to_owned(),
+            reason,
+        }
+    }
+
     fn load(&self) -> Result<Submission, GradeError> {
-        let (exercises, known) = (self.catalog.exercises(), &self.catalog.rules.exercises);
+        let exercises = self.catalog.exercises();
+        let known = &self.catalog.rules.exercises;
+        let limits = LoadLimits::default();
         Ok(load::read(
-            self.path,
-            &exercises,
-            known,
-            self.named,
-            &LoadLimits::default(),
+            self.path, &exercises, known, self.named, &limits,
         )?)
     }
 
@@ -105,54 +125,40 @@ impl Watch<'_> {
             files
                 .changed()
                 .await
-                .map_err(|error| WatchError::Events(self.path.to_owned(), error))?;
+                .map_err(|error| self.events_error(error))?;
+
             let mut submission = self.load()?;
+            // A file that is gone or empty may be in the middle of being replaced by an editor.
             if count_files(&submission) < count_files(&latest.borrow()) {
                 tokio::time::sleep(REPLACEMENT_DELAY).await;
                 submission = self.load()?;
             }
+
             if submission.exercises != latest.borrow().exercises {
                 latest.send_replace(submission);
             }
         }
     }
 
-    /// Returns only with an error that no later save can cure.
+    /// Grades each version that arrives in `latest`. Returns only with an error that no later save
+    /// can cure.
     async fn grade_changes(&self, mut latest: Receiver<Submission>) -> RunError {
         let initial = latest.borrow_and_update().clone();
-        let mut submission = initial.clone();
-        let mut due: VecDeque<_> = self.edited_last(&initial).into_iter().collect();
-        let (mut watched, mut results) = (BTreeMap::new(), BTreeMap::new());
+        let mut progress = Progress {
+            due: self.edited_last(&initial).into_iter().collect(),
+            current: initial.clone(),
+            initial,
+            watched: BTreeMap::new(),
+            results: BTreeMap::new(),
+        };
+
         loop {
-            while let Some(&id) = due.front() {
-                let package = &self.catalog.packages[id];
-                let exercise = watched.entry(id).or_insert_with(|| {
-                    Watched::new(self.grader, package, initial.exercises.get(id), self.show)
-                });
-                (self.show)(Update::Started(id, package.checks.len()));
-                let outcome = tokio::select! {
-                    biased;
-                    _ = latest.changed() => break,
-                    outcome = exercise.run(submission.exercises.get(id).cloned()) => outcome,
-                };
-                due.pop_front();
-                match outcome {
-                    Ok(outcome) => {
-                        results.insert(id.clone(), outcome);
-                        (self.show)(Update::Finished(
-                            id,
-                            &self.grader.preview(self.catalog, &submission, &results),
-                        ));
-                    }
-                    Err(error @ RunError::Reference { .. }) => return error,
-                    Err(error) => {
-                        // The next run validates the kit again, and forgets this run's verdicts.
-                        watched.remove(id);
-                        (self.show)(Update::Failed(&error.to_string()));
-                    }
-                }
+            if let Err(error) = self.grade_due(&mut progress, &mut latest).await {
+                return error;
             }
-            if due.is_empty() {
+
+            // If exercises are still due, a save has interrupted the first of them.
+            if progress.due.is_empty() {
                 (self.show)(Update::Waiting);
                 latest
                     .changed()
@@ -161,34 +167,92 @@ impl Watch<'_> {
             } else {
                 (self.show)(Update::Cancelled);
             }
-            let before = std::mem::replace(&mut submission, latest.borrow_and_update().clone());
-            for id in self.catalog.packages.keys().rev() {
-                if before.exercises.get(id) != submission.exercises.get(id) {
-                    due.retain(|other| *other != id);
-                    due.push_front(id);
-                }
-            }
+
+            let saved = latest.borrow_and_update().clone();
+            progress.switch_to(saved, self.catalog);
         }
     }
 
-    fn edited_last<'s>(&self, submission: &'s Submission) -> Option<&'s ExerciseId> {
-        let folders = submission.folders.iter();
-        folders
-            .min_by_key(|(_, folder)| Reverse(files::last_edit(&self.path.join(folder))))
-            .map(|(id, _)| id)
+    /// Grades the due exercises in order, until none is left or `latest` has a new version. An
+    /// exercise that is interrupted stays due.
+    ///
+    /// # Errors
+    ///
+    /// Fails only if the course is broken. Other errors are shown, and grading goes on.
+    async fn grade_due(
+        &self,
+        progress: &mut Progress<'a>,
+        latest: &mut Receiver<Submission>,
+    ) -> Result<(), RunError> {
+        while let Some(id) = progress.due.front().cloned() {
+            let package = &self.catalog.packages[&id];
+            let initial = progress.initial.exercises.get(&id);
+            let exercise = progress
+                .watched
+                .entry(id.clone())
+                .or_insert_with(|| Watched::new(self.grader, package, initial, self.show));
+
+            (self.show)(Update::Started(&id, package.checks.len()));
+            let loaded = progress.current.exercises.get(&id).cloned();
+            let outcome = tokio::select! {
+                biased;
+                _ = latest.changed() => return Ok(()),
+                outcome = exercise.run(loaded) => outcome,
+            };
+            progress.due.pop_front();
+
+            match outcome {
+                Ok(results) => {
+                    progress.results.insert(id.clone(), results);
+                    let scorecard =
+                        self.grader
+                            .preview(self.catalog, &progress.current, &progress.results);
+                    (self.show)(Update::Finished(&id, &scorecard));
+                }
+                Err(error @ RunError::Reference { .. }) => return Err(error),
+                Err(error) => {
+                    // The next run validates the kit again, and forgets this run's verdicts.
+                    progress.watched.remove(&id);
+                    (self.show)(Update::Failed(&error.to_string()));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the exercise with the newest Rust file, and the first one in case of a tie.
+    fn edited_last(&self, submission: &Submission) -> Option<ExerciseId> {
+        let (id, _) = submission
+            .folders
+            .iter()
+            .min_by_key(|(_, folder)| Reverse(files::last_edit(&self.path.join(folder))))?;
+        Some(id.clone())
+    }
+}
+
+impl Progress<'_> {
+    /// Makes `saved` the current version, and moves the exercises that it changes to the front.
+    fn switch_to(&mut self, saved: Submission, catalog: &Catalog) {
+        // In reverse, so that exercises which change together are graded in the catalog's order.
+        for id in catalog.packages.keys().rev() {
+            let has_changed = self.current.exercises.get(id) != saved.exercises.get(id);
+            if has_changed {
+                self.due.retain(|other| other != id);
+                self.due.push_front(id.clone());
+            }
+        }
+        self.current = saved;
     }
 }
 
 /// Counts the sources and manifests that are not empty.
 fn count_files(submission: &Submission) -> usize {
-    let count = |outcome: &LoadOutcome| match outcome {
-        LoadOutcome::Received(sources) => sources
-            .files
-            .values()
-            .chain(&sources.manifest)
-            .filter(|text| !text.is_empty())
-            .count(),
-        LoadOutcome::Malformed(_) => 0,
-    };
-    submission.exercises.values().map(count).sum()
+    let mut count = 0;
+    for outcome in submission.exercises.values() {
+        if let LoadOutcome::Received(sources) = outcome {
+            let texts = sources.files.values().chain(&sources.manifest);
+            count += texts.filter(|text| !text.is_empty()).count();
+        }
+    }
+    count
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use moulinette_course::catalog::Catalog;
+use moulinette_course::catalog::{Catalog, Package};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::result::{ExerciseResult, Session};
 use moulinette_model::rules::CourseRules;
@@ -47,12 +47,10 @@ impl Grading {
             wall_ms: 0.0,
             cached: false,
         };
+        let ids = catalog.packages.keys();
+
         Self {
-            exercises: catalog
-                .packages
-                .keys()
-                .map(|id| (id.clone(), run.clone()))
-                .collect(),
+            exercises: ids.map(|id| (id.clone(), run.clone())).collect(),
             session: Session {
                 seed,
                 toolchain: toolchain.to_owned(),
@@ -65,33 +63,44 @@ impl Grading {
     ///
     /// The clock only decides whether hidden results are still withheld from students.
     pub fn score(self, catalog: &Catalog, rules: &CourseRules) -> Scorecard {
-        let results = self.exercises.into_iter().filter_map(|(id, run)| {
-            let package = catalog.packages.get(&id)?;
-            Some(ExerciseResult {
-                exercise: &package.exercise,
-                rubric: &package.rubric,
-                checks: &package.checks,
-                folder: run.folder,
-                results: run.results,
-                digests: ExerciseDigests {
-                    rubric: package.rubric_digest.clone(),
-                    ..run.digests
-                },
-                wall_ms: run.wall_ms,
-                cached: run.cached,
-            })
-        });
-        let results: Vec<_> = results.collect();
+        let mut results = Vec::new();
+        for (id, run) in self.exercises {
+            if let Some(package) = catalog.packages.get(&id) {
+                results.push(run.with_rubric_of(package));
+            }
+        }
+
         let now = Timestamp::now().max(self.session.submitted_at.unwrap_or_default());
-        // `rules` may have one student's dates, which can be earlier or later than those of the others.
-        let until = |id: &ExerciseId| {
-            rules
-                .withheld_until(id, now)
-                .max(catalog.rules.withheld_until(id, now))
+        // `rules` may have one student's dates, which can be earlier or later than the class's.
+        let withheld_until = |id: &ExerciseId| {
+            let for_student = rules.withheld_until(id, now);
+            let for_class = catalog.rules.withheld_until(id, now);
+            for_student.max(for_class)
         };
+        let before_due = score::before_due(&results, rules, &self.session, withheld_until);
+
         Scorecard {
-            before_due: score::before_due(&results, rules, &self.session, until).map(Box::new),
+            before_due: before_due.map(Box::new),
             ..score::score(&results, rules, &self.session)
+        }
+    }
+}
+
+impl ExerciseRun {
+    /// Pairs the results with the current rubric of `package`, which may be newer than the run.
+    fn with_rubric_of(self, package: &Package) -> ExerciseResult<'_> {
+        ExerciseResult {
+            exercise: &package.exercise,
+            rubric: &package.rubric,
+            checks: &package.checks,
+            folder: self.folder,
+            results: self.results,
+            digests: ExerciseDigests {
+                rubric: package.rubric_digest.clone(),
+                ..self.digests
+            },
+            wall_ms: self.wall_ms,
+            cached: self.cached,
         }
     }
 }

@@ -20,16 +20,24 @@ use moulinette_model::ids::ExerciseId;
 /// Returns those of the `wanted` exercises (all, if empty) whose `tests.lock` is out of date, as
 /// packages without tests. Invalid exercises are left for the catalog to report.
 pub fn stale(course: &Course, wanted: &[ExerciseId]) -> Vec<Package> {
-    let ids = course
-        .entries("exercises")
-        .into_iter()
-        .filter_map(|name| name.parse().ok());
-    ids.filter(|id| course.handout().is_none() && (wanted.is_empty() || wanted.contains(id)))
-        .filter_map(|id| Package::unlisted(course, &id).ok())
-        .filter(|package| {
-            Listing::read(course, &package.exercise.id, &package.suite.listing.digest).is_none()
-        })
-        .collect()
+    if course.handout().is_some() {
+        return Vec::new();
+    }
+
+    let mut stale = Vec::new();
+    for name in course.entries("exercises") {
+        let Ok(id) = name.parse::<ExerciseId>() else {
+            continue;
+        };
+        let is_wanted = wanted.is_empty() || wanted.contains(&id);
+        if is_wanted
+            && let Ok(package) = Package::unlisted(course, &id)
+            && Listing::read(course, &package.exercise.id, &package.suite.listing.digest).is_none()
+        {
+            stale.push(package);
+        }
+    }
+    stale
 }
 
 /// Lists the tests of the `stale` packages, and puts the lists into `course`.
@@ -61,6 +69,7 @@ pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError
         }
         listing => listing?.to_toml(),
     };
+
     let path = kept_path(&env.kit, &env.course, package);
     // Another build of the engine may find other tests, so the list starts with its digest.
     let kept = format!("{}{text}", env.engine_digest);

@@ -33,9 +33,10 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
             &LoadLimits::default(),
         )?,
     };
-    if submission.is_empty
-        || (catalog.rules.selected_assignment.is_none() && request.exercises.is_empty())
-    {
+
+    let has_assignment = catalog.rules.selected_assignment.is_some();
+    let is_whole_course = !has_assignment && request.exercises.is_empty();
+    if submission.is_empty || is_whole_course {
         submission.note_unpublished(&catalog.rules.unpublished);
     }
     if submission.is_empty && request.reject_empty {
@@ -44,40 +45,43 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
             reason: Message::join(&submission.notes, "\n"),
         });
     }
+
+    // An assignment fixes the exercises on the scorecard. Without one, they are narrowed down.
     let mut catalog = Arc::clone(catalog);
-    if catalog.rules.selected_assignment.is_none() {
-        if submission.is_single_exercise {
-            if let Some(id) = submission
-                .exercises
-                .keys()
-                .next()
-                .filter(|_| catalog.packages.len() > 1)
-            {
-                submission
-                    .notes
-                    .push(msg!("note-single-exercise", exercise = id.as_str()));
+    if !has_assignment && submission.is_single_exercise {
+        retain_submitted(Arc::make_mut(&mut catalog), &mut submission);
+    } else if is_whole_course {
+        let time = request.submitted_at.unwrap_or_else(Timestamp::now);
+        let notes = Arc::make_mut(&mut catalog).retain_released(time)?;
+        submission.notes.extend(notes);
+    }
+
+    // The late policy must know which due date applies to each submitted exercise.
+    if request.submitted_at.is_some() {
+        for id in catalog.packages.keys() {
+            if submission.exercises.contains_key(id) {
+                catalog.rules.require_one_due_date(id)?;
             }
-            Arc::make_mut(&mut catalog)
-                .packages
-                .retain(|id, _| submission.exercises.contains_key(id));
-        } else if request.exercises.is_empty() {
-            let time = request.submitted_at.unwrap_or_else(Timestamp::now);
-            submission
-                .notes
-                .extend(Arc::make_mut(&mut catalog).retain_released(time)?);
         }
     }
-    if request.submitted_at.is_some() {
-        let mut submitted = catalog
-            .packages
-            .keys()
-            .filter(|id| submission.exercises.contains_key(id));
-        submitted.try_for_each(|id| catalog.rules.require_one_due_date(id))?;
-    }
+
     Ok(Loaded {
         catalog,
         submission,
     })
+}
+
+/// Reduces `catalog` to the single exercise of `submission`, with a note if it had others.
+fn retain_submitted(catalog: &mut Catalog, submission: &mut Submission) {
+    if catalog.packages.len() > 1
+        && let Some(id) = submission.exercises.keys().next()
+    {
+        let note = msg!("note-single-exercise", exercise = id.as_str());
+        submission.notes.push(note);
+    }
+    catalog
+        .packages
+        .retain(|id, _| submission.exercises.contains_key(id));
 }
 
 /// Runs [`load()`] without waiting for a slot, so that even a busy host reports by the deadline.
@@ -86,7 +90,8 @@ pub(super) async fn in_job(
     request: &Request,
     queue: &Queue,
 ) -> Result<Loaded, GradeError> {
-    let (catalog, request) = (Arc::clone(catalog), request.clone());
+    let catalog = Arc::clone(catalog);
+    let request = request.clone();
     queue
         .run_now(Stage::Load, move || load(&catalog, &request))
         .await

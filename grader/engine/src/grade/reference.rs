@@ -4,7 +4,7 @@
 //! work. A success is recorded as an empty file in the kit. A failure is never recorded.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use tokio::sync::OnceCell;
@@ -18,13 +18,21 @@ use moulinette_compile::rustc::BuildError;
 use moulinette_course::catalog::Package;
 use moulinette_host::{isolation, permissions};
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
 /// The checks of this process, by stamp. Concurrent gradings share one, and a read-only kit needs
 /// only one.
 static CHECKS: Mutex<BTreeMap<PathBuf, Arc<OnceCell<()>>>> = Mutex::new(BTreeMap::new());
+
+/// A check of a reference that has not succeeded yet.
+struct PendingCheck {
+    /// The file that records a success.
+    stamp: PathBuf,
+    /// Set once the check has succeeded in this process.
+    passed: Arc<OnceCell<()>>,
+}
 
 impl Grader {
     /// Runs the public tests on the reference, unless that has been done for this kit.
@@ -36,33 +44,35 @@ impl Grader {
     ///
     /// Returns [`RunError::Reference`] if a test does not pass, and other errors for host faults.
     pub async fn check_reference(&self, package: &Package) -> Result<(), RunError> {
-        let Some((stamp, check)) = self.pending_check(package) else {
+        let Some(PendingCheck { stamp, passed }) = self.pending_check(package) else {
             return Ok(());
         };
-        let run = || async {
-            let sources = reference::sources(&self.env.course, package);
-            let problems = match self
-                .check(package, sources, &Scope::Only(public_tests(package)))
-                .await
-            {
-                Ok(results) => problems(results),
-                Err(RunError::Prepare(PrepareError::Build(BuildError::Checks {
-                    text, ..
-                }))) => {
-                    vec![format!("the tests do not compile with it:\n{text}")]
-                }
-                Err(error) => return Err(error),
-            };
-            if !problems.is_empty() {
-                let exercise = package.exercise.id.clone();
-                return Err(RunError::Reference { exercise, problems });
+        passed
+            .get_or_try_init(|| self.test_reference(package, &stamp))
+            .await?;
+        Ok(())
+    }
+
+    /// Runs the public tests on the reference, and writes `stamp` if all of them pass.
+    async fn test_reference(&self, package: &Package, stamp: &Path) -> Result<(), RunError> {
+        let sources = reference::sources(&self.env.course, package);
+        let scope = Scope::Only(public_tests(package));
+        let problems = match self.check(package, sources, &scope).await {
+            Ok(results) => problems(results),
+            Err(RunError::Prepare(PrepareError::Build(BuildError::Checks { text, .. }))) => {
+                vec![format!("the tests do not compile with it:\n{text}")]
             }
-            if let Err(error) = permissions::write(&stamp, "") {
-                tracing::debug!("cannot record that the reference passes: {error}");
-            }
-            Ok(())
+            Err(error) => return Err(error),
         };
-        check.get_or_try_init(run).await.copied()
+        if !problems.is_empty() {
+            let exercise = package.exercise.id.clone();
+            return Err(RunError::Reference { exercise, problems });
+        }
+
+        if let Err(error) = permissions::write(stamp, "") {
+            tracing::debug!("cannot record that the reference passes: {error}");
+        }
+        Ok(())
     }
 
     /// Returns whether [`Self::check_reference`] has nothing left to do.
@@ -70,29 +80,33 @@ impl Grader {
         self.pending_check(package).is_none()
     }
 
-    /// Returns the stamp and the shared state of a check that has not succeeded yet.
-    fn pending_check(&self, package: &Package) -> Option<(PathBuf, Arc<OnceCell<()>>)> {
+    /// Returns the check of the reference, unless it has succeeded or is not needed.
+    fn pending_check(&self, package: &Package) -> Option<PendingCheck> {
         if self.env.course.handout().is_some() || self.unsupported(package).is_some() {
             return None;
         }
-        let (kit, layers) = (&self.env.kit, isolation::active_layers(&self.env.sandbox));
-        let settings = format!("{:?} {layers:?}", public_tests(package));
-        let key = Key::new(
-            blake3::hash(package.key.as_bytes()),
-            &[kit.key(), &settings],
-        )
-        .to_string();
-        // `kit prune` recognises current files by these two keys.
-        let name = format!(
-            "{}-{}-{}-{key:.16}.passed",
-            package.exercise.id,
-            package.key,
-            kit.key()
-        );
-        let stamp = kit.directory().join("baselines").join(name);
+
+        let stamp = self.stamp_path(package);
         let mut checks = CHECKS.lock().unwrap_or_else(PoisonError::into_inner);
-        let check = Arc::clone(checks.entry(stamp.clone()).or_default());
-        (!check.initialized() && !stamp.exists()).then_some((stamp, check))
+        let passed = Arc::clone(checks.entry(stamp.clone()).or_default());
+        if passed.initialized() || stamp.exists() {
+            return None;
+        }
+        Some(PendingCheck { stamp, passed })
+    }
+
+    /// Returns the file that records a success with these tests, this kit and this sandbox.
+    fn stamp_path(&self, package: &Package) -> PathBuf {
+        let kit = &self.env.kit;
+        let layers = isolation::active_layers(&self.env.sandbox);
+        let settings = format!("{:?} {layers:?}", public_tests(package));
+        let package_digest = blake3::hash(package.key.as_bytes());
+        let key = Key::new(package_digest, &[kit.key(), &settings]).to_string();
+
+        // `kit prune` recognises current files by the keys of the package and the kit.
+        let id = &package.exercise.id;
+        let name = format!("{id}-{}-{}-{key:.16}.passed", package.key, kit.key());
+        kit.directory().join("baselines").join(name)
     }
 }
 
@@ -109,35 +123,19 @@ pub fn problems(results: RunResults) -> Vec<String> {
         RunResults::Graded { checks, .. } => checks
             .iter()
             .filter(|check| check.verdict != Verdict::Passed)
-            .map(|check| {
-                let (verdict, reason) = (check.verdict.as_str(), check.detail.lines().next());
-                format!(
-                    "{} ({}): {}",
-                    check.id,
-                    verdict.replace('_', " "),
-                    reason.unwrap_or("")
-                )
-            })
+            .map(describe_failure)
             .collect(),
-        RunResults::BuildFailed { errors, .. } => {
-            let errors = errors
-                .iter()
-                .map(|error| format!("{}:{}: {}", error.file, error.line, error.message));
-            ["it does not compile".to_owned()]
-                .into_iter()
-                .chain(errors)
-                .collect()
-        }
-        RunResults::Refused { findings } => {
-            let findings = findings
-                .iter()
-                .map(|finding| format!("{}:{}: {}", finding.file, finding.line, finding.message));
-            ["the policy refuses it".to_owned()]
-                .into_iter()
-                .chain(findings)
-                .collect()
+        RunResults::BuildFailed { .. } | RunResults::Refused { .. } => {
+            reference::describe_rejection(&results)
         }
         RunResults::Missing => vec!["it is missing".to_owned()],
         RunResults::Unfinished { reason } => vec![reason.text],
     }
+}
+
+/// Returns a line such as `spec/push (timed out): the test did not finish`.
+fn describe_failure(check: &CheckRecord) -> String {
+    let verdict = check.verdict.as_str().replace('_', " ");
+    let reason = check.detail.lines().next().unwrap_or_default();
+    format!("{} ({verdict}): {reason}", check.id)
 }

@@ -47,6 +47,7 @@ impl Request {
                 None => std::future::pending().await,
             }
         };
+
         let reason = tokio::select! {
             biased;
             () = self.cancel.cancelled() => Message::from(INTERRUPTED),

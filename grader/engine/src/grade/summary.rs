@@ -10,6 +10,7 @@ use moulinette_compile::context::Environment;
 use moulinette_course::catalog::Package;
 use moulinette_host::isolation;
 use moulinette_host::scheduler::Queue;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::result::Session;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scorecard::{Digests, ExerciseDigests};
@@ -58,56 +59,29 @@ impl<'a> Summary<'a> {
     }
 
     /// Combines the results of all exercises.
-    pub fn finish(&self, exercises: Vec<Graded<'_>>, submission: &Submission) -> Grading {
-        let mut stages_ms = BTreeMap::new();
-        for (stage, ms) in exercises
-            .iter()
-            .flat_map(|graded| &graded.stages_ms)
-            .chain(&self.queue.stages_ms())
-        {
-            *stages_ms.entry((*stage).to_owned()).or_default() += ms;
+    pub fn finish(&self, graded: Vec<Graded<'_>>, submission: &Submission) -> Grading {
+        let stages_ms = self.total_stages_ms(&graded);
+
+        let mut exercises = BTreeMap::new();
+        for exercise in graded {
+            let id = exercise.package.exercise.id.clone();
+            exercises.insert(id, exercise.into_run(submission));
         }
-        let exercises: BTreeMap<_, _> = exercises
-            .into_iter()
-            .map(|graded| {
-                (
-                    graded.package.exercise.id.clone(),
-                    graded.into_run(submission),
-                )
-            })
-            .collect();
-        let digests: String = exercises
-            .values()
-            .map(|result| result.digests.submission.as_str())
-            .collect();
-        let notices = self
-            .env
-            .course
-            .handout()
-            .map(|handout| handout.notices(exercises.keys()));
+
+        let mut notes = submission.notes.clone();
+        if let Some(handout) = self.env.course.handout() {
+            notes.extend(handout.notices(exercises.keys()));
+        }
+
+        let toolchain = self.env.toolchain.version().lines().next();
         let session = Session {
             hand_marks: None,
-            digests: Digests {
-                submission: shorten(blake3::hash(digests.as_bytes())),
-                course: shorten(self.env.course.digest(&GRADED_PARTS)),
-            },
-            toolchain: self
-                .env
-                .toolchain
-                .version()
-                .lines()
-                .next()
-                .unwrap_or_default()
-                .to_owned(),
+            digests: self.digests(&exercises),
+            toolchain: toolchain.unwrap_or_default().to_owned(),
             seed: self.seed,
             sandbox: isolation::report(&self.env.sandbox, self.env.sandbox_mode),
             submitted_at: self.request.submitted_at,
-            notes: submission
-                .notes
-                .iter()
-                .cloned()
-                .chain(notices.unwrap_or_default())
-                .collect(),
+            notes,
             ignored: submission.ignored.clone(),
             started_at: self.started_at,
             wall_ms: self.queue.elapsed_ms(),
@@ -116,17 +90,59 @@ impl<'a> Summary<'a> {
         };
         Grading { exercises, session }
     }
+
+    /// Adds up the time in each stage, over the exercises and the jobs of the whole submission.
+    fn total_stages_ms(&self, exercises: &[Graded<'_>]) -> BTreeMap<String, f64> {
+        let shared = self.queue.stages_ms();
+        let of_exercises = exercises.iter().flat_map(|graded| &graded.stages_ms);
+
+        let mut totals = BTreeMap::new();
+        for (stage, ms) in of_exercises.chain(&shared) {
+            *totals.entry((*stage).to_owned()).or_default() += ms;
+        }
+        totals
+    }
+
+    /// Returns the digests of the whole submission and of the course.
+    fn digests(&self, exercises: &BTreeMap<ExerciseId, ExerciseRun>) -> Digests {
+        let concatenated: String = exercises
+            .values()
+            .map(|run| run.digests.submission.as_str())
+            .collect();
+        Digests {
+            submission: shorten(blake3::hash(concatenated.as_bytes())),
+            course: shorten(self.env.course.digest(&GRADED_PARTS)),
+        }
+    }
 }
 
-impl Graded<'_> {
+impl<'a> Graded<'a> {
+    /// Wraps results that took no time, were not cached and have no digest.
+    pub fn new(package: &'a Package, results: RunResults) -> Self {
+        Self {
+            package,
+            results,
+            digest: None,
+            cached: false,
+            wall_ms: 0.0,
+            stages_ms: BTreeMap::new(),
+        }
+    }
+
+    /// Like [`Self::new`], with the time that the jobs of `queue` have taken.
+    pub fn timed(package: &'a Package, results: RunResults, queue: &Queue) -> Self {
+        Self {
+            wall_ms: queue.elapsed_ms(),
+            stages_ms: queue.stages_ms(),
+            ..Self::new(package, results)
+        }
+    }
+
     fn into_run(self, submission: &Submission) -> ExerciseRun {
         let package = self.package;
+        let folder = submission.folders.get(&package.exercise.id);
         ExerciseRun {
-            folder: submission
-                .folders
-                .get(&package.exercise.id)
-                .cloned()
-                .unwrap_or_default(),
+            folder: folder.cloned().unwrap_or_default(),
             results: self.results,
             digests: ExerciseDigests {
                 submission: self.digest.map(shorten).unwrap_or_default(),

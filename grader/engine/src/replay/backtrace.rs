@@ -2,31 +2,45 @@
 
 use moulinette_submission::sources::Sources;
 
+const HEADING: &str = "stack backtrace:";
+
 /// Rewrites each frame in `sources` or the public tests on one line, and drops all other frames.
+///
+/// The two lines `3: stack::pop` and `at ./src/lib.rs:9:5` become `src/lib.rs:9:5 in stack::pop`.
 pub(super) fn shorten(output: &str, sources: &Sources) -> String {
-    let (mut kept, mut lines) = (Vec::new(), output.lines().peekable());
+    let mut kept = Vec::new();
+    let mut lines = output.lines().peekable();
     while let Some(line) = lines.next() {
         kept.push(line.to_owned());
-        if line != "stack backtrace:" {
+        if line != HEADING {
             continue;
         }
+
+        // The frames are indented. Each has a line with its function, and perhaps a location.
         let mut function = "";
         while let Some(frame) = lines.next_if(|line| line.starts_with(' ')) {
-            let Some(location) = frame.trim_start().strip_prefix("at ") else {
-                function = frame.split_once(": ").map_or(frame, |(_, name)| name);
-                continue;
-            };
-            let location = location.trim_start_matches("./");
-            let file = location.split(':').next().unwrap_or_default();
-            if file.starts_with("tests/") || sources.files.contains_key(file) {
-                kept.push(format!(
-                    "  {location} in {}",
-                    function.trim_start_matches("runner::")
-                ));
+            match frame.trim_start().strip_prefix("at ") {
+                None => function = frame.split_once(": ").map_or(frame, |(_, name)| name),
+                Some(location) => kept.extend(own_frame(function, location, sources)),
             }
         }
         lines.next_if(|line| line.starts_with("note: Some details are omitted"));
-        kept.pop_if(|last| last == line);
+
+        // A backtrace without a frame of the student's needs no heading.
+        kept.pop_if(|last| last == HEADING);
     }
     kept.join("\n")
+}
+
+/// Formats a frame on one line, if its `location` is in `sources` or the public tests.
+fn own_frame(function: &str, location: &str, sources: &Sources) -> Option<String> {
+    let location = location.trim_start_matches("./");
+    let file = location.split(':').next().unwrap_or_default();
+    let is_own = file.starts_with("tests/") || sources.files.contains_key(file);
+    if !is_own {
+        return None;
+    }
+
+    let function = function.trim_start_matches("runner::");
+    Some(format!("  {location} in {function}"))
 }

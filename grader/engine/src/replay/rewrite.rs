@@ -45,47 +45,76 @@ impl Rewriter {
         if let Ok(file) = syn::parse_file(text) {
             remover.visit_file(&file);
         }
-        let text = patch(text, remover.patches);
+        let reduced = patch(text, remover.patches);
+
         let mut patches = Vec::new();
-        self.redirect_paths(text.parse().unwrap_or_default(), origin, &mut patches);
-        patch(&text, patches).trim_end().to_owned() + "\n"
+        self.redirect_paths(reduced.parse().unwrap_or_default(), origin, &mut patches);
+        patch(&reduced, patches).trim_end().to_owned() + "\n"
     }
 
+    /// Adds patches that point the paths to the three crates at the support module. For example,
+    /// `runner::trace` becomes `crate::replay_support::runner::trace`.
+    ///
     /// Works on tokens, because paths also occur in the arguments of macros.
-    fn redirect_paths(&mut self, tokens: TokenStream, origin: Origin, patches: &mut Vec<Patch>) {
-        let tokens: Vec<TokenTree> = tokens.into_iter().collect();
-        let is_colon = |at: usize| matches!(tokens.get(at), Some(TokenTree::Punct(mark)) if mark.as_char() == ':');
-        let is_separator = |at: usize| is_colon(at) && is_colon(at + 1);
+    fn redirect_paths(&mut self, stream: TokenStream, origin: Origin, patches: &mut Vec<Patch>) {
+        let tokens: Vec<TokenTree> = stream.into_iter().collect();
         for (at, token) in tokens.iter().enumerate() {
-            let name = match token {
-                TokenTree::Group(group) => {
-                    self.redirect_paths(group.stream(), origin, patches);
-                    continue;
-                }
-                TokenTree::Ident(name) => name.to_string(),
-                _ => continue,
+            if let TokenTree::Group(group) = token {
+                self.redirect_paths(group.stream(), origin, patches);
+            }
+            let Some(target) = self.crate_named_at(&tokens, at, origin) else {
+                continue;
             };
-            let starts_path = is_separator(at + 1) && !at.checked_sub(2).is_some_and(is_separator);
-            let module = match (name.as_str(), origin) {
-                _ if name == self.protocol => "::protocol",
-                _ if !starts_path => continue,
-                ("crate", Origin::Driver) => "",
-                ("crate", Origin::Protocol) => "::protocol",
-                ("crate" | "runner", _) => {
-                    let items = tokens
-                        .get(at + 3)
-                        .map(ToString::to_string)
-                        .unwrap_or_default();
-                    self.runner_items.extend(words(&items).map(str::to_owned));
-                    "::runner"
-                }
-                _ => continue,
+
+            // The token after `runner::` is one item, or a group of them in braces.
+            if target == Origin::Runner
+                && let Some(items) = tokens.get(at + 3)
+            {
+                self.runner_items
+                    .extend(words(&items.to_string()).map(str::to_owned));
+            }
+
+            let module = match target {
+                Origin::Driver => "",
+                Origin::Protocol => "::protocol",
+                Origin::Runner => "::runner",
             };
             patches.push((
                 token.span().byte_range(),
                 format!("crate::{SUPPORT}{module}"),
             ));
         }
+    }
+
+    /// Returns the crate that the token with index `at` names in a file from `origin`, if any.
+    fn crate_named_at(&self, tokens: &[TokenTree], at: usize, origin: Origin) -> Option<Origin> {
+        let TokenTree::Ident(name) = &tokens[at] else {
+            return None;
+        };
+        if *name == self.protocol {
+            return Some(Origin::Protocol);
+        }
+
+        // Elsewhere, `runner` may be a field or a nested module, and `crate` a visibility.
+        let follows_separator = at >= 2 && is_path_separator(tokens, at - 2);
+        let starts_path = is_path_separator(tokens, at + 1) && !follows_separator;
+        if starts_path && name == "crate" {
+            Some(origin)
+        } else if starts_path && name == "runner" {
+            Some(Origin::Runner)
+        } else {
+            None
+        }
+    }
+}
+
+/// Returns whether the two tokens from index `at` are `::`.
+fn is_path_separator(tokens: &[TokenTree], at: usize) -> bool {
+    match tokens.get(at..at + 2) {
+        Some([TokenTree::Punct(first), TokenTree::Punct(second)]) => {
+            first.as_char() == ':' && second.as_char() == ':'
+        }
+        _ => false,
     }
 }
 
@@ -103,7 +132,7 @@ impl<'ast> Visit<'ast> for Remover<'_> {
             syn::Item::Mod(module) => module
                 .attrs
                 .iter()
-                .any(|it| &self.text[bytes(it)] == "#[cfg(test)]"),
+                .any(|attribute| &self.text[bytes(attribute)] == "#[cfg(test)]"),
             // A driver can use serde only where the starter crate has it.
             syn::Item::Use(import) => {
                 self.origin != Origin::Driver
@@ -116,6 +145,7 @@ impl<'ast> Visit<'ast> for Remover<'_> {
             }
             _ => false,
         };
+
         if is_removed {
             self.patches.push((bytes(item), String::new()));
         } else {
@@ -124,26 +154,34 @@ impl<'ast> Visit<'ast> for Remover<'_> {
     }
 
     fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
+        if self.origin == Origin::Driver {
+            return;
+        }
+
         let text = &self.text[bytes(attribute)];
-        let replacement = match text
-            .strip_prefix("#[derive(")
-            .and_then(|rest| rest.strip_suffix(")]"))
-        {
-            _ if self.origin == Origin::Driver => return,
-            Some(list) => {
-                let is_kept =
-                    |name: &&str| !matches!(words(name).last(), Some("Serialize" | "Deserialize"));
-                let kept: Vec<&str> = list.split(',').map(str::trim).filter(is_kept).collect();
-                format!("#[derive({})]", kept.join(", "))
-            }
-            None if attribute.path().is_ident("serde") => String::new(),
-            None if attribute.path().is_ident("cfg") => {
-                text.replace("feature = \"tokio\"", &self.has_tokio.to_string())
-            }
-            None => return,
+        let replacement = if let Some(derive) = derive_without_serde(text) {
+            derive
+        } else if attribute.path().is_ident("serde") {
+            String::new()
+        } else if attribute.path().is_ident("cfg") {
+            text.replace("feature = \"tokio\"", &self.has_tokio.to_string())
+        } else {
+            return;
         };
         self.patches.push((bytes(attribute), replacement));
     }
+}
+
+/// Turns `#[derive(Debug, Serialize)]` into `#[derive(Debug)]`. Returns `None` for an attribute
+/// that is no `derive`.
+fn derive_without_serde(attribute: &str) -> Option<String> {
+    let list = attribute.strip_prefix("#[derive(")?.strip_suffix(")]")?;
+    let kept: Vec<&str> = list
+        .split(',')
+        .map(str::trim)
+        .filter(|path| !matches!(words(path).last(), Some("Serialize" | "Deserialize")))
+        .collect();
+    Some(format!("#[derive({})]", kept.join(", ")))
 }
 
 #[cfg(test)]

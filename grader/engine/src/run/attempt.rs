@@ -1,4 +1,4 @@
-//! Tells failed checks that show their cause from those that the host may have caused.
+//! One attempt at a check, which is final if it passed or if its failure shows evidence.
 //!
 //! Evidence is a failed assertion, a counterexample, a proven deadlock, or a limit that the job
 //! itself reached. Checks that fail without it are repeated; see [`moulinette_host::retry`].
@@ -16,9 +16,12 @@ use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::{Resource, Verdict};
 
+/// The stack size that jobs must be able to have, in bytes.
+const STACK_BYTES: u64 = 8 << 20;
+
 /// The result of running a check once.
 #[derive(Debug, Clone)]
-pub struct Attempt {
+pub(super) struct Attempt {
     /// The verdict and its details.
     pub record: CheckRecord,
     /// False if the host may have caused the verdict.
@@ -49,6 +52,8 @@ impl Attempt {
     }
 }
 
+/// Returns whether the verdict stands without a repetition: it is no failure at run time, or one
+/// that the host cannot have caused.
 fn has_evidence(
     record: &CheckRecord,
     outcome: &Outcome,
@@ -68,10 +73,8 @@ fn has_evidence(
                 && isolation::has_exact_cpu_clock(sandbox)
         }
         (Verdict::Crashed, _) => {
-            record
-                .detail
-                .contains(&judge::Termination::StackOverflow.to_string())
-                && has_room(limits)
+            let stack_overflow = judge::Termination::StackOverflow.to_string();
+            record.detail.contains(&stack_overflow) && has_room(limits)
         }
         (Verdict::Exhausted, Some(Resource::Output)) => true,
         // A table that doubles its size needs three times its memory, so it fails at a third.
@@ -85,13 +88,11 @@ fn has_evidence(
 /// Returns false if jobs inherit a memory or stack limit that may be lower than their own.
 fn has_room(limits: &Limits) -> bool {
     use resource::Resource::{RLIMIT_AS, RLIMIT_DATA, RLIMIT_STACK};
-    [
-        (RLIMIT_AS, RLIM_INFINITY),
-        (RLIMIT_DATA, limits.memory),
-        (RLIMIT_STACK, 8 << 20),
-    ]
-    .into_iter()
-    .all(|(resource, needed)| getrlimit(resource).is_ok_and(|(_, hard)| hard >= needed))
+
+    let allows = |resource, needed| getrlimit(resource).is_ok_and(|(_, hard)| hard >= needed);
+    allows(RLIMIT_AS, RLIM_INFINITY)
+        && allows(RLIMIT_DATA, limits.memory)
+        && allows(RLIMIT_STACK, STACK_BYTES)
 }
 
 /// Calls `run` for `ids`, and again for the checks whose attempt is not final. Returns the last
@@ -107,15 +108,19 @@ pub(super) fn settle(
     ids: &[CheckId],
     mut run: impl FnMut(&[CheckId]) -> Result<Vec<Attempt>, RunError>,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    let (mut pending, mut records) = (ids.to_vec(), BTreeMap::new());
-    let attempt = || {
+    let mut pending = ids.to_vec();
+    let mut records = BTreeMap::new();
+    let run_pending = || {
         for Attempt { record, is_final } in run(&pending)? {
-            pending.retain(|id| !is_final || *id != record.id);
+            if is_final {
+                pending.retain(|id| *id != record.id);
+            }
             records.insert(record.id.clone(), record);
         }
         Ok(pending.is_empty())
     };
-    retry::with_control(attempt, |is_done| *is_done, || control::run(context))?;
+    retry::with_control(run_pending, |is_done| *is_done, || control::run(context))?;
+
     Ok(ids.iter().filter_map(|id| records.remove(id)).collect())
 }
 
@@ -150,9 +155,10 @@ mod tests {
             "cannot spawn (os error 11)",
             |_| ()
         ));
-        assert!(!is_final(Verdict::Exhausted, "", |outcome| outcome
-            .max_rss =
-            1 << 20));
+
+        let used_little_memory = |outcome: &mut Outcome| outcome.max_rss = 1 << 20;
+        assert!(!is_final(Verdict::Exhausted, "", used_little_memory));
+
         for verdict in [Verdict::Passed, Verdict::Failed, Verdict::TimedOut] {
             assert!(!is_final(verdict, "", |outcome| outcome.paused = true));
         }

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use judge::Timeouts;
-use sandbox::{Job, Limits, Network, Profile, Sandbox};
+use sandbox::{Job, Launcher, Limits, Network, Profile, Sandbox, SandboxError};
 
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_compile::rustc::Program;
@@ -13,7 +13,7 @@ use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
 /// The runner of a submission and the environment in which its checks run.
-pub struct Checking<'a> {
+pub(super) struct Checking<'a> {
     /// The compiled runner.
     pub program: &'a Program,
     /// The judge and its libraries.
@@ -39,18 +39,31 @@ pub struct Checking<'a> {
 }
 
 impl Checking<'_> {
-    pub(super) fn job(&self, arguments: &[&str]) -> Job {
+    /// Returns the command with which a judge starts the runner.
+    pub fn script_launcher(&self) -> Result<Launcher, SandboxError> {
+        let limits = runner_limits(self.limits);
         let mut job = Job::new(
             self.program.path.clone(),
             self.scratch,
-            self.limits,
+            limits,
             Profile::Run,
         );
-        job.args = arguments.iter().map(Into::into).collect();
         job.network = self.network;
         job.children = self.children;
         job.env = self.env.to_vec();
-        job
+        self.sandbox.launcher(&job)
+    }
+}
+
+/// Returns the limits of a whole runner, given those of one script.
+///
+/// The judge enforces the limits per script, and one runner executes thousands of scripts.
+pub(super) fn runner_limits(script: Limits) -> Limits {
+    let cpu = script.cpu * 60;
+    Limits {
+        cpu,
+        wall: cpu * 4,
+        ..script
     }
 }
 

@@ -13,7 +13,7 @@ use moulinette_compile::context::Context;
 use moulinette_compile::control::failure;
 use moulinette_compile::rustc::{BuildError, Crates, Executable};
 use moulinette_compile::scaffold;
-use moulinette_model::exercise::Network;
+use moulinette_model::exercise::{Exercise, Network};
 
 /// The control program echoes this over its channel.
 const GREETING: &[u8] = b"hello";
@@ -34,29 +34,23 @@ pub(super) fn run(context: &Context) -> Result<(), RunError> {
     start(context, control)
 }
 
+/// Compiles the control program with the crates that a runner links.
 fn build(context: &Context) -> Result<Executable, BuildError> {
-    let exercise = &context.package.exercise;
-    let (bytes, children) = (exercise.limits.limits().memory, exercise.starts_programs());
-    let threads = if exercise.limits.has_many_threads() {
-        exercise.limits.threads
-    } else {
-        exercise.limits.threads.min(MAX_THREADS)
-    };
-    let loopback = exercise.network != Network::None;
-    let protocol = context.kit.judged.iter().map(|judged| &judged.protocol);
-    let crates: Vec<_> = context
-        .kit
+    let kit = &context.kit;
+    let mut crates: Vec<_> = kit
         .allowed
         .iter()
-        .chain(protocol)
-        .map(|it| it.name.as_str())
+        .map(|library| library.name.as_str())
         .collect();
-    let main = format!(
-        "{}\nfn main() {{ use_resources({bytes}, {threads}, {loopback}, {children}); echo() }}",
-        include_str!("control/program.rs.in")
-    );
-    let (plan, workdir) = (scaffold::control(&crates, &main), context.build_dir()?);
-    let built = context.builder(&workdir).program(&plan, &Crates::default());
+    if let Some(judged) = &kit.judged {
+        crates.push(&judged.protocol.name);
+    }
+    let sources = scaffold::control(&crates, &main_source(&context.package.exercise));
+
+    let workdir = context.build_dir()?;
+    let built = context
+        .builder(&workdir)
+        .program(&sources, &Crates::default());
     match built {
         Ok(program) => Ok(Executable {
             program,
@@ -69,18 +63,34 @@ fn build(context: &Context) -> Result<Executable, BuildError> {
     }
 }
 
+/// Returns a program that uses the resources which `exercise` allows, and then echoes its input.
+fn main_source(exercise: &Exercise) -> String {
+    let bytes = exercise.limits.limits().memory;
+    let threads = if exercise.limits.has_many_threads() {
+        exercise.limits.threads
+    } else {
+        exercise.limits.threads.min(MAX_THREADS)
+    };
+    let loopback = exercise.network != Network::None;
+    let children = exercise.starts_programs();
+
+    format!(
+        "{}\nfn main() {{ use_resources({bytes}, {threads}, {loopback}, {children}); echo() }}",
+        include_str!("control/program.rs.in")
+    )
+}
+
 /// Starts the program in both ways that a runner is started: directly, and as a judge does.
 fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
-    let (exercise, workdir, sandbox) = (
-        &context.package.exercise,
-        context.workdir()?,
-        context.sandbox(),
-    );
+    let exercise = &context.package.exercise;
+    let workdir = context.workdir()?;
+    let sandbox = context.sandbox();
     let limits = Limits {
         cpu: TIME_LIMIT,
         wall: TIME_LIMIT,
         ..exercise.limits.limits()
     };
+
     let mut job = Job::new(
         &control.program.path,
         workdir.scratch("run")?,
@@ -94,26 +104,26 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
     require_pass(context, &outcome, &outcome.channel)?;
 
     let launcher = sandbox.launcher(&job)?;
-    let mut job = Job::new(
-        &launcher.argv()[0],
+    let argv = launcher.argv();
+    let mut launch = Job::new(
+        &argv[0],
         workdir.scratch("judge")?,
-        job.limits,
+        limits,
         Profile::Trusted,
     );
-    job.args = launcher.argv()[1..].to_vec();
-    job.stdin = GREETING.to_vec();
-    let outcome = sandbox.run(&job)?;
+    launch.args = argv[1..].to_vec();
+    launch.stdin = GREETING.to_vec();
+    let outcome = sandbox.run(&launch)?;
     require_pass(context, &outcome, &outcome.stdout)
 }
 
+/// Fails unless the program succeeded and its `reply` is the greeting.
 fn require_pass(context: &Context, outcome: &Outcome, reply: &[u8]) -> Result<(), RunError> {
     if outcome.termination.success() && reply == GREETING {
         return Ok(());
     }
-    let how = format!(
-        "{}\n{}",
-        outcome.termination,
-        String::from_utf8_lossy(&outcome.stderr).trim()
-    );
+
+    let stderr = String::from_utf8_lossy(&outcome.stderr);
+    let how = format!("{}\n{}", outcome.termination, stderr.trim());
     Err(failure(context, &how).into())
 }

@@ -1,12 +1,13 @@
 //! Failures that prevent a mark.
 
-use super::judging::JudgeError;
+use std::path::PathBuf;
+
 use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::KitError;
 use moulinette_compile::rustc::BuildError;
 use moulinette_host::workdir::WorkdirError;
 use moulinette_model::ids::ExerciseId;
-use sandbox::SandboxError;
+use sandbox::{SandboxError, Termination};
 
 /// A fault of the host, the course or the grader. A submission's faults are verdicts instead.
 #[derive(Debug, thiserror::Error)]
@@ -43,4 +44,38 @@ impl From<BuildError> for RunError {
     fn from(error: BuildError) -> Self {
         Self::Prepare(error.into())
     }
+}
+
+/// The reason why a judge produced no results.
+#[derive(Debug, thiserror::Error)]
+pub enum JudgeError {
+    /// The judge could not be started.
+    #[error(transparent)]
+    Sandbox(#[from] SandboxError),
+    /// The judge failed or printed invalid output.
+    #[error("the judge `{program}` {termination}: {stderr}")]
+    Failed {
+        /// The judge's path.
+        program: PathBuf,
+        /// A description of the failure.
+        termination: String,
+        /// The tail of its standard error.
+        stderr: String,
+    },
+    /// Another process killed or stopped the judge or its runner.
+    #[error(
+        "the judge `{program}` {termination}, so no mark is given; check that the host has enough memory, and try again"
+    )]
+    Interrupted {
+        /// The judge's path.
+        program: PathBuf,
+        /// How its job ended.
+        termination: Termination,
+    },
+    /// The judge omitted a result.
+    #[error("the judge `{0}` did not answer every check; run `moulinette kit clean` and try again")]
+    Incomplete(PathBuf),
+    /// A path cannot be encoded in the JSON request.
+    #[error("the path `{0}` is not UTF-8; use another cache or temporary directory")]
+    NotUtf8(PathBuf),
 }

@@ -2,11 +2,11 @@
 
 use judge::Hangs;
 use judge::wire::{Event, Request};
-use sandbox::{Launcher, SandboxError};
 
+use super::attempt::Attempt;
 use super::checks::{Checking, record, timeouts};
-use super::evidence::Attempt;
-use super::judging::{self, JudgeError, Judged};
+use super::error::JudgeError;
+use super::judging::{self, Judged};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::CheckRecord;
 
@@ -21,6 +21,7 @@ impl Checking<'_> {
         if names.is_empty() {
             return Ok(Vec::new());
         }
+
         let launcher = self.script_launcher()?;
         let request = Request::Check {
             launcher: judging::argv(&launcher)?,
@@ -30,6 +31,7 @@ impl Checking<'_> {
             timeouts: timeouts(&self.limits),
             hangs,
         };
+
         match judging::run(
             self.sandbox,
             self.kit.judge(),
@@ -42,56 +44,46 @@ impl Checking<'_> {
         }
     }
 
-    /// Returns the command with which a judge starts the runner.
-    pub(super) fn script_launcher(&self) -> Result<Launcher, SandboxError> {
-        let mut limits = self.limits;
-        // The judge enforces the limits per script, and one runner executes thousands of scripts.
-        limits.cpu *= 60;
-        limits.wall = limits.cpu * 4;
-        let mut job = self.job(&[]);
-        job.limits = limits;
-        self.sandbox.launcher(&job)
-    }
-
     /// Converts a judge's events to the results of the checks `names`.
     pub(super) fn hidden_attempts(
         &self,
         names: &[&str],
         judged: Judged,
     ) -> Result<Vec<Attempt>, JudgeError> {
-        let mut records = Vec::new();
-        for event in judged.events {
-            if let Event::Check {
-                name,
-                verdict,
-                detail,
-                counterexample,
-                cpu_ms,
-                wall_ms,
-                ..
-            } = event
-            {
-                let (verdict, resource) = judging::verdict(verdict);
-                let record = record(CheckId::new(CheckKind::Hidden, name), verdict, &detail);
-                records.push(CheckRecord {
-                    resource,
-                    counterexample: counterexample.map(judging::counterexample),
-                    wall_ms,
-                    cpu_ms,
-                    ..record
-                });
-            }
-        }
-        if !records
-            .iter()
-            .map(|record| record.id.clone())
-            .eq(ids(names))
-        {
+        let records: Vec<_> = judged.events.into_iter().filter_map(to_record).collect();
+        let reported = records.iter().map(|record| record.id.clone());
+        if !reported.eq(ids(names)) {
             return Err(JudgeError::Incomplete(self.kit.judge().to_owned()));
         }
+
         let attempt = |record| Attempt::new(record, &judged.outcome, &self.limits, self.sandbox);
         Ok(records.into_iter().map(attempt).collect())
     }
+}
+
+/// Converts the event of a hidden check. Returns `None` for any other event.
+fn to_record(event: Event) -> Option<CheckRecord> {
+    let Event::Check {
+        name,
+        verdict: status,
+        detail,
+        counterexample,
+        cpu_ms,
+        wall_ms,
+        ..
+    } = event
+    else {
+        return None;
+    };
+
+    let (verdict, resource) = judging::verdict(status);
+    Some(CheckRecord {
+        resource,
+        counterexample: counterexample.map(judging::counterexample),
+        wall_ms,
+        cpu_ms,
+        ..record(CheckId::new(CheckKind::Hidden, name), verdict, &detail)
+    })
 }
 
 fn ids(names: &[&str]) -> impl Iterator<Item = CheckId> {

@@ -3,8 +3,8 @@
 
 use judge::Hangs;
 
+use super::attempt::{self, Attempt};
 use super::checks::Checking;
-use super::evidence::{self, Attempt};
 use super::public::Testing;
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
@@ -28,7 +28,8 @@ pub(super) async fn check_job<T: Send + 'static>(
     options: &RunOptions,
     work: impl FnOnce(&CheckJob<'_>) -> Result<T, RunError> + Send + 'static,
 ) -> Result<T, RunError> {
-    let (programs, options) = (programs.clone(), options.clone());
+    let programs = programs.clone();
+    let options = options.clone();
     let job = move |context: &Context| {
         work(&CheckJob {
             context,
@@ -50,26 +51,29 @@ impl CheckJob<'_> {
         Ok((records, hangs))
     }
 
-    /// Like [`evidence::settle`] for public checks, with new folders for each repetition.
+    /// Like [`attempt::settle`] for public checks, with new folders for each repetition.
     pub fn settle_public(
         &self,
         ids: &[CheckId],
         mut run: impl FnMut(&Testing<'_>, &CheckId) -> Result<Attempt, RunError>,
     ) -> Result<Vec<CheckRecord>, RunError> {
-        let mut is_retry = false;
-        evidence::settle(self.context, ids, |ids| {
+        let mut is_first_attempt = true;
+        attempt::settle(self.context, ids, |ids| {
+            let tests = self
+                .programs
+                .tests
+                .as_ref()
+                .expect("public checks were built");
             let testing = Testing {
                 context: self.context,
-                tests: self
-                    .programs
-                    .tests
-                    .as_ref()
-                    .expect("public checks were built"),
+                tests,
                 options: self.options,
                 workdir: &self.context.workdir()?,
                 // A retry must not wait for a job that is building the reference.
-                may_build: !std::mem::replace(&mut is_retry, true),
+                may_build: is_first_attempt,
             };
+            is_first_attempt = false;
+
             ids.iter().map(|id| run(&testing, id)).collect()
         })
     }
@@ -77,11 +81,12 @@ impl CheckJob<'_> {
     /// Runs hidden checks in one judge. `hangs` comes from the public checks.
     pub fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<Vec<CheckRecord>, RunError> {
         self.settle(ids, |checking, ids| {
-            Ok(checking.hidden(&ids.iter().map(CheckId::name).collect::<Vec<_>>(), hangs)?)
+            let names: Vec<_> = ids.iter().map(CheckId::name).collect();
+            Ok(checking.hidden(&names, hangs)?)
         })
     }
 
-    /// Like [`evidence::settle`] for hidden checks, with new scratch directories for each call of `run`.
+    /// Like [`attempt::settle`] for hidden checks, with new scratch directories for each call of `run`.
     pub fn settle(
         &self,
         ids: &[CheckId],
@@ -93,8 +98,10 @@ impl CheckJob<'_> {
             options,
         } = self;
         let runner = programs.runner.as_ref().expect("hidden checks were built");
-        evidence::settle(context, ids, |ids| {
-            let (exercise, workdir) = (&context.package.exercise, context.workdir()?);
+        let exercise = &context.package.exercise;
+
+        attempt::settle(context, ids, |ids| {
+            let workdir = context.workdir()?;
             let checking = Checking {
                 program: &runner.program,
                 kit: &context.kit,

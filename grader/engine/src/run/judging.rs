@@ -1,64 +1,36 @@
 //! Runs judge programs. Judges are trusted, so their failures are errors and never verdicts.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use judge::wire::{self, Event, Request};
 use nix::libc::{SIGHUP, SIGINT, SIGKILL, SIGTERM};
 
+use super::attempt::Attempt;
 use super::checks::record;
-use super::evidence::Attempt;
+use super::error::JudgeError;
 use moulinette_host::isolation;
 use moulinette_model::ids::CheckId;
 use moulinette_model::limits::Limits;
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, StoredScript};
 use moulinette_model::verdict::{Resource, Verdict};
-use sandbox::{Job, Launcher, Outcome, Profile, Sandbox, SandboxError, Termination};
+use sandbox::{Job, Launcher, Outcome, Profile, Sandbox, Termination};
 
 /// The output limit of a judge, far above normal use.
 const MAX_OUTPUT_BYTES: u64 = 64 << 20;
 
-/// The reason why a judge produced no results.
-#[derive(Debug, thiserror::Error)]
-pub enum JudgeError {
-    /// The judge could not be started.
-    #[error(transparent)]
-    Sandbox(#[from] SandboxError),
-    /// The judge failed or printed invalid output.
-    #[error("the judge `{program}` {termination}: {stderr}")]
-    Failed {
-        /// The judge's path.
-        program: PathBuf,
-        /// A description of the failure.
-        termination: String,
-        /// The tail of its standard error.
-        stderr: String,
-    },
-    /// Another process killed or stopped the judge or its runner.
-    #[error(
-        "the judge `{program}` {termination}, so no mark is given; check that the host has enough memory, and try again"
-    )]
-    Interrupted {
-        /// The judge's path.
-        program: PathBuf,
-        /// How its job ended.
-        termination: Termination,
-    },
-    /// The judge omitted a result.
-    #[error("the judge `{0}` did not answer every check; run `moulinette kit clean` and try again")]
-    Incomplete(PathBuf),
-    /// A path cannot be encoded in the JSON request.
-    #[error("the path `{0}` is not UTF-8; use another cache or temporary directory")]
-    NotUtf8(PathBuf),
-}
+/// An error shows about this many characters from the end of a judge's standard error.
+const MAX_STDERR_CHARS: usize = 2000;
 
 /// Returns a launcher's command line as UTF-8.
 pub(super) fn argv(launcher: &Launcher) -> Result<Vec<String>, JudgeError> {
-    let text = |part: &std::ffi::OsString| {
-        part.to_str()
-            .map(str::to_owned)
-            .ok_or_else(|| JudgeError::NotUtf8(part.into()))
-    };
-    launcher.argv().iter().map(text).collect()
+    let mut argv = Vec::new();
+    for argument in launcher.argv() {
+        let Some(text) = argument.to_str() else {
+            return Err(JudgeError::NotUtf8(argument.into()));
+        };
+        argv.push(text.to_owned());
+    }
+    Ok(argv)
 }
 
 /// The output of a judge.
@@ -70,7 +42,10 @@ pub(super) struct Judged {
 }
 
 /// Returns crashes of the checks `ids` if the submission itself could have ended its judge with
-/// `error`, and otherwise returns `error`. This takes a sandbox that lets it send signals.
+/// `error`, and otherwise returns `error`.
+///
+/// A submission can do that only if the sandbox lets it send signals, which may depend on whether
+/// it may start `children`.
 pub(super) fn blame_submission(
     error: JudgeError,
     sandbox: &dyn Sandbox,
@@ -80,6 +55,7 @@ pub(super) fn blame_submission(
     let JudgeError::Interrupted { termination, .. } = error else {
         return Err(error);
     };
+
     let is_protected = match termination {
         Termination::Suspended => isolation::has(sandbox, "seccomp"),
         _ => isolation::confines_signals(sandbox, children),
@@ -87,12 +63,11 @@ pub(super) fn blame_submission(
     if is_protected {
         return Err(error);
     }
+
+    let detail = format!("the process that ran this check {termination}");
+    // The signal may still have come from the host, so the checks are repeated.
     let crash = |id| Attempt {
-        record: record(
-            id,
-            Verdict::Crashed,
-            &format!("the process that ran this check {termination}"),
-        ),
+        record: record(id, Verdict::Crashed, &detail),
         is_final: false,
     };
     Ok(ids.map(crash).collect())
@@ -114,47 +89,59 @@ pub(super) fn run(
         output: MAX_OUTPUT_BYTES,
         ..Limits::trusted()
     };
+
     let mut job = Job::new(judge, directory, limits, Profile::Trusted);
     job.stdin = serde_json::to_vec(request).expect("a request is plain data");
     let outcome = sandbox.run(&job)?;
-    let failed = |termination: String| {
-        let stderr = String::from_utf8_lossy(&outcome.stderr);
-        let start = stderr
-            .char_indices()
-            .rev()
-            .nth(2000)
-            .map_or(0, |(at, _)| at);
-        JudgeError::Failed {
-            program: judge.to_owned(),
-            termination,
-            stderr: stderr[start..].trim().to_owned(),
-        }
-    };
-    if let termination @ (Termination::Suspended
-    | Termination::Signalled(SIGKILL | SIGTERM | SIGINT | SIGHUP)) = outcome.termination
-    {
+
+    let termination = outcome.termination;
+    let is_interrupted = matches!(
+        termination,
+        Termination::Suspended | Termination::Signalled(SIGKILL | SIGTERM | SIGINT | SIGHUP)
+    );
+    if is_interrupted {
+        let program = judge.to_owned();
         return Err(JudgeError::Interrupted {
-            program: judge.to_owned(),
+            program,
             termination,
         });
     }
-    if !outcome.termination.success() {
-        return Err(failed(outcome.termination.to_string()));
+    if !termination.success() {
+        return Err(failure(judge, &outcome, termination.to_string()));
     }
-    let mut events = Vec::new();
-    for line in outcome
-        .stdout
-        .split(|byte| *byte == b'\n')
-        .filter(|line| !line.is_empty())
-    {
-        events.push(
-            serde_json::from_slice(line)
-                .map_err(|error| failed(format!("printed invalid output ({error})")))?,
-        );
-    }
+
+    let mut events = match parse_events(&outcome.stdout) {
+        Ok(events) => events,
+        Err(error) => {
+            let how = format!("printed invalid output ({error})");
+            return Err(failure(judge, &outcome, how));
+        }
+    };
     match events.pop() {
         Some(Event::Done) => Ok(Judged { events, outcome }),
         _ => Err(JudgeError::Incomplete(judge.to_owned())),
+    }
+}
+
+/// Parses one JSON event from each line that is not empty.
+fn parse_events(stdout: &[u8]) -> serde_json::Result<Vec<Event>> {
+    stdout
+        .split(|byte| *byte == b'\n')
+        .filter(|line| !line.is_empty())
+        .map(serde_json::from_slice)
+        .collect()
+}
+
+/// Returns the error for a judge that ended as `how` describes, with the end of its standard error.
+fn failure(judge: &Path, outcome: &Outcome, how: String) -> JudgeError {
+    let stderr = String::from_utf8_lossy(&outcome.stderr);
+    let first_shown = stderr.char_indices().rev().nth(MAX_STDERR_CHARS);
+    let start = first_shown.map_or(0, |(offset, _)| offset);
+
+    JudgeError::Failed {
+        program: judge.to_owned(),
+        termination: how,
+        stderr: stderr[start..].trim().to_owned(),
     }
 }
 
@@ -172,23 +159,23 @@ pub(super) fn verdict(verdict: wire::Status) -> (Verdict, Option<Resource>) {
 }
 
 /// Converts a judge's counterexample to the scorecard's type.
-pub(super) fn counterexample(found: judge::Counterexample) -> Counterexample {
-    let line = |line: judge::Line| CounterexampleStep {
+pub(super) fn counterexample(judged: judge::Counterexample) -> Counterexample {
+    let steps = judged.lines.into_iter().map(|line| CounterexampleStep {
         call: line.call,
         actual: line.actual,
         expected: line.expected,
-    };
+    });
+    let script = judged.script.map(|script| StoredScript {
+        property: script.part,
+        steps: script.steps,
+    });
+
     Counterexample {
-        steps: found.lines.into_iter().map(line).collect(),
-        violation: found.violation,
-        found_after: found.found_after,
-        diagram: found.diagram.map(|diagram| *diagram),
-        script: found
-            .script
-            .map(|judge::StoredScript { part, steps }| StoredScript {
-                property: part,
-                steps,
-            }),
-        test: found.test,
+        steps: steps.collect(),
+        violation: judged.violation,
+        found_after: judged.found_after,
+        diagram: judged.diagram.map(|boxed| *boxed),
+        script,
+        test: judged.test,
     }
 }

@@ -1,21 +1,24 @@
 //! Measures performance budgets: the judge compares the submission's bench with the baseline.
 
 use std::ffi::OsString;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use judge::Hangs;
 use judge::wire::{self, Bound, Event, Request};
 
-use crate::run::checks::{record, timeouts};
-use crate::run::evidence::Attempt;
-use crate::run::judging::{self, JudgeError, Judged};
-use moulinette_compile::rustc::Program;
-use moulinette_model::exercise::{Budget, BudgetUnit, Network};
+use crate::run::attempt::{self, Attempt};
+use crate::run::checks::{record, runner_limits, timeouts};
+use crate::run::judging::{self, Judged};
+use crate::run::{JudgeError, RunError};
+use moulinette_compile::context::Context;
+use moulinette_compile::partial::Loss;
+use moulinette_compile::prebuilt;
+use moulinette_compile::rustc::{Executable, Program};
+use moulinette_model::exercise::{Budget, BudgetUnit};
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::limits::Limits;
 use moulinette_model::run_results::{CheckRecord, MeasuredPoint, Measurement};
 use moulinette_model::verdict::Verdict;
-use sandbox::{Job, Profile, Sandbox};
+use sandbox::{Job, Launcher, Profile, SandboxError};
 
 /// Keeps freed memory in the process. By default glibc may return it after every operation, and the
 /// time then goes into page faults, whose cost depends on the host. These are the values to which
@@ -23,121 +26,151 @@ use sandbox::{Job, Profile, Sandbox};
 const MALLOC_TUNABLES: &str =
     "glibc.malloc.mmap_threshold=33554432:glibc.malloc.trim_threshold=67108864";
 
-/// The programs and environment for measuring the budgets of one exercise.
-pub struct Measuring<'a> {
+/// Measures the budgets `ids` on `bench`, and repeats those that the host may have disturbed.
+///
+/// `hangs` comes from the public checks, and `env` is for the submission's bench.
+///
+/// # Errors
+///
+/// Fails if the judge or the baseline cannot run.
+pub(super) fn measure(
+    context: &Context,
+    bench: &Executable,
+    ids: &[CheckId],
+    hangs: Hangs,
+    env: &[(OsString, OsString)],
+) -> Result<Vec<CheckRecord>, RunError> {
+    let baseline = prebuilt::baseline(context)?;
+
+    attempt::settle(context, ids, |pending| {
+        let mut budgets = context.package.exercise.budgets.clone();
+        budgets.retain(|budget| pending.iter().any(|id| id.name() == budget.id));
+
+        let workdir = context.workdir()?;
+        let measuring = Measuring {
+            context,
+            candidate: &bench.program,
+            baseline: &baseline,
+            candidate_scratch: workdir.scratch("measure")?,
+            baseline_scratch: workdir.scratch("measure-baseline")?,
+            judge_scratch: workdir.scratch("measure-judge")?,
+            env,
+        };
+        Ok(measuring.measure(&budgets, hangs)?)
+    })
+}
+
+/// The programs and directories of one attempt at measuring budgets.
+struct Measuring<'a> {
+    context: &'a Context,
     /// The submission's bench.
-    pub candidate: &'a Program,
+    candidate: &'a Program,
     /// The reference's bench, built with the same flags.
-    pub baseline: &'a Path,
-    /// The judge.
-    pub judge: &'a Path,
-    /// The sandbox for untrusted processes.
-    pub sandbox: &'a dyn Sandbox,
-    /// The scratch directories of the submission, the baseline and the judge.
-    pub scratch: [&'a Path; 3],
-    /// The limits of one request to a bench.
-    pub limits: Limits,
-    /// The network access of both benches.
-    pub network: Network,
-    /// Whether both benches may start programs.
-    pub children: bool,
+    baseline: &'a Path,
+    candidate_scratch: PathBuf,
+    baseline_scratch: PathBuf,
+    judge_scratch: PathBuf,
     /// Environment variables for the submission's bench.
-    pub env: &'a [(OsString, OsString)],
+    env: &'a [(OsString, OsString)],
 }
 
 impl Measuring<'_> {
-    /// Measures the budgets and returns their records in order. `hangs` comes from the public
-    /// checks.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the judge or the baseline cannot run.
-    pub fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
-        let lost = |budget: &Budget| self.candidate.lost.get("workload.rs", &budget.workload);
-        let wanted: Vec<wire::Budget> = budgets
+    /// Returns an attempt for each of the `budgets`, in order. Those whose workload does not
+    /// compile with the submission are not measured.
+    fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
+        let measurable: Vec<&Budget> = budgets
             .iter()
-            .filter(|budget| lost(budget).is_none())
-            .map(to_request)
+            .filter(|budget| self.compile_error(budget).is_none())
             .collect();
-        let mut measured = if wanted.is_empty() {
-            Vec::new()
-        } else {
-            self.run_judge(wanted, hangs)?
-        }
-        .into_iter();
-        budgets
-            .iter()
-            .map(|budget| {
-                let id = CheckId::new(CheckKind::Budget, budget.id.clone());
-                match lost(budget) {
-                    Some(loss) => Ok(Attempt::settled(record(
-                        id,
-                        Verdict::NotCompiled,
-                        &loss.message,
-                    ))),
-                    None => measured
-                        .next()
-                        .filter(|attempt| attempt.record.id == id)
-                        .ok_or_else(|| JudgeError::Incomplete(self.judge.to_owned())),
+        let mut measured = self.run_judge(&measurable, hangs)?.into_iter();
+
+        let mut attempts = Vec::new();
+        for budget in budgets {
+            let id = check_id(budget);
+            if let Some(error) = self.compile_error(budget) {
+                attempts.push(Attempt::settled(record(
+                    id,
+                    Verdict::NotCompiled,
+                    &error.message,
+                )));
+                continue;
+            }
+
+            // The judge answers in the order of the request.
+            match measured.next() {
+                Some(mut attempt) if attempt.record.id == id => {
+                    add_limit(&mut attempt.record, budget);
+                    attempts.push(attempt);
                 }
-                .map(|attempt| Attempt {
-                    record: with_limit(attempt.record, budget),
-                    ..attempt
-                })
-            })
-            .collect()
+                _ => return Err(JudgeError::Incomplete(self.context.kit.judge().to_owned())),
+            }
+        }
+        Ok(attempts)
     }
 
-    fn run_judge(
-        &self,
-        budgets: Vec<wire::Budget>,
-        hangs: Hangs,
-    ) -> Result<Vec<Attempt>, JudgeError> {
-        let mut limits = self.limits;
-        limits.cpu *= 60;
-        limits.wall = limits.cpu * 4;
-        let bench = |program: &Path, scratch, env: &[(OsString, OsString)]| {
-            let mut job = Job::new(program, scratch, limits, Profile::Run);
-            job.network = self.network;
-            job.children = self.children;
-            job.env = env.to_vec();
-            job.env
-                .push(("GLIBC_TUNABLES".into(), MALLOC_TUNABLES.into()));
-            self.sandbox.launcher(&job)
-        };
-        let candidate = bench(&self.candidate.path, self.scratch[0], self.env)?;
-        let baseline = bench(self.baseline, self.scratch[1], &[])?;
-        let ids: Vec<_> = budgets
-            .iter()
-            .map(|budget| CheckId::new(CheckKind::Budget, budget.id.clone()))
-            .collect();
+    /// Returns the error for which the budget's workload was removed from the submission's bench.
+    fn compile_error(&self, budget: &Budget) -> Option<&Loss> {
+        self.candidate.lost.get("workload.rs", &budget.workload)
+    }
+
+    /// Lets one judge measure the `budgets`, and returns the attempts that it reports.
+    fn run_judge(&self, budgets: &[&Budget], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
+        if budgets.is_empty() {
+            return Ok(Vec::new());
+        }
+        let exercise = &self.context.package.exercise;
+        let limits = exercise.limits.limits();
+        let sandbox = self.context.sandbox();
+
+        let candidate = self.launcher(&self.candidate.path, &self.candidate_scratch, self.env)?;
+        let baseline = self.launcher(self.baseline, &self.baseline_scratch, &[])?;
         let request = Request::Measure {
             candidate: judging::argv(&candidate)?,
             baseline: judging::argv(&baseline)?,
-            budgets,
-            timeouts: timeouts(&self.limits),
+            budgets: budgets.iter().copied().map(to_request).collect(),
+            timeouts: timeouts(&limits),
             hangs,
         };
-        match judging::run(
-            self.sandbox,
-            self.judge,
-            self.scratch[2],
-            &request,
-            &self.limits,
-        ) {
-            Ok(Judged { events, outcome }) => {
-                let records = events.into_iter().filter_map(to_record);
-                Ok(records
-                    .map(|record| Attempt::new(record, &outcome, &self.limits, self.sandbox))
-                    .collect())
-            }
+
+        let judge = self.context.kit.judge();
+        match judging::run(sandbox, judge, &self.judge_scratch, &request, &limits) {
+            Ok(Judged { events, outcome }) => Ok(events
+                .into_iter()
+                .filter_map(to_record)
+                .map(|record| Attempt::new(record, &outcome, &limits, sandbox))
+                .collect()),
             Err(error) => {
-                judging::blame_submission(error, self.sandbox, self.children, ids.into_iter())
+                let ids = budgets.iter().copied().map(check_id);
+                judging::blame_submission(error, sandbox, exercise.starts_programs(), ids)
             }
         }
     }
+
+    /// Returns the command with which the judge starts `bench` in the directory `scratch`.
+    fn launcher(
+        &self,
+        bench: &Path,
+        scratch: &Path,
+        env: &[(OsString, OsString)],
+    ) -> Result<Launcher, SandboxError> {
+        let exercise = &self.context.package.exercise;
+        let limits = runner_limits(exercise.limits.limits());
+
+        let mut job = Job::new(bench, scratch, limits, Profile::Run);
+        job.network = exercise.network;
+        job.children = exercise.starts_programs();
+        job.env = env.to_vec();
+        job.env
+            .push(("GLIBC_TUNABLES".into(), MALLOC_TUNABLES.into()));
+        self.context.sandbox().launcher(&job)
+    }
 }
 
+fn check_id(budget: &Budget) -> CheckId {
+    CheckId::new(CheckKind::Budget, budget.id.clone())
+}
+
+/// Converts a budget to the judge's type.
 fn to_request(budget: &Budget) -> wire::Budget {
     let size = budget.size.unwrap_or_default();
     let bound = match budget.kind {
@@ -159,6 +192,7 @@ fn to_request(budget: &Budget) -> wire::Budget {
             limit: budget.limit,
         },
     };
+
     wire::Budget {
         id: budget.id.clone(),
         workload: budget.workload.clone(),
@@ -166,6 +200,7 @@ fn to_request(budget: &Budget) -> wire::Budget {
     }
 }
 
+/// Converts the event of a budget. Returns `None` for any other event.
 fn to_record(event: Event) -> Option<CheckRecord> {
     let Event::Budget {
         name,
@@ -178,12 +213,14 @@ fn to_record(event: Event) -> Option<CheckRecord> {
     else {
         return None;
     };
+
     let (verdict, resource) = judging::verdict(verdict);
     let point = |point: wire::Point| MeasuredPoint {
         size: point.size,
         submission: point.submission,
         reference: point.reference,
     };
+    // `add_limit` fills in the unit and the limit.
     let measurement = figures.map(|figures| Measurement {
         unit: String::new(),
         value: figures.value,
@@ -193,6 +230,7 @@ fn to_record(event: Event) -> Option<CheckRecord> {
         samples: figures.samples,
         points: figures.points.into_iter().map(point).collect(),
     });
+
     let record = record(CheckId::new(CheckKind::Budget, name), verdict, &detail);
     Some(CheckRecord {
         resource,
@@ -204,12 +242,11 @@ fn to_record(event: Event) -> Option<CheckRecord> {
 }
 
 /// Adds the budget's unit and limit, which the judge does not report.
-fn with_limit(mut record: CheckRecord, budget: &Budget) -> CheckRecord {
+fn add_limit(record: &mut CheckRecord, budget: &Budget) {
     if let Some(measurement) = &mut record.measurement {
         measurement.limit = budget.limit;
         measurement.unit = unit(budget).to_owned();
     }
-    record
 }
 
 /// Returns the unit's name on the scorecard.

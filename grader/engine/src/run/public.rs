@@ -13,8 +13,8 @@ use judge::monitor::{Monitor, POLL_INTERVAL};
 use judge::{Cost, Hang, Hangs, Timeouts};
 use sandbox::{Job, Profile, Watchdog};
 
+use super::attempt::Attempt;
 use super::checks::{record, timeouts};
-use super::evidence::Attempt;
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::{TestProgram, test_files};
@@ -28,7 +28,7 @@ use moulinette_model::verdict::Verdict;
 mod execution;
 mod uncompiled;
 
-pub use execution::Execution;
+use execution::Execution;
 pub use uncompiled::charge_uncompiled;
 
 /// The watchdog enforces the time limits. The sandbox's wall clock is relaxed by this factor, and
@@ -49,6 +49,14 @@ pub(super) struct Testing<'a> {
     pub may_build: bool,
 }
 
+/// The result of looking for the test of a check.
+enum Lookup<'a> {
+    /// The test was compiled into this program.
+    Runnable(&'a Test, &'a TestProgram),
+    /// The verdict is known without running anything.
+    Settled(Box<Attempt>),
+}
+
 impl Testing<'_> {
     /// Runs one public check and updates `hangs` if it times out.
     ///
@@ -60,30 +68,34 @@ impl Testing<'_> {
     /// Fails if the sandbox cannot run the process.
     pub fn run(&self, id: &CheckId, hangs: &mut Hangs) -> Result<Attempt, RunError> {
         let (test, program) = match self.find(id) {
-            Ok(found) => found,
-            Err(settled) => return Ok(*settled),
+            Lookup::Runnable(test, program) => (test, program),
+            Lookup::Settled(attempt) => return Ok(*attempt),
         };
-        let full = timeouts(&self.context.package.exercise.limits.limits());
-        let cost = if hangs.any() {
-            self.reference_cost(test, full)?
-        } else {
-            None
+
+        // After a hang, the limits depend on the time that the reference needs for this test.
+        let full = self.full_timeouts();
+        let mut cost = None;
+        if hangs.any() {
+            cost = self.reference_cost(test, full)?;
+        }
+        let limits = match cost {
+            Some(cost) => hangs.timeouts(full, cost),
+            None => full,
         };
-        let run = self.execute(
-            test,
-            program,
-            cost.map_or(full, |cost| hangs.timeouts(full, cost)),
-        )?;
-        let attempt = self.attempt(test, program, &run);
-        if let Some(hang @ (Hang::Busy | Hang::Idle)) = run.hang
+
+        let execution = self.execute(test, program, limits)?;
+        let attempt = self.attempt(test, program, &execution);
+
+        // A deadlock is found without waiting, so it is no reason to shorten later limits.
+        if let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang
             && attempt.is_final
-            && let Some(cost) = if cost.is_some() {
-                cost
-            } else {
-                self.reference_cost(test, full)?
-            }
         {
-            hangs.record(hang, full, cost);
+            if cost.is_none() {
+                cost = self.reference_cost(test, full)?;
+            }
+            if let Some(cost) = cost {
+                hangs.record(hang, full, cost);
+            }
         }
         Ok(attempt)
     }
@@ -91,62 +103,59 @@ impl Testing<'_> {
     /// Runs one public check with the full limits, and also returns what it printed.
     pub fn run_with_output(&self, id: &CheckId) -> Result<(Attempt, String), RunError> {
         let (test, program) = match self.find(id) {
-            Ok(found) => found,
-            Err(settled) => return Ok((*settled, String::new())),
+            Lookup::Runnable(test, program) => (test, program),
+            Lookup::Settled(attempt) => return Ok((*attempt, String::new())),
         };
-        let run = self.execute(
-            test,
-            program,
-            timeouts(&self.context.package.exercise.limits.limits()),
-        )?;
+
+        let execution = self.execute(test, program, self.full_timeouts())?;
         let output = if test.is_secret {
             String::new()
         } else {
-            run.printed()
+            execution.printed()
         };
-        Ok((self.attempt(test, program, &run), output))
+        Ok((self.attempt(test, program, &execution), output))
+    }
+
+    fn full_timeouts(&self) -> Timeouts {
+        timeouts(&self.context.package.exercise.limits.limits())
     }
 
     /// Returns the test of a check and its program, or the result if there is nothing to run.
-    fn find(&self, id: &CheckId) -> Result<(&Test, &TestProgram), Box<Attempt>> {
-        let test = self
-            .context
-            .package
-            .suite
-            .test(id)
-            .expect("every public check has a test");
-        let settled = |verdict, detail: &str| {
-            let detail = units::clean(detail, &harness::alias(self.tests.admitted.sources()));
-            let detail = if test.is_secret { WITHHELD } else { &detail };
-            Err(Box::new(Attempt::settled(record(
-                id.clone(),
-                verdict,
-                detail,
-            ))))
+    fn find(&self, id: &CheckId) -> Lookup<'_> {
+        let suite = &self.context.package.suite;
+        let test = suite.test(id).expect("every public check has a test");
+        // Only `spec/compiles` has no program, and the submission did compile.
+        let Some(index) = test.program else {
+            return self.settled(test, Verdict::Passed, "");
         };
-        match test.program.map(|index| &self.tests.programs[&index]) {
-            None => settled(Verdict::Passed, ""),
-            Some(Err(message)) => settled(Verdict::NotCompiled, message),
-            Some(Ok(program)) => match program.missing(&test.name) {
-                Some(message) => settled(Verdict::NotCompiled, &message),
-                None => Ok((test, program)),
-            },
+
+        let program = match &self.tests.programs[&index] {
+            Ok(program) => program,
+            Err(error) => return self.settled(test, Verdict::NotCompiled, &error.to_string()),
+        };
+        match program.missing(&test.name) {
+            Some(reason) => self.settled(test, Verdict::NotCompiled, &reason),
+            None => Lookup::Runnable(test, program),
         }
     }
 
-    fn attempt(&self, test: &Test, program: &TestProgram, run: &Execution) -> Attempt {
-        let mut record = run.record(test.id.clone());
-        // These names change with every submission or grading.
-        let alias = harness::alias(self.tests.admitted.sources());
-        record.detail = units::clean(&record.detail, &alias);
-        for folder in [
-            &program.root,
-            self.workdir.path(),
-            self.tests.workdir.path(),
-        ] {
-            record.detail = record.detail.replace(&format!("{}/", folder.display()), "");
-        }
+    /// Returns the result of a test that is not run.
+    fn settled(&self, test: &Test, verdict: Verdict, detail: &str) -> Lookup<'_> {
+        let cleaned = units::clean(detail, &harness::alias(self.tests.admitted.sources()));
+        let shown = if test.is_secret { WITHHELD } else { &cleaned };
+        Lookup::Settled(Box::new(Attempt::settled(record(
+            test.id.clone(),
+            verdict,
+            shown,
+        ))))
+    }
+
+    /// Turns a finished process into a result whose message is fit for the student.
+    fn attempt(&self, test: &Test, program: &TestProgram, execution: &Execution) -> Attempt {
         let limits = &self.context.package.exercise.limits;
+        let mut record = execution.record(test.id.clone());
+        record.detail = self.without_temporary_names(&record.detail, program);
+
         // The system's error names no limit, and the same test passes under cargo.
         if record.detail.contains("failed to spawn thread") {
             record.detail += &format!(
@@ -154,44 +163,68 @@ impl Testing<'_> {
                 limits.threads, limits.memory_mib
             );
         }
-        let limits = limits.limits();
-        let mut attempt = Attempt::new(record, &run.outcome, &limits, self.context.sandbox());
+
+        let sandbox = self.context.sandbox();
+        let mut attempt = Attempt::new(record, &execution.outcome, &limits.limits(), sandbox);
         // The test's own wall clock may have run out because the host is busy.
-        attempt.is_final &= !run.is_overdue();
+        if execution.is_overdue() {
+            attempt.is_final = false;
+        }
+
+        // Only now, because the real message decides whether the attempt is final.
         if test.is_secret && attempt.record.verdict != Verdict::Passed {
             attempt.record.detail = WITHHELD.to_owned();
         }
         attempt
     }
 
+    /// Removes the names of the harness and the working directories, which change with every
+    /// submission or grading.
+    fn without_temporary_names(&self, message: &str, program: &TestProgram) -> String {
+        let alias = harness::alias(self.tests.admitted.sources());
+        let mut cleaned = units::clean(message, &alias);
+        for folder in [
+            &program.root,
+            self.workdir.path(),
+            self.tests.workdir.path(),
+        ] {
+            cleaned = cleaned.replace(&format!("{}/", folder.display()), "");
+        }
+        cleaned
+    }
+
     /// Returns the cost of a test on the reference, if it can be run and passes.
     fn reference_cost(&self, test: &Test, limits: Timeouts) -> Result<Option<Cost>, RunError> {
         // The cost would lack the work of child processes.
-        let Some(index) = test
-            .program
-            .filter(|_| !self.context.package.exercise.starts_programs())
-        else {
+        if self.context.package.exercise.starts_programs() {
+            return Ok(None);
+        }
+        let Some(index) = test.program else {
             return Ok(None);
         };
-        let Some(path) = prebuilt::test_program(self.context, index, self.may_build)? else {
+        let Some(program) = prebuilt::test_program(self.context, index, self.may_build)? else {
             return Ok(None);
         };
+
         let folder = self.folder("reference", test)?;
-        Ok(self.start(self.job(test, &path, &folder), limits)?.cost())
+        let execution = self.start(self.job(test, &program, &folder), limits)?;
+        Ok(execution.cost())
     }
 
+    /// Runs a test of the submission's `program`.
     fn execute(
         &self,
         test: &Test,
         program: &TestProgram,
         limits: Timeouts,
     ) -> Result<Execution, RunError> {
+        let crates = &self.tests.crates;
         let folder = self.folder("run", test)?;
+
         let mut job = self.job(test, &program.path, &folder);
         job.reads.push(program.root.clone());
-        job.reads
-            .extend(self.tests.crates.programs.values().cloned());
-        job.env.extend(self.tests.crates.variables());
+        job.reads.extend(crates.programs.values().cloned());
+        job.env.extend(crates.variables());
         job.env.extend_from_slice(&self.options.env);
         self.start(job, limits)
     }
@@ -199,67 +232,89 @@ impl Testing<'_> {
     /// Returns a writable copy of the package, which is the working directory under cargo too.
     /// Secret tests have their own, so that they cannot leave anything for a public one.
     fn folder(&self, name: &str, test: &Test) -> Result<PathBuf, RunError> {
-        let name = format!("{name}{}", if test.is_secret { "-secret" } else { "" });
+        let suffix = if test.is_secret { "-secret" } else { "" };
         let suite = &self.context.package.suite;
         let given = suite
             .files_for(test.is_secret)
             .filter(|(path, _)| !suite.is_secret_source(path));
         let files = || test_files(&self.tests.admitted, given);
-        Ok(self.workdir.scratch_with(&name, files)?)
+        Ok(self
+            .workdir
+            .scratch_with(&format!("{name}{suffix}"), files)?)
     }
 
+    /// Returns a job that runs only `test` of a libtest `program`, in `folder`.
     fn job(&self, test: &Test, program: &Path, folder: &Path) -> Job {
-        let (exercise, name) = (&self.context.package.exercise, test.name.as_str());
-        let mut job = Job::new(program, folder, exercise.limits.limits(), Profile::Run);
-        let flags = [
+        let exercise = &self.context.package.exercise;
+        let arguments = [
             "--exact",
-            name,
+            &test.name,
             "--include-ignored",
             "--nocapture",
             "--test-threads=1",
             "--color=never",
         ];
-        job.args = flags.map(OsString::from).into();
+
+        let mut job = Job::new(program, folder, exercise.limits.limits(), Profile::Run);
+        job.args = arguments.map(OsString::from).into();
         job.network = exercise.network;
         job.children = exercise.starts_programs();
-        let variables = self
-            .tests
-            .admitted
-            .manifest()
-            .environment(&self.context.package.suite.package);
-        job.env = variables
-            .into_iter()
-            .map(|(name, value)| (name.into(), value.into()))
-            .collect();
-        job.env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
-        job.env.push((
-            "PROPTEST_RNG_SEED".into(),
-            self.options.seed.to_string().into(),
-        ));
+        job.env = self.environment(test, folder);
+        job
+    }
+
+    /// Returns the variables that cargo would set, and those for proptest and the harness.
+    fn environment(&self, test: &Test, folder: &Path) -> Vec<(OsString, OsString)> {
+        let suite = &self.context.package.suite;
+        let mut env = Vec::new();
+        for (name, value) in self.tests.admitted.manifest().environment(&suite.package) {
+            env.push((name.into(), value.into()));
+        }
+        env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
+
+        let seed = self.options.seed.to_string();
+        env.push(("PROPTEST_RNG_SEED".into(), seed.into()));
         // A failure that proptest saves would be replayed in later tests. The setting also stops it
         // from reading, so it is left out for a course that has saved cases of its own.
-        let mut files = self.context.package.suite.files.keys();
-        if !files.any(|path| path.contains("proptest-regressions")) {
-            job.env
-                .push(("PROPTEST_DISABLE_FAILURE_PERSISTENCE".into(), "1".into()));
+        let has_saved_cases = suite
+            .files
+            .keys()
+            .any(|path| path.contains("proptest-regressions"));
+        if !has_saved_cases {
+            env.push(("PROPTEST_DISABLE_FAILURE_PERSISTENCE".into(), "1".into()));
         }
-        job.env.push((harness::TEST_VARIABLE.into(), name.into()));
-        job
+
+        env.push((harness::TEST_VARIABLE.into(), test.name.as_str().into()));
+        env
     }
 
     /// Runs a job under a watchdog that applies `limits` and detects deadlocks.
     fn start(&self, mut job: Job, limits: Timeouts) -> Result<Execution, RunError> {
+        // The keys of a `RandomState` are random, so the submission cannot guess the token.
         let token = RandomState::new().hash_one(&job.args);
         job.channel = Some(harness::request(token));
-        let (full, spawned, mut wait) = (timeouts(&job.limits), Instant::now(), None);
-        job.limits.wall *= WALL_FACTOR;
+
+        let full = timeouts(&job.limits);
         let detected = Arc::new(OnceLock::new());
-        let report = Arc::clone(&detected);
-        job.watchdog = Some(Watchdog::new(POLL_INTERVAL, move |pid| {
-            let wait = wait.get_or_insert_with(|| Monitor::new(pid, spawned).wait(limits, full));
-            wait.poll().is_some_and(|hang| report.set(hang).is_ok())
-        }));
+        job.watchdog = Some(watchdog(limits, full, Arc::clone(&detected)));
+        job.limits.wall *= WALL_FACTOR;
+
         let outcome = self.context.sandbox().run(&job)?;
         Ok(Execution::new(outcome, token, detected.get().copied()))
     }
+}
+
+/// Returns a watchdog that ends a process which deadlocks or exceeds `limits`, and stores the
+/// reason in `detected`. `full` are the exercise's limits before any reduction.
+fn watchdog(limits: Timeouts, full: Timeouts, detected: Arc<OnceLock<Hang>>) -> Watchdog {
+    let spawned = Instant::now();
+    // The process ID is known only at the first poll.
+    let mut wait = None;
+    Watchdog::new(POLL_INTERVAL, move |pid| {
+        let wait = wait.get_or_insert_with(|| Monitor::new(pid, spawned).wait(limits, full));
+        match wait.poll() {
+            Some(hang) => detected.set(hang).is_ok(),
+            None => false,
+        }
+    })
 }

@@ -6,10 +6,12 @@ use judge::ReplayedCall;
 use judge::wire::{Event, Request};
 use runner::wire::DEBUG_VARIABLE;
 
+use super::attempt::Attempt;
 use super::checks::{Checking, timeouts};
-use super::evidence::Attempt;
-use super::judging::{self, JudgeError};
-use super::{RunError, RunOptions, check_job, run_checks};
+use super::error::JudgeError;
+use super::job::{CheckJob, check_job};
+use super::judging;
+use super::{RunError, RunOptions, run_checks};
 use moulinette_compile::context::Context;
 use moulinette_compile::prebuilt;
 use moulinette_compile::programs::Programs;
@@ -31,18 +33,17 @@ pub async fn counterexamples(
     if cases.is_empty() {
         return Ok(Vec::new());
     }
-    check_job(context, programs, options, move |job| {
+
+    let work = move |job: &CheckJob<'_>| {
         let ids: Vec<_> = cases.iter().map(|(id, _)| id.clone()).collect();
-        job.settle(&ids, |checking, ids| {
-            let cases: Vec<_> = cases
-                .iter()
-                .filter(|(id, _)| ids.contains(id))
-                .cloned()
-                .collect();
-            Ok(checking.replay(&cases, None)?.0)
+        job.settle(&ids, |checking, pending_ids| {
+            let mut pending = cases.clone();
+            pending.retain(|(id, _)| pending_ids.contains(id));
+            let (attempts, _calls) = checking.replay(&pending, None)?;
+            Ok(attempts)
         })
-    })
-    .await
+    };
+    check_job(context, programs, options, work).await
 }
 
 /// Runs a public test or a stored script, and captures prints and backtraces. A budget, or a
@@ -63,47 +64,70 @@ pub async fn with_output(
             calls: Vec::new(),
         });
     }
+
     let mut options = options.clone();
-    options
-        .env
-        .extend([DEBUG_VARIABLE, "RUST_BACKTRACE"].map(|name| (name.into(), "1".into())));
-    check_job(context, programs, &options, move |job| {
-        let (context, mut calls) = (job.context, Vec::new());
-        let ids = slice::from_ref(&id);
-        let mut records = if let Some(script) = script {
-            let reference = prebuilt::runner(context)?;
-            let reference =
-                reference.ok_or_else(|| JudgeError::Incomplete(context.kit.judge().to_owned()))?;
-            job.settle(ids, |checking, _| {
-                let workdir = context.workdir()?;
-                let reference = Checking {
-                    program: &reference,
-                    scratch: &workdir.scratch("run")?,
-                    env: &[],
-                    ..*checking
-                };
-                let attempts;
-                (attempts, calls) =
-                    checking.replay(&[(id.clone(), script.clone())], Some(&reference))?;
-                Ok(attempts)
-            })?
-        } else {
-            job.settle_public(ids, |testing, id| {
-                let (attempt, output) = testing.run_with_output(id)?;
-                calls = vec![ReplayedCall {
-                    call: format!("{}()", id.name()),
-                    result: String::new(),
-                    output,
-                }];
-                Ok(attempt)
-            })?
+    for name in [DEBUG_VARIABLE, "RUST_BACKTRACE"] {
+        options.env.push((name.into(), "1".into()));
+    }
+
+    let work = move |job: &CheckJob<'_>| match script {
+        Some(script) => replay_script(job, id, script),
+        None => replay_public_test(job, &id),
+    };
+    check_job(context, programs, &options, work).await
+}
+
+/// Runs `script` on the submission and on the reference's runner, and reports every call.
+fn replay_script(
+    job: &CheckJob<'_>,
+    id: CheckId,
+    script: StoredScript,
+) -> Result<Replayed, RunError> {
+    let context = job.context;
+    let Some(reference_runner) = prebuilt::runner(context)? else {
+        return Err(JudgeError::Incomplete(context.kit.judge().to_owned()).into());
+    };
+    let cases = [(id.clone(), script)];
+
+    // If the check is repeated, the calls of the last attempt are kept.
+    let mut calls = Vec::new();
+    let mut records = job.settle(&[id], |checking, _| {
+        let workdir = context.workdir()?;
+        let reference = Checking {
+            program: &reference_runner,
+            scratch: &workdir.scratch("run")?,
+            env: &[],
+            ..*checking
         };
-        Ok(Replayed {
-            record: records.remove(0),
-            calls,
-        })
+        let (attempts, replayed_calls) = checking.replay(&cases, Some(&reference))?;
+        calls = replayed_calls;
+        Ok(attempts)
+    })?;
+
+    Ok(Replayed {
+        record: records.remove(0),
+        calls,
     })
-    .await
+}
+
+/// Runs a public test, and reports it as a single call with all of its output.
+fn replay_public_test(job: &CheckJob<'_>, id: &CheckId) -> Result<Replayed, RunError> {
+    let mut output = String::new();
+    let mut records = job.settle_public(slice::from_ref(id), |testing, id| {
+        let (attempt, printed) = testing.run_with_output(id)?;
+        output = printed;
+        Ok(attempt)
+    })?;
+
+    let call = ReplayedCall {
+        call: format!("{}()", id.name()),
+        result: String::new(),
+        output,
+    };
+    Ok(Replayed {
+        record: records.remove(0),
+        calls: vec![call],
+    })
 }
 
 /// Runs one check as in grading.
@@ -120,6 +144,8 @@ pub async fn whole_check(
 }
 
 impl Checking<'_> {
+    /// Runs the scripts of `cases` in one judge, and returns an attempt for each.
+    ///
     /// With a `reference`, the judge starts that runner instead of calling its own copy of the
     /// reference, and reports every call.
     fn replay(
@@ -128,23 +154,15 @@ impl Checking<'_> {
         reference: Option<&Checking<'_>>,
     ) -> Result<(Vec<Attempt>, Vec<ReplayedCall>), JudgeError> {
         let launcher = self.script_launcher()?;
-        let reference = reference.map(Checking::script_launcher).transpose()?;
-        let convert = |(id, StoredScript { property, steps }): (CheckId, _)| {
-            (
-                id.name().to_owned(),
-                judge::StoredScript {
-                    part: property,
-                    steps,
-                },
-            )
-        };
+        let reference_launcher = reference.map(Checking::script_launcher).transpose()?;
         let request = Request::Replay {
             launcher: judging::argv(&launcher)?,
-            reference: reference.as_ref().map(judging::argv).transpose()?,
-            cases: cases.iter().cloned().map(convert).collect(),
+            reference: reference_launcher.as_ref().map(judging::argv).transpose()?,
+            cases: cases.iter().map(to_request).collect(),
             timeouts: timeouts(&self.limits),
             detailed: reference.is_some(),
         };
+
         let mut judged = judging::run(
             self.sandbox,
             self.kit.judge(),
@@ -152,13 +170,27 @@ impl Checking<'_> {
             &request,
             &self.limits,
         )?;
+
         let mut calls = Vec::new();
         for event in &mut judged.events {
             if let Event::Calls(more) = event {
                 calls.append(more);
             }
         }
+
         let names: Vec<&str> = cases.iter().map(|(id, _)| id.name()).collect();
         Ok((self.hidden_attempts(&names, judged)?, calls))
     }
+}
+
+/// Converts a case to the judge's types.
+fn to_request((id, script): &(CheckId, StoredScript)) -> (String, judge::StoredScript) {
+    let StoredScript { property, steps } = script.clone();
+    (
+        id.name().to_owned(),
+        judge::StoredScript {
+            part: property,
+            steps,
+        },
+    )
 }

@@ -72,6 +72,7 @@ impl ResultCache {
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
         cells.retain(|_, cell| cell.strong_count() > 0);
+
         let cell = cells
             .get(&key.0)
             .and_then(Weak::upgrade)
@@ -84,20 +85,23 @@ impl ResultCache {
     /// Errors are only logged, since the cache may be read-only.
     pub fn insert(&self, key: Key, results: &RunResults) {
         let path = self.path(key);
-        let write = || -> io::Result<()> {
-            DirBuilder::new()
-                .recursive(true)
-                .mode(0o700)
-                .create(path.parent().unwrap_or(&self.directory))?;
-            cache::write_checked(&path, &serde_json::to_string(results)?)
-        };
-        if !results.is_decided()
-            || write()
-                .inspect_err(|error| tracing::debug!("cannot cache results: {error}"))
-                .is_err()
-        {
-            let _ = fs::remove_file(&path);
+        if results.is_decided() {
+            match self.write(&path, results) {
+                Ok(()) => return,
+                Err(error) => tracing::debug!("cannot cache results: {error}"),
+            }
         }
+        // An older entry must not outlive the results that replace it.
+        let _ = fs::remove_file(&path);
+    }
+
+    fn write(&self, path: &Path, results: &RunResults) -> io::Result<()> {
+        let folder = path.parent().unwrap_or(&self.directory);
+        DirBuilder::new()
+            .recursive(true)
+            .mode(0o700)
+            .create(folder)?;
+        cache::write_checked(path, &serde_json::to_string(results)?)
     }
 
     /// Returns the files of the entries that were written at least `age` ago.

@@ -2,15 +2,16 @@
 //!
 //! Unlike in [`run_checks`](super::run_checks), the batches depend on the host and on earlier runs.
 
+use std::slice;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::{iter, slice};
 
 use futures_util::future::try_join_all;
 use judge::Hangs;
 use tokio::sync::mpsc;
 
-use super::{RunError, RunOptions, check_job};
+use super::job::{CheckJob, check_job};
+use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
 use moulinette_model::ids::CheckId;
@@ -35,49 +36,72 @@ impl Streaming<'_> {
     /// Runs public checks on all job slots, and returns the timeouts that were seen.
     pub async fn public(&self, ids: &[CheckId]) -> Result<Hangs, RunError> {
         let (sender, mut receiver) = mpsc::unbounded_channel();
-        let count = self.context.env.scheduler.jobs().min(ids.len());
         // The jobs share one list, so that a slow check holds up no other.
-        let next = Arc::new(AtomicUsize::new(0));
-        let jobs = try_join_all((0..count).map(|_| {
-            let (ids, next, sender) = (ids.to_vec(), Arc::clone(&next), sender.clone());
-            check_job(self.context, self.programs, self.options, move |job| {
-                iter::from_fn(|| ids.get(next.fetch_add(1, Ordering::Relaxed))).try_fold(
-                    Hangs::default(),
-                    |hangs, id| {
-                        let (records, hangs) = job.public(slice::from_ref(id), hangs)?;
-                        // A cancelled run has no receiver.
-                        let _ = sender.send(records);
-                        Ok(hangs)
-                    },
-                )
-            })
-        }));
+        let pending = Arc::new(Pending {
+            ids: ids.to_vec(),
+            next: AtomicUsize::new(0),
+        });
+
+        let job_count = self.context.env.scheduler.jobs().min(ids.len());
+        let mut jobs = Vec::new();
+        for _ in 0..job_count {
+            let pending = Arc::clone(&pending);
+            let sender = sender.clone();
+            let work = move |job: &CheckJob<'_>| pending.run_all(job, &sender);
+            jobs.push(check_job(self.context, self.programs, self.options, work));
+        }
+        // The channel closes when the last job has dropped its sender.
         drop(sender);
+
         let forward = async {
             while let Some(records) = receiver.recv().await {
                 records.into_iter().for_each(self.report);
             }
             Ok(())
         };
-        let (hangs, ()) = tokio::try_join!(jobs, forward)?;
-        Ok(hangs
-            .into_iter()
-            .find(|hangs| hangs.any())
-            .unwrap_or_default())
+        let (hangs_by_job, ()) = tokio::try_join!(try_join_all(jobs), forward)?;
+
+        let first_hangs = hangs_by_job.into_iter().find(|hangs| hangs.any());
+        Ok(first_hangs.unwrap_or_default())
     }
 
     /// Runs hidden checks. `hangs` comes from the public checks.
     pub async fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<(), RunError> {
-        let jobs = ids
-            .chunks(HIDDEN_BATCH)
-            .map(<[_]>::to_vec)
-            .map(|batch| async move {
-                let job = check_job(self.context, self.programs, self.options, move |job| {
-                    job.hidden(&batch, hangs)
-                });
-                job.await
-                    .map(|records| records.into_iter().for_each(self.report))
-            });
-        try_join_all(jobs).await.map(drop)
+        let batches = ids.chunks(HIDDEN_BATCH);
+        try_join_all(batches.map(|batch| self.hidden_batch(batch.to_vec(), hangs))).await?;
+        Ok(())
+    }
+
+    /// Runs hidden checks in one judge, and reports them when it has finished.
+    async fn hidden_batch(&self, ids: Vec<CheckId>, hangs: Hangs) -> Result<(), RunError> {
+        let work = move |job: &CheckJob<'_>| job.hidden(&ids, hangs);
+        let records = check_job(self.context, self.programs, self.options, work).await?;
+        records.into_iter().for_each(self.report);
+        Ok(())
+    }
+}
+
+/// Public checks that several jobs take in turn.
+struct Pending {
+    ids: Vec<CheckId>,
+    /// The index of the first check that no job has taken.
+    next: AtomicUsize,
+}
+
+impl Pending {
+    /// Takes and runs checks until none is left. Returns the timeouts that this job saw.
+    fn run_all(
+        &self,
+        job: &CheckJob<'_>,
+        results: &mpsc::UnboundedSender<Vec<CheckRecord>>,
+    ) -> Result<Hangs, RunError> {
+        let mut hangs = Hangs::default();
+        while let Some(id) = self.ids.get(self.next.fetch_add(1, Ordering::Relaxed)) {
+            let (records, hangs_after) = job.public(slice::from_ref(id), hangs)?;
+            hangs = hangs_after;
+            // A cancelled run has no receiver.
+            let _ = results.send(records);
+        }
+        Ok(hangs)
     }
 }

@@ -10,7 +10,7 @@ use crate::run::{self, RunError, replay};
 use moulinette_compile::incremental::Incremental;
 use moulinette_course::catalog::Package;
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::run_results::{CheckRecord, RunResults, StoredScript};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_model::watch::{Change, Update};
@@ -47,17 +47,32 @@ impl<'a> Watched<'a> {
             history: RefCell::default(),
             current: RefCell::default(),
         };
-        if let (Some(LoadOutcome::Received(sources)), Some(cache)) = (initial, &grader.cache)
-            && let Some(RunResults::Graded { checks, .. }) =
-                cache.get(grader.cache_key(package, sources, &Scope::All))
-        {
-            let is_listed =
-                |record: &&CheckRecord| package.checks.iter().any(|check| check.id == record.id);
-            for record in checks.iter().filter(is_listed) {
-                watched.remember(record);
-            }
+        if let Some(LoadOutcome::Received(sources)) = initial {
+            watched.remember_cached(sources);
         }
         watched
+    }
+
+    /// Fills the history with the results that `grade` has cached for `sources`, if any.
+    fn remember_cached(&self, sources: &Sources) {
+        let Some(cache) = &self.grader.cache else {
+            return;
+        };
+        let key = self.grader.cache_key(self.package, sources, &Scope::All);
+        let Some(RunResults::Graded { checks, .. }) = cache.get(key) else {
+            return;
+        };
+
+        for record in &checks {
+            let is_listed = self
+                .package
+                .checks
+                .iter()
+                .any(|check| check.id == record.id);
+            if is_listed {
+                self.remember(record);
+            }
+        }
     }
 
     /// Runs all checks on a version of the exercise. Dropping the future cancels the run.
@@ -138,34 +153,46 @@ impl<'a> Watched<'a> {
             options,
             report: &|record| self.record(record),
         };
-        let stored = |record: &CheckRecord| {
-            Some((
-                record.id.clone(),
-                record.counterexample.as_ref()?.script.clone()?,
-            ))
-        };
-        let cases: Vec<_> = self.history.borrow().values().filter_map(stored).collect();
-        let replay = replay::counterexamples(context, programs, cases, options);
-        let public = self.failures_first(CheckKind::Spec);
-        let (replayed, hangs) = tokio::try_join!(biased; replay, streaming.public(&public))?;
 
-        let public = self.current.borrow().clone();
-        for record in replayed.iter().filter(|record| fails(record)) {
-            self.record(record.clone());
+        // The public checks and the counterexamples are fast, so they give the first feedback.
+        let replay = replay::counterexamples(context, programs, self.stored_scripts(), options);
+        let public_ids = self.failures_first(CheckKind::Spec);
+        let (replayed, hangs) = tokio::try_join!(biased; replay, streaming.public(&public_ids))?;
+
+        let public_records = self.current.borrow().clone();
+        for record in &replayed {
+            // If the script passes now, only the whole check can tell whether another one fails.
+            if fails(record) {
+                self.record(record.clone());
+            }
         }
         (self.show)(Update::FirstResults {
-            public: &public,
+            public: &public_records,
             replayed: &replayed,
             elapsed: started.elapsed(),
         });
-        streaming
-            .hidden(&self.failures_first(CheckKind::Hidden), hangs)
-            .await
+
+        let hidden_ids = self.failures_first(CheckKind::Hidden);
+        streaming.hidden(&hidden_ids, hangs).await
     }
 
+    /// Returns the script of each counterexample in the history.
+    fn stored_scripts(&self) -> Vec<(CheckId, StoredScript)> {
+        let mut scripts = Vec::new();
+        for record in self.history.borrow().values() {
+            if let Some(counterexample) = &record.counterexample
+                && let Some(script) = &counterexample.script
+            {
+                scripts.push((record.id.clone(), script.clone()));
+            }
+        }
+        scripts
+    }
+
+    /// Returns the checks of `kind`, beginning with those that failed last time.
     fn failures_first(&self, kind: CheckKind) -> Vec<CheckId> {
-        let ids = self.package.checks.iter().map(|check| check.id.clone());
-        let mut ids: Vec<_> = ids.filter(|id| id.kind() == kind).collect();
+        let all_ids = self.package.checks.iter().map(|check| check.id.clone());
+        let mut ids: Vec<_> = all_ids.filter(|id| id.kind() == kind).collect();
         ids.sort_by_key(|id| !self.history.borrow().get(id).is_some_and(fails));
         ids
     }
@@ -194,11 +221,10 @@ impl<'a> Watched<'a> {
         if record.verdict == Verdict::Inconclusive {
             return None;
         }
-        let before = self
-            .history
-            .borrow_mut()
-            .insert(record.id.clone(), record.clone());
-        before.map(|before| before.verdict)
+
+        let mut history = self.history.borrow_mut();
+        let previous = history.insert(record.id.clone(), record.clone())?;
+        Some(previous.verdict)
     }
 }
 

@@ -30,11 +30,14 @@ impl Files {
         reason = "`AsyncFd::new` is sound here, because `Inotify` owns its descriptor"
     )]
     pub fn watch(root: &Path, poll: bool) -> io::Result<Self> {
+        let inotify = if poll {
+            None
+        } else {
+            Some(AsyncFd::new(Inotify::init()?)?)
+        };
         let files = Self {
             root: root.to_owned(),
-            inotify: (!poll)
-                .then(|| AsyncFd::new(Inotify::init()?))
-                .transpose()?,
+            inotify,
         };
         files.add_folders()?;
         Ok(files)
@@ -46,30 +49,27 @@ impl Files {
             sleep(POLL_INTERVAL).await;
             return Ok(());
         };
-        let (mut seen, mut buffer) = (EventMask::empty(), [0; 4096]);
+
+        let mut seen = EventMask::empty();
         while seen.is_empty() {
             let mut ready = inotify.readable_mut().await?;
             sleep(DEBOUNCE).await;
-            while let Ok(read) = ready.try_io(|inotify| {
-                let events = inotify.get_mut().read_events(&mut buffer)?;
-                seen.extend(
-                    events
-                        .filter(|event| !event.name.is_some_and(is_ignored))
-                        .map(|event| event.mask),
-                );
-                Ok(())
-            }) {
-                read?;
+            // `try_io` fails once no event is left.
+            while let Ok(kinds) = ready.try_io(|inotify| read_events(inotify.get_mut())) {
+                seen |= kinds?;
             }
         }
-        if seen.intersects(
-            EventMask::ISDIR | EventMask::Q_OVERFLOW | EventMask::MOVE_SELF | EventMask::IGNORED,
-        ) {
+
+        // inotify is not recursive, so a new or replaced folder needs a watch of its own.
+        let folder_events =
+            EventMask::ISDIR | EventMask::Q_OVERFLOW | EventMask::MOVE_SELF | EventMask::IGNORED;
+        if seen.intersects(folder_events) {
             self.add_folders()?;
         }
         Ok(())
     }
 
+    /// Watches every folder below the root, except those that have vanished or cannot be read.
     fn add_folders(&self) -> io::Result<()> {
         let Some(inotify) = &self.inotify else {
             return Ok(());
@@ -79,6 +79,7 @@ impl Files {
             | WatchMask::DELETE
             | WatchMask::MOVE
             | WatchMask::MOVE_SELF;
+
         for folder in walk(&self.root).filter(|entry| entry.file_type().is_dir()) {
             if let Err(error) = inotify.get_ref().watches().add(folder.path(), mask)
                 && !matches!(
@@ -91,6 +92,18 @@ impl Files {
         }
         Ok(())
     }
+}
+
+/// Reads one buffer of events, and returns the kinds of those that concern no ignored file.
+fn read_events(inotify: &mut Inotify) -> io::Result<EventMask> {
+    let mut buffer = [0; 4096];
+    let mut kinds = EventMask::empty();
+    for event in inotify.read_events(&mut buffer)? {
+        if !event.name.is_some_and(is_ignored) {
+            kinds |= event.mask;
+        }
+    }
+    Ok(kinds)
 }
 
 /// Returns when a Rust file in `folder` was last modified.

@@ -21,7 +21,7 @@ const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
 const PROPTEST_FAILURE: &str = "Test failed: ";
 
 /// One finished process of a public check.
-pub struct Execution {
+pub(super) struct Execution {
     pub(super) outcome: Outcome,
     /// The reply, if it is authentic.
     reply: Option<Reply>,
@@ -31,7 +31,8 @@ pub struct Execution {
 impl Execution {
     /// Reads the `outcome` of a process that received `token`. `detected` is the watchdog's finding.
     pub fn new(outcome: Outcome, token: u64, detected: Option<Hang>) -> Self {
-        let (mut reply, mut hang) = (None, None);
+        let mut reply = None;
+        let mut hang = None;
         match outcome.termination {
             Termination::Exited(status) => {
                 reply = Reply::authenticate(&outcome.channel, status, token)
@@ -41,6 +42,7 @@ impl Execution {
             Termination::TimedOut(Clock::Wall) => hang = Some(Hang::Idle),
             _ => {}
         }
+
         Self {
             outcome,
             reply,
@@ -50,10 +52,10 @@ impl Execution {
 
     /// Returns the cost of a passed check. The CPU time excludes process startup.
     pub(super) fn cost(&self) -> Option<Cost> {
-        let reply = self
-            .reply
-            .as_ref()
-            .filter(|reply| reply.result == TestResult::Passed)?;
+        let reply = self.reply.as_ref()?;
+        if reply.result != TestResult::Passed {
+            return None;
+        }
         Some(Cost {
             cpu: Duration::from_micros(reply.cpu_us),
             wall: self.outcome.wall,
@@ -77,15 +79,20 @@ impl Execution {
     /// Returns the output of a replay, where both streams are merged, without libtest's own lines.
     pub(super) fn printed(&self) -> String {
         let merged = String::from_utf8_lossy(&self.outcome.stderr);
-        let rest = merged
-            .split_once(" ... ")
-            .map_or(&*merged, |(_, rest)| rest);
-        let end = ["FAILED\n\nfailures:", "ok\n\ntest result:"]
-            .iter()
-            .find_map(|end| rest.rfind(end));
-        rest[..end.unwrap_or(rest.len())].to_owned()
+
+        // libtest prints `test NAME ... ` before the test's output, and its result after it.
+        let from_output = match merged.split_once(" ... ") {
+            Some((_, rest)) => rest,
+            None => &merged,
+        };
+        let end = from_output
+            .rfind("FAILED\n\nfailures:")
+            .or_else(|| from_output.rfind("ok\n\ntest result:"))
+            .unwrap_or(from_output.len());
+        from_output[..end].to_owned()
     }
 
+    /// Returns the verdict and the message that explains it.
     fn verdict(&self) -> (Verdict, String) {
         if let Some(hang) = self.hang {
             return (
@@ -96,18 +103,21 @@ impl Execution {
         let Some(reply) = &self.reply else {
             return self.describe_crash();
         };
+        if self.is_overdue() {
+            // The panic's own message has the time taken, which varies.
+            let detail = "the test exceeded its own `#[timeout]`";
+            return (Verdict::TimedOut, detail.to_owned());
+        }
+
         let panic = match reply.place.as_str() {
             "" => truncate(&reply.message),
             place => format!("{} ({})", truncate(&reply.message), truncate(place)),
         };
         let message = reply.message.trim_start_matches(PROPTEST_FAILURE);
         let is_placeholder = PLACEHOLDERS.iter().any(|start| message.starts_with(start));
+
         match reply.result {
-            // The message has the time taken, which varies.
-            _ if self.is_overdue() => (
-                Verdict::TimedOut,
-                "the test exceeded its own `#[timeout]`".to_owned(),
-            ),
+            // Otherwise a function that is still `todo!()` would pass every `#[should_panic]` test.
             TestResult::Passed if is_placeholder && self.should_panic() => (
                 Verdict::Failed,
                 format!("a placeholder is not the expected panic: {panic}"),
@@ -120,20 +130,18 @@ impl Execution {
 
     /// Returns whether the test ended with the panic of rstest's or ntest's `#[timeout]`.
     pub(super) fn is_overdue(&self) -> bool {
-        self.reply.as_ref().is_some_and(
-            |Reply {
-                 result,
-                 place,
-                 message,
-                 ..
-             }| {
-                let is_rstest = place.contains("rstest")
-                    && message.starts_with("Timeout ")
-                    && message.ends_with(" expired");
-                let is_ntest = message.starts_with("timeout: the function call took ");
-                (is_rstest || is_ntest) && (*result == TestResult::Failed || self.should_panic())
-            },
-        )
+        let Some(reply) = &self.reply else {
+            return false;
+        };
+
+        let is_rstest = reply.place.contains("rstest")
+            && reply.message.starts_with("Timeout ")
+            && reply.message.ends_with(" expired");
+        let is_ntest = reply
+            .message
+            .starts_with("timeout: the function call took ");
+        // libtest counts that panic as a pass if the test should panic.
+        (is_rstest || is_ntest) && (reply.result == TestResult::Failed || self.should_panic())
     }
 
     /// Returns libtest's report. In a replay, it is merged into standard error.
@@ -142,6 +150,8 @@ impl Execution {
         String::from_utf8_lossy(if stdout.is_empty() { stderr } else { stdout }).into_owned()
     }
 
+    /// Returns whether the test has `#[should_panic]`.
+    ///
     /// libtest prints this before the test starts, so the test cannot change it.
     fn should_panic(&self) -> bool {
         let report = self.report();
@@ -150,27 +160,45 @@ impl Execution {
             .is_some_and(|(start, _)| start.ends_with(" - should panic"))
     }
 
-    /// A test also fails by returning an error, or by not panicking as it should.
+    /// Explains a test that libtest counts as failed. `panic` is empty if it did not panic.
     fn describe_failure(&self, panic: String) -> String {
-        let report = self.report();
-        let note = report
-            .rsplit_once(" stdout ----\nnote: ")
-            .filter(|_| self.should_panic());
-        if let Some((note, _)) = note.and_then(|(_, rest)| rest.rsplit_once("\n\nfailures:")) {
-            return truncate(note.trim());
+        if let Some(note) = self.should_panic_note() {
+            return note;
         }
-        let stderr = if self.outcome.stdout.is_empty() {
+        if !panic.is_empty() {
+            return panic;
+        }
+        match self.returned_error() {
+            Some(error) => format!("the test returned an error: {error}"),
+            None => "the test failed".to_owned(),
+        }
+    }
+
+    /// Returns libtest's note on a test that did not panic as it should.
+    fn should_panic_note(&self) -> Option<String> {
+        if !self.should_panic() {
+            return None;
+        }
+        let report = self.report();
+        let (_, from_note) = report.rsplit_once(" stdout ----\nnote: ")?;
+        let (note, _) = from_note.rsplit_once("\n\nfailures:")?;
+        Some(truncate(note.trim()))
+    }
+
+    /// Returns the `Err` that the test function returned, which is printed after `Error: `.
+    fn returned_error(&self) -> Option<String> {
+        let is_merged = self.outcome.stdout.is_empty();
+        // The added line break lets the search find the first line too.
+        let stderr = if is_merged {
             format!("\n{}", self.printed())
         } else {
             format!("\n{}", String::from_utf8_lossy(&self.outcome.stderr))
         };
-        match stderr.rsplit_once("\nError: ").filter(|_| panic.is_empty()) {
-            Some((_, error)) => format!("the test returned an error: {}", truncate(error.trim())),
-            None if panic.is_empty() => "the test failed".to_owned(),
-            None => panic,
-        }
+        let (_, error) = stderr.rsplit_once("\nError: ")?;
+        Some(truncate(error.trim()))
     }
 
+    /// Returns the verdict and message for a process that ended without an authentic reply.
     fn describe_crash(&self) -> (Verdict, String) {
         let overflowed =
             || String::from_utf8_lossy(&self.outcome.stderr).contains("overflowed its stack");
@@ -231,7 +259,7 @@ mod tests {
     #[test]
     fn a_placeholder_does_not_satisfy_should_panic() {
         let passed = Termination::Exited(status(TOKEN, true));
-        let of = |message, stdout| {
+        let verdict_of = |message, stdout| {
             verdict(
                 passed,
                 &format!("TOKEN passed 0\nsrc/lib.rs:1\n{message}"),
@@ -241,15 +269,15 @@ mod tests {
             .0
         };
         assert_eq!(
-            of("not yet implemented", "test a - should panic ... ok"),
+            verdict_of("not yet implemented", "test a - should panic ... ok"),
             Verdict::Failed
         );
         assert_eq!(
-            of("the list is empty", "test a - should panic ... ok"),
+            verdict_of("the list is empty", "test a - should panic ... ok"),
             Verdict::Passed
         );
         assert_eq!(
-            of("not yet implemented", "test a ... b - should panic ... "),
+            verdict_of("not yet implemented", "test a ... b - should panic ... "),
             Verdict::Passed
         );
     }
@@ -272,10 +300,9 @@ mod tests {
             ),
             ("src/lib.rs:1\nTimeout 5ms expired", Verdict::Passed),
         ] {
-            let (passed, reply) = (
-                Termination::Exited(status(TOKEN, true)),
-                format!("TOKEN passed 0\n{panic}"),
-            );
+            let passed = Termination::Exited(status(TOKEN, true));
+            let reply = format!("TOKEN passed 0\n{panic}");
+
             assert_eq!(
                 verdict(passed, &reply, "test a - should panic ... ok", "").0,
                 expected,

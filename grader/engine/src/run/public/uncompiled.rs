@@ -5,9 +5,9 @@
 
 use super::WITHHELD;
 use moulinette_compile::programs::Programs;
+use moulinette_compile::rustc::TestProgram;
 use moulinette_compile::{harness, units};
-use moulinette_course::suite::Suite;
-use moulinette_model::ids::CheckId;
+use moulinette_course::suite::{Suite, Test};
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
@@ -15,52 +15,76 @@ use moulinette_model::verdict::Verdict;
 ///
 /// It is only one, and only then, so that a further mistake never raises the mark.
 pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [CheckRecord]) {
-    let has_passed = |id: &CheckId| {
-        checks
-            .iter()
-            .any(|check| check.id == *id && check.verdict == Verdict::Passed)
+    let Some(tests) = &programs.tests else {
+        return;
     };
-    let Some(tests) = &programs.tests else { return };
-    if suite.optional_fields || !suite.tests.iter().all(|test| has_passed(&test.id)) {
+    if suite.optional_fields || !suite.tests.iter().all(|test| has_passed(test, checks)) {
         return;
     }
-    let graded = |index| {
-        suite
-            .tests
-            .iter()
-            .filter(move |test| test.program == Some(index))
-    };
-    let listed = &suite.listing.programs;
-    let has_ungraded = |index: usize| listed[index].tests.len() > graded(index).count();
-    for (index, program) in &tests.programs {
-        // Other errors may belong to an ignored test, which costs nothing. A file without tests may
-        // hold the helpers of any program.
-        let is_excused = has_ungraded(*index)
-            || (listed[*index].tests.is_empty() && (0..listed.len()).any(has_ungraded));
-        let error = match program {
-            Err(message) => Some(message.clone()),
-            Ok(program) => {
-                let assertion = program.lost.parts.iter().find(|part| part.is_assertion);
-                let first = program.lost.first.as_ref().filter(|_| !is_excused);
-                assertion
-                    .map(|part| &part.loss)
-                    .or(first)
-                    .map(ToString::to_string)
-            }
+
+    for (&index, built) in &tests.programs {
+        let error = match built {
+            Ok(program) => chargeable_error(suite, index, program),
+            Err(error) => Some(error.to_string()),
         };
-        if let Some(error) = error
-            && let Some(test) = graded(*index).chain(&suite.tests).next()
+        let Some(error) = error else {
+            continue;
+        };
+
+        // The program's first test takes the failure, or the exercise's first if it has none.
+        let charged = graded_tests(suite, index).next().or(suite.tests.first());
+        if let Some(test) = charged
             && let Some(check) = checks.iter_mut().find(|check| check.id == test.id)
         {
-            let error = units::clean(&error, &harness::alias(tests.admitted.sources()));
             check.verdict = Verdict::NotCompiled;
-            check.detail = match suite.is_secret(&listed[*index]) {
-                true => WITHHELD.to_owned(),
-                false => format!(
+            check.detail = if suite.is_secret(&suite.listing.programs[index]) {
+                WITHHELD.to_owned()
+            } else {
+                let error = units::clean(&error, &harness::alias(tests.admitted.sources()));
+                format!(
                     "`cargo test` fails, because code outside the tests does not compile: {error}"
-                ),
+                )
             };
             return;
         }
     }
+}
+
+fn has_passed(test: &Test, checks: &[CheckRecord]) -> bool {
+    checks
+        .iter()
+        .any(|check| check.id == test.id && check.verdict == Verdict::Passed)
+}
+
+/// Returns the error of a disabled part of `program` that must cost a check, if there is one.
+/// `index` is the program's place in the listing.
+fn chargeable_error(suite: &Suite, index: usize, program: &TestProgram) -> Option<String> {
+    if let Some(assertion) = program.lost.parts.iter().find(|part| part.is_assertion) {
+        return Some(assertion.loss.to_string());
+    }
+
+    // Other errors may belong to an ignored test, which costs nothing. A file without tests may
+    // hold the helpers of any program.
+    let listed = &suite.listing.programs;
+    let is_excused = if listed[index].tests.is_empty() {
+        (0..listed.len()).any(|other| has_ungraded_tests(suite, other))
+    } else {
+        has_ungraded_tests(suite, index)
+    };
+    if is_excused {
+        return None;
+    }
+    program.lost.first.as_ref().map(ToString::to_string)
+}
+
+/// Returns the tests of the program with this index that are checks.
+fn graded_tests(suite: &Suite, index: usize) -> impl Iterator<Item = &Test> {
+    suite
+        .tests
+        .iter()
+        .filter(move |test| test.program == Some(index))
+}
+
+fn has_ungraded_tests(suite: &Suite, index: usize) -> bool {
+    suite.listing.programs[index].tests.len() > graded_tests(suite, index).count()
 }

@@ -1,0 +1,131 @@
+//! Skips the stages of an exercise whose results are cached, or are being computed already.
+
+use std::sync::Arc;
+
+use super::summary::Graded;
+use super::{Grader, Request};
+use crate::run::RunError;
+use crate::run::result_cache::Key;
+use moulinette_course::catalog::Package;
+use moulinette_host::isolation;
+use moulinette_host::scheduler::Queue;
+use moulinette_model::progress::Event;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scope::Scope;
+use moulinette_submission::load::{LoadOutcome, Sources};
+
+/// The results of an exercise, and where they came from.
+struct Obtained {
+    results: RunResults,
+    /// Whether they came from the cache, or from a concurrent grading of the same sources.
+    cached: bool,
+}
+
+impl Grader {
+    /// Returns the key under which the results for `sources` are cached.
+    pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
+        let unsupported = self.unsupported(package);
+        // A result from the host's loopback must not reach a scorecard that does not record it.
+        let layers = isolation::active_layers(&self.env.sandbox);
+        let settings = format!("{scope:?} {:?} {unsupported:?} {layers:?}", self.options);
+
+        let kit_key = self.env.kit.key();
+        Key::new(
+            sources.digest(),
+            &[&package.key, kit_key, self.env.engine_digest, &settings],
+        )
+    }
+
+    /// Returns the cached results of an exercise, or runs `stages` until the request is stopped.
+    ///
+    /// `outcome` is the result of loading the exercise, and is `None` if it was not submitted.
+    pub(super) async fn cached_or<'a, F: Future<Output = Result<RunResults, RunError>>>(
+        &self,
+        package: &'a Package,
+        outcome: Option<&LoadOutcome>,
+        request: &Request,
+        stages: impl FnOnce(Sources, Queue) -> F,
+    ) -> Result<Graded<'a>, RunError> {
+        let queue = self.env.scheduler.queue();
+        let sources = match outcome {
+            Some(LoadOutcome::Received(sources)) => sources,
+            Some(LoadOutcome::Malformed(findings)) => {
+                let findings = findings.clone();
+                return Ok(Graded::timed(
+                    package,
+                    RunResults::Refused { findings },
+                    &queue,
+                ));
+            }
+            None => return Ok(Graded::timed(package, RunResults::Missing, &queue)),
+        };
+
+        let key = self.cache_key(package, sources, &Scope::All);
+        let Obtained { results, cached } = match self.read_cache(package, key) {
+            Some(results) => Obtained {
+                results,
+                cached: true,
+            },
+            None => {
+                let run = || stages(sources.clone(), queue.clone());
+                self.run_once(package, key, request, run).await?
+            }
+        };
+
+        let is_finished = !matches!(results, RunResults::Unfinished { .. });
+        if is_finished {
+            if !cached && let Some(cache) = &self.cache {
+                cache.insert(key, &results);
+            }
+            let exercise = package.exercise.id.clone();
+            self.env.observer.on(Event::Graded { exercise, cached });
+        }
+
+        Ok(Graded {
+            digest: Some(sources.digest()),
+            cached,
+            ..Graded::timed(package, results, &queue)
+        })
+    }
+
+    /// Returns the stored results for `key`, if the reference is known to pass its tests.
+    fn read_cache(&self, package: &Package, key: Key) -> Option<RunResults> {
+        let cache = self.cache.as_ref()?;
+        // `verify` caches results even if the course is broken.
+        if !self.is_reference_checked(package) {
+            return None;
+        }
+        cache.get(key)
+    }
+
+    /// Checks the reference and calls `run`, until the request is stopped.
+    ///
+    /// Concurrent calls with the same `key` share one run. If it fails or is stopped, one of the
+    /// waiting calls takes over.
+    async fn run_once<F: Future<Output = Result<RunResults, RunError>>>(
+        &self,
+        package: &Package,
+        key: Key,
+        request: &Request,
+        run: impl FnOnce() -> F,
+    ) -> Result<Obtained, RunError> {
+        let shared = match &self.cache {
+            Some(cache) => cache.in_flight(key),
+            None => Arc::default(),
+        };
+
+        let mut has_run_here = false;
+        let shared_results = shared.get_or_try_init(|| async {
+            has_run_here = true;
+            self.check_reference(package).await?;
+            run().await
+        });
+        let results = request
+            .until_stopped(async { shared_results.await.cloned() })
+            .await?;
+
+        // A call that was stopped while it waited has neither run nor received anything.
+        let cached = !has_run_here && shared.initialized();
+        Ok(Obtained { results, cached })
+    }
+}

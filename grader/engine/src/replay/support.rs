@@ -1,0 +1,109 @@
+//! Assembles the support module of a written test: copies of the exercise's driver, its protocol
+//! and the runner modules that they use, all of which are public.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::rewrite::{Origin, Rewriter, SUPPORT};
+use super::starter_manifest::starter_dependencies;
+use moulinette_compile::context::Context;
+use moulinette_compile::rustc::Executable;
+
+/// Returns the files of the module for the library of `runner`, by path relative to `tests/`.
+pub(super) fn files(context: &Context, runner: &Executable) -> BTreeMap<String, String> {
+    let mut support = Support {
+        context,
+        rewriter: Rewriter {
+            protocol: format!("{}_protocol", context.package.exercise.id.crate_name()),
+            has_tokio: starter_dependencies(context).contains_key("tokio"),
+            runner_items: BTreeSet::new(),
+        },
+        files: BTreeMap::new(),
+    };
+
+    support.add("mod.rs", include_str!("support.rs.in").to_owned());
+    support.copy_driver(runner);
+    support.copy_protocol();
+    // Last, because the other files decide which of its modules are needed.
+    support.copy_runner();
+    support.files
+}
+
+/// A support module that is being assembled.
+struct Support<'a> {
+    context: &'a Context,
+    rewriter: Rewriter,
+    files: BTreeMap<String, String>,
+}
+
+impl Support<'_> {
+    fn add(&mut self, path: &str, text: String) {
+        self.files.insert(format!("{SUPPORT}/{path}"), text);
+    }
+
+    fn add_rewritten(&mut self, path: &str, text: &str, origin: Origin) {
+        let rewritten = self.rewriter.rewrite(text, origin);
+        self.add(path, rewritten);
+    }
+
+    fn copy_driver(&mut self, runner: &Executable) {
+        let compiled_folder = runner.workdir.path().join("runner");
+        for (path, original) in &self.context.package.driver {
+            // In the compiled copy, the steps that need items which the library lacks are removed.
+            let compiled = fs_err::read_to_string(compiled_folder.join(path));
+            self.add_rewritten(path, compiled.as_ref().unwrap_or(original), Origin::Driver);
+        }
+    }
+
+    fn copy_protocol(&mut self) {
+        let folder = format!("exercises/{}", self.context.package.exercise.id);
+        for (path, text) in self.context.env.course.texts(&folder) {
+            if path == "protocol.rs" {
+                self.add_rewritten("protocol/mod.rs", &text, Origin::Protocol);
+            } else if module_of(&path) == "protocol" {
+                self.add_rewritten(&format!("protocol/{path}"), &text, Origin::Protocol);
+            }
+        }
+    }
+
+    /// Copies the runner's modules that the files so far name, and writes a root that declares them.
+    fn copy_runner(&mut self) {
+        let has_tokio = self.rewriter.has_tokio;
+        let mut root = include_str!("runner.rs.in").to_owned();
+        if has_tokio {
+            self.rewriter.runner_items.insert("aio".to_owned());
+            root += "pub(crate) use aio::{block_on, enter_fallback};\n\n";
+        } else {
+            root += "pub fn enter_fallback() {}\n\n";
+        }
+
+        let mut uncopied = self.context.env.course.texts("grader/runner/src");
+        uncopied.retain(|path, _| path != "protocol.rs" && !path.ends_with("/tests.rs"));
+        // Other modules name `aio` even where the feature leaves it out.
+        uncopied.retain(|path, _| has_tokio || module_of(path) != "aio");
+
+        // A copied module may name further ones.
+        while let Some((path, text)) = self.take_named(&mut uncopied) {
+            self.add_rewritten(&format!("runner/{path}"), &text, Origin::Runner);
+            let is_top_level = !path.contains('/');
+            if is_top_level {
+                root += &format!("pub mod {};\n", module_of(&path));
+            }
+        }
+        self.add("runner/mod.rs", root.trim_end().to_owned() + "\n");
+    }
+
+    /// Removes and returns the first of the runner's `files` whose module a copied file names.
+    fn take_named(&self, files: &mut BTreeMap<String, String>) -> Option<(String, String)> {
+        let named = &self.rewriter.runner_items;
+        let path = files
+            .keys()
+            .find(|path| named.contains(module_of(path)))?
+            .clone();
+        files.remove_entry(&path)
+    }
+}
+
+/// Returns the top-level module that a relative path belongs to.
+fn module_of(path: &str) -> &str {
+    path.split(['/', '.']).next().unwrap_or(path)
+}
