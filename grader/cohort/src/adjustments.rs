@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-pub(super) use super::layout::ADJUSTMENTS;
+use super::layout::ADJUSTMENTS;
 use super::{Attention, Class, CohortError, Concern, Manifest, Student};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};

@@ -14,8 +14,7 @@ use std::time::Duration;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::layout::HISTORY;
-pub(super) use super::layout::MANIFEST;
+use super::layout::{HISTORY, MANIFEST};
 use super::storage::{self, Format};
 use super::{CohortError, Manifest, Upload};
 use moulinette_engine::grade::Grading;

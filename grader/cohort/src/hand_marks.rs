@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::adjustments::{is_same_work, judged_upload};
-pub(super) use super::layout::HAND_MARKS;
+use super::layout::HAND_MARKS;
 use super::{Attention, Class, CohortError, Concern, Manifest, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::{HandMark, HandMarks};

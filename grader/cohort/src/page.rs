@@ -18,7 +18,7 @@ pub(super) fn add(page: &mut ClassPage, marker: &Marker<'_>, entry: &Entry<'_>) 
     let student = row.student;
     let listed = class::Student {
         id: student.id.to_string(),
-        name: display_name(student),
+        name: student.name_or_id().to_owned(),
         report: student.report_path(),
         note: row.reason.clone(),
         team: student.team.clone(),
@@ -140,8 +140,4 @@ fn list_files(submission: Submission) -> Vec<(String, String)> {
 
 fn sources_path(upload: &Upload) -> String {
     format!("sources/{}.html", upload.key.replace('/', "_"))
-}
-
-pub(super) fn display_name(student: &Student) -> String {
-    student.name_or_id().to_owned()
 }

@@ -9,7 +9,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-pub(super) use super::layout::APPLIED_RUBRICS;
+use super::layout::APPLIED_RUBRICS;
 use super::ledger::Ledger;
 use super::storage;
 use moulinette_course::Course;

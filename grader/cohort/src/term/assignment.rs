@@ -6,9 +6,8 @@ use std::path::Path;
 
 use jiff::Timestamp;
 
-use crate::adjustments::{self, ADJUSTMENTS, NO_UPLOAD};
-use crate::hand_marks::HAND_MARKS;
-use crate::rubrics::APPLIED_RUBRICS;
+use crate::adjustments::{self, NO_UPLOAD};
+use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS};
 use crate::{Attention, Class, CohortError, Concern, Status, Student, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};

@@ -7,7 +7,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{self, Component, Path, PathBuf};
 
 use super::{Term, Totals};
-use crate::class::MANIFEST;
+use crate::layout::MANIFEST;
 use crate::ledger::{Writer, describe_copy};
 use crate::outputs::{GRADES, PAGE};
 use crate::{Attention, CohortError, Concern, Row, Student, entry, grades, page, safe_cell};
@@ -118,7 +118,7 @@ impl Term {
         for (row, statement) in totals.rows.iter().zip(&totals.statements) {
             let student = class::Student {
                 id: row.student.id.to_string(),
-                name: page::display_name(row.student),
+                name: row.student.name_or_id().to_owned(),
                 report: row.student.statement_path(),
                 note: row.reason.clone(),
                 ..class::Student::default()

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::{Graded, final_mark, is_replaced};
-use crate::hand_marks::HAND_MARKS;
+use crate::layout::HAND_MARKS;
 use crate::outputs::PAGE;
 use crate::{Attention, CohortError, Concern, Outcome, Status, Student};
 use moulinette_model::points::{Points, Weight};
