@@ -64,6 +64,7 @@ fn failed_by_samples(course: &Course, package: &Package) -> BTreeSet<String> {
 mod tests {
     use super::*;
     use moulinette_course::catalog::Catalog;
+    use moulinette_course::embedded::{Blob, Embedded};
     use moulinette_course::samples;
 
     #[test]
@@ -88,8 +89,12 @@ mod tests {
 
         mutants.truncate(1);
         mutants[0].declared.caught_by = caught.to_vec();
+        let embedded_without_samples = Course::embedded(Embedded {
+            runtimes: Blob::default(),
+            course: Blob::default(),
+        });
         assert_eq!(
-            problems(&course, package, &mutants),
+            problems(&embedded_without_samples, package, &mutants),
             [],
             "the samples are unknown"
         );
