@@ -5,9 +5,7 @@
 
 use std::cell::Cell;
 use std::error::Error;
-use std::ffi::OsStr;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Seek, Write};
-use std::iter;
 use std::path::{Component, Path, PathBuf};
 
 use flate2::bufread::MultiGzDecoder;
@@ -19,6 +17,13 @@ use super::is_host_fault;
 const MAX_PATH_DEPTH: usize = 32;
 /// Maximum size of the headers of one tar entry, which are held in memory.
 const MAX_HEADER_BYTES: u64 = 1 << 20;
+/// Maximum length of the reason in [`ArchiveError::Damaged`], in characters.
+const MAX_REASON_CHARS: usize = 100;
+
+/// The extensions of archives. One that ends with another comes before it.
+const EXTENSIONS: [&str; 10] = [
+    ".zip", ".tar.gz", ".tgz", ".tar", ".gz", ".rar", ".7z", ".tar.xz", ".tar.bz2", ".tar.zst",
+];
 
 /// The remaining allowance for extraction. Archives of one upload, nested or not, share a budget.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -68,13 +73,11 @@ pub enum ArchiveError {
 ///
 /// Common unsupported formats are included, so that they are reported instead of overlooked.
 pub fn stem(name: &str) -> Option<&str> {
-    let lower = name.to_ascii_lowercase();
-    [
-        ".zip", ".tar.gz", ".tgz", ".tar", ".gz", ".rar", ".7z", ".tar.xz", ".tar.bz2", ".tar.zst",
-    ]
-    .iter()
-    .find_map(|extension| lower.strip_suffix(extension))
-    .map(|stem| &name[..stem.len()])
+    let lowercase = name.to_ascii_lowercase();
+    let extension = EXTENSIONS
+        .iter()
+        .find(|extension| lowercase.ends_with(*extension))?;
+    Some(&name[..name.len() - extension.len()])
 }
 
 /// Extracts `archive` into the empty directory `destination`, detecting the format by content.
@@ -93,18 +96,16 @@ pub fn extract(
     // A plain file keeps the error codes that `damaged` needs.
     let (file, _) = File::open(archive)?.into_parts();
     spend(&mut budget.read_bytes, file.metadata()?.len())?;
+
     let mut reader = BufReader::new(file);
-    let mut extractor = Extractor {
-        destination,
-        budget,
-        rejected: 0,
-    };
-    match reader.fill_buf()? {
-        [0x1f, 0x8b, ..] => extractor.extract_tar(MultiGzDecoder::new(reader))?,
-        [b'P', b'K', 3 | 5 | 7, ..] => extractor.extract_zip(reader)?,
-        start if start.get(257..262) == Some(b"ustar") => extractor.extract_tar(reader)?,
-        _ => return Err(ArchiveError::Unsupported),
+    let mut extractor = Extractor::new(destination, budget);
+    match Format::detect(reader.fill_buf()?) {
+        Some(Format::TarGz) => extractor.extract_tar(MultiGzDecoder::new(reader))?,
+        Some(Format::Zip) => extractor.extract_zip(reader)?,
+        Some(Format::Tar) => extractor.extract_tar(reader)?,
+        None => return Err(ArchiveError::Unsupported),
     }
+
     Ok(extractor.rejected)
 }
 
@@ -115,11 +116,7 @@ pub fn extract_entries(
     destination: &Path,
     budget: &mut Budget,
 ) -> Result<usize, ArchiveError> {
-    let mut extractor = Extractor {
-        destination,
-        budget,
-        rejected: 0,
-    };
+    let mut extractor = Extractor::new(destination, budget);
     for (index, name) in entries {
         spend(&mut extractor.budget.entries, 1)?;
         let mut entry = archive.by_index(index).map_err(damaged)?;
@@ -130,16 +127,46 @@ pub fn extract_entries(
     Ok(extractor.rejected)
 }
 
+/// A supported format of archives.
+enum Format {
+    TarGz,
+    Zip,
+    Tar,
+}
+
+impl Format {
+    /// Recognises a format by the magic number in the `start` of a file.
+    fn detect(start: &[u8]) -> Option<Self> {
+        match start {
+            [0x1f, 0x8b, ..] => Some(Self::TarGz),
+            [b'P', b'K', 3 | 5 | 7, ..] => Some(Self::Zip),
+            _ if start.get(257..262) == Some(b"ustar") => Some(Self::Tar),
+            _ => None,
+        }
+    }
+}
+
+/// Writes the entries of one archive, and charges them to the budget.
 struct Extractor<'a> {
     destination: &'a Path,
     budget: &'a mut Budget,
+    /// The number of entries that were not written because of their type or their path.
     rejected: usize,
 }
 
-impl Extractor<'_> {
+impl<'a> Extractor<'a> {
+    fn new(destination: &'a Path, budget: &'a mut Budget) -> Self {
+        Self {
+            destination,
+            budget,
+            rejected: 0,
+        }
+    }
+
     fn extract_zip(&mut self, reader: impl Read + Seek) -> Result<(), ArchiveError> {
         let mut archive = zip::ZipArchive::new(reader).map_err(damaged)?;
         spend(&mut self.budget.entries, archive.len() as u64)?;
+
         for index in 0..archive.len() {
             let mut entry = archive.by_index(index).map_err(damaged)?;
             if !entry.is_dir() {
@@ -151,32 +178,41 @@ impl Extractor<'_> {
         Ok(())
     }
 
+    /// Extracts an uncompressed tar stream.
+    ///
+    /// The tar reader may take only as many bytes as `allowance` holds: [`MAX_HEADER_BYTES`] while
+    /// it reads the headers of an entry, then the declared size while it reads the content.
     fn extract_tar(&mut self, reader: impl Read) -> Result<(), ArchiveError> {
         let allowance = Cell::new(MAX_HEADER_BYTES);
         let mut archive = tar::Archive::new(Limited {
             reader,
             allowance: &allowance,
         });
+
         for entry in archive.entries().map_err(damaged)? {
             let mut entry = entry.map_err(damaged)?;
+            let header_bytes = MAX_HEADER_BYTES - allowance.get();
             spend(&mut self.budget.entries, 1)?;
-            spend(
-                &mut self.budget.read_bytes,
-                MAX_HEADER_BYTES - allowance.get(),
-            )?;
+            spend(&mut self.budget.read_bytes, header_bytes)?;
             spend(&mut self.budget.read_bytes, entry.size())?;
+
             allowance.set(entry.size());
             let kind = entry.header().entry_type();
             if !kind.is_dir() && !kind.is_pax_global_extensions() {
                 let name = entry.path().map_err(damaged)?.into_owned();
                 self.write(&name, kind.is_file(), &mut entry)?;
             }
+
+            // Content that was not written must not count against the headers of the next entry.
             io::copy(&mut entry, &mut io::sink()).map_err(damaged)?;
-            if kind.is_file() && allowance.get() > 0 {
+            let is_truncated = kind.is_file() && allowance.get() > 0;
+            if is_truncated {
                 return Err(damaged("unexpected end of file"));
             }
+
             allowance.set(MAX_HEADER_BYTES);
         }
+
         // gzip verifies its checksum only at the end of the stream. Padding may follow it.
         match io::copy(&mut archive.into_inner(), &mut io::sink()) {
             Err(error) if error.to_string().contains("checksum") => Err(damaged(error)),
@@ -184,6 +220,8 @@ impl Extractor<'_> {
         }
     }
 
+    /// Writes the entry `name` below the destination. Skips it if a tool generated it, and counts it
+    /// as rejected unless it is a regular file with a usable path.
     fn write(
         &mut self,
         name: &Path,
@@ -193,28 +231,44 @@ impl Extractor<'_> {
         if is_generated(name) {
             return Ok(());
         }
-        let Some(relative) = enclosed(name).filter(|_| is_file) else {
-            self.rejected += 1;
-            return Ok(());
-        };
-        let path = self.destination.join(relative);
-        let new = path.ancestors().take_while(|path| !path.exists()).count();
-        spend(&mut self.budget.files, new as u64)?;
-        let parent = path.parent().unwrap_or(self.destination);
-        let mut file = match fs::create_dir_all(parent).and_then(|()| File::create(&path)) {
-            Err(error) if is_caused_by_name(&error) => {
+
+        let path = match enclosed(name) {
+            Some(relative) if is_file => self.destination.join(relative),
+            _ => {
                 self.rejected += 1;
                 return Ok(());
             }
-            file => file?,
         };
-        // `io::copy` would not tell a damaged archive from a full disk.
+
+        // The folders that must be created count as well as the file.
+        let created = path.ancestors().take_while(|path| !path.exists()).count();
+        spend(&mut self.budget.files, created as u64)?;
+
+        match self.create_file(&path) {
+            Ok(file) => self.copy(content, file),
+            Err(error) if is_caused_by_name(&error) => {
+                self.rejected += 1;
+                Ok(())
+            }
+            Err(error) => Err(ArchiveError::Host(error)),
+        }
+    }
+
+    /// Creates a file and the folders above it.
+    fn create_file(&self, path: &Path) -> io::Result<File> {
+        fs::create_dir_all(path.parent().unwrap_or(self.destination))?;
+        File::create(path)
+    }
+
+    /// Copies within the budget. `io::copy` would not tell a damaged archive from a full disk.
+    fn copy(&mut self, content: &mut impl Read, mut file: File) -> Result<(), ArchiveError> {
         let mut buffer = [0; 16 << 10];
         loop {
             let length = content.read(&mut buffer).map_err(damaged)?;
             if length == 0 {
                 return Ok(());
             }
+
             spend(&mut self.budget.written_bytes, length as u64)?;
             file.write_all(&buffer[..length])?;
         }
@@ -229,24 +283,18 @@ struct Limited<'a, R> {
 
 impl<R: Read> Read for Limited<'_, R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let length = self
-            .reader
-            .by_ref()
-            .take(self.allowance.get())
-            .read(buffer)?;
-        self.allowance.set(self.allowance.get() - length as u64);
+        let allowance = self.allowance.get();
+        let length = self.reader.by_ref().take(allowance).read(buffer)?;
+        self.allowance.set(allowance - length as u64);
         Ok(length)
     }
 }
 
 /// Returns whether a tool created the entry. Below `src/`, `target` may be a module.
 fn is_generated(name: &Path) -> bool {
-    let mut folders = name.iter().take_while(|part| *part != "src");
-    folders.any(|part| {
-        ["target", ".git", "__MACOSX"]
-            .map(OsStr::new)
-            .contains(&part)
-    })
+    name.iter()
+        .take_while(|part| *part != "src")
+        .any(|part| part == "target" || part == ".git" || part == "__MACOSX")
 }
 
 /// Returns `name` as a relative path, unless it is empty, too deep or has a `..` component.
@@ -259,11 +307,15 @@ fn enclosed(name: &Path) -> Option<PathBuf> {
             Component::ParentDir | Component::Prefix(_) => return None,
         }
     }
-    (1..=MAX_PATH_DEPTH)
-        .contains(&path.iter().count())
-        .then_some(path)
+
+    let depth = path.iter().count();
+    if depth == 0 || depth > MAX_PATH_DEPTH {
+        return None;
+    }
+    Some(path)
 }
 
+/// Returns whether a file could not be created because its name is invalid or clashes with another.
 fn is_caused_by_name(error: &io::Error) -> bool {
     use ErrorKind::{AlreadyExists, InvalidFilename, InvalidInput, IsADirectory, NotADirectory};
     matches!(
@@ -272,6 +324,7 @@ fn is_caused_by_name(error: &io::Error) -> bool {
     )
 }
 
+/// Subtracts `amount` from one part of a [`Budget`], and fails if less than that remains.
 fn spend(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
     *remaining = remaining
         .checked_sub(amount)
@@ -282,12 +335,17 @@ fn spend(remaining: &mut u64, amount: u64) -> Result<(), ArchiveError> {
 /// Wraps an error of an archive reader. A failed read of the archive's file is the host's fault.
 pub fn damaged(error: impl Into<Box<dyn Error>>) -> ArchiveError {
     let error = error.into();
-    let causes = iter::successors(Some(&*error), |cause| (*cause).source());
-    match causes
-        .filter_map(|cause| cause.downcast_ref())
-        .find(|cause| is_host_fault(cause))
-    {
-        Some(cause) => ArchiveError::Host(io::Error::new(cause.kind(), cause.to_string())),
-        None => ArchiveError::Damaged(error.to_string().chars().take(100).collect()),
+
+    let mut next_cause = Some(&*error);
+    while let Some(cause) = next_cause {
+        if let Some(io_error) = cause.downcast_ref::<io::Error>()
+            && is_host_fault(io_error)
+        {
+            return ArchiveError::Host(io::Error::new(io_error.kind(), io_error.to_string()));
+        }
+        next_cause = cause.source();
     }
+
+    let reason = error.to_string().chars().take(MAX_REASON_CHARS).collect();
+    ArchiveError::Damaged(reason)
 }

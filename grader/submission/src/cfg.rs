@@ -6,10 +6,23 @@ use std::ops::Range;
 
 use proc_macro2::Delimiter;
 
-use super::tokens::{Kind, Tokens, with_lexer};
+use super::tokens::{AttributeStyle, Attributes, Kind, Tokens, with_lexer};
 
 /// Maximum nesting of predicates and of `cfg_attr`.
 const MAX_DEPTH: usize = 32;
+
+/// The last segments of the attributes that make tests of a function.
+const TEST_ATTRIBUTES: [&str; 9] = [
+    "test",
+    "test_case",
+    "test_matrix",
+    "rstest",
+    "proptest",
+    "property_test",
+    "quickcheck",
+    "gtest",
+    "bench",
+];
 
 /// The configuration options of a build, written as by `rustc --print cfg`.
 #[derive(Debug, Clone)]
@@ -18,139 +31,183 @@ pub struct Cfg(BTreeSet<String>);
 impl Cfg {
     /// Returns the options of a library build for this host, whose target name is `triple`.
     pub fn new(triple: &str, features: &[&str], debug_assertions: bool) -> Self {
-        let width = usize::BITS.to_string();
-        let mut pairs = vec![
-            ("panic", "unwind"),
-            ("target_arch", consts::ARCH),
-            (
-                "target_endian",
-                if cfg!(target_endian = "big") {
-                    "big"
-                } else {
-                    "little"
-                },
-            ),
-            (
-                "target_env",
-                if triple.contains("musl") {
-                    "musl"
-                } else {
-                    "gnu"
-                },
-            ),
-            ("target_family", consts::FAMILY),
-            ("target_os", consts::OS),
-            ("target_pointer_width", &width),
-            (
-                "target_vendor",
-                triple.split('-').nth(1).unwrap_or_default(),
-            ),
-        ];
-        pairs.extend(["8", "16", "32", "64", "ptr"].map(|size| ("target_has_atomic", size)));
-        pairs.extend(features.iter().map(|feature| ("feature", *feature)));
-        let pairs = pairs
-            .iter()
-            .map(|(key, value)| format!("{key}=\"{value}\""));
-        let names = ["true", consts::FAMILY]
-            .into_iter()
-            .chain(debug_assertions.then_some("debug_assertions"));
-        Self(pairs.chain(names.map(str::to_owned)).collect())
+        let endian = if cfg!(target_endian = "big") {
+            "big"
+        } else {
+            "little"
+        };
+        let environment = if triple.contains("musl") {
+            "musl"
+        } else {
+            "gnu"
+        };
+        let vendor = triple.split('-').nth(1).unwrap_or_default();
+
+        let mut cfg = Self(BTreeSet::new());
+        cfg.set_name("true");
+        cfg.set_name(consts::FAMILY);
+        if debug_assertions {
+            cfg.set_name("debug_assertions");
+        }
+
+        cfg.set_value("panic", "unwind");
+        cfg.set_value("target_arch", consts::ARCH);
+        cfg.set_value("target_endian", endian);
+        cfg.set_value("target_env", environment);
+        cfg.set_value("target_family", consts::FAMILY);
+        cfg.set_value("target_os", consts::OS);
+        cfg.set_value("target_pointer_width", &usize::BITS.to_string());
+        cfg.set_value("target_vendor", vendor);
+        for size in ["8", "16", "32", "64", "ptr"] {
+            cfg.set_value("target_has_atomic", size);
+        }
+
+        for feature in features {
+            cfg.set_value("feature", feature);
+        }
+        cfg
+    }
+
+    fn set_name(&mut self, name: &str) {
+        self.0.insert(name.to_owned());
+    }
+
+    fn set_value(&mut self, key: &str, value: &str) {
+        self.0.insert(format!("{key}=\"{value}\""));
     }
 
     /// Returns the options of the same build with `--test`.
     pub fn with_test(&self) -> Self {
-        Self(self.0.iter().cloned().chain(["test".to_owned()]).collect())
+        let mut cfg = self.clone();
+        cfg.set_name("test");
+        cfg
     }
 
     /// Evaluates a `[target]` key of a manifest, such as `cfg(unix)`.
     pub(super) fn matches_target(&self, key: &str) -> bool {
         with_lexer(|| {
             let tokens = Tokens::read(key);
-            tokens.word(0) == Some("cfg") && self.evaluate(&tokens, 2, 0)
+            tokens.word(0) == Some("cfg") && self.is_condition_true(&tokens, 0)
         })
     }
 
+    /// Evaluates the predicate of the `cfg(..)` or `cfg_attr(..)` whose name is at `name`.
+    fn is_condition_true(&self, tokens: &Tokens, name: usize) -> bool {
+        // The predicate follows the name and the opening parenthesis.
+        self.evaluate(tokens, name + 2, 0)
+    }
+
+    /// Evaluates the predicate that starts at `at`, inside `depth` others. An operand that is nested
+    /// too deeply is false.
     fn evaluate(&self, tokens: &Tokens, at: usize, depth: usize) -> bool {
-        let mut operands = tokens
-            .list_items(at + 1)
-            .map(|at| depth < MAX_DEPTH && self.evaluate(tokens, at, depth + 1));
-        match (tokens.word(at), tokens.kind(at + 2)) {
-            (Some("all"), _) => operands.all(|value| value),
-            (Some("any"), _) => operands.any(|value| value),
-            (Some("not"), _) => operands.next() == Some(false),
-            (Some(key), Some(Kind::Literal(value))) if tokens.punct(at + 1, '=') => {
-                self.0.contains(&format!("{key}={value}"))
+        let Some(name) = tokens.word(at) else {
+            return false;
+        };
+
+        let mut operands = tokens.list_items(at + 1);
+        let is_true = |operand| depth < MAX_DEPTH && self.evaluate(tokens, operand, depth + 1);
+        match name {
+            "all" => operands.all(is_true),
+            "any" => operands.any(is_true),
+            "not" => operands.next().is_some_and(|operand| !is_true(operand)),
+            _ => match tokens.kind(at + 2) {
+                Some(Kind::Literal(value)) if tokens.punct(at + 1, '=') => {
+                    self.0.contains(&format!("{name}={value}"))
+                }
+                _ => self.0.contains(name),
+            },
+        }
+    }
+
+    /// Returns whether one of `attributes` removes its item from the build.
+    pub(super) fn disables(&self, tokens: &Tokens, attributes: &Attributes) -> bool {
+        attributes
+            .list
+            .iter()
+            .any(|attribute| self.is_disabling(tokens, attribute.name, 0))
+    }
+
+    /// Returns whether the attribute whose name is at `name` removes its item from the build. `depth`
+    /// is the number of `cfg_attr` around it.
+    fn is_disabling(&self, tokens: &Tokens, name: usize, depth: usize) -> bool {
+        match tokens.word(name) {
+            Some("cfg") => !self.is_condition_true(tokens, name),
+            Some("cfg_attr") if depth < MAX_DEPTH && self.is_condition_true(tokens, name) => {
+                let mut applied = tokens.list_items(name + 1).skip(1);
+                applied.any(|inner| self.is_disabling(tokens, inner, depth + 1))
             }
-            (name, _) => name.is_some_and(|name| self.0.contains(name)),
+            _ => !self.0.contains("test") && is_test_attribute(tokens, name),
         }
     }
 
-    /// Returns whether the attribute whose name is at `at` removes its item from the library.
-    pub(super) fn disables(&self, tokens: &Tokens, at: usize, depth: usize) -> bool {
-        match tokens.word(at) {
-            Some("cfg") => !self.evaluate(tokens, at + 2, 0),
-            Some("cfg_attr") if depth < MAX_DEPTH && self.evaluate(tokens, at + 2, 0) => tokens
-                .list_items(at + 1)
-                .skip(1)
-                .any(|at| self.disables(tokens, at, depth + 1)),
-            _ => !self.0.contains("test") && is_test_attribute(tokens, at),
-        }
-    }
-
-    /// Removes tests and code that is configured out.
+    /// Removes tests and code that is configured out: items with a false `cfg`, each `cfg_attr` whose
+    /// predicate is false, and the arms of `cfg_select!` that are not chosen.
     pub(super) fn strip(&self, tokens: Tokens) -> Tokens {
         let mut removed = Vec::new();
         let mut at = 0;
         while at < tokens.len() {
-            let (start, mut disabled) = (at, false);
-            let inner = tokens.punct(at + 1, '!');
-            while let Some((name, end)) = tokens
-                .attribute(at)
-                .filter(|_| tokens.punct(at + 1, '!') == inner)
-            {
-                disabled |= self.disables(&tokens, name, 0);
-                if tokens.word(name) == Some("cfg_attr") && !self.evaluate(&tokens, name + 2, 0) {
-                    removed.push(at..end);
-                }
-                at = end;
+            if tokens.attribute(at).is_some() {
+                at = self.strip_attributed(&tokens, at, &mut removed);
+                continue;
             }
-            if disabled {
-                at = if inner {
-                    tokens
-                        .siblings(at)
-                        .last()
-                        .map_or(at, |last| tokens.after(last))
-                } else {
-                    item_end(&tokens, at)
-                };
-                removed.push(start..at);
-            } else if at == start {
-                if tokens.word(at) == Some("cfg_select")
-                    && tokens.punct(at + 1, '!')
-                    && tokens.group(at + 2).is_some()
-                {
-                    removed.extend(self.unselected_arms(&tokens, at + 3));
-                }
-                at += 1;
+
+            let is_select = tokens.word(at) == Some("cfg_select")
+                && tokens.punct(at + 1, '!')
+                && tokens.group(at + 2).is_some();
+            if is_select {
+                removed.extend(self.unselected_arms(&tokens, at + 3));
             }
+            at += 1;
         }
+
         removed.sort_by_key(|range| range.start);
         tokens.without(&removed)
     }
 
+    /// Reads the attributes at `start`, and adds the tokens that they configure out to `removed`.
+    /// Returns the index after the attributes, or after the code that they disable.
+    fn strip_attributed(
+        &self,
+        tokens: &Tokens,
+        start: usize,
+        removed: &mut Vec<Range<usize>>,
+    ) -> usize {
+        let style = tokens.attribute_style(start);
+        let attributes = tokens.attributes(start, style);
+        for attribute in &attributes.list {
+            let is_conditional = tokens.word(attribute.name) == Some("cfg_attr");
+            if is_conditional && !self.is_condition_true(tokens, attribute.name) {
+                removed.push(attribute.tokens.clone());
+            }
+        }
+
+        if !self.disables(tokens, &attributes) {
+            return attributes.end;
+        }
+
+        let end = match style {
+            AttributeStyle::Outer => item_end(tokens, attributes.end),
+            AttributeStyle::Inner => block_end(tokens, attributes.end),
+        };
+        removed.push(start..end);
+        end
+    }
+
     /// Returns the arms of a `cfg_select!` other than the first one whose predicate is true.
-    fn unselected_arms(&self, tokens: &Tokens, mut at: usize) -> Vec<Range<usize>> {
+    fn unselected_arms(&self, tokens: &Tokens, first_arm: usize) -> Vec<Range<usize>> {
         let mut arms = Vec::new();
+        let mut at = first_arm;
         while tokens.word(at).is_some() {
             let end = item_end(tokens, at);
             arms.push(at..end);
-            at = end + usize::from(tokens.punct(end, ','));
+            at = if tokens.punct(end, ',') { end + 1 } else { end };
         }
-        let is_true = |arm: &Range<usize>| {
+
+        let selected = arms.iter().position(|arm| {
             tokens.word(arm.start) == Some("_") || self.evaluate(tokens, arm.start, 0)
-        };
-        if let Some(selected) = arms.iter().position(is_true) {
-            arms.remove(selected);
+        });
+        if let Some(index) = selected {
+            arms.remove(index);
         }
         arms
     }
@@ -162,44 +219,61 @@ pub(super) fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
     let path = tokens
         .siblings(at)
         .take_while(|at| tokens.word(*at).is_some() || tokens.punct(*at, ':'));
-    path.last()
-        .and_then(|at| tokens.word(at))
-        .is_some_and(|name| {
-            let known =
-                "test test_case test_matrix rstest proptest property_test quickcheck gtest bench";
-            known.split(' ').any(|known| known == name)
-        })
+    let Some(last_segment) = path.last() else {
+        return false;
+    };
+
+    tokens
+        .word(last_segment)
+        .is_some_and(|name| TEST_ATTRIBUTES.contains(&name))
+}
+
+/// Returns the index of the end of the group or file that `start` is in.
+fn block_end(tokens: &Tokens, start: usize) -> usize {
+    match tokens.siblings(start).last() {
+        Some(last) => tokens.after(last),
+        None => start,
+    }
 }
 
 /// Returns the index after the item, statement, field, argument or match arm that starts at
-/// `start`.
+/// `start`. It ends with a `;`, a `,` or a block, whichever comes first.
 fn item_end(tokens: &Tokens, start: usize) -> usize {
     let is_let = tokens.keyword(start) == Some("let");
-    let (mut end, mut angles, mut in_where) = (start, 0_usize, false);
+    // Commas between angle brackets, or in a `where` clause, end nothing.
+    let mut open_angles = 0_usize;
+    let mut is_in_where = false;
+
+    let mut end = start;
     for at in tokens.siblings(start) {
         end = tokens.after(at);
-        in_where |= tokens.keyword(at) == Some("where");
+        if tokens.keyword(at) == Some("where") {
+            is_in_where = true;
+        }
+
         match tokens.kind(at) {
             Some(Kind::Punct(';', _)) => break,
+            // Only a semicolon ends a `let`.
             _ if is_let => {}
-            Some(Kind::Punct('<', _)) => angles += 1,
+            Some(Kind::Punct('<', _)) => open_angles += 1,
+            // The `>` of `->` closes nothing.
             Some(Kind::Punct('>', _)) if !tokens.punct(at - 1, '-') => {
-                angles = angles.saturating_sub(1)
+                open_angles = open_angles.saturating_sub(1);
             }
-            Some(Kind::Punct(',', _)) if angles == 0 && !in_where => break,
-            Some(Kind::Open(Delimiter::Brace, _)) => {
-                // The braces may belong to a pattern or to the first part of an expression.
-                let continues = matches!(tokens.keyword(end), Some("else" | "in"))
-                    || matches!(
-                        tokens.kind(end),
-                        Some(Kind::Punct('=' | '.' | '|' | '?' | '>', _))
-                    );
-                if !continues {
-                    break;
-                }
-            }
+            Some(Kind::Punct(',', _)) if open_angles == 0 && !is_in_where => break,
+            Some(Kind::Open(Delimiter::Brace, _)) if !continues_after_braces(tokens, end) => break,
             _ => {}
         }
     }
     end
+}
+
+/// Returns whether the token `next` shows that the braces before it belong to a pattern or to the
+/// first part of an expression, as in `S { a } => ..` and `if a { .. } else ..`.
+fn continues_after_braces(tokens: &Tokens, next: usize) -> bool {
+    matches!(tokens.keyword(next), Some("else" | "in"))
+        || matches!(
+            tokens.kind(next),
+            Some(Kind::Punct('=' | '.' | '|' | '?' | '>', _))
+        )
 }

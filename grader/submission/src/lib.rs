@@ -1,4 +1,22 @@
-//! Loads a submission and checks it against the source policy.
+//! Turns a student's upload into sources that are ready to be compiled.
+//!
+//! These are the first two stages of grading. Everything that this crate reads is untrusted, so it
+//! bounds sizes, counts and nesting, and runs none of the code. A problem with the upload's contents
+//! becomes a finding or a note. Only a fault of the host is an error.
+//!
+//! Start with these two functions:
+//!
+//! 1. [`load::read`] finds the folder of each exercise in a folder or an [`archive`], and reads its
+//!    files into [`sources::Sources`].
+//! 2. [`policy::scan`] checks the manifest, and returns the [`policy::Admitted`] sources that the
+//!    build needs.
+//!
+//! The other modules tell the policy and the build what the sources mean:
+//!
+//! - [`student_manifest`] derives the compiler's settings from Cargo.toml.
+//! - [`tokens`] splits Rust code into tokens. [`cfg`](mod@cfg) and [`modules`] read conditional
+//!   compilation and the module tree from them.
+//! - [`rewrite`] edits the copy that the compiler sees.
 
 pub mod archive;
 pub mod cfg;
@@ -16,18 +34,15 @@ pub mod tokens;
 /// Returns whether a read failed because of the host, and not because of the upload's contents.
 fn is_host_fault(error: &std::io::Error) -> bool {
     use nix::libc::{EINVAL, EISDIR, ELOOP, ENAMETOOLONG, ENODEV, ENOENT, ENOTDIR, ENXIO};
+
+    let Some(code) = error.raw_os_error() else {
+        return false;
+    };
+
     // Missing files, links, sockets and invalid names cause these.
-    let of_contents = [
-        EINVAL,
-        EISDIR,
-        ELOOP,
-        ENAMETOOLONG,
-        ENODEV,
-        ENOENT,
-        ENOTDIR,
-        ENXIO,
-    ];
-    error
-        .raw_os_error()
-        .is_some_and(|code| !of_contents.contains(&code))
+    let is_caused_by_contents = matches!(
+        code,
+        EINVAL | EISDIR | ELOOP | ENAMETOOLONG | ENODEV | ENOENT | ENOTDIR | ENXIO
+    );
+    !is_caused_by_contents
 }

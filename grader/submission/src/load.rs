@@ -6,12 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::locate::{self, Folder, Layout};
+use super::sources::note;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
-use moulinette_model::verdict::{Finding, FindingKind};
+use moulinette_model::verdict::Finding;
 
+mod file;
 mod misplaced;
 mod read;
 mod versions;
@@ -44,17 +46,21 @@ pub struct Submission {
 impl Submission {
     /// Adds a note if the upload has exercises that are `unpublished`, which a handout cannot grade.
     pub fn note_unpublished(&mut self, unpublished: &[ExerciseId]) {
-        let found = unpublished.iter().filter(|id| self.others.contains(id));
-        let ids: Vec<_> = found.map(ExerciseId::as_str).collect();
-        if ids.is_empty() {
+        let uploaded: Vec<&str> = unpublished
+            .iter()
+            .filter(|id| self.others.contains(id))
+            .map(ExerciseId::as_str)
+            .collect();
+        if uploaded.is_empty() {
             return;
         }
+
         if self.is_empty {
             // The advice to rename the folders would be wrong.
             self.notes.clear();
         }
-        self.notes
-            .push(msg!("note-unpublished", exercises = ids.join(", ")));
+        let message = msg!("note-unpublished", exercises = uploaded.join(", "));
+        self.notes.push(message);
     }
 }
 
@@ -73,33 +79,32 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    read_layout(
-        &locate::locate(path, &locate::sought(course), known, wanted)?,
-        course,
-        limits,
-    )
+    let layout = locate::locate(path, &locate::sought(course), known, wanted)?;
+    read_layout(&layout, course, limits)
 }
 
-/// Reads the best folder of each exercise.
+/// Reads the best folder of each exercise. An exercise with several equally good ones is malformed.
 fn read_layout(
     layout: &Layout,
     course: &BTreeMap<ExerciseId, Exercise>,
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    let (mut exercises, mut folders) = (BTreeMap::new(), BTreeMap::new());
-    let search = misplaced::Search::new(layout, limits);
-    for (id, candidates) in &layout.exercises {
-        let loaded = match candidates.as_slice() {
-            [folder] => search.annotate(
-                read::exercise(&folder.path, &course[id], limits)?,
-                folder,
-                &course[id],
-            ),
-            several => LoadOutcome::Malformed(vec![ambiguous(id, several)]),
+    let misplaced = misplaced::Search::new(layout, limits);
+
+    let mut exercises = BTreeMap::new();
+    let mut folders = BTreeMap::new();
+    for (id, best_folders) in &layout.exercises {
+        let outcome = match best_folders.as_slice() {
+            [folder] => {
+                let outcome = read::exercise(&folder.path, &course[id], limits)?;
+                misplaced.annotate(outcome, folder, &course[id])
+            }
+            tied => LoadOutcome::Malformed(vec![report_tie(id, tied)]),
         };
-        exercises.insert(id.clone(), loaded);
-        folders.insert(id.clone(), candidates[0].name.clone());
+        exercises.insert(id.clone(), outcome);
+        folders.insert(id.clone(), best_folders[0].name.clone());
     }
+
     Ok(Submission {
         exercises,
         folders,
@@ -111,19 +116,14 @@ fn read_layout(
     })
 }
 
-fn ambiguous(id: &ExerciseId, folders: &[Folder]) -> Finding {
-    Finding {
-        kind: FindingKind::Files,
-        rule: "ambiguous-folder".to_owned(),
-        file: String::new(),
-        line: 0,
-        column: 0,
-        message: msg!(
-            "files-ambiguous",
-            exercise = id.as_str(),
-            folders = locate::names(folders)
-        ),
-    }
+/// Returns the finding that any of `folders` could hold the exercise.
+fn report_tie(id: &ExerciseId, folders: &[Folder]) -> Finding {
+    let message = msg!(
+        "files-ambiguous",
+        exercise = id.as_str(),
+        folders = locate::names(folders)
+    );
+    note("ambiguous-folder", "", message)
 }
 
 #[cfg(test)]

@@ -5,8 +5,7 @@
 //! one with the most exact name. A remaining tie is reported, never guessed.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::archive;
 use moulinette_host::workdir::Workdir;
@@ -15,48 +14,23 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
+mod error;
+mod folder;
 mod identify;
 mod search;
 #[cfg(test)]
 mod tests;
 
+pub use error::LoadError;
+pub use folder::Folder;
 pub(super) use identify::is_spare_copy;
 use identify::{Contents, Match};
-pub use search::Folder;
-use search::{Label, Search};
+use search::Search;
 
 /// Maximum number of ignored folders, and of notes, that are recorded.
 const MAX_LISTED: usize = 100;
 /// Maximum number of folders named in one message.
 const MAX_NAMED: usize = 5;
-
-/// A failure to load a submission that is not caused by its contents.
-#[derive(Debug, thiserror::Error)]
-pub enum LoadError {
-    /// The given path does not exist or cannot be listed.
-    #[error(
-        "cannot read the submission `{path}`: {source}; give a folder or archive that contains `ex00/`, `ex01/` ..."
-    )]
-    Unreadable {
-        /// The path of the submission.
-        path: PathBuf,
-        /// The underlying error.
-        source: io::Error,
-    },
-    /// The host failed to read a part of the submission, which therefore cannot be graded.
-    #[error(
-        "cannot read `{path}`: {source}; no mark is given, so check the disk and the permissions, and try again"
-    )]
-    Read {
-        /// The file or folder.
-        path: PathBuf,
-        /// The underlying error.
-        source: io::Error,
-    },
-    /// The host failed to extract an archive, for example because the disk is full.
-    #[error("cannot extract the submission: {0}; check permissions and the free space in TMPDIR")]
-    Extract(#[source] io::Error),
-}
 
 /// The exercise folders of an upload.
 #[derive(Debug, Default)]
@@ -101,7 +75,7 @@ pub fn locate(
     known: &[ExerciseId],
     wanted: &[ExerciseId],
 ) -> Result<Layout, LoadError> {
-    find(upload, course, known, wanted, false)
+    find(upload, course, known, wanted, OpenArchives::IfNeeded)
 }
 
 /// Like [`locate`] with all of `course` wanted, but opens every archive to find every copy.
@@ -110,21 +84,26 @@ pub fn locate_copies(
     course: &Sought,
     known: &[ExerciseId],
 ) -> Result<Layout, LoadError> {
-    find(
-        upload,
-        course,
-        known,
-        &Vec::from_iter(course.keys().cloned()),
-        true,
-    )
+    let wanted: Vec<ExerciseId> = course.keys().cloned().collect();
+    find(upload, course, known, &wanted, OpenArchives::Always)
 }
 
+/// The condition for opening the archives inside an upload.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OpenArchives {
+    Always,
+    /// Only if an exercise is missing, or present only as a backup.
+    IfNeeded,
+}
+
+/// Visits the upload, labels its folders with exercises, and chooses the best folder for each. The
+/// arguments are those of [`locate`].
 fn find(
     upload: &Path,
     course: &Sought,
     known: &[ExerciseId],
     wanted: &[ExerciseId],
-    opens_all: bool,
+    open_archives: OpenArchives,
 ) -> Result<Layout, LoadError> {
     let path = upload
         .canonicalize()
@@ -132,45 +111,38 @@ fn find(
             path: upload.to_owned(),
             source,
         })?;
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let mut graded = Vec::from_iter(course.keys().cloned());
-    let known = [&graded, known].concat();
-    let named = identify::by_name(archive::stem(&name).unwrap_or(&name), &known);
-    let named = named.and_then(|(id, quality)| (quality <= Match::Prefix).then_some(id));
-    let named = identify::by_folder(&path, course).cloned().or(named);
-    graded.retain(|id| wanted.is_empty() || wanted.contains(id));
 
-    let may_select = wanted.is_empty() && named.is_some() && path.is_dir();
-    let mut search = search(path, named.clone(), &known, &graded, opens_all)?;
-    apply_folder_settings(&mut search.folders, course);
-    if let [id] = wanted {
-        assume_exercise(&mut search.folders, id);
+    let recognised: Vec<ExerciseId> = course.keys().chain(known).cloned().collect();
+    let mut graded: Vec<ExerciseId> = course.keys().cloned().collect();
+    if !wanted.is_empty() {
+        graded.retain(|id| wanted.contains(id));
     }
+
+    // A folder that is named after an exercise selects it, unless the caller made a selection.
+    let named = exercise_of_upload(&path, course, &recognised);
+    let name_selects = wanted.is_empty() && named.is_some() && path.is_dir();
+
+    let root = Folder::root(path, named.clone());
+    let mut search = explore(root, &recognised, &graded, open_archives)?;
+    apply_folder_settings(&mut search.folders, course);
+    if let [only_wanted] = wanted {
+        assume_exercise(&mut search.folders, only_wanted);
+    }
+
     let mut candidates: Vec<&Folder> = search
         .folders
         .iter()
-        .filter(|folder| is_candidate(folder))
+        .filter(|folder| folder.is_candidate())
         .collect();
-    let found = candidates
-        .iter()
-        .filter_map(|folder| Some(folder.label.as_ref()?.id.clone()));
-    let others = found.filter(|id| !course.contains_key(id)).collect();
+    let others = exercises_outside(course, &candidates);
     // With `--exercise`, the folders of other exercises are expected and not worth reporting.
-    candidates.retain(|folder| !wanted.is_empty() || graded.iter().any(|id| holds(folder, id)));
-    let wrappers = ancestors(&candidates);
-    candidates.retain(|folder| {
-        folder.contents != Contents::Empty || !wrappers.contains(Path::new(&folder.name))
-    });
+    if wanted.is_empty() {
+        candidates.retain(|folder| graded.iter().any(|id| folder.holds(id)));
+    }
+    remove_wrappers(&mut candidates);
 
-    let is_unassigned =
-        |folder: &&Folder| folder.label.as_ref().is_none_or(|label| label.depth == 0);
     let mut layout = Layout {
-        unassigned: search
-            .folders
-            .iter()
-            .filter(is_unassigned)
-            .cloned()
-            .collect(),
+        unassigned: unassigned(&search.folders),
         ignored: ignored(&search.folders, &candidates),
         others,
         notes: search.notes,
@@ -179,57 +151,49 @@ fn find(
         ..Layout::default()
     };
     for id in &graded {
-        layout.choose(id, &candidates, &known);
+        layout.choose(id, &candidates, &recognised);
     }
-    layout.is_single_exercise = may_select && layout.exercises.keys().eq(&named);
+
+    layout.is_single_exercise = name_selects && layout.exercises.keys().eq(&named);
     if layout.is_empty {
-        let example = graded.first().map_or("exNN", ExerciseId::as_str);
-        let found = Vec::from_iter(layout.others.iter().map(ExerciseId::as_str)).join(", ");
-        layout.notes.push(match &*found {
-            "" => msg!("note-no-exercise", example = example),
-            found => msg!("note-other-exercises", found = found, example = example),
-        });
+        layout.explain_emptiness(&graded);
     }
     truncate(&mut layout.notes, MAX_LISTED);
     Ok(layout)
 }
 
-/// Walks the upload. Unless it `opens_all`, archives are opened only if some exercise is missing.
-fn search(
-    path: PathBuf,
-    named: Option<ExerciseId>,
-    known: &[ExerciseId],
+/// Returns the exercise that the upload itself is clearly named after, as `ex03-paxos.zip` is.
+fn exercise_of_upload(
+    path: &Path,
+    course: &Sought,
+    recognised: &[ExerciseId],
+) -> Option<ExerciseId> {
+    if let Some(id) = identify::by_folder(path, course) {
+        return Some(id.clone());
+    }
+
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let stem = archive::stem(&name).unwrap_or(&name);
+    let (id, quality) = identify::by_name(stem, recognised)?;
+    (quality <= Match::Prefix).then_some(id)
+}
+
+/// Visits the folders of the upload `root`, and then the archives in it as `open_archives` says.
+fn explore(
+    root: Folder,
+    recognised: &[ExerciseId],
     graded: &[ExerciseId],
-    opens_all: bool,
+    open_archives: OpenArchives,
 ) -> Result<Search, LoadError> {
-    let root = Folder {
-        path,
-        name: String::new(),
-        depth: 0,
-        archived: false,
-        contents: Contents::Empty,
-        label: named.map(|id| Label {
-            id,
-            quality: Match::Prefix,
-            depth: 0,
-        }),
-    };
-    let mut search = Search::new(known);
+    let mut search = Search::new(recognised);
     if root.path.is_file() {
         search.open(root)?;
     } else {
         search.walk(root)?;
     }
-    let is_final =
-        |folder: &Folder| folder.contents == Contents::Crate && !is_spare_copy(&folder.name);
-    if opens_all
-        || !graded.iter().all(|id| {
-            search
-                .folders
-                .iter()
-                .any(|folder| holds(folder, id) && is_final(folder))
-        })
-    {
+
+    let has_every_exercise = graded.iter().all(|id| has_real_crate(&search.folders, id));
+    if open_archives == OpenArchives::Always || !has_every_exercise {
         while let Some(archive) = search.archives.pop_front() {
             search.open(archive)?;
         }
@@ -237,14 +201,22 @@ fn search(
     Ok(search)
 }
 
+/// Returns whether one of `folders` has a crate of the exercise, and is not named like a backup.
+fn has_real_crate(folders: &[Folder], id: &ExerciseId) -> bool {
+    folders.iter().any(|folder| {
+        folder.holds(id) && folder.contents == Contents::Crate && !is_spare_copy(&folder.name)
+    })
+}
+
 /// Assigns each crate that a `folder` setting names to that exercise. Folders whose names merely
 /// resemble its ID then no longer count.
 fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
-    let mut found = BTreeSet::new();
-    for folder in folders
-        .iter_mut()
-        .filter(|folder| folder.contents == Contents::Crate)
-    {
+    let mut settled = BTreeSet::new();
+    for folder in folders.iter_mut() {
+        if folder.contents != Contents::Crate {
+            continue;
+        }
+
         // The folder that an archive was extracted to has a name of our own.
         let path = if folder.archived {
             Path::new(&folder.name)
@@ -252,140 +224,157 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
             &folder.path
         };
         if let Some(id) = identify::by_folder(path, course) {
-            found.insert(id);
-            folder.label = Some(Label {
-                id: id.clone(),
-                quality: Match::Exact,
-                depth: folder.depth,
-            });
+            settled.insert(id);
+            folder.assign(id.clone(), Match::Exact);
         }
     }
+
     for folder in folders {
-        let depth = folder.depth;
-        let is_guess = |label: &Label| label.quality > Match::OtherCase || label.depth < depth;
-        folder
-            .label
-            .take_if(|label| found.contains(&label.id) && is_guess(label));
+        let Some(label) = &folder.label else {
+            continue;
+        };
+        let is_guess = label.quality > Match::OtherCase || label.depth < folder.depth;
+        if is_guess && settled.contains(&label.id) {
+            folder.label = None;
+        }
     }
 }
 
 /// Assigns code to the only requested exercise, unless a subfolder with code names an exercise.
 fn assume_exercise(folders: &mut [Folder], id: &ExerciseId) {
-    let has_code = |folder: &Folder| folder.contents != Contents::Empty;
-    let is_named = |folder: &Folder| folder.label.as_ref().is_some_and(|label| label.depth > 0);
-    if folders
+    let has_named_code = folders
         .iter()
-        .any(|folder| has_code(folder) && is_named(folder))
-    {
+        .any(|folder| folder.has_code() && folder.is_labelled_by_subfolder());
+    if has_named_code {
         return;
     }
-    for folder in folders.iter_mut().filter(|folder| has_code(folder)) {
-        folder.label = Some(Label {
-            id: id.clone(),
-            quality: Match::Inferred,
-            depth: folder.depth,
-        });
+
+    for folder in folders {
+        if folder.has_code() {
+            folder.assign(id.clone(), Match::Inferred);
+        }
     }
 }
 
-fn holds(folder: &Folder, id: &ExerciseId) -> bool {
-    folder.label.as_ref().is_some_and(|label| label.id == *id)
+/// Returns the exercises of `candidates` that are not part of `course`.
+fn exercises_outside(course: &Sought, candidates: &[&Folder]) -> BTreeSet<ExerciseId> {
+    let mut outside = BTreeSet::new();
+    for folder in candidates {
+        if let Some(label) = &folder.label
+            && !course.contains_key(&label.id)
+        {
+            outside.insert(label.id.clone());
+        }
+    }
+    outside
 }
 
-/// The less code a folder has, the more clearly it must be named to count as an exercise.
-fn is_candidate(folder: &Folder) -> bool {
-    folder
-        .label
-        .as_ref()
-        .is_some_and(|label| match folder.contents {
-            Contents::Crate => true,
-            Contents::Partial => label.depth == folder.depth,
-            Contents::Empty => {
-                label.depth == folder.depth && folder.depth > 0 && label.quality <= Match::Prefix
-            }
-        })
+/// Removes the candidates that have no code and contain another one, such as `ex00-ex01/`.
+fn remove_wrappers(candidates: &mut Vec<&Folder>) {
+    let wrappers = ancestors(candidates);
+    candidates.retain(|folder| folder.has_code() || !wrappers.contains(Path::new(&folder.name)));
 }
 
-/// Orders the candidates for one exercise, best first.
-fn rank(folder: &Folder) -> impl Ord + use<> {
-    let label = folder.label.as_ref();
-    // `ex00/ex00` is an artefact of unzipping, and ranks like `ex00`.
-    let mut parts: Vec<&str> = folder
-        .name
-        .split('/')
-        .take(label.map_or(0, |label| label.depth))
-        .collect();
-    parts.dedup();
-    let quality = label.map(|label| label.quality);
-    let is_unnamed = folder.depth > 0 && (parts.is_empty() || quality == Some(Match::Inferred));
-    let is_spare = is_spare_copy(&folder.name);
-    (
-        folder.contents == Contents::Empty,
-        is_spare,
-        folder.contents,
-        folder.archived,
-        is_unnamed,
-        parts.len().max(1),
-        quality,
-        folder.depth,
-    )
+/// Returns the folders for [`Layout::unassigned`].
+fn unassigned(folders: &[Folder]) -> Vec<Folder> {
+    folders
+        .iter()
+        .filter(|folder| !folder.is_labelled_by_subfolder())
+        .cloned()
+        .collect()
 }
 
 impl Layout {
     /// Records the best candidates for `id`, with a note if the choice is not obvious.
-    fn choose(&mut self, id: &ExerciseId, candidates: &[&Folder], known: &[ExerciseId]) {
-        let matching = candidates
-            .iter()
-            .copied()
-            .filter(|folder| holds(folder, id));
-        let Some(top) = matching.clone().map(rank).min() else {
+    fn choose(&mut self, id: &ExerciseId, candidates: &[&Folder], recognised: &[ExerciseId]) {
+        let mut matching = candidates.to_vec();
+        matching.retain(|folder| folder.holds(id));
+        let Some(best_rank) = matching.iter().map(|folder| folder.rank()).min() else {
             return;
         };
-        let mut copies: Vec<Folder> = matching
-            .clone()
-            .filter(|folder| folder.contents == Contents::Crate)
-            .cloned()
-            .collect();
-        copies.sort_by_key(rank);
-        self.copies.insert(id.clone(), copies);
-        let (best, mut others): (Vec<_>, Vec<_>) =
-            matching.cloned().partition(|folder| rank(folder) == top);
+
+        let mut crates = Vec::new();
+        let mut best = Vec::new();
+        let mut rejected = Vec::new();
+        for folder in matching {
+            if folder.contents == Contents::Crate {
+                crates.push(folder.clone());
+            }
+            if folder.rank() == best_rank {
+                best.push(folder.clone());
+            } else {
+                rejected.push(folder.clone());
+            }
+        }
+        crates.sort_by_key(Folder::rank);
+
+        // A tie is reported when the exercise is read. The upload itself needs no explanation.
         if let [chosen] = best.as_slice()
             && chosen.depth > 0
         {
-            let name = chosen.name.as_str();
-            others.retain(|other| other.depth > 0 && !Path::new(&other.name).starts_with(name));
-            if !others.is_empty() {
-                self.notes.push(msg!(
-                    "note-chosen-folder",
-                    exercise = id.as_str(),
-                    folder = name,
-                    others = names(&others)
-                ));
-            } else if chosen
-                .label
-                .as_ref()
-                .is_some_and(|label| label.quality > Match::Prefix)
-            {
-                self.notes.push(msg!(
-                    "note-renamed-folder",
-                    exercise = id.as_str(),
-                    folder = name
-                ));
-            }
-            if let Some(other) =
-                identify::by_package(&chosen.path, known).filter(|other| other != id)
-            {
-                let note = msg!(
-                    "note-other-package",
-                    exercise = id.as_str(),
-                    folder = name,
-                    other = other.as_str()
-                );
-                self.notes.push(note);
-            }
+            self.explain_choice(id, chosen, rejected);
+            self.note_other_package(id, chosen, recognised);
         }
+
+        self.copies.insert(id.clone(), crates);
         self.exercises.insert(id.clone(), best);
+    }
+
+    /// Adds a note if other folders were `rejected` for the `chosen` one, or if its name is unusual.
+    fn explain_choice(&mut self, id: &ExerciseId, chosen: &Folder, mut rejected: Vec<Folder>) {
+        let name = chosen.name.as_str();
+        // The whole upload and the subfolders of the chosen one were no real alternatives.
+        rejected.retain(|other| other.depth > 0 && !Path::new(&other.name).starts_with(name));
+        let has_unusual_name = chosen
+            .label
+            .as_ref()
+            .is_some_and(|label| label.quality > Match::Prefix);
+
+        if !rejected.is_empty() {
+            self.notes.push(msg!(
+                "note-chosen-folder",
+                exercise = id.as_str(),
+                folder = name,
+                others = names(&rejected)
+            ));
+        } else if has_unusual_name {
+            self.notes.push(msg!(
+                "note-renamed-folder",
+                exercise = id.as_str(),
+                folder = name
+            ));
+        }
+    }
+
+    /// Adds a note if the package in the `chosen` folder is named after another exercise.
+    fn note_other_package(&mut self, id: &ExerciseId, chosen: &Folder, recognised: &[ExerciseId]) {
+        if let Some(other) = identify::by_package(&chosen.path, recognised)
+            && other != *id
+        {
+            self.notes.push(msg!(
+                "note-other-package",
+                exercise = id.as_str(),
+                folder = chosen.name.as_str(),
+                other = other.as_str()
+            ));
+        }
+    }
+
+    /// Adds the note for an upload without any of the `graded` exercises.
+    fn explain_emptiness(&mut self, graded: &[ExerciseId]) {
+        let example = graded.first().map_or("exNN", ExerciseId::as_str);
+        let others: Vec<&str> = self.others.iter().map(ExerciseId::as_str).collect();
+
+        let note = if others.is_empty() {
+            msg!("note-no-exercise", example = example)
+        } else {
+            msg!(
+                "note-other-exercises",
+                found = others.join(", "),
+                example = example
+            )
+        };
+        self.notes.push(note);
     }
 }
 
@@ -399,20 +388,26 @@ fn ancestors<'a>(folders: &[&'a Folder]) -> BTreeSet<&'a Path> {
 
 /// Returns the topmost folders that neither are, contain nor lie inside a candidate.
 fn ignored(folders: &[Folder], candidates: &[&Folder]) -> Vec<String> {
-    let mut wrappers = ancestors(candidates);
-    wrappers.insert(Path::new(""));
     let used: BTreeSet<&Path> = candidates
         .iter()
         .map(|folder| Path::new(&folder.name))
         .collect();
-    let is_ignored = |name: &Path| {
-        name.parent()
-            .is_some_and(|parent| wrappers.contains(parent))
-            && !wrappers.contains(name)
-            && !name.ancestors().any(|folder| used.contains(folder))
-    };
-    let names = folders.iter().map(|folder| folder.name.clone());
-    let mut names: Vec<String> = names.filter(|name| is_ignored(Path::new(name))).collect();
+    let mut wrappers = ancestors(candidates);
+    // The upload itself is a wrapper even if there is no candidate.
+    wrappers.insert(Path::new(""));
+
+    let mut names = Vec::new();
+    for folder in folders {
+        let name = Path::new(&folder.name);
+        let is_topmost = name
+            .parent()
+            .is_some_and(|parent| wrappers.contains(parent));
+        let is_in_candidate = name.ancestors().any(|outer| used.contains(outer));
+        if is_topmost && !wrappers.contains(name) && !is_in_candidate {
+            names.push(folder.name.clone());
+        }
+    }
+
     names.sort();
     truncate(&mut names, MAX_LISTED);
     names
@@ -428,6 +423,7 @@ pub fn names(folders: &[Folder]) -> String {
     names.join(", ")
 }
 
+/// Keeps the first `limit` items, and replaces the others with one that counts them.
 fn truncate<T: From<String>>(items: &mut Vec<T>, limit: usize) {
     if items.len() > limit {
         let omitted = items.split_off(limit).len();

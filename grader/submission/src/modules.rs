@@ -4,11 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 
-use proc_macro2::Delimiter;
-
 use super::cfg::{Cfg, is_test_attribute};
 use super::sources::normalize;
-use super::tokens::{Kind, Tokens, with_lexer};
+use super::tokens::{AttributeStyle, Attributes, Tokens, with_lexer};
+
+mod syntax;
+
+use syntax::ItemSyntax;
 
 /// Maximum length of a module's path or folder, in bytes. Deeper modules are not read.
 const MAX_PATH_BYTES: usize = 1000;
@@ -61,29 +63,31 @@ struct Pending {
     is_test: bool,
 }
 
+impl Pending {
+    /// Reads the inner attributes at the start of the module.
+    fn inner_attributes(&self) -> Attributes {
+        let start = match self.open {
+            Some(brace) => brace + 1,
+            None => 0,
+        };
+        self.tokens.attributes(start, AttributeStyle::Inner)
+    }
+}
+
 /// Returns the modules of the crate whose root is `entry`, when it is built with `cfg` and `--test`.
 ///
 /// A module whose file is missing, or was already read as another module, is left out.
 pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Module> {
-    let read_tree = |test_names| {
-        let mut reader = Reader {
-            files,
-            cfg,
-            test_cfg: cfg.with_test(),
-            test_names,
-            used_names: BTreeSet::new(),
-            seen: BTreeSet::new(),
-            pending: Vec::new(),
-        };
-        let root = reader.open(String::new(), entry.to_owned(), parent(entry).to_owned());
-        reader.pending.extend(root);
-        let modules =
-            std::iter::from_fn(|| reader.pending.pop().map(|module| reader.module(&module)));
-        (Vec::from_iter(modules), reader.used_names)
-    };
-    with_lexer(|| match read_tree(TEST_NAMES.into()) {
-        (modules, used) if used.is_empty() => modules,
-        (_, used) => read_tree(&BTreeSet::from(TEST_NAMES) - &used).0,
+    with_lexer(|| {
+        let mut reader = Reader::new(files, cfg, TEST_NAMES.into());
+        let modules = reader.read_tree(entry);
+        if reader.used_names.is_empty() {
+            return modules;
+        }
+
+        // The library uses a module with such a name, so that name does not mark tests here.
+        let unused_names = &reader.test_names - &reader.used_names;
+        Reader::new(files, cfg, unused_names).read_tree(entry)
     })
 }
 
@@ -91,9 +95,9 @@ pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Mod
 /// with `cfg` and `--test`.
 pub fn is_configured_out(text: &str, cfg: &Cfg) -> bool {
     with_lexer(|| {
-        let (tokens, cfg) = (Tokens::read(text), cfg.with_test());
-        let (names, _) = attributes(&tokens, 0, true);
-        names.iter().any(|name| cfg.disables(&tokens, *name, 0))
+        let tokens = Tokens::read(text);
+        let attributes = tokens.attributes(0, AttributeStyle::Inner);
+        cfg.with_test().disables(&tokens, &attributes)
     })
 }
 
@@ -102,22 +106,60 @@ pub fn parent(path: &str) -> &str {
     path.rfind('/').map_or("", |slash| &path[..=slash])
 }
 
+/// The state of reading one module tree.
 struct Reader<'a> {
     files: &'a BTreeMap<String, String>,
     cfg: &'a Cfg,
+    /// `cfg` with `--test`.
     test_cfg: Cfg,
     /// The names that make a private module a test item.
     test_names: BTreeSet<&'static str>,
     /// Those of them that begin or continue a path outside test items.
     used_names: BTreeSet<&'static str>,
+    /// The files that were opened.
     seen: BTreeSet<String>,
     pending: Vec<Pending>,
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
+    fn new(
+        files: &'a BTreeMap<String, String>,
+        cfg: &'a Cfg,
+        test_names: BTreeSet<&'static str>,
+    ) -> Self {
+        Self {
+            files,
+            cfg,
+            test_cfg: cfg.with_test(),
+            test_names,
+            used_names: BTreeSet::new(),
+            seen: BTreeSet::new(),
+            pending: Vec::new(),
+        }
+    }
+
+    /// Reads the crate root `entry`, and every module that it leads to.
+    fn read_tree(&mut self, entry: &str) -> Vec<Module> {
+        if let Some(root) = self.open(String::new(), entry.to_owned(), parent(entry).to_owned()) {
+            self.pending.push(root);
+        }
+
+        let mut modules = Vec::new();
+        while let Some(module) = self.pending.pop() {
+            modules.push(self.read_module(&module));
+        }
+        modules
+    }
+
+    /// Opens `file` as the module `path`, unless it is missing or was opened before.
     fn open(&mut self, path: String, file: String, folder: String) -> Option<Pending> {
         let text = self.files.get(&file)?;
-        self.seen.insert(file.clone()).then(|| Pending {
+        let is_new = self.seen.insert(file.clone());
+        if !is_new {
+            return None;
+        }
+
+        Some(Pending {
             path,
             file,
             tokens: Rc::new(Tokens::read(text)),
@@ -127,190 +169,151 @@ impl Reader<'_> {
         })
     }
 
-    fn module(&mut self, module: &Pending) -> Module {
+    /// Reads the items of a module that a build with `--test` has, and queues its submodules.
+    fn read_module(&mut self, module: &Pending) -> Module {
         let tokens = &*module.tokens;
-        let (_, mut at) = attributes(tokens, module.open.map_or(0, |open| open + 1), true);
-        let end = match module.open.and_then(|open| tokens.group(open)) {
-            Some((_, close)) => tokens.span(close).byte_range().start,
-            None => self.files[&module.file].len(),
-        };
-        let has_item = |at| tokens.siblings(at).next().is_some();
-        let start = if has_item(at) {
-            tokens.span(at).byte_range().start
-        } else {
-            end
-        };
+        let first_item = module.inner_attributes().end;
+
         let mut items = Vec::new();
-        while has_item(at) {
-            let (names, first) = attributes(tokens, at, false);
-            let keyword = skip_qualifiers(tokens, first);
-            let next = item_end(tokens, keyword).max(tokens.after(at));
-            if !names
-                .iter()
-                .any(|name| self.test_cfg.disables(tokens, *name, 0))
-            {
-                let bytes =
-                    tokens.span(at).byte_range().start..tokens.span(next - 1).byte_range().end;
-                let item = self.item(module, bytes, &names, first..keyword);
-                if !(module.is_test || item.is_test || item.keyword == "mod") {
-                    let paths = (keyword..next).filter(|at| tokens.separator(at + 1));
-                    let used = paths.filter_map(|at| self.test_names.get(tokens.word(at)?));
-                    self.used_names.extend(used);
-                }
-                items.push(item);
+        let mut at = first_item;
+        while !tokens.is_end(at) {
+            let syntax = ItemSyntax::read(tokens, at);
+            at = syntax.end;
+            if self.test_cfg.disables(tokens, &syntax.attributes) {
+                continue;
             }
-            at = next;
+
+            let item = self.read_item(module, &syntax);
+            let is_library_code = !module.is_test && !item.is_test;
+            // The items of an inline module get their own turn.
+            if is_library_code && item.keyword != "mod" {
+                self.record_used_names(tokens, syntax.keyword_at..syntax.end);
+            }
+            items.push(item);
         }
+
         Module {
             path: module.path.clone(),
             file: module.file.clone(),
-            body: start..end,
+            body: self.body(module, first_item),
             is_test: module.is_test,
             items,
         }
     }
 
-    /// Reads an item, given the indices of its attributes' names and of its qualifiers.
-    fn item(
-        &mut self,
-        module: &Pending,
-        bytes: Range<usize>,
-        names: &[usize],
-        qualifiers: Range<usize>,
-    ) -> Item {
-        let (tokens, at) = (&*module.tokens, qualifiers.end);
-        let keyword = tokens.word(at).unwrap_or_default();
-        let name = match keyword {
-            "macro_rules" => tokens.word(at + 2),
-            "static" if tokens.keyword(at + 1) == Some("mut") => tokens.word(at + 2),
-            "impl" | "use" => None,
-            _ if tokens.punct(at + 1, '!') || tokens.punct(at + 1, ':') => Some("*"),
-            _ => tokens.word(at + 1),
+    /// Returns the bytes for [`Module::body`]. `first_item` is the token after the inner attributes.
+    fn body(&self, module: &Pending, first_item: usize) -> Range<usize> {
+        let tokens = &*module.tokens;
+        let end = match module.open.and_then(|open| tokens.group(open)) {
+            Some((_, close)) => tokens.bytes(close).start,
+            None => self.files[&module.file].len(),
         };
+
+        if tokens.is_end(first_item) {
+            end..end
+        } else {
+            tokens.bytes(first_item).start..end
+        }
+    }
+
+    /// Records the test names that `::` follows in `code`, as in `test::helper()`.
+    fn record_used_names(&mut self, tokens: &Tokens, code: Range<usize>) {
+        for at in code {
+            if tokens.separator(at + 1)
+                && let Some(word) = tokens.word(at)
+                && let Some(name) = self.test_names.get(word)
+            {
+                self.used_names.insert(name);
+            }
+        }
+    }
+
+    /// Describes an item of `module`. If it is a submodule, also queues that to be read.
+    fn read_item(&mut self, module: &Pending, syntax: &ItemSyntax<'_>) -> Item {
+        let tokens = &*module.tokens;
+        let attributes = &syntax.attributes;
         let mut item = Item {
-            bytes,
-            keyword: keyword.to_owned(),
-            name: name.unwrap_or_default().to_owned(),
-            is_test: names.iter().any(|name| self.cfg.disables(tokens, *name, 0)),
-            is_test_function: names.iter().any(|name| is_test_attribute(tokens, *name)),
-            defines_macros: keyword == "macro_rules"
-                || names
-                    .iter()
-                    .any(|name| tokens.word(*name) == Some("macro_use")),
+            bytes: tokens.bytes(syntax.start).start..tokens.bytes(syntax.end - 1).end,
+            keyword: syntax.keyword().to_owned(),
+            name: syntax.name().to_owned(),
+            // The caller found that it exists with `--test`.
+            is_test: self.cfg.disables(tokens, attributes),
+            is_test_function: attributes
+                .list
+                .iter()
+                .any(|attribute| is_test_attribute(tokens, attribute.name)),
+            defines_macros: syntax.keyword() == "macro_rules" || syntax.has_attribute("macro_use"),
             file: None,
         };
-        if keyword == "mod"
-            && let Some(mut child) = self.submodule(module, &item.name, names, at + 2)
+
+        if item.keyword == "mod"
+            && let Some(mut child) = self.find_submodule(module, syntax)
         {
-            let (inner, _) = attributes(&child.tokens, child.open.map_or(0, |open| open + 1), true);
-            let is_disabled = |cfg: &Cfg| {
-                inner
-                    .iter()
-                    .any(|name| cfg.disables(&child.tokens, *name, 0))
-            };
+            let disables_itself = self.cfg.disables(&child.tokens, &child.inner_attributes());
             // A public module may have this name for another reason.
-            item.is_test |= is_disabled(self.cfg)
-                || qualifiers.is_empty() && self.test_names.contains(&*item.name);
-            item.file = child.open.is_none().then(|| child.file.clone());
+            let is_named_as_test =
+                !syntax.has_qualifiers() && self.test_names.contains(syntax.name());
+            item.is_test |= disables_itself || is_named_as_test;
+            if child.open.is_none() {
+                item.file = Some(child.file.clone());
+            }
+
             child.is_test = module.is_test || item.is_test;
             self.pending.push(child);
         }
         item
     }
 
-    /// Finds a submodule by the rules of the Rust Reference, "Module source filenames". `body` is
-    /// the index of the token after its name.
-    fn submodule(
+    /// Finds the submodule that a `mod` item of `module` declares, by the rules of the Rust
+    /// Reference, "Module source filenames".
+    fn find_submodule(
         &mut self,
         module: &Pending,
-        name: &str,
-        attributes: &[usize],
-        body: usize,
+        declaration: &ItemSyntax<'_>,
     ) -> Option<Pending> {
-        let tokens = &module.tokens;
-        let path = match &*module.path {
+        let name = declaration.name();
+        let path = match module.path.as_str() {
             "" => name.to_owned(),
             outer => format!("{outer}::{name}"),
         };
-        let explicit = attributes.iter().find_map(|at| match tokens.kind(at + 2)? {
-            Kind::Literal(text) if tokens.word(*at) == Some("path") => Some(text.trim_matches('"')),
-            _ => None,
-        });
-        let folder = match explicit {
+
+        // Outside inline modules, `#[path]` is relative to the file that has the attribute.
+        let explicit_path = declaration.path_attribute();
+        let folder = match explicit_path {
             Some(explicit) if module.open.is_none() => {
                 format!("{}{explicit}/", parent(&module.file))
             }
-            _ => format!("{}{}/", module.folder, explicit.unwrap_or(name)),
+            Some(explicit) => format!("{}{explicit}/", module.folder),
+            None => format!("{}{name}/", module.folder),
         };
-        if path.len().max(folder.len()) > MAX_PATH_BYTES {
+        if path.len() > MAX_PATH_BYTES || folder.len() > MAX_PATH_BYTES {
             return None;
         }
-        if tokens.group(body).is_some() {
+
+        let after_name = declaration.keyword_at + 2;
+        let is_inline = module.tokens.group(after_name).is_some();
+        if is_inline {
             return Some(Pending {
                 path,
                 file: module.file.clone(),
-                tokens: Rc::clone(tokens),
-                open: Some(body),
+                tokens: Rc::clone(&module.tokens),
+                open: Some(after_name),
                 folder,
                 is_test: false,
             });
         }
-        let stem = normalize(&folder)?;
-        if explicit.is_some() {
-            return self.open(path, stem.clone(), parent(&stem).to_owned());
+
+        let location = normalize(&folder)?;
+        if explicit_path.is_some() {
+            // The attribute names the file itself, and its submodules are next to it.
+            let own_folder = parent(&location).to_owned();
+            return self.open(path, location, own_folder);
         }
-        let mut candidates = [format!("{stem}.rs"), format!("{stem}/mod.rs")].into_iter();
-        let file = candidates.find(|file| self.files.contains_key(file))?;
+
+        let candidates = [format!("{location}.rs"), format!("{location}/mod.rs")];
+        let file = candidates
+            .into_iter()
+            .find(|file| self.files.contains_key(file))?;
         self.open(path, file, folder)
     }
-}
-
-/// Returns the indices of the names of the inner or outer attributes at `at`, and the index after.
-fn attributes(tokens: &Tokens, mut at: usize, inner: bool) -> (Vec<usize>, usize) {
-    let mut names = Vec::new();
-    while let Some((name, end)) = tokens
-        .attribute(at)
-        .filter(|_| tokens.punct(at + 1, '!') == inner)
-    {
-        names.push(name);
-        at = end;
-    }
-    (names, at)
-}
-
-/// Returns the index of the first token that is not a visibility or a qualifier such as `async`.
-fn skip_qualifiers(tokens: &Tokens, start: usize) -> usize {
-    let is_qualifier = |at: &usize| match tokens.keyword(*at) {
-        Some("const") => matches!(
-            tokens.keyword(at + 1),
-            Some("fn" | "unsafe" | "async" | "extern")
-        ),
-        Some(word) => matches!(word, "pub" | "async" | "unsafe" | "extern"),
-        None => matches!(
-            tokens.kind(*at),
-            Some(Kind::Literal(_) | Kind::Open(Delimiter::Parenthesis, _))
-        ),
-    };
-    let last = tokens.siblings(start).take_while(is_qualifier).last();
-    last.map_or(start, |at| tokens.after(at))
-}
-
-/// Returns the index after the item whose keyword is at `start`.
-fn item_end(tokens: &Tokens, start: usize) -> usize {
-    let needs_semicolon = matches!(
-        tokens.keyword(start),
-        Some("use" | "const" | "static" | "type")
-    );
-    let mut end = start;
-    for at in tokens.siblings(start) {
-        end = tokens.after(at);
-        // Braces before `>` or `,` are an argument of a generic type.
-        let is_body = matches!(tokens.group(at), Some((Delimiter::Brace, _)))
-            && !tokens.punct(end, '>')
-            && !tokens.punct(end, ',');
-        if tokens.punct(at, ';') || is_body && !needs_semicolon {
-            break;
-        }
-    }
-    end
 }

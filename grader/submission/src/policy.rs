@@ -17,6 +17,7 @@ use moulinette_model::verdict::Finding;
 mod paths;
 pub mod rules;
 mod scanner;
+mod unsafe_code;
 
 /// Whether sources may be built.
 #[derive(Debug, Clone)]
@@ -59,21 +60,22 @@ impl Admitted {
     /// Returns the policy violations in the `compiled` files, ignoring code that `cfg` disables.
     pub fn scan_code(&self, compiled: &[String], cfg: &Cfg) -> Vec<Finding> {
         with_lexer(|| {
-            let files = self
-                .sources
-                .files
-                .iter()
-                .filter(|(path, _)| compiled.contains(path));
-            let (mut stripped, mut findings) = (Vec::new(), Vec::new());
-            for (path, text) in files {
+            let mut findings = Vec::new();
+            let mut enabled_code = Vec::new();
+            for (path, text) in &self.sources.files {
+                if !compiled.contains(path) {
+                    continue;
+                }
+
                 let all = Tokens::read(text);
                 let enabled = cfg.strip(all.clone());
                 if !self.exercise.may_use(Module::Unsafe) {
-                    findings.extend(scanner::scan_exported_macros(path, &enabled, &all));
+                    findings.extend(unsafe_code::find_in_exported_macros(path, &enabled, &all));
                 }
-                stripped.push((path.as_str(), enabled));
+                enabled_code.push((path.as_str(), enabled));
             }
-            findings.extend(scanner::scan(&stripped, &self.exercise));
+
+            findings.extend(scanner::scan(&enabled_code, &self.exercise));
             findings
         })
     }
@@ -82,25 +84,27 @@ impl Admitted {
 /// Reads the manifest of `sources` and checks that they form an ordinary library.
 pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     let manifest = Manifest::read(&sources);
-    sources.findings.extend(manifest.error.clone());
+    if let Some(error) = &manifest.error {
+        sources.findings.push(error.clone());
+    }
+
     if manifest.is_proc_macro() {
         let line = manifest.line(&["lib", "proc-macro"]);
-        sources.findings.push(rules::PROC_MACRO.finding(
-            student_manifest::FILE,
-            (line, 0),
-            "`proc-macro = true`".into(),
-        ));
+        let subject = "`proc-macro = true`".into();
+        let finding = rules::PROC_MACRO.finding(student_manifest::FILE, (line, 0), subject);
+        sources.findings.push(finding);
         return Admission::Refused(sources.findings);
     }
-    if let Some(entry) = manifest
-        .entry(&sources, &exercise.entry)
-        .filter(|entry| *entry != exercise.entry)
+
+    if let Some(entry) = manifest.entry(&sources, &exercise.entry)
+        && entry != exercise.entry
     {
         let message = msg!("files-renamed-entry", entry = exercise.entry.as_str());
         sources
             .findings
             .push(note("entry-renamed", &entry, message));
     }
+
     Admission::Admitted(Admitted {
         sources: Box::new(sources),
         manifest: Box::new(manifest),

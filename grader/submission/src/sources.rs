@@ -32,26 +32,28 @@ impl Sources {
         for (path, text) in &self.files {
             hash_file(&mut hasher, path, text.as_bytes());
         }
+
         let manifest = self.manifest.as_deref().unwrap_or_default();
         hash_file(&mut hasher, "Cargo.toml", manifest.as_bytes());
         if let Some(workspace) = &self.workspace {
             hash_file(&mut hasher, "../Cargo.toml", workspace.as_bytes());
         }
+
         for (path, bytes) in &self.assets {
             hash_file(&mut hasher, path, bytes);
         }
+
+        // Reasons and findings are not compiled, but they appear in the results.
         for (path, reason) in &self.skipped {
-            hash_file(
-                &mut hasher,
-                &format!("/skipped/{path}"),
-                reason.text.as_bytes(),
-            );
+            let key = format!("/skipped/{path}");
+            hash_file(&mut hasher, &key, reason.text.as_bytes());
         }
         for finding in &self.findings {
             let location = format!("{}:{}:{}", finding.file, finding.line, finding.column);
             hash_file(&mut hasher, &finding.rule, location.as_bytes());
             hash_file(&mut hasher, "", finding.message.text.as_bytes());
         }
+
         hasher.finalize()
     }
 }
@@ -70,15 +72,26 @@ pub(super) fn note(rule: &str, file: &str, message: Message) -> Finding {
 
 /// Resolves `.` and `..` in a relative path. Returns `None` if the path leaves its base folder.
 pub fn normalize(path: &str) -> Option<String> {
+    if path.starts_with('/') {
+        return None;
+    }
+
     let mut parts = Vec::new();
     for part in path.split('/') {
         match part {
             "" | "." => {}
-            ".." => _ = parts.pop()?,
-            part => parts.push(part),
+            ".." => {
+                parts.pop()?;
+            }
+            name => parts.push(name),
         }
     }
-    (!path.starts_with('/')).then(|| parts.join("/"))
+    Some(parts.join("/"))
+}
+
+/// Returns the last component of a path with `/` between folders.
+pub(super) fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
 }
 
 /// Splits a text into runs of letters, digits and underscores.

@@ -2,35 +2,36 @@
 //!
 //! A missing or invalid manifest is not fatal: the crate is then built with the course's defaults.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 use std::io;
 use std::ops::Range;
 use std::path::Path;
 
-use cargo_toml::{AbstractFilesystem, Dependency, Edition, Inheritable};
+use cargo_toml::{AbstractFilesystem, Edition, Profile};
 use toml::de::{DeTable, DeValue};
-use wildmatch::WildMatch;
 
-use super::cfg::Cfg;
 use super::sources::{Sources, normalize, note};
 use moulinette_model::locale::msg;
 use moulinette_model::text::plain;
 use moulinette_model::verdict::Finding;
+
+mod environment;
+mod features;
+mod workspace;
+
+pub use features::ActiveDependency;
+pub(super) use workspace::{inherits, is_workspace, sets_profile_of};
 
 /// File name of a manifest.
 pub const FILE: &str = "Cargo.toml";
 
 const DEFAULT_ENTRY: &str = "src/lib.rs";
 
-/// Maximum length in bytes of a name or value passed to the compiler. With [`MAX_ITEMS`], it keeps
-/// the command line within the kernel's limit.
+/// Maximum length in bytes of a name or value passed to the compiler.
 const MAX_NAME: usize = 100;
 
-/// Maximum number of features, and of dependencies, that are used.
-const MAX_ITEMS: usize = 100;
-
-/// Maximum length of an environment variable, in characters.
-const MAX_VARIABLE: usize = 1000;
+/// Maximum length of the parser's message in a finding, in characters.
+const MAX_REASON: usize = 200;
 
 /// A submission's manifest, with workspace inheritance applied.
 #[derive(Debug, Clone)]
@@ -39,51 +40,6 @@ pub struct Manifest {
     parsed: Option<Box<cargo_toml::Manifest>>,
     /// Why the manifest was ignored, if it is invalid.
     pub error: Option<Finding>,
-}
-
-/// A dependency of the library on this platform, with the default features enabled.
-#[derive(Debug)]
-pub struct ActiveDependency<'a> {
-    /// The name that the code imports it by.
-    pub name: String,
-    /// The package name, with `_` in place of `-`.
-    pub package: String,
-    /// The manifest entry.
-    pub entry: &'a Dependency,
-    /// The features asked for, in the entry or through `[features]`.
-    pub features: BTreeSet<&'a str>,
-    /// The TOML keys that lead to the entry, for [`Manifest::line`].
-    pub keys: Vec<&'a str>,
-}
-
-/// Returns whether a manifest inherits from a workspace in a parent folder.
-pub(super) fn inherits(text: &str) -> bool {
-    cargo_toml::Manifest::from_str(text)
-        .is_ok_and(|parsed| parsed.workspace.is_none() && parsed.needs_workspace_inheritance())
-}
-
-/// Returns whether a manifest has a `[workspace]` table.
-pub(super) fn is_workspace(text: &str) -> bool {
-    cargo_toml::Manifest::from_str(text).is_ok_and(|parsed| parsed.workspace.is_some())
-}
-
-/// Returns whether the manifest of a workspace sets profiles for the crate in its folder `member`.
-pub(super) fn sets_profile_of(workspace: &str, member: &Path) -> bool {
-    let parsed = cargo_toml::Manifest::from_str(workspace).ok();
-    let listed = parsed.and_then(|root| {
-        root.workspace
-            .filter(|_| root.profile != cargo_toml::Profiles::default())
-    });
-    let matches = |pattern: &String| {
-        let parts = pattern.split('/').filter(|part| !matches!(*part, "" | "."));
-        parts.clone().count() == member.iter().count()
-            && parts
-                .zip(member)
-                .all(|(part, name)| WildMatch::new(part).matches(&name.to_string_lossy()))
-    };
-    listed.is_some_and(|it| {
-        it.members.iter().any(matches) && !it.exclude.iter().any(|path| member.starts_with(path))
-    })
 }
 
 /// Keeps `cargo_toml` from reading the disk.
@@ -99,42 +55,23 @@ impl Manifest {
     /// Parses the manifest of `sources`.
     pub fn read(sources: &Sources) -> Self {
         let text = sources.manifest.clone().unwrap_or_default();
-        let (parsed, error) = match toml::from_str::<cargo_toml::Manifest>(&text) {
+        match toml::from_str::<cargo_toml::Manifest>(&text) {
             Ok(mut parsed) => {
-                let root = sources
-                    .workspace
-                    .as_deref()
-                    .and_then(|text| cargo_toml::Manifest::from_str(text).ok());
-                // An exercise may be uploaded without its workspace. Inherited values then get
-                // defaults.
-                let _ = parsed.complete_from_abstract_filesystem(
-                    NoFiles,
-                    root.as_ref().map(|root| (root, Path::new(".."))),
-                );
-                if let Some(root) = root {
-                    parsed.profile = root.profile;
+                apply_workspace(&mut parsed, sources.workspace.as_deref());
+                Self {
+                    text,
+                    parsed: Some(Box::new(parsed)),
+                    error: None,
                 }
-                (Some(Box::new(parsed)), None)
             }
             Err(error) => {
-                let message = msg!(
-                    "files-invalid-manifest",
-                    reason = plain(error.message(), 200)
-                );
-                let line = line_of(&text, error.span());
-                (
-                    None,
-                    Some(Finding {
-                        line,
-                        ..note("manifest-invalid", FILE, message)
-                    }),
-                )
+                let finding = report_invalid(&text, &error);
+                Self {
+                    text,
+                    parsed: None,
+                    error: Some(finding),
+                }
             }
-        };
-        Self {
-            text,
-            parsed,
-            error,
         }
     }
 
@@ -151,9 +88,11 @@ impl Manifest {
         self.parsed.as_ref()?.lib.as_ref()
     }
 
+    /// Returns the `path` of `[lib]`, if it is inside the crate and safe to pass to the compiler.
     fn library_path(&self) -> Option<String> {
-        normalize(self.library()?.path.as_ref()?)
-            .filter(|path| path.len() <= MAX_NAME && !path.contains(char::is_control))
+        let path = normalize(self.library()?.path.as_ref()?)?;
+        let is_usable = path.len() <= MAX_NAME && !path.contains(char::is_control);
+        is_usable.then_some(path)
     }
 
     /// Returns the possible crate roots in order of preference. `expected` is the exercise's entry
@@ -161,22 +100,28 @@ impl Manifest {
     pub(super) fn entry_candidates(&self, expected: &str) -> Vec<String> {
         // Uploads of loose files have no `src` folder.
         let loose = expected.trim_start_matches("src/");
-        let defaults = [expected, DEFAULT_ENTRY, loose, "lib.rs"].map(str::to_owned);
-        self.library_path().into_iter().chain(defaults).collect()
+        let mut candidates = [expected, DEFAULT_ENTRY, loose, "lib.rs"]
+            .map(str::to_owned)
+            .to_vec();
+
+        if let Some(declared) = self.library_path() {
+            candidates.insert(0, declared);
+        }
+        candidates
     }
 
     /// Returns the crate root, if `sources` has one. `expected` is the exercise's entry file.
     pub fn entry(&self, sources: &Sources, expected: &str) -> Option<String> {
         // A `src/lib.rs` that re-exports the expected file is the root, as it is for cargo.
         let import = format!("{}::", Path::new(expected).file_stem()?.display());
-        if self.library_path().is_none()
-            && sources
-                .files
-                .get(DEFAULT_ENTRY)
-                .is_some_and(|text| text.contains(&import))
-        {
+        let is_reexported = sources
+            .files
+            .get(DEFAULT_ENTRY)
+            .is_some_and(|text| text.contains(&import));
+        if is_reexported && self.library_path().is_none() {
             return Some(DEFAULT_ENTRY.to_owned());
         }
+
         self.entry_candidates(expected)
             .into_iter()
             .find(|path| sources.files.contains_key(path))
@@ -184,11 +129,17 @@ impl Manifest {
 
     /// Returns the edition: 2015 if `[package]` names none, as in cargo, and 2024 if it is unknown.
     pub fn edition(&self) -> Edition {
-        let of_package = || self.package()?.edition.get().ok().copied();
-        self.library()
-            .and_then(|library| library.edition)
-            .or_else(of_package)
-            .unwrap_or(Edition::E2024)
+        if let Some(library) = self.library()
+            && let Some(edition) = library.edition
+        {
+            return edition;
+        }
+        if let Some(package) = self.package()
+            && let Ok(edition) = package.edition.get()
+        {
+            return *edition;
+        }
+        Edition::E2024
     }
 
     /// Returns whether the edition is inherited from a workspace that was not found.
@@ -210,208 +161,79 @@ impl Manifest {
     }
 
     /// Returns a setting of the profile that `cargo test` uses, if the manifest changes it.
-    pub fn test_setting(&self, get: impl Fn(&cargo_toml::Profile) -> Option<bool>) -> Option<bool> {
-        let profiles = &self.parsed.as_ref()?.profile;
-        let general = || profiles.test.iter().chain(&profiles.dev);
-        let own = |profile: &cargo_toml::Profile| {
-            get(&profile
-                .package
-                .get(&self.package()?.name)?
-                .clone()
-                .try_into()
-                .ok()?)
-        };
-        general().find_map(own).or_else(|| general().find_map(&get))
-    }
+    pub fn test_setting(&self, get: impl Fn(&Profile) -> Option<bool>) -> Option<bool> {
+        let all = &self.parsed.as_ref()?.profile;
+        // `test` inherits from `dev`.
+        let profiles: Vec<&Profile> = all.test.iter().chain(&all.dev).collect();
 
-    /// Returns every value reachable from the `default` feature, `dep:x` and `x/y` included.
-    fn enabled(&self) -> BTreeSet<&str> {
-        let mut enabled = BTreeSet::new();
-        let Some(parsed) = &self.parsed else {
-            return enabled;
-        };
-        let mut pending =
-            Vec::from_iter(parsed.features.contains_key("default").then_some("default"));
-        while let Some(value) = pending.pop() {
-            if enabled.insert(value) {
-                pending.extend(
-                    parsed
-                        .features
-                        .get(value)
-                        .into_iter()
-                        .flatten()
-                        .map(String::as_str),
-                );
-                // `x/y` also enables the optional dependency `x`; `x?/y` does not.
-                let is_optional = |name: &&str| {
-                    parsed
-                        .dependencies
-                        .get(*name)
-                        .is_none_or(Dependency::optional)
-                };
-                pending.extend(
-                    value
-                        .split_once('/')
-                        .map(|(name, _)| name)
-                        .filter(is_optional),
-                );
+        for profile in &profiles {
+            if let Some(overrides) = self.package_overrides(profile)
+                && let Some(value) = get(&overrides)
+            {
+                return Some(value);
             }
         }
-        enabled
+        profiles.into_iter().find_map(get)
     }
 
-    /// Returns the features of the crate that are enabled by default.
-    pub fn features(&self) -> Vec<&str> {
-        let is_name = |name: &&str| {
-            name.len() <= MAX_NAME
-                && name
-                    .chars()
-                    .all(|c| c.is_alphanumeric() || "_-+.".contains(c))
-        };
-        self.enabled()
-            .into_iter()
-            .filter(is_name)
-            .take(MAX_ITEMS)
-            .collect()
-    }
-
-    /// Returns the dependencies that cargo would link to the library on the target `triple`.
-    pub fn dependencies(&self, triple: &str) -> Vec<ActiveDependency<'_>> {
-        let Some(parsed) = &self.parsed else {
-            return Vec::new();
-        };
-        let (enabled, cfg) = (self.enabled(), Cfg::new(triple, &[], true));
-        let mut tables = vec![(vec!["dependencies"], &parsed.dependencies)];
-        for (key, target) in parsed.target.iter().take(MAX_ITEMS) {
-            if key == triple || cfg.matches_target(key) {
-                tables.push((vec!["target", key, "dependencies"], &target.dependencies));
-            }
-        }
-        let entries = tables.iter().flat_map(|(keys, table)| {
-            table
-                .iter()
-                .map(move |(key, entry)| (keys, key.as_str(), entry))
-        });
-        let is_enabled =
-            |key: &str| enabled.contains(key) || enabled.contains(&*format!("dep:{key}"));
-        entries
-            .filter(|(_, key, entry)| is_crate_name(key) && (!entry.optional() || is_enabled(key)))
-            .take(MAX_ITEMS)
-            .map(|(keys, key, entry)| {
-                let forwarded = enabled.iter().filter_map(|value| {
-                    value
-                        .strip_prefix(key)?
-                        .trim_start_matches('?')
-                        .strip_prefix('/')
-                });
-                ActiveDependency {
-                    name: key.replace('-', "_"),
-                    package: entry.package().unwrap_or(key).replace('-', "_"),
-                    entry,
-                    features: entry
-                        .req_features()
-                        .iter()
-                        .map(String::as_str)
-                        .chain(forwarded)
-                        .collect(),
-                    keys: [keys.as_slice(), &[key]].concat(),
-                }
-            })
-            .collect()
-    }
-
-    /// Returns the variables that cargo derives from the manifest, for `env!`.
-    pub fn environment(&self, default_name: &str) -> Vec<(&'static str, String)> {
-        let default_version = semver::Version::new(0, 0, 0);
-        let default = cargo_toml::Package::new(default_name, default_version.clone());
-        let package = self.package().unwrap_or(&default);
-        let version = package.version.get().unwrap_or(&default_version);
-        let text = |field: &Option<Inheritable<String>>| {
-            field
-                .as_ref()
-                .and_then(|field| field.get().ok().cloned())
-                .unwrap_or_default()
-        };
-        let path = |path: Option<&Path>| {
-            path.map(|path| path.display().to_string())
-                .unwrap_or_default()
-        };
-        let library = self.library().and_then(|library| library.name.as_ref());
-        let license_file = package
-            .license_file
-            .as_ref()
-            .and_then(|file| file.get().ok());
-        let variables = [
-            (
-                "CARGO_CRATE_NAME",
-                library.unwrap_or(&package.name).replace('-', "_"),
-            ),
-            ("CARGO_PKG_NAME", package.name.clone()),
-            ("CARGO_PKG_VERSION", version.to_string()),
-            ("CARGO_PKG_VERSION_MAJOR", version.major.to_string()),
-            ("CARGO_PKG_VERSION_MINOR", version.minor.to_string()),
-            ("CARGO_PKG_VERSION_PATCH", version.patch.to_string()),
-            ("CARGO_PKG_VERSION_PRE", version.pre.to_string()),
-            (
-                "CARGO_PKG_AUTHORS",
-                package
-                    .authors
-                    .get()
-                    .map(|authors| authors.join(":"))
-                    .unwrap_or_default(),
-            ),
-            ("CARGO_PKG_DESCRIPTION", text(&package.description)),
-            ("CARGO_PKG_HOMEPAGE", text(&package.homepage)),
-            ("CARGO_PKG_REPOSITORY", text(&package.repository)),
-            ("CARGO_PKG_LICENSE", text(&package.license)),
-            (
-                "CARGO_PKG_LICENSE_FILE",
-                path(license_file.map(AsRef::as_ref)),
-            ),
-            ("CARGO_PKG_RUST_VERSION", text(&package.rust_version)),
-            (
-                "CARGO_PKG_README",
-                path(package.readme.get().ok().and_then(|file| file.as_path())),
-            ),
-            ("CARGO_PRIMARY_PACKAGE", "1".to_owned()),
-            ("CARGO", "cargo".to_owned()),
-        ];
-        variables
-            .map(|(name, value)| (name, plain(&value, MAX_VARIABLE)))
-            .into()
+    /// Returns the table `[profile.NAME.package.PACKAGE]` of `profile` for this package.
+    fn package_overrides(&self, profile: &Profile) -> Option<Profile> {
+        let table = profile.package.get(&self.package()?.name)?;
+        table.clone().try_into().ok()
     }
 
     /// Returns the 1-based line of a nested key, or 0 if the manifest does not have it.
     pub fn line(&self, keys: &[&str]) -> u32 {
-        let root = DeTable::parse(&self.text)
-            .ok()
-            .map(|root| DeValue::Table(root.into_inner()));
-        let found = root.as_ref().and_then(|root| {
-            keys.iter().try_fold((root, 0..0), |(table, _), key| {
-                table.get(*key).map(|value| (value.get_ref(), value.span()))
-            })
-        });
-        line_of(&self.text, found.map(|(_, span)| span))
+        line_of(&self.text, find_span(&self.text, keys))
     }
 }
 
-fn is_crate_name(name: &str) -> bool {
-    name.len() <= MAX_NAME
-        && name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
-        && name
-            .chars()
-            .all(|c| c.is_ascii_alphanumeric() || "_-".contains(c))
+/// Fills in the values that `manifest` inherits, and takes the profiles of the `workspace`.
+fn apply_workspace(manifest: &mut cargo_toml::Manifest, workspace: Option<&str>) {
+    let root = workspace.and_then(|text| cargo_toml::Manifest::from_str(text).ok());
+
+    // An exercise may be uploaded without its workspace. Inherited values then get defaults.
+    let root_and_path = root.as_ref().map(|root| (root, Path::new("..")));
+    let _ = manifest.complete_from_abstract_filesystem(NoFiles, root_and_path);
+
+    if let Some(root) = root {
+        manifest.profile = root.profile;
+    }
 }
 
+/// Returns the finding for a manifest that cannot be parsed.
+fn report_invalid(text: &str, error: &toml::de::Error) -> Finding {
+    let reason = plain(error.message(), MAX_REASON);
+    let message = msg!("files-invalid-manifest", reason = reason);
+    Finding {
+        line: line_of(text, error.span()),
+        ..note("manifest-invalid", FILE, message)
+    }
+}
+
+/// Returns the bytes of the value that `keys` lead to in a TOML document.
+fn find_span(text: &str, keys: &[&str]) -> Option<Range<usize>> {
+    let root = DeValue::Table(DeTable::parse(text).ok()?.into_inner());
+
+    let mut value = &root;
+    let mut span = 0..0;
+    for key in keys {
+        let child = value.get(*key)?;
+        value = child.get_ref();
+        span = child.span();
+    }
+    Some(span)
+}
+
+/// Returns the 1-based line on which `span` starts, or 0 without a span.
 fn line_of(text: &str, span: Option<Range<usize>>) -> u32 {
-    span.map_or(0, |span| {
-        let newlines = text
-            .bytes()
-            .take(span.start)
-            .filter(|byte| *byte == b'\n')
-            .count();
-        u32::try_from(newlines + 1).unwrap_or(u32::MAX)
-    })
+    let Some(span) = span else {
+        return 0;
+    };
+
+    let before = text.bytes().take(span.start);
+    let newlines = before.filter(|byte| *byte == b'\n').count();
+    u32::try_from(newlines + 1).unwrap_or(u32::MAX)
 }
 
 #[cfg(test)]

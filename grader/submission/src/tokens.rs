@@ -1,19 +1,23 @@
 //! The tokens of a file as a flat list, so that untrusted code is processed without recursion.
 
+use std::ops::Range;
 use std::thread;
 
-use proc_macro2::{Delimiter, Spacing, Span, TokenStream, TokenTree};
+use proc_macro2::{Delimiter, Ident, Spacing, Span, TokenStream, TokenTree, token_stream};
 
 /// Runs `work` on a short-lived thread: proc-macro2 keeps every lexed text until its thread ends.
 pub fn with_lexer<T: Send>(work: impl Fn() -> T + Sync) -> T {
-    thread::scope(
-        |scope| match thread::Builder::new().spawn_scoped(scope, &work) {
-            Ok(lexer) => lexer
-                .join()
-                .unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
-            Err(_) => work(),
-        },
-    )
+    thread::scope(|scope| {
+        let Ok(lexer) = thread::Builder::new().spawn_scoped(scope, &work) else {
+            // Without a thread, the result is the same. Only the memory is freed later.
+            return work();
+        };
+
+        match lexer.join() {
+            Ok(result) => result,
+            Err(panic) => std::panic::resume_unwind(panic),
+        }
+    })
 }
 
 /// One token.
@@ -55,12 +59,48 @@ pub struct Tokens {
     list: Vec<Token>,
 }
 
+/// The place of an attribute.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum AttributeStyle {
+    /// `#[..]`, before an item.
+    Outer,
+    /// `#![..]`, at the start of a file or block.
+    Inner,
+}
+
+/// One attribute.
+pub(crate) struct Attribute {
+    /// The index of its name.
+    pub name: usize,
+    /// The indices of its tokens, from `#` to `]`.
+    pub tokens: Range<usize>,
+}
+
+/// Consecutive attributes.
+pub(crate) struct Attributes {
+    pub list: Vec<Attribute>,
+    /// The index after the last one.
+    pub end: usize,
+}
+
+/// A group whose closing token is not in the list yet.
+struct OpenGroup {
+    /// The index of its opening token.
+    open: usize,
+    delimiter: Delimiter,
+    close_span: Span,
+    /// The tokens that follow the group.
+    rest: token_stream::IntoIter,
+}
+
 impl Tokens {
     /// Splits a text into tokens. Invalid text yields none, and is left to the compiler to report.
     pub fn read(text: &str) -> Self {
         let has_shebang = text
             .strip_prefix("#!")
             .is_some_and(|rest| !rest.trim_start().starts_with('['));
+
+        // A comment of the same length keeps all positions.
         let stream = if has_shebang {
             text.replacen("#!", "//", 1).parse()
         } else {
@@ -69,68 +109,75 @@ impl Tokens {
         Self::flatten(stream.unwrap_or_default())
     }
 
+    /// Lists the tokens of a tree in source order, with a token for each end of a group.
     fn flatten(stream: TokenStream) -> Self {
-        let mut list: Vec<Token> = Vec::new();
-        let mut outer = Vec::new();
-        let mut inner = stream.into_iter();
+        let mut tokens = Self::default();
+        let mut enclosing: Vec<OpenGroup> = Vec::new();
+        let mut current = stream.into_iter();
         loop {
-            match inner.next() {
+            match current.next() {
                 Some(TokenTree::Group(group)) => {
-                    let delimiter = group.delimiter();
-                    outer.push((inner, list.len(), delimiter, group.span_close()));
-                    list.push(Token {
-                        kind: Kind::Open(delimiter, 0),
-                        span: group.span_open(),
+                    enclosing.push(OpenGroup {
+                        open: tokens.len(),
+                        delimiter: group.delimiter(),
+                        close_span: group.span_close(),
+                        rest: current,
                     });
-                    let stream = group.stream();
+                    // `close_group` fills in the closing index.
+                    tokens.push(Kind::Open(group.delimiter(), 0), group.span_open());
+
+                    let contents = group.stream();
                     // A stream with a single owner is consumed without a copy.
                     drop(group);
-                    inner = stream.into_iter();
+                    current = contents.into_iter();
                 }
-                Some(TokenTree::Ident(word)) => {
-                    let text = word.to_string();
-                    let (name, raw) = text
-                        .strip_prefix("r#")
-                        .map_or((text.as_str(), false), |name| (name, true));
-                    let before = list.last().map(|token| &token.kind);
-                    let kind = match before {
-                        Some(Kind::Punct('\'', _)) => Kind::Lifetime,
-                        Some(Kind::Punct('$', _)) if name != "crate" => Kind::Var,
-                        _ => Kind::Word {
-                            name: name.into(),
-                            raw,
-                        },
-                    };
-                    if matches!(before, Some(Kind::Punct('\'' | '$', _))) {
-                        list.pop();
-                    }
-                    list.push(Token {
-                        kind,
-                        span: word.span(),
-                    });
+                Some(TokenTree::Ident(word)) => tokens.push_word(&word),
+                Some(TokenTree::Punct(punct)) => {
+                    let is_joint = punct.spacing() == Spacing::Joint;
+                    tokens.push(Kind::Punct(punct.as_char(), is_joint), punct.span());
                 }
-                Some(TokenTree::Punct(punct)) => list.push(Token {
-                    kind: Kind::Punct(punct.as_char(), punct.spacing() == Spacing::Joint),
-                    span: punct.span(),
-                }),
-                Some(TokenTree::Literal(literal)) => list.push(Token {
-                    kind: Kind::Literal(literal.to_string().into()),
-                    span: literal.span(),
-                }),
+                Some(TokenTree::Literal(literal)) => {
+                    tokens.push(Kind::Literal(literal.to_string().into()), literal.span());
+                }
                 None => {
-                    let Some((rest, open, delimiter, span)) = outer.pop() else {
-                        return Self { list };
+                    let Some(group) = enclosing.pop() else {
+                        return tokens;
                     };
-                    let close = list.len();
-                    list[open].kind = Kind::Open(delimiter, close);
-                    list.push(Token {
-                        kind: Kind::Close(delimiter),
-                        span,
-                    });
-                    inner = rest;
+                    tokens.close_group(group.open, group.delimiter, group.close_span);
+                    current = group.rest;
                 }
             }
         }
+    }
+
+    fn push(&mut self, kind: Kind, span: Span) {
+        self.list.push(Token { kind, span });
+    }
+
+    /// Adds an identifier. It absorbs a `'` or `$` before it, and `$crate` becomes the word `crate`.
+    fn push_word(&mut self, word: &Ident) {
+        let text = word.to_string();
+        let raw = text.starts_with("r#");
+        let name = text.strip_prefix("r#").unwrap_or(&text);
+
+        let sigil = self
+            .list
+            .pop_if(|last| matches!(last.kind, Kind::Punct('\'' | '$', _)));
+        let kind = match sigil.map(|token| token.kind) {
+            Some(Kind::Punct('\'', _)) => Kind::Lifetime,
+            Some(Kind::Punct('$', _)) if name != "crate" => Kind::Var,
+            _ => Kind::Word {
+                name: name.into(),
+                raw,
+            },
+        };
+        self.push(kind, word.span());
+    }
+
+    /// Adds the closing token of the group that starts at `open`, and links the opening one to it.
+    fn close_group(&mut self, open: usize, delimiter: Delimiter, span: Span) {
+        self.list[open].kind = Kind::Open(delimiter, self.len());
+        self.push(Kind::Close(delimiter), span);
     }
 
     /// Returns the number of tokens.
@@ -138,11 +185,21 @@ impl Tokens {
         self.list.len()
     }
 
+    /// Returns whether there is no token.
+    pub fn is_empty(&self) -> bool {
+        self.list.is_empty()
+    }
+
     /// Returns the span of a token.
     pub fn span(&self, at: usize) -> Span {
         self.list
             .get(at)
             .map_or_else(Span::call_site, |token| token.span)
+    }
+
+    /// Returns the bytes of the text that a token covers.
+    pub(crate) fn bytes(&self, at: usize) -> Range<usize> {
+        self.span(at).byte_range()
     }
 
     /// Returns the kind of a token.
@@ -187,64 +244,113 @@ impl Tokens {
     /// Returns the 1-based line and column of a token.
     pub fn position(&self, at: usize) -> (u32, u32) {
         let start = self.span(at).start();
-        let number = |number| u32::try_from(number).unwrap_or(u32::MAX);
-        (number(start.line), number(start.column + 1))
+        let line = u32::try_from(start.line).unwrap_or(u32::MAX);
+        let column = u32::try_from(start.column + 1).unwrap_or(u32::MAX);
+        (line, column)
     }
 
     /// Returns the index after the token or whole group at `at`.
     pub fn after(&self, at: usize) -> usize {
-        self.group(at).map_or(at, |(_, close)| close) + 1
+        match self.group(at) {
+            Some((_, close)) => close + 1,
+            None => at + 1,
+        }
+    }
+
+    /// Returns whether `at` is the end of a group or of the text.
+    pub(crate) fn is_end(&self, at: usize) -> bool {
+        matches!(self.kind(at), None | Some(Kind::Close(_)))
     }
 
     /// Iterates from `start` to the end of the enclosing group, without entering nested groups.
     pub fn siblings(&self, start: usize) -> impl Iterator<Item = usize> {
         std::iter::successors(Some(start), |at| Some(self.after(*at)))
-            .take_while(|at| !matches!(self.kind(*at), None | Some(Kind::Close(_))))
+            .take_while(|at| !self.is_end(*at))
     }
 
     /// Returns the start of each comma-separated item, if a group opens at `open`.
     pub fn list_items(&self, open: usize) -> impl Iterator<Item = usize> {
-        let start = self.group(open).map_or(self.len(), |_| open + 1);
+        let start = match self.group(open) {
+            Some(_) => open + 1,
+            None => self.len(),
+        };
         self.siblings(start)
             .filter(move |at| *at == start || self.punct(at - 1, ','))
     }
 
     /// If an attribute starts at `at`, returns the index of its name and the index after it.
     pub fn attribute(&self, at: usize) -> Option<(usize, usize)> {
-        let open = at + 1 + usize::from(self.punct(at + 1, '!'));
-        let (delimiter, close) = self.group(open)?;
-        (self.punct(at, '#') && delimiter == Delimiter::Bracket).then_some((open + 1, close + 1))
+        if !self.punct(at, '#') {
+            return None;
+        }
+
+        let open = match self.attribute_style(at) {
+            AttributeStyle::Outer => at + 1,
+            AttributeStyle::Inner => at + 2,
+        };
+        match self.group(open)? {
+            (Delimiter::Bracket, close) => Some((open + 1, close + 1)),
+            _ => None,
+        }
+    }
+
+    /// Returns the style of the attribute that starts at `at`, if one does.
+    pub(crate) fn attribute_style(&self, at: usize) -> AttributeStyle {
+        if self.punct(at + 1, '!') {
+            AttributeStyle::Inner
+        } else {
+            AttributeStyle::Outer
+        }
+    }
+
+    /// Reads the consecutive attributes of one `style` that begin at `start`. There may be none.
+    pub(crate) fn attributes(&self, start: usize, style: AttributeStyle) -> Attributes {
+        let mut list = Vec::new();
+        let mut at = start;
+        while let Some((name, end)) = self.attribute(at)
+            && self.attribute_style(at) == style
+        {
+            list.push(Attribute {
+                name,
+                tokens: at..end,
+            });
+            at = end;
+        }
+        Attributes { list, end: at }
     }
 
     /// Removes `ranges`, which must be sorted by start and contain only whole groups.
-    pub fn without(self, ranges: &[std::ops::Range<usize>]) -> Self {
+    pub fn without(self, ranges: &[Range<usize>]) -> Self {
         if ranges.is_empty() {
             return self;
         }
-        let mut list = Vec::with_capacity(self.list.len());
-        let mut open = Vec::new();
+
+        let mut kept = Self {
+            list: Vec::with_capacity(self.len()),
+        };
+        // Tokens move, so the two ends of each group are linked again.
+        let mut open_groups = Vec::new();
         let mut ranges = ranges.iter().peekable();
         for (at, token) in self.list.into_iter().enumerate() {
             while ranges.peek().is_some_and(|range| range.end <= at) {
                 ranges.next();
             }
-            if ranges.peek().is_some_and(|range| range.contains(&at)) {
+            let is_removed = ranges.peek().is_some_and(|range| range.contains(&at));
+            if is_removed {
                 continue;
             }
-            match token.kind {
-                Kind::Open(..) => open.push(list.len()),
-                Kind::Close(delimiter) => {
-                    if let Some(open) = open.pop() {
-                        list[open] = Token {
-                            kind: Kind::Open(delimiter, list.len()),
-                            ..list[open]
-                        };
-                    }
-                }
-                _ => {}
+
+            if let Kind::Open(..) = token.kind {
+                open_groups.push(kept.len());
             }
-            list.push(token);
+            if let Kind::Close(delimiter) = token.kind
+                && let Some(open) = open_groups.pop()
+            {
+                kept.close_group(open, delimiter, token.span);
+            } else {
+                kept.list.push(token);
+            }
         }
-        Self { list }
+        kept
     }
 }

@@ -8,10 +8,11 @@ use std::path::Path;
 
 use walkdir::{DirEntry, WalkDir};
 
-use super::read::{LoadLimits, LoadOutcome, read_inside};
+use super::file::{normalize_text, read_inside};
+use super::read::{LoadLimits, LoadOutcome};
 use crate::archive;
 use crate::locate::{Folder, Layout};
-use crate::sources::{Sources, note, words};
+use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::Manifest;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
@@ -37,17 +38,12 @@ pub(super) struct Search<'a> {
 impl<'a> Search<'a> {
     /// Reads the Rust files that belong to no exercise.
     pub(super) fn new(layout: &Layout, limits: &'a LoadLimits) -> Self {
-        let files = layout.unassigned.iter().flat_map(|folder| {
-            let files = read_files(&folder.path, 1, limits)
-                .filter(|(path, _)| archive::stem(path).is_none());
-            files.map(|(path, text)| {
-                (
-                    Path::new(&folder.name).join(path).display().to_string(),
-                    text,
-                )
-            })
-        });
-        let outside = files.take(limits.files).collect();
+        let outside = layout
+            .unassigned
+            .iter()
+            .flat_map(|folder| read_loose_files(folder, limits))
+            .take(limits.files)
+            .collect();
         Self { outside, limits }
     }
 
@@ -64,90 +60,168 @@ impl<'a> Search<'a> {
         let Some(entry) = Manifest::read(sources).entry(sources, &exercise.entry) else {
             return outcome;
         };
+
         let graded = find_modules(sources, &entry, exercise);
-        let inside =
-            read_files(&folder.path, self.limits.depth, self.limits).take(self.limits.files);
-        let outside = self.outside.iter().filter(|_| folder.depth > 0);
-        let outside = outside.map(|(path, text)| ("../".repeat(folder.depth) + path, text.clone()));
-        let unused = inside.chain(outside).filter(|(path, text)| {
-            let is_copy =
-                archive::stem(path).is_none() && graded.values().any(|other| other == text);
-            !is_copy && !graded.contains_key(path) && !sources.assets.contains_key(path)
-        });
-        let notes = unused.filter_map(|(path, text)| {
-            let original = find_original(&path, &text, &graded, &entry)?;
+        let mut reported = 0;
+        for (path, text) in self.read_candidates(folder) {
+            let is_used = graded.contains_key(&path) || sources.assets.contains_key(&path);
+            let is_archive = archive::stem(&path).is_some();
+            let is_exact_copy = !is_archive && graded.values().any(|other| *other == text);
+            if is_used || is_exact_copy {
+                continue;
+            }
+            let Some(original) = find_original(&path, &text, &graded, &entry) else {
+                continue;
+            };
+
             let message = msg!(
                 "files-misplaced-entry",
                 path = path.as_str(),
                 entry = original
             );
-            Some(note(MISPLACED_ENTRY, &path, message))
-        });
-        let notes: Vec<_> = notes.take(MAX_REPORTED).collect();
-        sources.findings.extend(notes);
+            sources.findings.push(note(MISPLACED_ENTRY, &path, message));
+            reported += 1;
+            if reported == MAX_REPORTED {
+                break;
+            }
+        }
         outcome
+    }
+
+    /// Returns the path and text of the files in `folder`, then of those outside all exercises. Paths
+    /// are relative to `folder`, so the latter start with `../`.
+    fn read_candidates(&self, folder: &Folder) -> impl Iterator<Item = (String, String)> {
+        let inside =
+            read_files(&folder.path, self.limits.depth, self.limits).take(self.limits.files);
+
+        // If the upload itself is the exercise, nothing is outside it.
+        let outside_count = if folder.depth == 0 {
+            0
+        } else {
+            self.outside.len()
+        };
+        let to_upload = "../".repeat(folder.depth);
+        let outside = self
+            .outside
+            .iter()
+            .take(outside_count)
+            .map(move |(path, text)| (format!("{to_upload}{path}"), text.clone()));
+
+        inside.chain(outside)
     }
 }
 
 /// Returns the graded file of which the file at `path` may be another version.
+///
+/// At the top of the exercise, an archive or a file with the name of the `entry` file stands for that
+/// file. Any other file must define at least half of the public items of a graded one.
 fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) -> Option<&'a str> {
+    let is_at_top = !path.contains('/');
     let is_named_like_entry = entry
         .to_lowercase()
         .ends_with(&format!("/{}", path.to_lowercase()));
-    if !path.contains('/') && (is_named_like_entry || archive::stem(path).is_some()) {
+    if is_at_top && (is_named_like_entry || archive::stem(path).is_some()) {
         return Some(entry);
     }
-    let defined = list_items(text.lines());
-    let (original, _) = graded.iter().find(|(_, text)| {
-        let public = list_items(text.lines().filter(|line| line.starts_with("pub ")));
-        !public.is_empty() && 2 * public.intersection(&defined).count() >= public.len()
-    })?;
-    Some(original)
+
+    let defined: BTreeSet<&str> = text.lines().filter_map(item_name).collect();
+    for (graded_path, graded_text) in graded {
+        let public_lines = graded_text.lines().filter(|line| line.starts_with("pub "));
+        let public: BTreeSet<&str> = public_lines.filter_map(item_name).collect();
+
+        let shared = public.intersection(&defined).count();
+        if !public.is_empty() && 2 * shared >= public.len() {
+            return Some(graded_path);
+        }
+    }
+    None
 }
 
-/// Returns the names of the functions, types and traits that unindented `lines` define.
-fn list_items<'a>(lines: impl Iterator<Item = &'a str>) -> BTreeSet<&'a str> {
-    let name = |line: &'a str| {
-        let is_qualifier =
-            |word: &&str| ["pub", "crate", "const", "async", "unsafe"].contains(word);
-        let mut words = words(line).skip_while(is_qualifier);
-        let is_item = ["fn", "struct", "enum", "trait"].contains(&words.next()?);
-        words
-            .next()
-            .filter(|_| is_item && line.starts_with(char::is_alphabetic))
-    };
-    lines.filter_map(name).collect()
+/// Returns the name of the function, type or trait that an unindented line defines.
+fn item_name(line: &str) -> Option<&str> {
+    if !line.starts_with(char::is_alphabetic) {
+        return None;
+    }
+
+    let mut words = words(line)
+        .skip_while(|word| matches!(*word, "pub" | "crate" | "const" | "async" | "unsafe"));
+    match words.next()? {
+        "fn" | "struct" | "enum" | "trait" => words.next(),
+        _ => None,
+    }
 }
 
 /// Returns the loaded files that the `entry` file and the programs declare as modules or include.
 fn find_modules(sources: &Sources, entry: &str, exercise: &Exercise) -> Files {
     let root = Path::new(entry).parent().unwrap_or(Path::new(""));
     let mut unused = sources.files.clone();
-    let is_root = |path: &String| path == entry || exercise.programs.contains(path);
-    let mut modules: Files = unused.extract_if(.., |path, _| is_root(path)).collect();
+    let mut used: Files = unused
+        .extract_if(.., |path, _| {
+            path == entry || exercise.programs.contains(path)
+        })
+        .collect();
+
+    // Each round adds the files that those of the earlier rounds refer to.
     loop {
-        let code = Vec::from_iter(modules.values().map(String::as_str)).join("\n");
-        let code = code.replace("r#", "");
-        let declarations = words(&code).zip(words(&code).skip(1));
-        let declared: BTreeSet<_> = declarations
-            .filter(|(word, _)| *word == "mod")
-            .map(|(_, name)| name)
+        let texts: Vec<&str> = used.values().map(String::as_str).collect();
+        let code = texts.join("\n").replace("r#", "");
+        let declared = declared_modules(&code);
+        // A macro can declare any module.
+        let may_declare_any = code.contains("mod $");
+
+        let newly_used: Files = unused
+            .extract_if(.., |path, _| {
+                may_declare_any || is_declared(path, root, &declared) || is_quoted(path, &code)
+            })
             .collect();
-        let is_used = |path: &str| {
-            let module = Path::new(path.trim_end_matches(".rs").trim_end_matches("/mod"));
-            let is_declared = |part| declared.iter().any(|name| part == *name);
-            let name = path.rsplit('/').next().unwrap_or(path);
-            module.strip_prefix(root).is_ok_and(|module| module.iter().all(is_declared))
-                || code.contains(&format!("{name}\""))
-                // A macro can declare any module.
-                || code.contains("mod $")
-        };
-        let found: Files = unused.extract_if(.., |path, _| is_used(path)).collect();
-        if found.is_empty() {
-            return modules;
+        if newly_used.is_empty() {
+            return used;
         }
-        modules.extend(found);
+        used.extend(newly_used);
     }
+}
+
+/// Returns the words that follow `mod` in `code`.
+fn declared_modules(code: &str) -> BTreeSet<&str> {
+    let mut names = BTreeSet::new();
+    let mut previous = "";
+    for word in words(code) {
+        if previous == "mod" {
+            names.insert(word);
+        }
+        previous = word;
+    }
+    names
+}
+
+/// Returns whether all modules on the way from the folder `root` to the file `path` are `declared`.
+/// For `src/a/b.rs` and `src/a/b/mod.rs`, those are `a` and `b`.
+fn is_declared(path: &str, root: &Path, declared: &BTreeSet<&str>) -> bool {
+    let module = Path::new(path.trim_end_matches(".rs").trim_end_matches("/mod"));
+    let Ok(below_root) = module.strip_prefix(root) else {
+        return false;
+    };
+    below_root
+        .iter()
+        .all(|part| declared.iter().any(|name| part == *name))
+}
+
+/// Returns whether a string in `code` ends with the file's name, as in `include!` and `#[path]`.
+fn is_quoted(path: &str, code: &str) -> bool {
+    code.contains(&format!("{}\"", file_name(path)))
+}
+
+/// Returns the Rust files directly in `folder`, by their path in the upload.
+fn read_loose_files(
+    folder: &Folder,
+    limits: &LoadLimits,
+) -> impl Iterator<Item = (String, String)> {
+    read_files(&folder.path, 1, limits)
+        .filter(|(name, _)| archive::stem(name).is_none())
+        .map(|(name, text)| {
+            let path = Path::new(&folder.name).join(name);
+            (path.display().to_string(), text)
+        })
 }
 
 /// Returns the archives and readable Rust files at most `depth` levels below `folder`, in order.
@@ -156,36 +230,41 @@ fn read_files(
     depth: usize,
     limits: &LoadLimits,
 ) -> impl Iterator<Item = (String, String)> {
-    let is_searched = |entry: &DirEntry| {
-        let name = entry.file_name().to_string_lossy();
-        entry.depth() == 0 || !(name.starts_with('.') || OTHER_TARGETS.contains(&&*name))
-    };
-    let walk = WalkDir::new(folder)
+    WalkDir::new(folder)
         .follow_root_links(false)
-        .max_depth(depth);
-    let entries = walk
+        .max_depth(depth)
         .sort_by_file_name()
         .into_iter()
-        .filter_entry(is_searched);
-    let files = entries
+        .filter_entry(is_searched)
         .take(MAX_ENTRIES)
         .flatten()
-        .filter(|entry| entry.file_type().is_file());
-    files.filter_map(move |entry| {
-        let path = entry.path().strip_prefix(folder).ok()?.to_str();
-        let path = path.filter(|path| !path.contains(char::is_control))?;
-        if archive::stem(path).is_some() {
-            return Some((path.to_owned(), String::new()));
-        }
-        let name = entry.file_name().to_str()?.to_lowercase();
-        name.split('.')
-            .skip(1)
-            .find(|extension| *extension == "rs")?;
-        let bytes = read_inside(&folder.canonicalize().ok()?, path, limits.file_bytes).ok()?;
-        let text = String::from_utf8_lossy(&bytes);
-        Some((
-            path.to_owned(),
-            text.trim_start_matches('\u{feff}').replace("\r\n", "\n"),
-        ))
-    })
+        .filter_map(move |entry| read_entry(folder, &entry, limits))
+}
+
+fn is_searched(entry: &DirEntry) -> bool {
+    let name = entry.file_name().to_string_lossy();
+    let is_skipped = name.starts_with('.') || OTHER_TARGETS.contains(&&*name);
+    entry.depth() == 0 || !is_skipped
+}
+
+/// Returns the path in `folder` and the text of a readable Rust file. An archive has an empty text.
+fn read_entry(folder: &Path, entry: &DirEntry, limits: &LoadLimits) -> Option<(String, String)> {
+    let path = entry.path().strip_prefix(folder).ok()?.to_str()?;
+    if !entry.file_type().is_file() || path.contains(char::is_control) {
+        return None;
+    }
+    if archive::stem(path).is_some() {
+        return Some((path.to_owned(), String::new()));
+    }
+
+    // `lib.rs.txt` counts too.
+    let name = entry.file_name().to_str()?.to_lowercase();
+    let is_rust = name.split('.').skip(1).any(|extension| extension == "rs");
+    if !is_rust {
+        return None;
+    }
+
+    let bytes = read_inside(&folder.canonicalize().ok()?, path, limits.file_bytes).ok()?;
+    let text = normalize_text(&String::from_utf8_lossy(&bytes));
+    Some((path.to_owned(), text))
 }

@@ -6,16 +6,13 @@
 
 use std::cell::OnceCell;
 use std::collections::HashSet;
-use std::fs::{self, OpenOptions};
-use std::io::{self, Read};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
-use nix::fcntl::OFlag;
-
+use super::file::{FileError, decode, normalize_text, read_inside};
 use crate::is_host_fault;
 use crate::locate::LoadError;
-use crate::sources::{Sources, note, words};
+use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::{self, Manifest};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
@@ -61,6 +58,9 @@ const MAX_ENTRIES: usize = 50_000;
 /// Number of parent folders searched for a workspace manifest.
 const WORKSPACE_LEVELS: usize = 3;
 
+/// Maximum number of Rust files that are named when the entry file is missing.
+const MAX_SUGGESTED: usize = 10;
+
 /// Reads the manifest of one exercise and the files that its library may need.
 ///
 /// # Errors
@@ -75,49 +75,50 @@ pub(super) fn exercise(
         let message = msg!("files-linked-folder");
         return Ok(LoadOutcome::Malformed(vec![note("symlink", "", message)]));
     }
-    let mut reader = Reader {
-        folder: folder.canonicalize().unwrap_or_else(|_| folder.to_owned()),
-        limits,
-        sources: Sources::default(),
-        words: HashSet::from(["src".to_owned(), "mod".to_owned()]),
-        quoted_words: HashSet::new(),
-        bytes: 0,
-        entries: 0,
-        fault: OnceCell::new(),
-    };
+
+    let mut reader = Reader::new(folder, limits);
     reader.load_manifests();
     if !exercise.generated && folder.join("build.rs").exists() {
-        let message = msg!("files-build-script");
-        reader
-            .sources
-            .findings
-            .push(note("build-script", "build.rs", message));
+        let finding = note("build-script", "build.rs", msg!("files-build-script"));
+        reader.sources.findings.push(finding);
     }
+
+    // Every possible crate root is loaded, because the choice depends on their contents.
     let manifest = Manifest::read(&reader.sources);
     let candidates = manifest.entry_candidates(&exercise.entry);
     for path in &candidates {
-        if reader
-            .observe(path, folder.join(path).symlink_metadata())
-            .is_ok()
-        {
-            reader.load(path);
+        match folder.join(path).symlink_metadata() {
+            Ok(_) => reader.load(path),
+            Err(error) => reader.record_host_fault(path, &error),
         }
     }
+
     let outcome = match manifest.entry(&reader.sources, &exercise.entry) {
         Some(entry) => {
-            for path in &exercise.programs {
-                reader.words.extend(words(path).map(str::to_owned));
-            }
-            reader.load_named_files(&entry);
+            reader.load_named_files(&entry, &exercise.programs);
             LoadOutcome::Received(reader.sources)
         }
-        None => LoadOutcome::Malformed(vec![
-            reader.explain_missing_entry(&candidates, &exercise.entry),
-        ]),
+        None => {
+            let finding = reader.explain_missing_entry(&candidates, &exercise.entry);
+            LoadOutcome::Malformed(vec![finding])
+        }
     };
-    reader.fault.into_inner().map_or(Ok(outcome), Err)
+
+    match reader.fault.into_inner() {
+        Some(fault) => Err(fault),
+        None => Ok(outcome),
+    }
 }
 
+/// A file or folder that was listed.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Listed {
+    /// Relative to the exercise folder.
+    path: String,
+    is_dir: bool,
+}
+
+/// The state of reading one exercise.
 struct Reader<'a> {
     /// Canonical path of the exercise folder.
     folder: PathBuf,
@@ -127,247 +128,279 @@ struct Reader<'a> {
     words: HashSet<String>,
     /// Words of lines with a string literal. Any of them may be part of an included path.
     quoted_words: HashSet<String>,
-    bytes: u64,
-    entries: usize,
+    loaded_bytes: u64,
+    listed_entries: usize,
     /// The first read that failed because of the host.
     fault: OnceCell<LoadError>,
 }
 
-impl Reader<'_> {
-    /// Passes on the result of reading `path`, and records a fault of the host.
-    fn observe<T>(&self, path: &str, result: io::Result<T>) -> io::Result<T> {
-        if let Err(error) = &result
-            && is_host_fault(error)
-        {
+impl<'a> Reader<'a> {
+    fn new(folder: &Path, limits: &'a LoadLimits) -> Self {
+        Self {
+            folder: folder.canonicalize().unwrap_or_else(|_| folder.to_owned()),
+            limits,
+            sources: Sources::default(),
+            // No code needs to mention `src/` or `mod.rs`.
+            words: HashSet::from(["src".to_owned(), "mod".to_owned()]),
+            quoted_words: HashSet::new(),
+            loaded_bytes: 0,
+            listed_entries: 0,
+            fault: OnceCell::new(),
+        }
+    }
+
+    /// Remembers a failure to read `path`, if it is the first that the host is to blame for.
+    fn record_host_fault(&self, path: &str, error: &io::Error) {
+        if is_host_fault(error) {
             self.fault.get_or_init(|| LoadError::Read {
                 path: self.folder.join(path),
                 source: io::Error::new(error.kind(), error.to_string()),
             });
         }
+    }
+
+    /// Reads a file of the exercise, and records a fault of the host.
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
+        let result = read_inside(&self.folder, path, self.limits.file_bytes);
+        if let Err(FileError::Io(error)) = &result {
+            self.record_host_fault(path, error);
+        }
         result
     }
 
+    /// Loads Cargo.toml and that of its workspace. An unreadable manifest becomes a note.
     fn load_manifests(&mut self) {
-        let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
-        let read = |folder: &Path| {
-            read_inside(folder, student_manifest::FILE, self.limits.file_bytes).map(text)
-        };
-        match self.observe(student_manifest::FILE, read(&self.folder)) {
-            Ok(own) => {
-                let parents = self.folder.ancestors().skip(1).take(WORKSPACE_LEVELS);
-                let mut manifests = parents.filter_map(|parent| {
-                    Some((self.folder.strip_prefix(parent).ok()?, read(parent).ok()?))
-                });
-                self.sources.workspace = manifests
-                    .find(|(_, text)| student_manifest::is_workspace(text))
-                    .filter(|(member, text)| {
-                        student_manifest::inherits(&own)
-                            || student_manifest::sets_profile_of(text, member)
-                    })
-                    .map(|(_, text)| text);
-                self.sources.manifest = Some(own);
+        match self.read_file(student_manifest::FILE) {
+            Ok(bytes) => {
+                let manifest = String::from_utf8_lossy(&bytes).into_owned();
+                self.sources.workspace = self.find_workspace(&manifest);
+                self.sources.manifest = Some(manifest);
             }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            Err(FileError::Io(error)) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => {
-                let message = msg!("files-ignored-manifest", reason = describe(error));
-                self.sources
-                    .findings
-                    .push(note("unreadable", student_manifest::FILE, message));
+                let message = msg!("files-ignored-manifest", reason = error.into_message());
+                let finding = note("unreadable", student_manifest::FILE, message);
+                self.sources.findings.push(finding);
             }
         }
     }
 
-    /// Loads files and lists folders until no loaded file names another one.
-    fn load_named_files(&mut self, entry: &str) {
-        self.words.extend(words(entry).map(str::to_owned));
-        let mut pending = self.list("");
+    /// Returns the manifest of the closest workspace above the exercise, if it affects the build:
+    /// the exercise's `manifest` inherits from it, or it sets the exercise's profiles.
+    fn find_workspace(&self, manifest: &str) -> Option<String> {
+        for parent in self.folder.ancestors().skip(1).take(WORKSPACE_LEVELS) {
+            let Ok(bytes) = read_inside(parent, student_manifest::FILE, self.limits.file_bytes)
+            else {
+                continue;
+            };
+            let workspace = String::from_utf8_lossy(&bytes).into_owned();
+            if !student_manifest::is_workspace(&workspace) {
+                continue;
+            }
+
+            let member = self.folder.strip_prefix(parent).ok()?;
+            let affects_build = student_manifest::inherits(manifest)
+                || student_manifest::sets_profile_of(&workspace, member);
+            return affects_build.then_some(workspace);
+        }
+        None
+    }
+
+    /// Loads files and lists folders until no loaded file names another one. The paths of the
+    /// `entry` file and of the `programs` count as named from the start.
+    fn load_named_files(&mut self, entry: &str, programs: &[String]) {
+        self.add_words(entry);
+        for path in programs {
+            self.add_words(path);
+        }
+
+        let mut unnamed = self.list("");
         loop {
-            let named: Vec<_> = pending
-                .extract_if(.., |(path, is_dir)| self.is_named(path, *is_dir))
+            let named: Vec<Listed> = unnamed
+                .extract_if(.., |listed| self.is_named(&listed.path, listed.is_dir))
                 .collect();
             if named.is_empty() {
-                self.note_wrong_case(pending);
-                return;
+                break;
             }
-            for (path, is_dir) in named {
+
+            for Listed { path, is_dir } in named {
+                let depth = path.matches('/').count();
                 if !is_dir {
                     self.load(&path);
-                } else if path.matches('/').count() <= self.limits.depth {
-                    pending.extend(self.list(&path));
+                } else if depth <= self.limits.depth {
+                    unnamed.extend(self.list(&path));
                 }
             }
         }
+
+        self.note_wrong_case(unnamed);
     }
 
+    fn add_words(&mut self, text: &str) {
+        self.words.extend(words(text).map(str::to_owned));
+    }
+
+    /// Returns whether the loaded code has every word of the last component of `path`. For anything
+    /// that cannot be a module, only lines with a string literal count.
     fn is_named(&self, path: &str, is_dir: bool) -> bool {
-        let name = path.rsplit('/').next().unwrap_or(path);
+        if path == "target" {
+            return false;
+        }
+
+        let name = file_name(path);
         let may_be_module = (is_dir || name.ends_with(".rs")) && !name.starts_with('.');
         let known = if may_be_module {
             &self.words
         } else {
             &self.quoted_words
         };
-        path != "target" && words(name.trim_end_matches(".rs")).all(|word| known.contains(word))
+        words(name.trim_end_matches(".rs")).all(|word| known.contains(word))
     }
 
-    /// Returns the sorted paths in a folder, and whether each is a folder.
-    fn list(&mut self, folder: &str) -> Vec<(String, bool)> {
-        let entries = self.observe(folder, fs::read_dir(self.folder.join(folder)));
-        let mut paths = Vec::new();
-        for entry in entries
-            .into_iter()
-            .flatten()
-            .take(MAX_ENTRIES - self.entries)
-        {
-            let Ok(entry) = self.observe(folder, entry) else {
-                break;
+    /// Returns the sorted entries of a folder, as far as [`MAX_ENTRIES`] allows. Those whose name is
+    /// not printable text are left out.
+    fn list(&mut self, folder: &str) -> Vec<Listed> {
+        let entries = match fs::read_dir(self.folder.join(folder)) {
+            Ok(entries) => entries,
+            Err(error) => {
+                self.record_host_fault(folder, &error);
+                return Vec::new();
+            }
+        };
+
+        let mut listed = Vec::new();
+        for result in entries.take(MAX_ENTRIES - self.listed_entries) {
+            let entry = match result {
+                Ok(entry) => entry,
+                Err(error) => {
+                    self.record_host_fault(folder, &error);
+                    break;
+                }
             };
-            self.entries += 1;
-            let path = Path::new(folder).join(entry.file_name());
-            if let Some(path) = path
-                .to_str()
-                .filter(|path| !path.contains(char::is_control))
+            self.listed_entries += 1;
+
+            if let Some(path) = Path::new(folder).join(entry.file_name()).to_str()
+                && !path.contains(char::is_control)
             {
-                paths.push((
-                    path.to_owned(),
-                    entry.file_type().is_ok_and(|kind| kind.is_dir()),
-                ));
+                listed.push(Listed {
+                    path: path.to_owned(),
+                    is_dir: entry.file_type().is_ok_and(|kind| kind.is_dir()),
+                });
             }
         }
-        paths.sort();
-        paths
+
+        listed.sort();
+        listed
     }
 
     /// Records the modules that only a case-insensitive file system finds, as on macOS and Windows.
-    fn note_wrong_case(&mut self, unnamed: Vec<(String, bool)>) {
+    ///
+    /// With `mod clock;` and a file `src/Clock.rs`, the path `src/clock.rs` is marked as skipped.
+    fn note_wrong_case(&mut self, unnamed: Vec<Listed>) {
         let mut paths: Vec<String> = self.sources.files.keys().cloned().collect();
-        paths.extend(unnamed.into_iter().map(|(path, _)| path));
+        paths.extend(unnamed.into_iter().map(|listed| listed.path));
+
         for path in paths {
             let lower = path.to_ascii_lowercase();
-            if lower != path
+            let is_missing_module = lower != path
                 && lower.ends_with(".rs")
                 && self.is_named(&lower, false)
-                && !self.sources.files.contains_key(&lower)
-                && self.sources.skipped.len() < self.limits.files
-            {
+                && !self.sources.files.contains_key(&lower);
+            if is_missing_module && self.can_record_skipped() {
                 let reason = msg!("files-case", path = path, lower = lower.as_str());
                 self.sources.skipped.entry(lower).or_insert(reason);
             }
         }
     }
 
+    fn can_record_skipped(&self) -> bool {
+        self.sources.skipped.len() < self.limits.files
+    }
+
+    /// Loads a file unless it is loaded already. If that fails, records the reason.
     fn load(&mut self, path: &str) {
         if self.sources.files.contains_key(path) || self.sources.assets.contains_key(path) {
             return;
         }
+
         if let Err(error) = self.try_load(path)
-            && self.sources.skipped.len() < self.limits.files
+            && self.can_record_skipped()
         {
-            self.sources
-                .skipped
-                .insert(path.to_owned(), describe(error));
+            let reason = error.into_message();
+            self.sources.skipped.insert(path.to_owned(), reason);
         }
     }
 
-    fn try_load(&mut self, path: &str) -> io::Result<()> {
-        let LoadLimits {
-            files,
-            file_bytes,
-            total_bytes,
-            ..
-        } = *self.limits;
-        let bytes = self.observe(path, read_inside(&self.folder, path, file_bytes))?;
-        let count = self.sources.files.len() + self.sources.assets.len();
-        if count >= files || self.bytes + bytes.len() as u64 > total_bytes {
-            return Err(io::Error::other(msg!(
-                "files-large-exercise",
-                files = files.to_string(),
-                kib = (total_bytes >> 10).to_string()
-            )));
-        }
-        self.bytes += bytes.len() as u64;
+    /// Adds a file to the sources, as code or as an asset. The words of code may name further files.
+    fn try_load(&mut self, path: &str) -> Result<(), FileError> {
+        let bytes = self.read_file(path)?;
+        self.reserve(bytes.len() as u64)?;
+
         if !path.ends_with(".rs") {
             self.sources.assets.insert(path.to_owned(), bytes);
             return Ok(());
         }
-        let text = str::from_utf8(&bytes).map_err(|error| {
-            let line = bytes[..error.valid_up_to()]
-                .split(|byte| *byte == b'\n')
-                .count();
-            io::Error::other(msg!("files-encoding", line = line.to_string()))
-        })?;
-        let quoted = text.lines().filter(|line| line.contains('"'));
-        self.quoted_words
-            .extend(quoted.flat_map(words).map(str::to_owned));
-        self.words.extend(words(text).map(str::to_owned));
-        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
-        self.sources.files.insert(path.to_owned(), text);
+
+        let text = decode(&bytes)?;
+        self.add_words(text);
+        for line in text.lines() {
+            if line.contains('"') {
+                self.quoted_words.extend(words(line).map(str::to_owned));
+            }
+        }
+
+        self.sources
+            .files
+            .insert(path.to_owned(), normalize_text(text));
         Ok(())
     }
 
-    fn explain_missing_entry(&mut self, candidates: &[String], entry: &str) -> Finding {
-        if let Some((path, reason)) = candidates
-            .iter()
-            .find_map(|path| self.sources.skipped.get_key_value(path))
-        {
-            return note(
-                "unreadable",
-                path,
-                msg!("files-unreadable-entry", reason = reason.clone()),
-            );
+    /// Counts a file of `size` bytes towards the limits of the exercise, or refuses it.
+    fn reserve(&mut self, size: u64) -> Result<(), FileError> {
+        let loaded_files = self.sources.files.len() + self.sources.assets.len();
+        let has_too_many = loaded_files >= self.limits.files;
+        let is_too_large = self.loaded_bytes + size > self.limits.total_bytes;
+        if has_too_many || is_too_large {
+            return Err(FileError::Refused(msg!(
+                "files-large-exercise",
+                files = self.limits.files.to_string(),
+                kib = (self.limits.total_bytes / 1024).to_string()
+            )));
         }
+
+        self.loaded_bytes += size;
+        Ok(())
+    }
+
+    /// Returns the finding for an exercise without a crate root. It says why one of the `candidates`
+    /// could not be loaded, or else which Rust files there are in place of the expected `entry`.
+    fn explain_missing_entry(&mut self, candidates: &[String], entry: &str) -> Finding {
+        for path in candidates {
+            if let Some(reason) = self.sources.skipped.get(path) {
+                let message = msg!("files-unreadable-entry", reason = reason.clone());
+                return note("unreadable", path, message);
+            }
+        }
+
         let mut listed = self.list("");
         if !self.folder.join("src").is_symlink() {
             listed.extend(self.list("src"));
         }
-        let found: Vec<_> = listed
+        let rust_files: Vec<String> = listed
             .into_iter()
-            .map(|(path, _)| path)
+            .map(|listed| listed.path)
             .filter(|path| path.ends_with(".rs"))
-            .take(10)
+            .take(MAX_SUGGESTED)
             .collect();
-        let found = if found.is_empty() {
+
+        let found = if rust_files.is_empty() {
             msg!("files-no-source")
         } else {
-            Message::from(found.join(", "))
+            Message::from(rust_files.join(", "))
         };
         let message = msg!("files-no-entry", entry = entry, found = found);
         note("no-entry-file", entry, message)
     }
-}
-
-/// Returns the message that `error` carries, or else the system's text.
-fn describe(error: io::Error) -> Message {
-    error
-        .downcast::<Message>()
-        .unwrap_or_else(|error| Message::from(error.to_string()))
-}
-
-/// Reads a regular file of at most `limit` bytes. Links must stay inside the canonical `folder`.
-pub(super) fn read_inside(folder: &Path, path: &str, limit: u64) -> io::Result<Vec<u8>> {
-    let path = folder.join(path).canonicalize()?;
-    if !path.starts_with(folder) {
-        return Err(io::Error::other(msg!("files-linked-file")));
-    }
-    // Without O_NONBLOCK, opening a named pipe waits for a writer.
-    let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK;
-    let file = OpenOptions::new()
-        .read(true)
-        .custom_flags(flags.bits())
-        .open(path)?;
-    let metadata = file.metadata()?;
-    if !metadata.is_file() {
-        return Err(io::Error::other(msg!("files-special-file")));
-    }
-    if metadata.len() > limit {
-        return Err(io::Error::other(msg!(
-            "files-large-file",
-            kib = (limit >> 10).to_string()
-        )));
-    }
-    let mut bytes = Vec::new();
-    file.take(limit).read_to_end(&mut bytes)?;
-    Ok(bytes)
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::fs;
 use tempfile::TempDir;
 
 use super::*;
+use moulinette_model::verdict::MISPLACED_ENTRY;
 
 fn course() -> BTreeMap<ExerciseId, Exercise> {
     let exercise = |id: &str| {
@@ -109,10 +110,13 @@ fn misplaced(entry: &str, files: &[(&str, &str)]) -> Vec<String> {
     let Some((_, LoadOutcome::Received(sources))) = read_all(&root).exercises.pop_first() else {
         panic!("ex00 was not loaded beside {files:?}");
     };
-    let findings = sources.findings.into_iter();
-    let findings =
-        findings.filter(|finding| finding.rule == moulinette_model::verdict::MISPLACED_ENTRY);
-    findings.map(|finding| finding.file).collect()
+
+    sources
+        .findings
+        .into_iter()
+        .filter(|finding| finding.rule == MISPLACED_ENTRY)
+        .map(|finding| finding.file)
+        .collect()
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::{LoadError, LoadLimits, Submission, misplaced, read, read_layout};
+use super::{LoadError, LoadLimits, LoadOutcome, Submission, misplaced, read, read_layout};
 use crate::locate::{self, Folder};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
@@ -50,93 +50,197 @@ pub fn read_versions(
 ) -> Result<Versions, LoadError> {
     let layout = locate::locate_copies(path, &locate::sought(course), known)?;
     let best = read_layout(&layout, course, limits)?;
-    let time = |folder: &Folder| times.get(folder.name.split('/').next().unwrap_or_default());
-    let (mut is_ordered, mut passed_over, mut rivals) = (true, Vec::new(), BTreeMap::new());
-    for (id, copies) in layout.copies.iter().filter(|(_, copies)| copies.len() > 1) {
-        let preferred = &layout.exercises[id];
-        let is_preferred =
-            |folder: &Folder| preferred.iter().any(|other| other.name == folder.name);
-        // A crate inside another is a part of it, unless it came in an archive of its own.
-        let is_nested = |folder: &Folder| {
-            let mut outer = copies.iter().filter(|outer| outer.depth < folder.depth);
-            outer.any(|outer| folder.path.starts_with(&outer.path))
-        };
-        let mut copies: Vec<&Folder> = copies
-            .iter()
-            .filter(|folder| is_preferred(folder) || !is_nested(folder))
-            .collect();
-        let is_spare =
-            |folder: &Folder| !is_preferred(folder) && locate::is_spare_copy(&folder.name);
-        copies.sort_by_key(|folder| {
-            (
-                !is_spare(folder),
-                time(folder),
-                is_preferred(folder),
-                order(&folder.name),
-            )
-        });
-        let mut kept = Vec::new();
-        for (index, folder) in copies.into_iter().rev().enumerate() {
-            let outcome =
-                (index < MAX_VERSIONS).then(|| read::exercise(&folder.path, &course[id], limits));
-            match outcome.transpose()? {
-                Some(outcome) if kept.iter().any(|(_, later)| *later == outcome) => {}
-                Some(outcome) if !is_spare(folder) => kept.push((folder, outcome)),
-                _ => passed_over.push(folder.name.clone()),
-            }
+
+    let mut is_ordered = true;
+    let mut passed_over = Vec::new();
+    // For each exercise whose copies replace the one in `best`: the distinct ones, latest first.
+    let mut histories = BTreeMap::new();
+    for (id, folders) in &layout.copies {
+        if folders.len() <= 1 {
+            continue;
         }
-        is_ordered &= kept
-            .windows(2)
-            .all(|pair| time(pair[1].0).is_some() && time(pair[1].0) < time(pair[0].0));
+
+        let preferred = &layout.exercises[id];
+        let candidates = sort_latest_first(folders, preferred, times);
+        let history = read_distinct(candidates, &course[id], limits, &mut passed_over)?;
+        is_ordered &= has_falling_times(&history);
+
         // Identical copies of the same rank are no longer ambiguous.
-        if kept.len() > 1 || preferred.len() > 1 {
-            rivals.insert(id, kept);
+        if history.len() > 1 || preferred.len() > 1 {
+            histories.insert(id, history);
         }
     }
-    let count = rivals.values().map(Vec::len).max().unwrap_or(1).max(1);
-    let search = misplaced::Search::new(&layout, limits);
-    let version = |age: usize| {
-        let (mut submission, mut folders) = (best.clone(), Vec::new());
-        for (id, kept) in &rivals {
-            let Some((folder, outcome)) = kept.get(age).or(kept.last()) else {
-                continue;
-            };
-            let name = if folder.name.is_empty() {
-                "."
-            } else {
-                &folder.name
-            };
-            // This replaces the note on the folder that `locate` chose.
-            submission.notes.retain(|note| {
-                note.args
-                    .get("exercise")
-                    .is_none_or(|about| about.text != id.as_str())
-            });
-            submission.notes.push(msg!(
-                "note-renamed-folder",
-                exercise = id.as_str(),
-                folder = name
-            ));
-            let outcome = search.annotate(outcome.clone(), folder, &course[*id]);
-            submission.exercises.insert((*id).clone(), outcome);
-            submission
-                .folders
-                .insert((*id).clone(), folder.name.clone());
-            folders.extend((kept.len() > 1).then(|| name.to_owned()));
-        }
-        Version {
-            folders,
-            submission,
-        }
-    };
+
+    let count = histories.values().map(Vec::len).max().unwrap_or(1).max(1);
+    let misplaced = misplaced::Search::new(&layout, limits);
+    let mut versions = Vec::new();
+    for age in (0..count).rev() {
+        versions.push(assemble(&best, &histories, age, course, &misplaced));
+    }
+
     Ok(Versions {
-        versions: (0..count).rev().map(version).collect(),
+        versions,
         is_ordered,
         passed_over,
     })
 }
 
+/// A folder that may hold a version of an exercise.
+struct Candidate<'a> {
+    folder: &'a Folder,
+    /// The time of the entry at the top of the upload that contains it.
+    time: Option<u64>,
+    /// Whether [`locate`] ranks it first.
+    is_preferred: bool,
+    /// Whether it is named like a backup, and a better folder exists.
+    is_spare: bool,
+}
+
+/// A candidate that was read.
+struct LoadedCopy<'a> {
+    candidate: Candidate<'a>,
+    outcome: LoadOutcome,
+}
+
+/// Orders the `folders` of one exercise: the latest first, and backups last. Among those with the
+/// same time, the `preferred` ones come first, and then the name decides.
+fn sort_latest_first<'a>(
+    folders: &'a [Folder],
+    preferred: &[Folder],
+    times: &BTreeMap<String, u64>,
+) -> Vec<Candidate<'a>> {
+    let mut candidates = Vec::new();
+    for folder in folders {
+        let is_preferred = preferred.iter().any(|other| other.name == folder.name);
+        if !is_preferred && is_nested(folder, folders) {
+            continue;
+        }
+
+        let top_entry = folder.name.split('/').next().unwrap_or_default();
+        candidates.push(Candidate {
+            folder,
+            time: times.get(top_entry).copied(),
+            is_preferred,
+            is_spare: !is_preferred && locate::is_spare_copy(&folder.name),
+        });
+    }
+
+    candidates.sort_by_key(|candidate| {
+        (
+            !candidate.is_spare,
+            candidate.time,
+            candidate.is_preferred,
+            name_order(&candidate.folder.name),
+        )
+    });
+    candidates.reverse();
+    candidates
+}
+
+/// Returns whether `folder` is inside one of `folders`, and so a part of that crate. One that came in
+/// an archive of its own is not, because it was extracted elsewhere.
+fn is_nested(folder: &Folder, folders: &[Folder]) -> bool {
+    folders
+        .iter()
+        .any(|outer| outer.depth < folder.depth && folder.path.starts_with(&outer.path))
+}
+
+/// Reads the first [`MAX_VERSIONS`] candidates, and returns those that differ from all before them.
+/// The names of backups that differ, and of the candidates that were not read, go to `passed_over`.
+fn read_distinct<'a>(
+    candidates: Vec<Candidate<'a>>,
+    exercise: &Exercise,
+    limits: &LoadLimits,
+    passed_over: &mut Vec<String>,
+) -> Result<Vec<LoadedCopy<'a>>, LoadError> {
+    let mut distinct: Vec<LoadedCopy<'a>> = Vec::new();
+    for (index, candidate) in candidates.into_iter().enumerate() {
+        let folder = candidate.folder;
+        if index >= MAX_VERSIONS {
+            passed_over.push(folder.name.clone());
+            continue;
+        }
+
+        let outcome = read::exercise(&folder.path, exercise, limits)?;
+        let is_duplicate = distinct.iter().any(|later| later.outcome == outcome);
+        if is_duplicate {
+            continue;
+        }
+
+        if candidate.is_spare {
+            passed_over.push(folder.name.clone());
+        } else {
+            distinct.push(LoadedCopy { candidate, outcome });
+        }
+    }
+    Ok(distinct)
+}
+
+/// Returns whether each copy is known to be older than the one before it.
+fn has_falling_times(history: &[LoadedCopy<'_>]) -> bool {
+    history.windows(2).all(|pair| {
+        let later = pair[0].candidate.time;
+        let earlier = pair[1].candidate.time;
+        earlier.is_some() && earlier < later
+    })
+}
+
+/// Returns the version that is `age` steps before the latest: `best`, with each exercise of
+/// `histories` replaced by its copy of that age, or else by its oldest.
+fn assemble(
+    best: &Submission,
+    histories: &BTreeMap<&ExerciseId, Vec<LoadedCopy<'_>>>,
+    age: usize,
+    course: &BTreeMap<ExerciseId, Exercise>,
+    misplaced: &misplaced::Search<'_>,
+) -> Version {
+    let mut submission = best.clone();
+    let mut folders = Vec::new();
+    for (&id, history) in histories {
+        let Some(copy) = history.get(age).or(history.last()) else {
+            continue;
+        };
+        let folder = copy.candidate.folder;
+
+        let outcome = misplaced.annotate(copy.outcome.clone(), folder, &course[id]);
+        submission.exercises.insert(id.clone(), outcome);
+        submission.folders.insert(id.clone(), folder.name.clone());
+
+        let shown_name = if folder.name.is_empty() {
+            "."
+        } else {
+            &folder.name
+        };
+        replace_folder_note(&mut submission, id, shown_name);
+        if history.len() > 1 {
+            folders.push(shown_name.to_owned());
+        }
+    }
+
+    Version {
+        folders,
+        submission,
+    }
+}
+
+/// Replaces the notes on the folder that [`locate`] chose for an exercise by one that names `folder`.
+fn replace_folder_note(submission: &mut Submission, id: &ExerciseId, folder: &str) {
+    submission
+        .notes
+        .retain(|note| match note.args.get("exercise") {
+            Some(exercise) => exercise.text != id.as_str(),
+            None => true,
+        });
+
+    let note = msg!(
+        "note-renamed-folder",
+        exercise = id.as_str(),
+        folder = folder
+    );
+    submission.notes.push(note);
+}
+
 /// Sorts `hw.zip` before `hw-2.zip`, and that before `hw-10.zip`.
-fn order(name: &str) -> (usize, String) {
+fn name_order(name: &str) -> (usize, String) {
     (name.len(), name.to_owned())
 }

@@ -12,6 +12,13 @@ use moulinette_model::ids::ExerciseId;
 /// Larger manifests are not read for their package name.
 const MAX_MANIFEST_BYTES: u64 = 64 << 10;
 
+/// The words that may precede the number of an exercise. One that starts with another comes first.
+const EXERCISE_WORDS: [&str; 4] = ["exercise", "exercice", "exo", "ex"];
+
+/// The words in the names of backups and of copies of the starter, in English and French.
+const SPARE_WORDS: &str =
+    "old backup bak copy orig draft template starter handout ancien copie sauvegarde brouillon";
+
 /// How a folder was matched to an exercise, most reliable first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Match {
@@ -40,115 +47,144 @@ pub enum Contents {
 
 /// Classifies `folder` without following symbolic links.
 pub fn contents(folder: &Path) -> Contents {
-    let has_rust = |folder: &Path, depth| {
-        let entries = WalkDir::new(folder)
-            .follow_root_links(false)
-            .min_depth(1)
-            .max_depth(depth);
-        entries.into_iter().flatten().any(|entry| {
-            let name = entry.file_name().to_string_lossy();
-            name.ends_with(".rs") && !name.starts_with('.')
-        })
-    };
     let src = folder.join("src");
     if folder.is_symlink() {
         Contents::Empty
-    } else if has_rust(&src, 2) {
+    } else if has_rust_file(&src, 2) {
         Contents::Crate
-    } else if src.symlink_metadata().is_ok() || has_rust(folder, 1) {
+    } else if src.symlink_metadata().is_ok() || has_rust_file(folder, 1) {
         Contents::Partial
     } else {
         Contents::Empty
     }
 }
 
+/// Returns whether there is a visible `.rs` file at most `max_depth` levels below `folder`.
+fn has_rust_file(folder: &Path, max_depth: usize) -> bool {
+    let entries = WalkDir::new(folder)
+        .follow_root_links(false)
+        .min_depth(1)
+        .max_depth(max_depth);
+    entries.into_iter().flatten().any(|entry| {
+        let name = entry.file_name().to_string_lossy();
+        name.ends_with(".rs") && !name.starts_with('.')
+    })
+}
+
 /// Returns the exercise that a folder name refers to. If several IDs of `course` fit, the longest
 /// wins. In a course of numbered exercises, the result may be a number that the course lacks.
 pub fn by_name(name: &str, course: &[ExerciseId]) -> Option<(ExerciseId, Match)> {
-    let given = words(name);
-    let slugs = course
-        .iter()
-        .filter(|id| id.number().is_none())
-        .filter_map(|id| {
-            let wanted = words(id.as_str());
-            let quality = match given
-                .windows(wanted.len())
-                .position(|window| window == wanted)?
-            {
-                0 if name == id.as_str() => Match::Exact,
-                0 if given == wanted => Match::OtherCase,
-                0 => Match::Prefix,
-                _ => Match::Loose,
-            };
-            Some((id.clone(), quality))
-        });
-    let numbered = by_number(name).filter(|_| course.iter().any(|id| id.number().is_some()));
-    slugs
-        .chain(numbered)
+    let name_words = words(name);
+    let mut matches = Vec::new();
+    for id in course {
+        if id.number().is_none()
+            && let Some(quality) = match_slug(name, &name_words, id)
+        {
+            matches.push((id.clone(), quality));
+        }
+    }
+
+    let has_numbered_exercises = course.iter().any(|id| id.number().is_some());
+    if has_numbered_exercises && let Some(numbered) = by_number(name) {
+        matches.push(numbered);
+    }
+
+    matches
+        .into_iter()
         .min_by_key(|(id, quality)| (*quality, Reverse(id.as_str().len())))
+}
+
+/// Returns how well `name` matches an ID such as `raft-log`. Its words must occur in a row.
+fn match_slug(name: &str, name_words: &[String], id: &ExerciseId) -> Option<Match> {
+    let id_words = words(id.as_str());
+    let position = name_words
+        .windows(id_words.len())
+        .position(|window| window == id_words)?;
+
+    let quality = match position {
+        0 if name == id.as_str() => Match::Exact,
+        0 if name_words == id_words => Match::OtherCase,
+        0 => Match::Prefix,
+        _ => Match::Loose,
+    };
+    Some(quality)
 }
 
 /// Returns the exercise whose `folder` setting is the longest that `path` ends with.
 pub fn by_folder<'c>(path: &Path, course: &'c Sought) -> Option<&'c ExerciseId> {
-    let settings = course
-        .iter()
-        .filter_map(|(id, folder)| Some((id, folder.as_ref()?)));
-    let matching = settings.filter(|(_, folder)| path.ends_with(folder));
-    matching
-        .max_by_key(|(_, folder)| folder.len())
-        .map(|(id, _)| id)
+    let mut matches = Vec::new();
+    for (id, setting) in course {
+        if let Some(folder) = setting
+            && path.ends_with(folder)
+        {
+            matches.push((id, folder.len()));
+        }
+    }
+
+    let (id, _) = matches.into_iter().max_by_key(|(_, length)| *length)?;
+    Some(id)
 }
 
+/// Returns the numbered exercise that a name such as `ex03-paxos` or `Exercise 3` refers to.
 fn by_number(name: &str) -> Option<(ExerciseId, Match)> {
     if let Some(id) = ExerciseId::from_folder(name) {
-        let quality = match id.as_str() {
-            exact if exact == name => Match::Exact,
-            exact if exact.eq_ignore_ascii_case(name) => Match::OtherCase,
-            _ => Match::Prefix,
+        let quality = if name == id.as_str() {
+            Match::Exact
+        } else if name.eq_ignore_ascii_case(id.as_str()) {
+            Match::OtherCase
+        } else {
+            Match::Prefix
         };
         return Some((id, quality));
     }
+
     let words = words(name);
-    words.iter().enumerate().find_map(|(index, word)| {
-        let rest = ["exercise", "exercice", "exo", "ex"]
-            .iter()
-            .find_map(|prefix| word.strip_prefix(prefix))?;
-        let digits = if rest.is_empty() {
-            words.get(index + 1)?
-        } else {
-            rest
-        };
-        let number: u8 = digits.parse().ok()?;
-        Some((
-            ExerciseId::from_folder(&format!("ex{number:02}"))?,
-            Match::Loose,
-        ))
-    })
+    let id = (0..words.len()).find_map(|start| leading_exercise(&words[start..]))?;
+    Some((id, Match::Loose))
+}
+
+/// Returns the exercise that `words` start with: `ex03` for `["exo3"]` or `["exercise", "3"]`.
+fn leading_exercise(words: &[String]) -> Option<ExerciseId> {
+    let first = words.first()?;
+    let suffix = EXERCISE_WORDS
+        .iter()
+        .find_map(|prefix| first.strip_prefix(prefix))?;
+    let digits = if suffix.is_empty() {
+        words.get(1)?
+    } else {
+        suffix
+    };
+
+    let number: u8 = digits.parse().ok()?;
+    ExerciseId::from_folder(&format!("ex{number:02}"))
 }
 
 /// Returns the exercise that the package name in the folder's Cargo.toml refers to.
 pub fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<ExerciseId> {
     let path = folder.join("Cargo.toml");
-    path.symlink_metadata()
-        .ok()
-        .filter(|file| file.is_file() && file.len() <= MAX_MANIFEST_BYTES)?;
+    let metadata = path.symlink_metadata().ok()?;
+    if !metadata.is_file() || metadata.len() > MAX_MANIFEST_BYTES {
+        return None;
+    }
+
     let manifest: toml::Table = fs::read_to_string(path).ok()?.parse().ok()?;
-    Some(by_name(manifest.get("package")?.get("name")?.as_str()?, course)?.0)
+    let package = manifest.get("package")?.get("name")?.as_str()?;
+    let (id, _) = by_name(package, course)?;
+    Some(id)
 }
 
 /// Returns whether `path` is named like a backup or a copy of the starter code.
 pub fn is_spare_copy(path: &str) -> bool {
-    const WORDS: &str =
-        "old backup bak copy orig draft template starter handout ancien copie sauvegarde brouillon";
     words(path).iter().any(|word| {
-        let word = word.trim_end_matches(|c: char| c == 's' || c.is_ascii_digit());
-        WORDS.split(' ').any(|known| known == word)
+        // `templates` and `backup2` count too.
+        let stem = word.trim_end_matches(|c: char| c == 's' || c.is_ascii_digit());
+        SPARE_WORDS.split(' ').any(|spare| spare == stem)
     })
 }
 
+/// Splits a name into lowercase runs of letters and digits.
 fn words(name: &str) -> Vec<String> {
-    let words = name.split(|c: char| !c.is_alphanumeric());
-    words
+    name.split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty())
         .map(str::to_lowercase)
         .collect()

@@ -5,7 +5,8 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::PathBuf;
 use std::{env, fs, io};
 
-use super::LoadError;
+use super::error::LoadError;
+use super::folder::Folder;
 use super::identify::{self, Contents, Match};
 use crate::archive::{self, ArchiveError, Budget};
 use crate::is_host_fault;
@@ -21,33 +22,8 @@ const MAX_FOLDERS: usize = 10_000;
 /// Maximum number of archives that are opened in one upload.
 const MAX_ARCHIVES: usize = 100;
 
-/// A folder of the upload. An archive counts as a folder.
-#[derive(Debug, Clone)]
-pub struct Folder {
-    /// The location on disk.
-    pub path: PathBuf,
-    /// The path within the upload, such as `hw.zip/ex00`; empty for the upload itself.
-    pub name: String,
-    /// The number of components of `name`.
-    pub depth: usize,
-    /// Whether the folder was extracted from an archive.
-    pub archived: bool,
-    /// The Rust code in it.
-    pub contents: Contents,
-    /// The exercise that this folder, or one above it, is named after.
-    pub label: Option<Label>,
-}
-
-/// The association of a folder with an exercise.
-#[derive(Debug, Clone)]
-pub struct Label {
-    /// The exercise.
-    pub id: ExerciseId,
-    /// How well the name matches.
-    pub quality: Match,
-    /// The depth of the folder that has the name.
-    pub depth: usize,
-}
+/// Folders that tools create.
+const GENERATED: [&str; 3] = ["target", "__MACOSX", "node_modules"];
 
 /// A breadth-first search in name order, so that the result is deterministic.
 #[derive(Default)]
@@ -61,6 +37,7 @@ pub struct Search {
     /// Archives that were seen but not opened yet.
     pub archives: VecDeque<Folder>,
     course: Vec<ExerciseId>,
+    /// The number of archives that were opened.
     opened: usize,
     budget: Budget,
 }
@@ -79,57 +56,67 @@ impl Search {
         let mut queue = VecDeque::from([root]);
         while let Some(mut folder) = queue.pop_front() {
             folder.contents = identify::contents(&folder.path);
-            let depth = folder.depth;
-            let has_own_label = folder
-                .label
-                .as_ref()
-                .is_some_and(|label| label.depth == depth);
-            // The name of an uploaded archive counts only if nothing inside identifies the code.
-            if (!has_own_label || (depth == 0 && folder.archived))
-                && folder.contents != Contents::Empty
-                && let Some(id) = identify::by_package(&folder.path, &self.course)
-                && folder
-                    .label
-                    .as_ref()
-                    .is_none_or(|label| label.id != id && label.quality > Match::OtherCase)
-            {
-                folder.label = Some(Label {
-                    id,
-                    quality: Match::Inferred,
-                    depth,
-                });
-            }
-            let is_exercise = depth > 0 && has_own_label && folder.contents == Contents::Crate;
-            let within_limits = depth < MAX_DEPTH && self.folders.len() + queue.len() < MAX_FOLDERS;
-            if !is_exercise && within_limits && !folder.path.is_symlink() {
+            // Only the folder's name decides this, so it comes before the package's name is read.
+            let is_exercise =
+                folder.depth > 0 && folder.has_own_label() && folder.contents == Contents::Crate;
+            self.label_by_package(&mut folder);
+
+            let seen = self.folders.len() + queue.len();
+            let is_within_limits = folder.depth < MAX_DEPTH && seen < MAX_FOLDERS;
+            if !is_exercise && is_within_limits && !folder.path.is_symlink() {
                 match self.list(&folder) {
                     Ok(children) => queue.extend(children),
-                    Err(source) if depth == 0 => {
-                        return Err(LoadError::Unreadable {
-                            path: folder.path,
-                            source,
-                        });
-                    }
-                    // A closed folder such as `lost+found` matters only if it is named after an exercise.
-                    Err(source)
-                        if is_host_fault(&source)
-                            && (folder.label.is_some()
-                                || source.kind() != io::ErrorKind::PermissionDenied) =>
-                    {
-                        return Err(LoadError::Read {
-                            path: folder.path,
-                            source,
-                        });
-                    }
-                    Err(error) => self.notes.push(msg!(
-                        "note-unreadable",
-                        folder = folder.name.as_str(),
-                        reason = error.to_string()
-                    )),
+                    Err(error) => self.report_unlisted(&folder, error)?,
                 }
             }
+
             self.folders.push(folder);
         }
+        Ok(())
+    }
+
+    /// Labels a folder with the exercise that its Cargo.toml names, unless a folder's name is better
+    /// evidence: its own, or the exact ID as the name of one above it.
+    fn label_by_package(&self, folder: &mut Folder) {
+        // The name of an uploaded archive counts only if nothing inside identifies the code.
+        let is_uploaded_archive = folder.depth == 0 && folder.archived;
+        let is_named = folder.has_own_label() && !is_uploaded_archive;
+        if is_named || !folder.has_code() {
+            return;
+        }
+        let Some(id) = identify::by_package(&folder.path, &self.course) else {
+            return;
+        };
+
+        let keeps_label = folder
+            .label
+            .as_ref()
+            .is_some_and(|label| label.id == id || label.quality <= Match::OtherCase);
+        if !keeps_label {
+            folder.assign(id, Match::Inferred);
+        }
+    }
+
+    /// Handles a failure to list `folder`. It is an error if that is the upload itself, or if the host
+    /// may be hiding work. Otherwise it becomes a note.
+    fn report_unlisted(&mut self, folder: &Folder, source: io::Error) -> Result<(), LoadError> {
+        let path = folder.path.clone();
+        if folder.depth == 0 {
+            return Err(LoadError::Unreadable { path, source });
+        }
+
+        // A closed folder such as `lost+found` matters only if it is named after an exercise.
+        let is_harmless =
+            source.kind() == io::ErrorKind::PermissionDenied && folder.label.is_none();
+        if is_host_fault(&source) && !is_harmless {
+            return Err(LoadError::Read { path, source });
+        }
+
+        self.notes.push(msg!(
+            "note-unreadable",
+            folder = folder.name.as_str(),
+            reason = source.to_string()
+        ));
         Ok(())
     }
 
@@ -137,68 +124,56 @@ impl Search {
     fn list(&mut self, parent: &Folder) -> io::Result<Vec<Folder>> {
         let mut entries = fs::read_dir(&parent.path)?.collect::<io::Result<Vec<_>>>()?;
         entries.sort_by_cached_key(fs::DirEntry::file_name);
-        let is_source = parent.path.ends_with("src") && parent.path.join("lib.rs").is_file();
+        let holds_modules = parent.path.ends_with("src") && parent.path.join("lib.rs").is_file();
+
         let mut children = Vec::new();
         for entry in entries {
             let name = entry.file_name().to_string_lossy().into_owned();
-            if name.starts_with('.')
-                || ["target", "__MACOSX", "node_modules"].contains(&name.as_str())
-            {
+            if name.starts_with('.') || GENERATED.contains(&name.as_str()) {
                 continue;
             }
-            let depth = parent.depth + 1;
-            let child = |stem: &str| Folder {
-                path: entry.path(),
-                name: if depth == 1 {
-                    name.clone()
-                } else {
-                    format!("{}/{name}", parent.name)
-                },
-                depth,
-                archived: parent.archived,
-                contents: Contents::Empty,
-                label: identify::by_name(stem, &self.course)
-                    // A module may have the name of another exercise.
-                    .filter(|(id, _)| id.number().is_some() || !is_source)
-                    .map(|(id, quality)| Label { id, quality, depth })
-                    .or_else(|| parent.label.clone()),
-            };
+
+            let mut child = parent.child(entry.path(), &name);
             if !entry.file_type()?.is_file() {
-                children.push(child(&name));
+                self.label_by_name(&mut child, &name, holds_modules);
+                children.push(child);
             } else if let Some(stem) = archive::stem(&name) {
-                self.archives.push_back(child(stem));
+                self.label_by_name(&mut child, stem, holds_modules);
+                self.archives.push_back(child);
             }
         }
         Ok(children)
     }
 
+    /// Labels a folder with the exercise that `name` refers to, if any.
+    fn label_by_name(&self, folder: &mut Folder, name: &str, may_be_module: bool) {
+        let Some((id, quality)) = identify::by_name(name, &self.course) else {
+            return;
+        };
+
+        // A module may have the name of another exercise, but hardly its number.
+        if id.number().is_some() || !may_be_module {
+            folder.assign(id, quality);
+        }
+    }
+
     /// Extracts an archive and walks its contents. A bad archive becomes a note.
-    pub fn open(&mut self, folder: Folder) -> Result<(), LoadError> {
-        let name = folder
+    pub fn open(&mut self, archive: Folder) -> Result<(), LoadError> {
+        self.opened += 1;
+        if self.opened > MAX_ARCHIVES {
+            self.archives.clear();
+            let note = msg!("note-many-archives", limit = MAX_ARCHIVES.to_string());
+            self.notes.push(note);
+            return Ok(());
+        }
+
+        let destination = self.create_destination().map_err(LoadError::Extract)?;
+        let name = archive
             .path
             .file_name()
             .unwrap_or_default()
             .to_string_lossy();
-        self.opened += 1;
-        if self.opened > MAX_ARCHIVES {
-            self.archives.clear();
-            self.notes
-                .push(msg!("note-many-archives", limit = MAX_ARCHIVES.to_string()));
-            return Ok(());
-        }
-        let scratch = match &mut self.scratch {
-            Some(scratch) => scratch,
-            empty => empty.insert(
-                Workdir::create(&env::temp_dir())
-                    .map_err(|error| LoadError::Extract(error.into()))?,
-            ),
-        };
-        let path = scratch.path().join(self.opened.to_string());
-        fs::DirBuilder::new()
-            .mode(0o700)
-            .create(&path)
-            .map_err(LoadError::Extract)?;
-        match archive::extract(&folder.path, &path, &mut self.budget) {
+        match archive::extract(&archive.path, &destination, &mut self.budget) {
             Ok(0) => {}
             Ok(rejected) => self.notes.push(msg!(
                 "note-skipped-entries",
@@ -215,10 +190,23 @@ impl Search {
                 return Ok(());
             }
         }
+
         self.walk(Folder {
-            path,
+            path: destination,
             archived: true,
-            ..folder
+            ..archive
         })
+    }
+
+    /// Creates an empty folder, private to this user, for the archive that is being opened.
+    fn create_destination(&mut self) -> io::Result<PathBuf> {
+        let scratch = match &mut self.scratch {
+            Some(scratch) => scratch,
+            None => self.scratch.insert(Workdir::create(&env::temp_dir())?),
+        };
+
+        let path = scratch.path().join(self.opened.to_string());
+        fs::DirBuilder::new().mode(0o700).create(&path)?;
+        Ok(path)
     }
 }

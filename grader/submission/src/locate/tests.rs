@@ -189,7 +189,8 @@ fn work_for_another_assignment_is_named() {
 #[test]
 fn unusable_uploads_are_empty_with_a_reason() {
     let files = [("ex00/src/lib.rs", CODE)];
-    let (zip, mut tar) = (zip(&files), tar_gz(&files));
+    let zip = zip(&files);
+    let mut tar = tar_gz(&files);
     let checksum = tar.len() - 8;
     tar[checksum] ^= 1;
     let cases: [(&[u8], &str); 4] = [
@@ -209,7 +210,8 @@ fn unusable_uploads_are_empty_with_a_reason() {
 
 #[test]
 fn linked_wrappers_are_not_followed() {
-    let (root, other) = (folder(&[]), folder(&[("ex00/src/lib.rs", CODE)]));
+    let root = folder(&[]);
+    let other = folder(&[("ex00/src/lib.rs", CODE)]);
     std::os::unix::fs::symlink(other.path(), root.path().join("hw")).unwrap();
     assert!(find(root.path(), &["ex00"]).is_empty);
 }
@@ -312,7 +314,8 @@ fn the_folder_setting_wins_over_similar_names() {
     ];
     let files = names.map(|name| format!("{name}/src/lib.rs"));
     let files = files.each_ref().map(|name| (name.as_str(), CODE));
-    let (upload, archive) = (folder(&files), folder(&[("work.zip", &zip(&files))]));
+    let upload = folder(&files);
+    let archive = folder(&[("work.zip", &zip(&files))]);
     assert_eq!(
         chosen(&locate(upload.path(), &course, &[], &[]).unwrap()),
         names[..4]

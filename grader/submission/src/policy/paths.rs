@@ -17,55 +17,117 @@ pub(super) struct Path<'t> {
     pub binding: Option<&'t str>,
 }
 
-/// Returns the paths in source order.
+/// The braces of a `use` tree, such as those of `std::{fs, io}`.
+struct UseGroup<'t> {
+    /// The index of the closing brace.
+    close: usize,
+    /// The segments before the braces, which start every path inside.
+    prefix: Vec<&'t str>,
+}
+
+/// Segments that are joined by `::`.
+struct Segments<'t> {
+    /// As in [`Path::segments`].
+    leading: Vec<&'t str>,
+    /// The last one that is not `self`. An import defines this name.
+    last: Option<&'t str>,
+    /// The index of the token after them.
+    end: usize,
+}
+
+/// Returns the paths in source order. Any word counts as a path, unless it follows a `.`.
 pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
     let mut paths = Vec::new();
-    // The end and the prefix of each enclosing group of a `use` tree.
-    let mut groups: Vec<(usize, Vec<&str>)> = Vec::new();
-    let (mut at, mut in_import) = (0, false);
+    let mut groups: Vec<UseGroup<'_>> = Vec::new();
+    let mut is_in_import = false;
+    let mut at = 0;
     while at < tokens.len() {
-        groups.pop_if(|(close, _)| *close <= at);
-        let segment = |at| tokens.word(at).or(tokens.punct(at, '*').then_some("*"));
+        groups.pop_if(|group| group.close <= at);
+
         let is_use = tokens.keyword(at) == Some("use");
-        in_import = (in_import || is_use) && !tokens.punct(at, ';') && !tokens.punct(at, '<');
-        if is_use || segment(at).is_none() || at > 0 && tokens.punct(at - 1, '.') {
+        if is_use {
+            is_in_import = true;
+        } else if tokens.punct(at, ';') || tokens.punct(at, '<') {
+            // `use<'a>` is a bound, not an import.
+            is_in_import = false;
+        }
+
+        let is_field_or_method = at > 0 && tokens.punct(at - 1, '.');
+        if is_use || is_field_or_method || segment(tokens, at).is_none() {
             at += 1;
             continue;
         }
+
         let start = at;
-        let mut segments = groups
-            .last()
-            .map(|(_, prefix)| prefix.clone())
-            .unwrap_or_default();
-        let mut name = segments.last().copied();
-        while let Some(word) = segment(at) {
-            if word != "self" {
-                name = Some(word);
-                if word != "*" && segments.len() < MAX_SEGMENTS {
-                    segments.push(word);
-                }
+        let prefix = groups.last().map(|group| group.prefix.clone());
+        let segments = read_segments(tokens, start, prefix.unwrap_or_default());
+        at = segments.end;
+
+        let mut binding = None;
+        if is_in_import {
+            if let Some((Delimiter::Brace, close)) = tokens.group(at) {
+                groups.push(UseGroup {
+                    close,
+                    prefix: segments.leading,
+                });
+                continue;
             }
-            at += 1;
-            if !tokens.separator(at) {
-                break;
-            }
-            at += 2;
-        }
-        if in_import && let Some((Delimiter::Brace, close)) = tokens.group(at) {
-            groups.push((close, segments));
-            continue;
-        }
-        if in_import && tokens.keyword(at) == Some("as") {
-            name = tokens.word(at + 1);
+            (binding, at) = read_binding(tokens, &segments);
         }
         paths.push(Path {
-            segments,
+            segments: segments.leading,
             at: start,
-            binding: name.filter(|_| in_import),
+            binding,
         });
-        if in_import && tokens.keyword(at) == Some("as") && name.is_some() {
-            at += 2;
-        }
     }
     paths
+}
+
+/// Returns the word or the `*` at `at`.
+fn segment(tokens: &Tokens, at: usize) -> Option<&str> {
+    if tokens.punct(at, '*') {
+        Some("*")
+    } else {
+        tokens.word(at)
+    }
+}
+
+/// Reads the segments at `start`, as a continuation of `prefix`.
+fn read_segments<'t>(tokens: &'t Tokens, start: usize, prefix: Vec<&'t str>) -> Segments<'t> {
+    let mut last = prefix.last().copied();
+    let mut leading = prefix;
+    let mut at = start;
+    while let Some(word) = segment(tokens, at) {
+        if word != "self" {
+            last = Some(word);
+            if word != "*" && leading.len() < MAX_SEGMENTS {
+                leading.push(word);
+            }
+        }
+
+        at += 1;
+        if !tokens.separator(at) {
+            break;
+        }
+        // `::` is two tokens.
+        at += 2;
+    }
+    Segments {
+        leading,
+        last,
+        end: at,
+    }
+}
+
+/// Returns the name that an import of `segments` defines, and the index after any `as name`.
+fn read_binding<'t>(tokens: &'t Tokens, segments: &Segments<'t>) -> (Option<&'t str>, usize) {
+    let end = segments.end;
+    if tokens.keyword(end) != Some("as") {
+        return (segments.last, end);
+    }
+
+    match tokens.word(end + 1) {
+        Some(alias) => (Some(alias), end + 2),
+        None => (None, end),
+    }
 }

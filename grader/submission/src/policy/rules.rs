@@ -102,13 +102,18 @@ impl Restricted {
 
     /// Returns the name of the restricted item that `path` refers to, if any.
     pub fn find(&self, path: &[&str]) -> Option<String> {
-        if !self.module.split("::").eq(path.iter().copied().take(2)) {
+        let is_in_module = self.module.split("::").eq(path.iter().copied().take(2));
+        if !is_in_module {
             return None;
         }
         if self.items.is_empty() {
             return Some(self.module.to_owned());
         }
-        let item = path.get(2).filter(|item| self.items.contains(item))?;
+
+        let item = path.get(2)?;
+        if !self.items.contains(item) {
+            return None;
+        }
         Some(format!("{}::{item}", self.module))
     }
 
@@ -129,11 +134,13 @@ mod tests {
     #[test]
     fn the_guide_lists_every_rule_and_item() {
         let repository = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        let refusals = [UNSAFE, INCLUSION, PROC_MACRO].map(|rule| rule.id);
-        let penalties = RESTRICTED
-            .iter()
-            .flat_map(|one| [&[one.rule.id, one.module], one.items].concat());
-        for name in penalties.chain(refusals) {
+        let mut names = vec![UNSAFE.id, INCLUSION.id, PROC_MACRO.id];
+        for restricted in RESTRICTED {
+            names.extend([restricted.rule.id, restricted.module]);
+            names.extend(restricted.items);
+        }
+
+        for name in names {
             for path in ["POLICY.md", "docs/policy.fr.md"] {
                 let guide = fs_err::read_to_string(repository.join(path)).unwrap();
                 assert!(

@@ -2,174 +2,174 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use proc_macro2::Delimiter;
-
-use super::paths;
-use super::rules::{self, RESTRICTED, Restricted};
+use super::paths::{self, Path};
+use super::rules::{RESTRICTED, Restricted};
+use super::unsafe_code;
+use crate::sources::file_name;
 use crate::tokens::{Kind, Tokens};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::verdict::Finding;
 
 /// Maximum number of further lines that a finding lists.
 const MAX_OTHER_LINES: usize = 4;
 
-/// Returns one finding for each restricted module in each file.
+/// Number of segments that identify a restricted item, as in `std::process::exit`.
+const ITEM_SEGMENTS: usize = 3;
+
+/// The full path that each imported name stands for.
+type Imports<'t> = BTreeMap<&'t str, Vec<&'t str>>;
+
+/// A path into `std` or `tokio`, with its imported name expanded.
+struct FullPath<'t> {
+    /// The index of its token.
+    at: usize,
+    segments: Vec<&'t str>,
+}
+
+/// Returns one finding for each restricted module in each file, and one for an unsafe attribute.
 pub(super) fn scan(files: &[(&str, Tokens)], exercise: &Exercise) -> Vec<Finding> {
-    let data: BTreeSet<_> = files
-        .iter()
-        .flat_map(|(_, tokens)| included_as_data(tokens))
-        .collect();
+    let mut data_files = BTreeSet::new();
+    for (_, tokens) in files {
+        data_files.extend(included_as_data(tokens));
+    }
+
     let mut findings = Vec::new();
-    for (file, tokens) in files
-        .iter()
-        .filter(|(file, _)| !data.contains(file_name(file)))
-    {
-        let is_unsafe_attribute = |at: &usize| {
-            tokens.keyword(*at) == Some("unsafe")
-                && matches!(tokens.group(at + 1), Some((Delimiter::Parenthesis, _)))
-        };
-        if let Some(at) = (0..tokens.len())
-            .find(is_unsafe_attribute)
-            .filter(|_| !exercise.may_use(Module::Unsafe))
-        {
-            findings.push(rules::UNSAFE.finding(
-                file,
-                tokens.position(at),
-                msg!("policy-unsafe-attribute"),
-            ));
+    for (file, tokens) in files {
+        if data_files.contains(file_name(file)) {
+            continue;
         }
-        let paths = resolve(tokens);
+
+        if !exercise.may_use(Module::Unsafe)
+            && let Some(finding) = unsafe_code::find_attribute(file, tokens)
+        {
+            findings.push(finding);
+        }
+
+        let paths = resolve_paths(tokens);
         for restricted in RESTRICTED {
-            if !Module::named(restricted.module).is_some_and(|module| exercise.may_use(module)) {
-                findings.extend(report(restricted, file, tokens, &paths));
+            let is_allowed =
+                Module::named(restricted.module).is_some_and(|module| exercise.may_use(module));
+            if !is_allowed && let Some(finding) = report(restricted, file, tokens, &paths) {
+                findings.push(finding);
             }
         }
     }
     findings
 }
 
-/// Returns the unsafe code in the exported macros of a file. The compiler does not lint it, because
-/// it is expanded in the tests' crates, and with their `cfg`. So the macros are taken from the
-/// `enabled` tokens, but their bodies from `all`.
-pub(super) fn scan_exported_macros(file: &str, enabled: &Tokens, all: &Tokens) -> Vec<Finding> {
-    let exports = (0..enabled.len()).filter(|at| enabled.word(*at) == Some("macro_export"));
-    let definitions = exports.filter_map(|start| {
-        (start..enabled.len()).find(|at| enabled.word(*at) == Some("macro_rules"))
-    });
-    let exported: BTreeSet<_> = definitions.map(|at| enabled.position(at)).collect();
-    let is_exported =
-        |at: &usize| all.word(*at) == Some("macro_rules") && exported.contains(&all.position(*at));
-    let bodies = (0..all.len())
-        .filter(is_exported)
-        .filter_map(|at| Some(at + 3..all.group(at + 3)?.1));
-    let finding = |at| {
-        let is_attribute = |word: &&str| {
-            matches!(*word, "no_mangle" | "export_name" | "link_section")
-                && all.attribute(at - 2).is_some()
-        };
-        let word = all
-            .keyword(at)
-            .filter(|word| *word == "unsafe" || is_attribute(word))?;
-        Some(rules::UNSAFE.finding(
-            file,
-            all.position(at),
-            msg!("policy-unsafe-macro", word = word),
-        ))
-    };
-    bodies
-        .filter_map(|mut body| body.find_map(finding))
-        .collect()
-}
-
+/// Returns a finding at the first of `paths` that uses a `restricted` item. Its message lists the
+/// other lines that use one.
 fn report(
     restricted: &Restricted,
     file: &str,
     tokens: &Tokens,
-    paths: &[(usize, Vec<&str>)],
+    paths: &[FullPath<'_>],
 ) -> Option<Finding> {
-    let mut uses = paths
-        .iter()
-        .filter_map(|(at, path)| Some((restricted.find(path)?, tokens.position(*at))));
-    let (name, position) = uses.next()?;
-    let mut finding = restricted
-        .rule
-        .finding(file, position, format!("`{name}`").into());
-    let others: BTreeSet<_> = uses
-        .map(|(_, (line, _))| line)
-        .filter(|line| *line != position.0)
-        .collect();
-    if !others.is_empty() {
-        let lines: Vec<_> = others
-            .iter()
-            .take(MAX_OTHER_LINES)
-            .map(u32::to_string)
-            .collect();
-        let id = if others.len() > 1 {
-            "policy-other-lines"
-        } else {
-            "policy-other-line"
-        };
-        let more = if others.len() > MAX_OTHER_LINES {
-            ", ..."
-        } else {
-            ""
-        };
-        finding.message = msg!(
-            id,
-            finding = finding.message,
-            lines = lines.join(", ") + more
-        );
+    let mut uses = Vec::new();
+    for path in paths {
+        if let Some(name) = restricted.find(&path.segments) {
+            uses.push((name, tokens.position(path.at)));
+        }
+    }
+
+    let (name, position) = uses.first()?;
+    let subject = format!("`{name}`").into();
+    let mut finding = restricted.rule.finding(file, *position, subject);
+
+    let mut other_lines: BTreeSet<u32> = uses.iter().map(|(_, (line, _))| *line).collect();
+    other_lines.remove(&finding.line);
+    if !other_lines.is_empty() {
+        finding.message = mention_lines(finding.message, &other_lines);
     }
     Some(finding)
 }
 
-/// Returns the paths into `std` and `tokio` with their token index, with imported names expanded.
-fn resolve(tokens: &Tokens) -> Vec<(usize, Vec<&str>)> {
+/// Appends "(also on lines 3, 7)" to a message.
+fn mention_lines(message: Message, lines: &BTreeSet<u32>) -> Message {
+    let mut shown: Vec<String> = lines
+        .iter()
+        .take(MAX_OTHER_LINES)
+        .map(u32::to_string)
+        .collect();
+    if lines.len() > MAX_OTHER_LINES {
+        shown.push("...".to_owned());
+    }
+
+    let id = if lines.len() > 1 {
+        "policy-other-lines"
+    } else {
+        "policy-other-line"
+    };
+    msg!(id, finding = message, lines = shown.join(", "))
+}
+
+/// Returns the paths of a file that lead into `std` or `tokio`. After `use std::process as p;`, the
+/// path `p::exit` is returned as `std::process::exit`.
+fn resolve_paths(tokens: &Tokens) -> Vec<FullPath<'_>> {
     let paths = paths::list(tokens);
-    let mut names = BTreeMap::from([("std", vec!["std"]), ("tokio", vec!["tokio"])]);
-    let mut resolved = Vec::new();
-    // The first pass collects imports, which also apply to the code above them.
-    for _ in 0..2 {
-        resolved.clear();
-        for path in &paths {
-            let Some((first, rest)) = path.segments.split_first() else {
-                continue;
-            };
-            let Some(prefix) = names.get(first) else {
-                continue;
-            };
-            let full: Vec<_> = prefix.iter().chain(rest).copied().take(3).collect();
-            match path.binding {
-                Some("*") => {
-                    for name in RESTRICTED
-                        .iter()
-                        .flat_map(|restricted| restricted.children(&full))
-                    {
-                        names.insert(name, [full.as_slice(), &[name]].concat());
-                    }
-                }
-                Some(name) => _ = names.insert(name, full.clone()),
-                // A single name that is not called is most likely a variable.
-                None if rest.is_empty() && tokens.group(path.at + 1).is_none() => continue,
-                None => {}
+    let mut imports = Imports::from([("std", vec!["std"]), ("tokio", vec!["tokio"])]);
+
+    // The first pass only collects imports, which also apply to the code above them.
+    expand_paths(tokens, &paths, &mut imports);
+    expand_paths(tokens, &paths, &mut imports)
+}
+
+/// Expands the `paths` that start with one of `imports`. The names that they import are added to it.
+fn expand_paths<'t>(
+    tokens: &Tokens,
+    paths: &[Path<'t>],
+    imports: &mut Imports<'t>,
+) -> Vec<FullPath<'t>> {
+    let mut expanded = Vec::new();
+    for path in paths {
+        let Some((first, rest)) = path.segments.split_first() else {
+            continue;
+        };
+        let Some(prefix) = imports.get(first) else {
+            continue;
+        };
+
+        let mut segments = [prefix, rest].concat();
+        segments.truncate(ITEM_SEGMENTS);
+
+        match path.binding {
+            Some("*") => import_glob(&segments, imports),
+            Some(name) => {
+                imports.insert(name, segments.clone());
             }
-            resolved.push((path.at, full));
+            // A single name that is not called is most likely a variable.
+            None if rest.is_empty() && tokens.group(path.at + 1).is_none() => continue,
+            None => {}
+        }
+        expanded.push(FullPath {
+            at: path.at,
+            segments,
+        });
+    }
+    expanded
+}
+
+/// Adds the names of `use module::*` that matter to a rule.
+fn import_glob<'t>(module: &[&'t str], imports: &mut Imports<'t>) {
+    for restricted in RESTRICTED {
+        for name in restricted.children(module) {
+            imports.insert(name, [module, &[name]].concat());
         }
     }
-    resolved
 }
 
 /// Returns the names of files that the compiler reads as data, not as code.
-fn included_as_data(tokens: &Tokens) -> impl Iterator<Item = &str> {
-    (0..tokens.len()).filter_map(|at| match (tokens.word(at)?, tokens.kind(at + 3)?) {
-        ("include_str" | "include_bytes", Kind::Literal(path)) => {
-            Some(file_name(path.trim_matches('"')))
+fn included_as_data(tokens: &Tokens) -> Vec<&str> {
+    let mut names = Vec::new();
+    for at in 0..tokens.len() {
+        // The path follows the macro's name, `!` and `(`.
+        if let Some("include_str" | "include_bytes") = tokens.word(at)
+            && let Some(Kind::Literal(path)) = tokens.kind(at + 3)
+        {
+            names.push(file_name(path.trim_matches('"')));
         }
-        _ => None,
-    })
-}
-
-fn file_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
+    }
+    names
 }

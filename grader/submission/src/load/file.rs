@@ -1,0 +1,74 @@
+//! Reads one untrusted file, which may be a link, a named pipe, too large or not text.
+
+use std::fs::OpenOptions;
+use std::io::{self, Read};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+
+use nix::fcntl::OFlag;
+
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+
+/// The reason why a file of an upload was not loaded.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum FileError {
+    /// The system could not read it.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// It breaks a limit or a rule, which the message explains to the student.
+    #[error(transparent)]
+    Refused(Message),
+}
+
+impl FileError {
+    /// Returns the reason for a report. The system's own text is not translated.
+    pub(super) fn into_message(self) -> Message {
+        match self {
+            Self::Io(error) => Message::from(error.to_string()),
+            Self::Refused(message) => message,
+        }
+    }
+}
+
+/// Reads a regular file of at most `limit` bytes. Links must stay inside the canonical `folder`.
+pub(super) fn read_inside(folder: &Path, path: &str, limit: u64) -> Result<Vec<u8>, FileError> {
+    let real_path = folder.join(path).canonicalize()?;
+    if !real_path.starts_with(folder) {
+        return Err(FileError::Refused(msg!("files-linked-file")));
+    }
+
+    // Without O_NONBLOCK, opening a named pipe waits for a writer.
+    let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK;
+    let file = OpenOptions::new()
+        .read(true)
+        .custom_flags(flags.bits())
+        .open(real_path)?;
+
+    let metadata = file.metadata()?;
+    if !metadata.is_file() {
+        return Err(FileError::Refused(msg!("files-special-file")));
+    }
+    if metadata.len() > limit {
+        let message = msg!("files-large-file", kib = (limit / 1024).to_string());
+        return Err(FileError::Refused(message));
+    }
+
+    let mut bytes = Vec::new();
+    file.take(limit).read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+/// Returns `bytes` as text. The error names the first line that is not UTF-8.
+pub(super) fn decode(bytes: &[u8]) -> Result<&str, FileError> {
+    str::from_utf8(bytes).map_err(|error| {
+        let valid = &bytes[..error.valid_up_to()];
+        let line = valid.split(|byte| *byte == b'\n').count();
+        FileError::Refused(msg!("files-encoding", line = line.to_string()))
+    })
+}
+
+/// Removes the byte order mark, and converts Windows line endings.
+pub(super) fn normalize_text(text: &str) -> String {
+    text.trim_start_matches('\u{feff}').replace("\r\n", "\n")
+}

@@ -1,0 +1,124 @@
+//! Finds the parts of an item in a list of tokens.
+
+use proc_macro2::Delimiter;
+
+use crate::tokens::{AttributeStyle, Attributes, Kind, Tokens};
+
+/// One item of a module. All positions are indices of `tokens`.
+pub(super) struct ItemSyntax<'t> {
+    tokens: &'t Tokens,
+    /// Its first token, which may start an attribute.
+    pub start: usize,
+    pub attributes: Attributes,
+    /// Its first token after any attributes and qualifiers, such as `fn` or `mod`.
+    pub keyword_at: usize,
+    /// The token after it.
+    pub end: usize,
+}
+
+impl<'t> ItemSyntax<'t> {
+    /// Reads the item that begins at `start`. It has at least one token, even if the code is invalid.
+    pub(super) fn read(tokens: &'t Tokens, start: usize) -> Self {
+        let attributes = tokens.attributes(start, AttributeStyle::Outer);
+        let keyword_at = skip_qualifiers(tokens, attributes.end);
+        let end = item_end(tokens, keyword_at).max(tokens.after(start));
+        Self {
+            tokens,
+            start,
+            attributes,
+            keyword_at,
+            end,
+        }
+    }
+
+    /// Returns the value for [`super::Item::keyword`].
+    pub(super) fn keyword(&self) -> &'t str {
+        self.tokens.word(self.keyword_at).unwrap_or_default()
+    }
+
+    /// Returns the value for [`super::Item::name`].
+    pub(super) fn name(&self) -> &'t str {
+        let tokens = self.tokens;
+        let next = self.keyword_at + 1;
+        let is_macro_call = tokens.punct(next, '!') || tokens.punct(next, ':');
+
+        let name = match self.keyword() {
+            "macro_rules" => tokens.word(next + 1),
+            "static" if tokens.keyword(next) == Some("mut") => tokens.word(next + 1),
+            "impl" | "use" => None,
+            _ if is_macro_call => Some("*"),
+            _ => tokens.word(next),
+        };
+        name.unwrap_or_default()
+    }
+
+    /// Returns whether a visibility or a word such as `async` precedes the keyword.
+    pub(super) fn has_qualifiers(&self) -> bool {
+        self.attributes.end < self.keyword_at
+    }
+
+    pub(super) fn has_attribute(&self, name: &str) -> bool {
+        self.attributes
+            .list
+            .iter()
+            .any(|attribute| self.tokens.word(attribute.name) == Some(name))
+    }
+
+    /// Returns the value of its attribute `#[path = ".."]`.
+    pub(super) fn path_attribute(&self) -> Option<&'t str> {
+        for attribute in &self.attributes.list {
+            if self.tokens.word(attribute.name) == Some("path")
+                && let Some(Kind::Literal(text)) = self.tokens.kind(attribute.name + 2)
+            {
+                return Some(text.trim_matches('"'));
+            }
+        }
+        None
+    }
+}
+
+/// Returns the index of the first token that is not a visibility or a qualifier such as `async`.
+fn skip_qualifiers(tokens: &Tokens, start: usize) -> usize {
+    let mut at = start;
+    while is_qualifier(tokens, at) {
+        at = tokens.after(at);
+    }
+    at
+}
+
+fn is_qualifier(tokens: &Tokens, at: usize) -> bool {
+    match tokens.keyword(at) {
+        // Before anything else, `const` is the keyword of a constant.
+        Some("const") => matches!(
+            tokens.keyword(at + 1),
+            Some("fn" | "unsafe" | "async" | "extern")
+        ),
+        Some(word) => matches!(word, "pub" | "async" | "unsafe" | "extern"),
+        // The second part of `extern "C"` or of `pub(crate)`.
+        None => matches!(
+            tokens.kind(at),
+            Some(Kind::Literal(_) | Kind::Open(Delimiter::Parenthesis, _))
+        ),
+    }
+}
+
+/// Returns the index after the item whose keyword is at `start`.
+fn item_end(tokens: &Tokens, start: usize) -> usize {
+    let needs_semicolon = matches!(
+        tokens.keyword(start),
+        Some("use" | "const" | "static" | "type")
+    );
+
+    let mut end = start;
+    for at in tokens.siblings(start) {
+        end = tokens.after(at);
+
+        let is_braces = matches!(tokens.group(at), Some((Delimiter::Brace, _)));
+        // Braces before `>` or `,` are an argument of a generic type.
+        let is_body = is_braces && !tokens.punct(end, '>') && !tokens.punct(end, ',');
+        if tokens.punct(at, ';') || (is_body && !needs_semicolon) {
+            break;
+        }
+    }
+    end
+}
