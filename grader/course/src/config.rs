@@ -2,6 +2,8 @@
 //!
 //! Each function takes the text of a file; `path` is only used in diagnostics.
 
+use moulinette_model::exercise::Exercise;
+
 mod adjustments;
 mod concepts;
 mod course;
@@ -19,3 +21,12 @@ pub use concepts::concepts;
 pub use course::{CourseFile, check_assignments, course};
 pub use exercise::exercise;
 pub use rubric::{RubricFile, rubric};
+
+/// Returns the schemas of the files whose keys are easily confused, each with its name in messages.
+fn file_schemas() -> [(&'static str, serde_json::Value); 3] {
+    [
+        ("course.toml", keys::schema::<CourseFile>()),
+        ("the rubric of an exercise", keys::schema::<RubricFile>()),
+        ("exercise.toml", keys::schema::<Exercise>()),
+    ]
+}

@@ -41,6 +41,7 @@ const JUDGE: &str = "pub fn main() -> std::process::ExitCode {
 }
 ";
 
+/// The files that hidden checks need, each with the text that stands in for it.
 const HIDDEN: [(&str, &str); 3] = [
     ("protocol.rs", PROTOCOL),
     ("driver.rs", DRIVER),
@@ -56,9 +57,8 @@ pub(super) fn judge(id: &ExerciseId) -> String {
 pub(super) fn add_runtimes(files: &mut Tree, runtimes: Blob) {
     for (path, bytes) in runtimes.files() {
         if path == "Cargo.toml"
-            && let Some(merged) = files
-                .get(path)
-                .and_then(|own| merge_dependencies(bytes, own))
+            && let Some(own) = files.get(path)
+            && let Some(merged) = merge_dependencies(bytes, own)
         {
             files.insert(path.to_owned(), merged.into_bytes().into());
         } else {
@@ -70,85 +70,100 @@ pub(super) fn add_runtimes(files: &mut Tree, runtimes: Blob) {
 /// Returns the `built_in` manifest with the `[workspace.dependencies]` of `own` added. Returns
 /// `None` if `own` is not TOML, which the catalog reports.
 fn merge_dependencies(built_in: &[u8], own: &[u8]) -> Option<String> {
-    fn dependencies(manifest: &mut Table) -> Option<&mut Table> {
-        manifest
-            .get_mut("workspace")?
-            .get_mut("dependencies")?
-            .as_table_mut()
-    }
     let mut merged: Table = toml::from_slice(built_in).ok()?;
     let mut own: Table = toml::from_slice(own).ok()?;
-    dependencies(&mut merged)?.extend(dependencies(&mut own).cloned().unwrap_or_default());
+
+    let added = workspace_dependencies(&mut own)
+        .cloned()
+        .unwrap_or_default();
+    workspace_dependencies(&mut merged)?.extend(added);
     Some(merged.to_string())
+}
+
+fn workspace_dependencies(manifest: &mut Table) -> Option<&mut Table> {
+    manifest
+        .get_mut("workspace")?
+        .get_mut("dependencies")?
+        .as_table_mut()
 }
 
 /// Adds the files that cargo needs to build each exercise.
 pub(super) fn add_exercise_files(files: &mut Tree) {
-    let names = files.keys().filter_map(|path| {
-        path.strip_prefix("exercises/")?
-            .strip_suffix("/exercise.toml")
-    });
-    let ids: Vec<ExerciseId> = names
-        .filter_map(|name| {
-            name.parse()
-                .ok()
-                .filter(|id: &ExerciseId| id.as_str() == name)
-        })
-        .collect();
+    let ids: Vec<ExerciseId> = files.keys().filter_map(|path| exercise_of(path)).collect();
     for id in ids {
-        let path = |name: &str| format!("exercises/{id}/{name}");
-        let settings = toml::from_slice(&files[&path("exercise.toml")]).unwrap_or_default();
-        let reference = format!("reference/{id}/Cargo.toml");
-        let manifest = files
-            .entry(reference)
-            .or_insert_with(|| reference_manifest(&id, &settings).into_bytes().into())
-            .clone();
-        if !needs_judge(files, &id) {
-            continue;
-        }
-        let mut added = vec![(path("main.rs"), MAIN.to_owned())];
-        // With only some of the three, the catalog reports the others as missing.
-        if HIDDEN
-            .iter()
-            .all(|(name, _)| !files.contains_key(&path(name)))
-        {
-            added.extend(HIDDEN.map(|(name, text)| (path(name), fill(text, &id))));
-        }
-        if !files.contains_key(&path("Cargo.toml")) {
-            added.push((
-                path("Cargo.toml"),
-                checks_manifest(&id, &settings, &manifest),
-            ));
-        }
-        for (path, text) in added {
-            files.entry(path).or_insert(text.into_bytes().into());
+        // The catalog reports invalid settings.
+        let settings_file = &files[&format!("exercises/{id}/exercise.toml")];
+        let settings: Table = toml::from_slice(settings_file).unwrap_or_default();
+
+        let manifest_path = format!("reference/{id}/Cargo.toml");
+        add_if_missing(files, manifest_path, reference_manifest(&id, &settings));
+
+        if needs_judge(files, &id) {
+            add_judge_files(files, &id, &settings);
         }
     }
 }
 
-/// Returns whether an exercise has any of the files of hidden checks or budgets.
-pub(super) fn needs_judge(files: &Tree, id: &ExerciseId) -> bool {
-    let mut names = HIDDEN.iter().map(|(name, _)| *name).chain(["workload.rs"]);
-    names.any(|name| files.contains_key(&format!("exercises/{id}/{name}")))
+/// Returns the ID in a path `exercises/ID/exercise.toml`, if it is valid exactly as written.
+fn exercise_of(path: &str) -> Option<ExerciseId> {
+    let name = path
+        .strip_prefix("exercises/")?
+        .strip_suffix("/exercise.toml")?;
+    let id: ExerciseId = name.parse().ok()?;
+    (id.as_str() == name).then_some(id)
 }
 
-/// Returns the lines that depend on the allowed crates and on `extra`. The catalog reports invalid
-/// `settings`.
+/// Adds the missing files of the crate `exercises/ID`, which builds the judge.
+fn add_judge_files(files: &mut Tree, id: &ExerciseId, settings: &Table) {
+    let folder = format!("exercises/{id}");
+    add_if_missing(files, format!("{folder}/main.rs"), MAIN.to_owned());
+
+    // With only some of the three, the catalog reports the others as missing.
+    if !has_hidden_file(files, id) {
+        for (name, template) in HIDDEN {
+            add_if_missing(files, format!("{folder}/{name}"), fill(template, id));
+        }
+    }
+
+    let manifest_path = format!("{folder}/Cargo.toml");
+    if !files.contains_key(&manifest_path) {
+        let reference = &files[&format!("reference/{id}/Cargo.toml")];
+        let manifest = checks_manifest(id, settings, reference);
+        files.insert(manifest_path, manifest.into_bytes().into());
+    }
+}
+
+fn add_if_missing(files: &mut Tree, path: String, text: String) {
+    files.entry(path).or_insert(text.into_bytes().into());
+}
+
+/// Returns whether an exercise has any of the files of hidden checks or budgets.
+pub(super) fn needs_judge(files: &Tree, id: &ExerciseId) -> bool {
+    has_hidden_file(files, id) || files.contains_key(&format!("exercises/{id}/workload.rs"))
+}
+
+fn has_hidden_file(files: &Tree, id: &ExerciseId) -> bool {
+    HIDDEN
+        .iter()
+        .any(|(name, _)| files.contains_key(&format!("exercises/{id}/{name}")))
+}
+
+/// Returns the lines of a manifest that depend on the crates that `settings` allow, and on `extra`.
 fn dependencies(settings: &Table, extra: &[&str]) -> String {
-    let allowed = settings
-        .get("crates")
-        .and_then(Value::as_array)
-        .into_iter()
-        .flatten();
-    let allowed = allowed
-        .filter_map(Value::as_str)
-        .filter(|name| !extra.contains(name));
-    let lines = allowed.chain(extra.iter().copied());
-    lines
+    let mut names: Vec<&str> = match settings.get("crates") {
+        Some(Value::Array(allowed)) => allowed.iter().filter_map(Value::as_str).collect(),
+        _ => Vec::new(),
+    };
+    names.retain(|name| !extra.contains(name));
+    names.extend(extra);
+
+    names
+        .iter()
         .map(|name| format!("{name}.workspace = true\n"))
         .collect()
 }
 
+/// Returns the manifest of a reference that has none.
 fn reference_manifest(id: &ExerciseId, settings: &Table) -> String {
     let library = match settings.get("entry") {
         Some(entry) if entry.as_str() != Some("src/main.rs") => format!("[lib]\npath = {entry}\n"),
@@ -160,13 +175,17 @@ fn reference_manifest(id: &ExerciseId, settings: &Table) -> String {
     )
 }
 
+/// Returns the manifest of the crate that builds the judge. `reference` is that of the reference.
 fn checks_manifest(id: &ExerciseId, settings: &Table, reference: &[u8]) -> String {
     let reference: Table = toml::from_slice(reference).unwrap_or_default();
-    let package = reference
-        .get("package")
-        .and_then(|package| package.get("name")?.as_str());
-    let package = package.unwrap_or(id.as_str());
-    fill(CHECKS_MANIFEST, id)
-        + &format!("{package} = {{ path = \"../../reference/{id}\" }}\n")
-        + &dependencies(settings, &["judge", "proptest", "runner", "serde"])
+    let package = package_name(&reference).unwrap_or(id.as_str());
+
+    let mut manifest = fill(CHECKS_MANIFEST, id);
+    manifest += &format!("{package} = {{ path = \"../../reference/{id}\" }}\n");
+    manifest += &dependencies(settings, &["judge", "proptest", "runner", "serde"]);
+    manifest
+}
+
+fn package_name(manifest: &Table) -> Option<&str> {
+    manifest.get("package")?.get("name")?.as_str()
 }

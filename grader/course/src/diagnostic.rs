@@ -69,15 +69,22 @@ impl Location {
     /// Locates a byte range in `text`. A range over several lines is cut to the first.
     pub fn of(text: &str, bytes: Range<usize>) -> Self {
         let start = text.floor_char_boundary(bytes.start);
-        let first = text[..start].rfind('\n').map_or(0, |at| at + 1);
-        let last = text[first..].find('\n').map_or(text.len(), |at| first + at);
-        let line = text[first..last].trim_end_matches('\r');
-        let from = (start - first).min(line.len());
-        let to = text.floor_char_boundary(bytes.end.max(start)) - first;
+        let end = text.floor_char_boundary(bytes.end.max(start));
+
+        let line_start = text[..start].rfind('\n').map_or(0, |newline| newline + 1);
+        let rest = &text[line_start..];
+        let line = rest
+            .split('\n')
+            .next()
+            .unwrap_or(rest)
+            .trim_end_matches('\r');
+
+        let span_start = (start - line_start).min(line.len());
+        let span_end = (end - line_start).clamp(span_start, line.len());
         Self {
-            line: text[..first].matches('\n').count() + 1,
+            line: text[..line_start].matches('\n').count() + 1,
             text: line.to_owned(),
-            span: from..to.clamp(from, line.len()),
+            span: span_start..span_end,
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use proc_macro2::{Delimiter, Group, LexError, TokenStream, TokenTree};
+use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 
 mod functions;
 mod header;
@@ -50,6 +50,10 @@ impl Problem {
         }
     }
 
+    fn invalid_rust(file: &str, at: proc_macro2::Span, error: &dyn fmt::Display) -> Self {
+        Self::new(file, at, format!("is not valid Rust: {error}"))
+    }
+
     fn of_file(file: &str, message: impl Into<String>) -> Self {
         Self {
             file: file.to_owned(),
@@ -61,38 +65,44 @@ impl Problem {
 
 /// Parses a file. Function bodies are skipped for speed, as discovery does not need them.
 fn parse(file: &str, text: &str) -> Result<syn::File, Problem> {
-    let wrong = |at, error: &dyn fmt::Display| {
-        Problem::new(file, at, format!("is not valid Rust: {error}"))
-    };
-    let tokens: TokenStream = text
-        .parse()
-        .map_err(|error: LexError| wrong(error.span(), &error))?;
-    syn::parse2(without_bodies(tokens)).map_err(|error| wrong(error.span(), &error))
+    let tokens = text
+        .parse::<TokenStream>()
+        .map_err(|error| Problem::invalid_rust(file, error.span(), &error))?;
+    syn::parse2(without_bodies(tokens))
+        .map_err(|error| Problem::invalid_rust(file, error.span(), &error))
 }
 
-/// Empties the bodies of top-level functions.
+/// Empties the bodies of top-level functions: `fn f() { 1 }` becomes `fn f() {}`.
 fn without_bodies(tokens: TokenStream) -> TokenStream {
-    let (mut is_function, mut is_argument) = (false, false);
-    let emptied = tokens.into_iter().map(|token| match token {
-        TokenTree::Group(body) if is_function && !is_argument && body.delimiter() == Delimiter::Brace => {
-            is_function = false;
+    let mut is_in_signature = false;
+    // Braces after `<`, `,` or `=` enclose a const argument, as in `Buffer<{ SIZE }>`.
+    let mut expects_argument = false;
+
+    let mut kept = Vec::new();
+    for token in tokens {
+        if let TokenTree::Group(body) = &token
+            && body.delimiter() == Delimiter::Brace
+            && is_in_signature
+            && !expects_argument
+        {
             let mut empty = Group::new(Delimiter::Brace, TokenStream::new());
             empty.set_span(body.span());
-            TokenTree::Group(empty)
+            kept.push(TokenTree::Group(empty));
+            is_in_signature = false;
+            continue;
         }
-        token => {
-            match &token {
-                TokenTree::Ident(word) => is_function |= word == "fn",
-                // The `fn` began a function pointer type or a declaration without a body.
-                TokenTree::Punct(mark) if mark.as_char() == ';' => is_function = false,
-                _ => {}
-            }
-            // Braces in a signature enclose const arguments: `Buffer<{ SIZE }>`.
-            is_argument = matches!(&token, TokenTree::Punct(mark) if ['<', ',', '='].contains(&mark.as_char()));
-            token
+
+        match &token {
+            TokenTree::Ident(word) if word == "fn" => is_in_signature = true,
+            // The `fn` began a function pointer type or a declaration without a body.
+            TokenTree::Punct(mark) if mark.as_char() == ';' => is_in_signature = false,
+            _ => {}
         }
-    });
-    emptied.collect()
+        expects_argument =
+            matches!(&token, TokenTree::Punct(mark) if "<,=".contains(mark.as_char()));
+        kept.push(token);
+    }
+    kept.into_iter().collect()
 }
 
 /// Returns the 1-based line of a span.

@@ -20,15 +20,27 @@ pub const SAMPLES: &str = "tests/submissions";
 /// A larger file is assumed to be in the course by mistake.
 pub const MAX_FILE_BYTES: u64 = 16 << 20;
 
+/// The parts that a directory must have to be a course.
+const REQUIRED_PARTS: [&str; 3] = ["exercises", "reference", "rubrics"];
+
 /// The files of a course by path relative to its root, with `/` between folders.
 #[derive(Debug, Clone)]
 pub struct Course {
     files: Tree,
     origin: Origin,
-    /// For each replaced rubric, the real path of its replacement and the course's own text.
-    replaced: BTreeMap<String, (PathBuf, String)>,
+    /// The files of `rubrics/` that were replaced, by path.
+    replaced: BTreeMap<String, Replacement>,
     path_crates: BTreeSet<String>,
     manifest: Arc<OnceLock<Option<cargo_toml::Manifest>>>,
+}
+
+/// The record of a replaced rubric.
+#[derive(Debug, Clone)]
+struct Replacement {
+    /// The real path of the file that is used.
+    source: PathBuf,
+    /// The course's own text.
+    original: String,
 }
 
 /// The source of a course's files.
@@ -100,30 +112,20 @@ impl Course {
     pub fn read(root: &Path, runtimes: Blob) -> Result<Self, CourseError> {
         let mut files = Tree::new();
         for part in PARTS {
-            if root.join(part).exists() {
-                files.append(&mut read_tree(root, &root.join(part))?);
-            } else if ["exercises", "reference", "rubrics"].contains(part) {
+            let path = root.join(part);
+            if path.exists() {
+                files.append(&mut read_tree(root, &path)?);
+            } else if REQUIRED_PARTS.contains(part) {
                 return Err(CourseError::NotACourse(root.to_owned(), part));
             }
         }
-        let is_unread =
-            |files: &Tree, folder: &String| !files.contains_key(&format!("{folder}/Cargo.toml"));
-        while let Some(folder) = path_crates::find(&files)
-            .into_iter()
-            .find(|folder| is_unread(&files, folder))
-        {
-            if !folder.is_empty() && !folder.starts_with(['/', '.']) && root.join(&folder).is_dir()
-            {
-                files.append(&mut read_tree(root, &root.join(&folder))?);
-            }
-            if is_unread(&files, &folder) {
-                return Err(CourseError::PathCrate(root.to_owned(), folder));
-            }
-        }
+        read_path_crates(root, &mut files)?;
+
         if !root.join("grader/runner").exists() {
             defaults::add_runtimes(&mut files, runtimes);
         }
         defaults::add_exercise_files(&mut files);
+
         Ok(Self::new(files, Origin::Directory(root.to_owned())))
     }
 
@@ -193,15 +195,19 @@ impl Course {
     pub fn with_rubrics(mut self, directory: &Path) -> Result<Self, CourseError> {
         let mut edited = read_tree(directory, directory)?;
         edited.retain(|name, _| name.ends_with(".toml") && !name.contains('/'));
+
         let exercises = self.entries("exercises");
         for (name, bytes) in edited {
-            let (path, source) = (format!("rubrics/{name}"), directory.join(&name));
-            let is_known = exercises.iter().any(|id| name == format!("{id}.toml"));
-            if !is_known && !self.files.contains_key(&path) {
+            let source = directory.join(&name);
+            let names_exercise = exercises.iter().any(|id| name == format!("{id}.toml"));
+            let names_existing_file = self.files.contains_key(&format!("rubrics/{name}"));
+            if !names_exercise && !names_existing_file {
                 return Err(CourseError::NoRubric(source));
             }
+
             self.offer_rubric(&name, &String::from_utf8_lossy(&bytes), source);
         }
+
         if self.replaced.is_empty() {
             return Err(CourseError::NoRubrics(directory.to_owned()));
         }
@@ -210,15 +216,14 @@ impl Course {
 
     /// Replaces the file `name` of `rubrics/` with the `text` of `source`, unless it is replaced already.
     pub fn offer_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
-        if !self.has_replaced_rubric(name) {
-            let (path, original) = (
-                format!("rubrics/{name}"),
-                self.original_rubric(name).into_owned(),
-            );
-            self.files
-                .insert(path.clone(), text.as_bytes().to_vec().into());
-            self.replaced.insert(path, (source, original));
+        if self.has_replaced_rubric(name) {
+            return;
         }
+
+        let path = format!("rubrics/{name}");
+        let original = self.original_rubric(name).into_owned();
+        self.insert(path.clone(), text.to_owned());
+        self.replaced.insert(path, Replacement { source, original });
     }
 
     /// Returns whether the file `name` of `rubrics/` was replaced.
@@ -230,17 +235,20 @@ impl Course {
     pub fn original_rubric(&self, name: &str) -> Cow<'_, str> {
         let path = format!("rubrics/{name}");
         match self.replaced.get(&path) {
-            Some((_, original)) => original.into(),
+            Some(replacement) => Cow::Borrowed(&replacement.original),
             None => self.text(&path).unwrap_or_default(),
         }
     }
 
     /// Returns the path to show in messages about a file.
     pub fn label(&self, path: &str) -> String {
-        match (self.replaced.get(path), &self.origin) {
-            (Some((source, _)), _) => source.display().to_string(),
-            (None, Origin::Directory(root)) => root.join(path).display().to_string(),
-            (None, Origin::Embedded | Origin::Handout(_)) => path.to_owned(),
+        if let Some(replacement) = self.replaced.get(path) {
+            return replacement.source.display().to_string();
+        }
+
+        match &self.origin {
+            Origin::Directory(root) => root.join(path).display().to_string(),
+            Origin::Embedded | Origin::Handout(_) => path.to_owned(),
         }
     }
 
@@ -270,39 +278,35 @@ impl Course {
 
     /// Returns the names of the files and folders directly below `folder`.
     pub fn entries(&self, folder: &str) -> Vec<String> {
-        let skip = folder.trim_end_matches('/').len() + 1;
-        let mut names: Vec<String> = Vec::new();
+        let mut names = Vec::new();
         for (path, _) in self.below(folder) {
-            let name = path[skip..].split('/').next().unwrap_or_default();
-            if names.last().is_none_or(|last| last != name) {
-                names.push(name.to_owned());
-            }
+            let name = relative_to(folder, path).split('/').next();
+            names.push(name.unwrap_or_default());
         }
-        names
+
+        // The files of one folder are next to each other.
+        names.dedup();
+        names.into_iter().map(str::to_owned).collect()
     }
 
     /// Returns the files below `folder` as text, with paths relative to `folder`.
     pub fn texts(&self, folder: &str) -> BTreeMap<String, String> {
-        let skip = folder.trim_end_matches('/').len() + 1;
-        self.below(folder)
-            .map(|(path, bytes)| {
-                (
-                    path[skip..].to_owned(),
-                    String::from_utf8_lossy(bytes).into_owned(),
-                )
-            })
-            .collect()
+        let mut texts = BTreeMap::new();
+        for (path, bytes) in self.below(folder) {
+            let text = String::from_utf8_lossy(bytes).into_owned();
+            texts.insert(relative_to(folder, path).to_owned(), text);
+        }
+        texts
     }
 
     /// Hashes the paths and contents of the given files and folders.
     pub fn digest(&self, parts: &[&str]) -> blake3::Hash {
         let mut hasher = blake3::Hasher::new();
         for part in parts {
-            let single = self
-                .files
-                .get_key_value(*part)
-                .map(|(path, bytes)| (path.as_str(), bytes.as_ref()));
-            for (path, bytes) in single.into_iter().chain(self.below(part)) {
+            if let Some(bytes) = self.bytes(part) {
+                hash_file(&mut hasher, part, bytes);
+            }
+            for (path, bytes) in self.below(part) {
                 hash_file(&mut hasher, path, bytes);
             }
         }
@@ -318,18 +322,51 @@ pub fn hash_file(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
     hasher.update(bytes);
 }
 
+/// Removes `folder` from the start of a `path` below it.
+fn relative_to<'a>(folder: &str, path: &'a str) -> &'a str {
+    &path[folder.trim_end_matches('/').len() + 1..]
+}
+
+/// Adds the crates that the manifests in `files` depend on by path, directly or not.
+fn read_path_crates(root: &Path, files: &mut Tree) -> Result<(), CourseError> {
+    // The manifest of a crate that was just read may lead to further ones.
+    loop {
+        let folders = path_crates::find(files);
+        let Some(unread) = folders
+            .into_iter()
+            .find(|folder| !has_manifest(files, folder))
+        else {
+            return Ok(());
+        };
+
+        let is_inside_course = !unread.is_empty() && !unread.starts_with(['/', '.']);
+        let path = root.join(&unread);
+        if is_inside_course && path.is_dir() {
+            files.append(&mut read_tree(root, &path)?);
+        }
+
+        if !has_manifest(files, &unread) {
+            return Err(CourseError::PathCrate(root.to_owned(), unread));
+        }
+    }
+}
+
+fn has_manifest(files: &Tree, folder: &str) -> bool {
+    files.contains_key(&format!("{folder}/Cargo.toml"))
+}
+
 /// Reads the files at or below `path`, keyed by their path relative to `root`.
 pub(super) fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
-    let included = |entry: &walkdir::DirEntry| {
-        entry.depth() == 0 || !is_ignored(&entry.file_name().to_string_lossy())
-    };
-    let mut files = Tree::new();
     // Unlike a submission, a course is trusted, and is often assembled from links.
-    for entry in WalkDir::new(path)
+    let entries = WalkDir::new(path)
         .follow_links(true)
         .into_iter()
-        .filter_entry(included)
-    {
+        .filter_entry(|entry| {
+            entry.depth() == 0 || !is_ignored(&entry.file_name().to_string_lossy())
+        });
+
+    let mut files = Tree::new();
+    for entry in entries {
         let entry = entry.map_err(io::Error::from)?;
         if !entry.file_type().is_file() {
             continue;
@@ -337,33 +374,10 @@ pub(super) fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
         if fs_err::metadata(entry.path())?.len() > MAX_FILE_BYTES {
             return Err(CourseError::TooLarge(entry.into_path()));
         }
-        let name = entry.path().strip_prefix(root).unwrap_or(entry.path());
-        files.insert(
-            name.to_string_lossy().into_owned(),
-            fs_err::read(entry.path())?.into(),
-        );
+
+        let relative = entry.path().strip_prefix(root).unwrap_or(entry.path());
+        let bytes = fs_err::read(entry.path())?;
+        files.insert(relative.to_string_lossy().into_owned(), bytes.into());
     }
     Ok(files)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn prose_and_mutants_do_not_change_the_exercise_key() {
-        let mut course = Course::new(Tree::new(), Origin::Embedded);
-        let mut key_with = |path: &str| {
-            course.files.insert(path.to_owned(), Cow::Borrowed(b"text"));
-            crate::catalog::exercise_key(&course, &"ex00".parse().unwrap())
-        };
-        let first = key_with("Cargo.lock");
-        assert_eq!(key_with("exercises/ex00/statement.md"), first);
-        assert_eq!(key_with("exercises/ex00/mutants.toml"), first);
-        assert_eq!(key_with("exercises/ex00/tests.lock"), first);
-        assert_eq!(key_with("templates/ex00/src/lib.rs"), first);
-        let second = key_with("exercises/ex00/judge/order.rs");
-        assert_ne!(second, first);
-        assert_ne!(key_with("reference/ex00/src/lib.rs"), second);
-    }
 }

@@ -83,14 +83,14 @@ pub struct Damaged(pub PathBuf);
 impl Handout {
     /// Reads the manifest in `root`. The other files are not checked yet.
     pub fn open(root: &Path) -> Result<Self, Damaged> {
-        let path = root.join(MANIFEST_DIGEST);
-        let digest = fs::read_to_string(&path)
-            .map_err(|_| Damaged(path))?
-            .trim()
-            .to_owned();
-        let path = root.join(MANIFEST);
-        let manifest =
-            serde_json::from_slice(&read_checked(&path, &digest)?).map_err(|_| Damaged(path))?;
+        let digest_path = root.join(MANIFEST_DIGEST);
+        let digest_text = fs::read_to_string(&digest_path).map_err(|_| Damaged(digest_path))?;
+        let digest = digest_text.trim().to_owned();
+
+        let manifest_path = root.join(MANIFEST);
+        let bytes = read_checked(&manifest_path, &digest)?;
+        let manifest = serde_json::from_slice(&bytes).map_err(|_| Damaged(manifest_path))?;
+
         Ok(Self {
             root: root.to_owned(),
             manifest,
@@ -117,20 +117,30 @@ impl Handout {
 
     /// Returns the notices for a report on `exercises`, if its marks can differ from the instructor's.
     pub fn notices<'a>(&self, exercises: impl Iterator<Item = &'a ExerciseId>) -> Vec<Message> {
-        let exercises: Vec<_> = exercises
-            .filter_map(|id| self.manifest.exercises.get_key_value(id))
-            .collect();
-        let partial = exercises
-            .iter()
-            .filter(|(_, exercise)| exercise.omitted_tests > 0);
-        let ids: Vec<_> = partial.map(|(id, _)| id.as_str()).collect();
-        let is_judged = exercises.iter().any(|(_, exercise)| exercise.is_judged);
-        let secret = msg!("note-secret-tests", exercises = ids.join(", "));
-        let general = self.manifest.options.notice(is_judged);
-        general
-            .into_iter()
-            .chain((!ids.is_empty()).then_some(secret))
-            .collect()
+        let mut is_judged = false;
+        let mut with_omitted_tests = Vec::new();
+        for id in exercises {
+            let Some(exercise) = self.manifest.exercises.get(id) else {
+                continue;
+            };
+
+            is_judged |= exercise.is_judged;
+            if exercise.omitted_tests > 0 {
+                with_omitted_tests.push(id.as_str());
+            }
+        }
+
+        let mut notices = Vec::new();
+        if let Some(general) = self.manifest.options.notice(is_judged) {
+            notices.push(general);
+        }
+        if !with_omitted_tests.is_empty() {
+            notices.push(msg!(
+                "note-secret-tests",
+                exercises = with_omitted_tests.join(", ")
+            ));
+        }
+        notices
     }
 
     /// Checks every file against the manifest.
@@ -138,31 +148,42 @@ impl Handout {
     /// A whole course has hundreds of megabytes, so a success is recorded in `cache_dir` and holds
     /// until the metadata of a file changes.
     pub fn verify(&self, cache_dir: &Path) -> Result<(), Damaged> {
-        let mut state = self.digest.clone();
-        for path in self.paths().map(|path| self.root.join(path)) {
-            let file = fs::metadata(&path).map_err(|_| Damaged(path))?;
-            state += &format!(
-                "{:?}",
-                (file.ino(), file.len(), file.ctime(), file.ctime_nsec())
-            );
-        }
+        let state = self.describe_metadata()?;
         let record = cache_dir.join("verified-handout");
-        if fs::read_to_string(&record).is_ok_and(|recorded| recorded == state) {
+        let is_unchanged = fs::read_to_string(&record).is_ok_and(|recorded| recorded == state);
+        if is_unchanged {
             return Ok(());
         }
-        for (path, expected) in &self.manifest.files {
-            let path = self.root.join(path);
-            if !cache::digest(&path).is_ok_and(|digest| digest == *expected) {
+
+        for (relative, expected) in &self.manifest.files {
+            let path = self.root.join(relative);
+            let is_intact = cache::digest(&path).is_ok_and(|digest| digest == *expected);
+            if !is_intact {
                 return Err(Damaged(path));
             }
         }
+
         // With a read-only cache, the files are simply checked every time.
         let _ = cache::write_atomically(&record, state.as_bytes());
         Ok(())
     }
+
+    /// Returns a text that changes whenever a file is written or replaced.
+    fn describe_metadata(&self) -> Result<String, Damaged> {
+        let mut state = self.digest.clone();
+        for relative in self.paths() {
+            let path = self.root.join(relative);
+            let file = fs::metadata(&path).map_err(|_| Damaged(path))?;
+            let identity = (file.ino(), file.len(), file.ctime(), file.ctime_nsec());
+            state += &format!("{identity:?}");
+        }
+        Ok(state)
+    }
 }
 
 impl Options {
+    /// Returns the notice on what a handout with these options leaves out. `is_judged` says whether the
+    /// official mark counts hidden checks or budgets.
     fn notice(self, is_judged: bool) -> Option<Message> {
         if self.public_only && is_judged {
             Some(msg!("note-public-only"))
@@ -176,9 +197,10 @@ impl Options {
     }
 }
 
+/// Reads a file that must have this `digest`.
 fn read_checked(path: &Path, digest: &str) -> Result<Vec<u8>, Damaged> {
-    let bytes = fs::read(path)
-        .ok()
-        .filter(|bytes| blake3::hash(bytes).to_hex().as_str() == digest);
-    bytes.ok_or_else(|| Damaged(path.to_owned()))
+    match fs::read(path) {
+        Ok(bytes) if blake3::hash(&bytes).to_hex().as_str() == digest => Ok(bytes),
+        _ => Err(Damaged(path.to_owned())),
+    }
 }

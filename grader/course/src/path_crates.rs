@@ -12,66 +12,85 @@ pub const DEPENDENCY_TABLES: [&str; 3] = ["dependencies", "dev-dependencies", "b
 /// Returns the folders of the path crates that the manifests in `files` lead to, relative to the
 /// course. One that is outside the course starts with `..` or `/`.
 pub(super) fn find(files: &Tree) -> BTreeSet<String> {
-    let is_start = |folder: &&str| {
-        let exercise = folder
-            .strip_prefix("reference/")
-            .or(folder.strip_prefix("templates/"));
-        exercise.is_some_and(|id| !id.contains('/'))
-    };
-    let folders = files
-        .keys()
-        .filter_map(|path| path.strip_suffix("/Cargo.toml"));
-    let mut pending: Vec<String> = folders
-        .filter(is_start)
-        .chain([""])
-        .map(str::to_owned)
-        .collect();
-    let mut found = BTreeSet::new();
+    // The search starts at the root, the references and the starters.
+    let mut pending = vec![String::new()];
+    for path in files.keys() {
+        if let Some(folder) = path.strip_suffix("/Cargo.toml")
+            && is_exercise_crate(folder)
+        {
+            pending.push(folder.to_owned());
+        }
+    }
+
+    let mut crates = BTreeSet::new();
     while let Some(folder) = pending.pop() {
-        let text = files
-            .get(&join(&folder, "Cargo.toml"))
-            .and_then(|bytes| str::from_utf8(bytes).ok());
-        // The catalog or cargo reports an invalid manifest.
-        let Some(manifest) = text
-            .filter(|text| text.contains("path"))
-            .and_then(|text| text.parse().ok())
-        else {
+        let Some(manifest) = read_manifest_with_paths(files, &folder) else {
             continue;
         };
-        for path in dependency_paths(&manifest)
-            .into_iter()
-            .map(|path| join(&folder, path))
-        {
+
+        for relative in dependency_paths(&manifest) {
+            let path = join(&folder, relative);
             let is_grader = path == "grader" || path.starts_with("grader/");
-            if !is_grader && found.insert(path.clone()) {
+            if !is_grader && crates.insert(path.clone()) {
                 pending.push(path);
             }
         }
     }
-    found
+    crates
 }
 
+/// Returns whether `folder` is `reference/ID` or `templates/ID`.
+fn is_exercise_crate(folder: &str) -> bool {
+    match folder.split_once('/') {
+        Some(("reference" | "templates", id)) => !id.contains('/'),
+        _ => false,
+    }
+}
+
+/// Parses the manifest in `folder`, unless it is missing, invalid or cannot have a path. The catalog
+/// or cargo reports an invalid one.
+fn read_manifest_with_paths(files: &Tree, folder: &str) -> Option<Table> {
+    let bytes = files.get(&join(folder, "Cargo.toml"))?;
+    let text = str::from_utf8(bytes).ok()?;
+    if !text.contains("path") {
+        return None;
+    }
+    text.parse().ok()
+}
+
+/// Returns the `path` of every dependency and patch, including those of platforms and of the workspace.
 fn dependency_paths(manifest: &Table) -> Vec<&str> {
-    let values = |key| {
-        manifest
-            .get(key)
-            .and_then(Value::as_table)
-            .into_iter()
-            .flat_map(Table::values)
-    };
-    let nested = values("target")
-        .chain(manifest.get("workspace"))
-        .filter_map(Value::as_table);
-    let tables = nested
-        .chain([manifest])
-        .flat_map(|table| DEPENDENCY_TABLES.iter().filter_map(|key| table.get(*key)));
-    let entries = tables
-        .chain(values("patch"))
-        .filter_map(Value::as_table)
-        .flat_map(Table::values);
-    entries
-        .filter_map(|entry| entry.get("path")?.as_str())
-        .collect()
+    // The tables that can have `[dependencies]` and its siblings.
+    let mut owners = subtables(manifest, "target");
+    if let Some(Value::Table(workspace)) = manifest.get("workspace") {
+        owners.push(workspace);
+    }
+    owners.push(manifest);
+
+    let mut lists = subtables(manifest, "patch");
+    for owner in owners {
+        for key in DEPENDENCY_TABLES {
+            if let Some(Value::Table(list)) = owner.get(key) {
+                lists.push(list);
+            }
+        }
+    }
+
+    let mut paths = Vec::new();
+    for entry in lists.into_iter().flat_map(Table::values) {
+        if let Some(Value::String(path)) = entry.get("path") {
+            paths.push(path.as_str());
+        }
+    }
+    paths
+}
+
+/// Returns the tables `[KEY.*]`.
+fn subtables<'a>(manifest: &'a Table, key: &str) -> Vec<&'a Table> {
+    match manifest.get(key) {
+        Some(Value::Table(table)) => table.values().filter_map(Value::as_table).collect(),
+        _ => Vec::new(),
+    }
 }
 
 /// Joins two paths, and resolves `.` and `..` as far as possible.
@@ -79,12 +98,16 @@ pub fn join(folder: &str, path: &str) -> String {
     if path.starts_with('/') {
         return path.to_owned();
     }
+
     let mut parts = Vec::new();
     for part in folder.split('/').chain(path.split('/')) {
+        let can_go_up = parts.last().is_some_and(|last| *last != "..");
         match part {
             "" | "." => {}
-            ".." if parts.pop_if(|last| *last != "..").is_some() => {}
-            part => parts.push(part),
+            ".." if can_go_up => {
+                parts.pop();
+            }
+            _ => parts.push(part),
         }
     }
     parts.join("/")

@@ -27,18 +27,23 @@ pub fn instead(text: &str, front: &str, back: &str) -> String {
 
 /// Applies `patches` to `text`. A patch that starts inside another is skipped.
 pub fn patch(text: &str, mut patches: Vec<Patch>) -> String {
+    // Of two patches with the same start, the longer one comes first and wins.
     patches.sort_by_key(|(range, _)| (range.start, std::cmp::Reverse(range.end)));
-    let mut out = String::with_capacity(text.len());
-    let mut done = 0;
+
+    let mut patched = String::with_capacity(text.len());
+    let mut copied = 0;
     for (range, replacement) in patches {
-        if range.start >= done && range.end >= range.start {
-            out.push_str(&text[done..range.start]);
-            out.push_str(&replacement);
-            done = range.end;
+        if range.start < copied || range.end < range.start {
+            continue;
         }
+
+        patched.push_str(&text[copied..range.start]);
+        patched.push_str(&replacement);
+        copied = range.end;
     }
-    out.push_str(&text[done..]);
-    out
+
+    patched.push_str(&text[copied..]);
+    patched
 }
 
 #[cfg(test)]

@@ -8,47 +8,21 @@
 //!   `{{points TITLE}}` replaces its default title. The invariants that can cap the mark and the
 //!   core operations follow the table.
 
+use std::collections::BTreeSet;
+
 use crate::Course;
 use crate::catalog::Package;
-use crate::suite::Test;
-use moulinette_model::exercise::{Invariant, Requirement};
+use moulinette_model::exercise::Requirement;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::language::unwrap_lines;
 use moulinette_model::locale::{self, Language, tr};
-use moulinette_model::rubric::{Critical, Visibility};
+use moulinette_model::rubric::Visibility;
 
-enum Line<'a> {
-    Text,
-    Requirements(&'a [Requirement]),
-    /// Holds the title of the row that states the cap.
-    Points(String),
-    Invalid,
-}
+mod placeholder;
+mod validate;
 
-fn parse<'a>(line: &str, all: &'a [Requirement]) -> Line<'a> {
-    let Some(placeholder) = line
-        .trim_end()
-        .strip_prefix("{{")
-        .and_then(|rest| rest.strip_suffix("}}"))
-    else {
-        return Line::Text;
-    };
-    match placeholder.split_whitespace().collect::<Vec<_>>()[..] {
-        ["points"] => Line::Points(tr!("cap-row")),
-        ["points", ref title @ ..] => Line::Points(title.join(" ")),
-        ["requirements"] => Line::Requirements(all),
-        ["requirements", range] => {
-            let (first, last) = range.split_once('-').unwrap_or((range, range));
-            match [first, last].map(|id| all.iter().position(|requirement| requirement.id == id)) {
-                [Some(first), Some(last)] if first <= last => {
-                    Line::Requirements(&all[first..=last])
-                }
-                _ => Line::Invalid,
-            }
-        }
-        _ => Line::Invalid,
-    }
-}
+use placeholder::Line;
+pub use validate::validate;
 
 /// Returns the path of a translation of an exercise's `statement.md`.
 pub fn translation_path(id: &ExerciseId, language: Language) -> String {
@@ -61,203 +35,180 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
     let id = &package.exercise.id;
     let source = course
         .text(&translation_path(id, language))
-        .or_else(|| course.text(&format!("exercises/{id}/statement.md")));
+        .or_else(|| course.text(&format!("exercises/{id}/statement.md")))
+        .unwrap_or_default();
+
     locale::with(language, || {
-        expand(
-            &source.unwrap_or_default(),
-            package,
-            course.handout().is_some(),
-        )
+        let mut lines = expand_placeholders(&source, package);
+        // A handout's statements are rendered already.
+        if course.handout().is_none() {
+            for note in test_notes(package) {
+                lines.extend([String::new(), note]);
+            }
+        }
+        lines.join("\n") + "\n"
     })
 }
 
-fn expand(source: &str, package: &Package, is_rendered: bool) -> String {
+/// Returns the lines of `source`, with each placeholder replaced by the lines that it stands for.
+fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
     let mut lines = Vec::new();
     for line in source.lines() {
-        match parse(line, &package.exercise.requirements) {
+        match Line::parse(line, &package.exercise.requirements) {
             Line::Text | Line::Invalid => lines.push(line.to_owned()),
-            Line::Requirements(selected) => lines.extend(
-                selected
-                    .iter()
-                    .map(|requirement| list_item(requirement, package)),
-            ),
+            Line::Requirements(selected) => {
+                for requirement in selected {
+                    lines.push(list_item(requirement, package));
+                }
+            }
             Line::Points(cap_title) => {
                 lines.extend(point_rows(package, &cap_title));
                 lines.extend(cap_lines(package));
             }
         }
     }
-    // A handout's statements are rendered already.
-    if !is_rendered {
-        lines.extend(test_notes(package).flat_map(|note| [String::new(), note]));
-    }
-    lines.join("\n") + "\n"
+    lines
 }
 
 /// Tells students about the graded tests that a plain `cargo test` does not run.
-fn test_notes(package: &Package) -> impl Iterator<Item = String> {
+fn test_notes(package: &Package) -> Vec<String> {
     let suite = &package.suite;
-    let graded = || {
-        package
-            .checks
-            .iter()
-            .filter_map(|check| suite.test(&check.id))
-    };
-    let is_ignored = |test: &Test| {
-        test.program
-            .is_some_and(|index| suite.listing.programs[index].ignored.contains(&test.name))
-    };
-    let ignored = graded()
-        .any(|test| !test.is_secret && is_ignored(test))
-        .then(|| tr!("ignored-tests"));
-    let secret = graded().filter(|test| test.is_secret).count();
-    ignored
-        .into_iter()
-        .chain((secret > 0).then(|| tr!("secret-tests", count = secret)))
+    let mut has_ignored = false;
+    let mut secret_count = 0_usize;
+    for check in &package.checks {
+        let Some(test) = suite.test(&check.id) else {
+            continue;
+        };
+
+        if test.is_secret {
+            secret_count += 1;
+        } else if let Some(index) = test.program {
+            has_ignored |= suite.listing.programs[index].ignored.contains(&test.name);
+        }
+    }
+
+    let mut notes = Vec::new();
+    if has_ignored {
+        notes.push(tr!("ignored-tests"));
+    }
+    if secret_count > 0 {
+        notes.push(tr!("secret-tests", count = secret_count));
+    }
+    notes
 }
 
+/// Returns a requirement as an item of a list: `- **R3. Title.** *(extension)* Text *(concepts)*`.
 fn list_item(requirement: &Requirement, package: &Package) -> String {
     let id = &requirement.id;
-    let title = requirement
-        .title
-        .as_ref()
-        .map(|title| format!(" {}.", title.get(locale::current())))
-        .unwrap_or_default();
-    let is_graded = package
-        .checks
-        .iter()
-        .any(|check| check.requirements.contains(id));
-    let tag = match (requirement.extension, is_graded) {
-        (false, _) => "",
-        (true, true) => " *(extension)*",
-        (true, false) => " *(extension, 0 pt)*",
+    let language = locale::current();
+    let mut item = match &requirement.title {
+        Some(title) => format!("- **{id}. {}.**", title.get(language)),
+        None => format!("- **{id}.**"),
     };
-    let item = format!(
-        "- **{id}.{title}**{tag} {}",
-        requirement.paragraph(locale::current())
-    );
-    match requirement.concepts.as_slice() {
-        [] => item,
-        concepts => format!("{item} *({})*", concepts.join(", ")),
+
+    if requirement.extension {
+        let is_graded = package
+            .checks
+            .iter()
+            .any(|check| check.requirements.contains(id));
+        item += if is_graded {
+            " *(extension)*"
+        } else {
+            " *(extension, 0 pt)*"
+        };
     }
+
+    item += &format!(" {}", requirement.paragraph(language));
+    if !requirement.concepts.is_empty() {
+        item += &format!(" *({})*", requirement.concepts.join(", "));
+    }
+    item
 }
 
 /// Returns the rows of the point table: the public criteria, then the cap.
 fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
-    let criteria = package.rubric.criteria().iter();
     let mut rows = Vec::new();
-    for criterion in criteria.filter(|criterion| criterion.visibility == Visibility::Public) {
-        let points = format!(
-            "{}{}",
-            if criterion.bonus { "+" } else { "" },
-            criterion.possible()
-        );
-        let checks = criterion.checks.iter().map(|(id, _)| id).collect();
+    for criterion in package.rubric.criteria() {
+        if criterion.visibility != Visibility::Public {
+            continue;
+        }
+
         let mut title = criterion.title.get(locale::current()).to_owned();
         if criterion.manual {
             title += &format!(" *({})*", tr!("statement-by-hand"));
         }
-        rows.push(table_row(&title, &points, checks, package));
+        let sign = if criterion.bonus { "+" } else { "" };
+        let points = format!("{sign}{}", criterion.possible());
+        let checks: Vec<&CheckId> = criterion.checks.iter().map(|(id, _)| id).collect();
+        rows.push(table_row(&title, &points, &checks, package));
     }
-    let Critical { checks, cap } = package.rubric.critical();
-    if !checks.is_empty() {
-        rows.push(table_row(
-            &format!("*{cap_title}*"),
-            &format!("≤ {cap}"),
-            checks.iter().collect(),
-            package,
-        ));
+
+    let critical = package.rubric.critical();
+    if !critical.checks.is_empty() {
+        let title = format!("*{cap_title}*");
+        let points = format!("≤ {}", critical.cap);
+        let checks: Vec<&CheckId> = critical.checks.iter().collect();
+        rows.push(table_row(&title, &points, &checks, package));
     }
     rows
 }
 
-/// Returns the paragraphs that list the critical invariants and the core operations.
+/// Returns the paragraphs that list the critical invariants and the core operations. Without a
+/// critical invariant, there are none.
 fn cap_lines(package: &Package) -> Vec<String> {
-    let Critical { checks, cap } = package.rubric.critical();
-    let invariants = package.exercise.invariants.iter();
-    let items: Vec<String> = invariants
-        .filter(|invariant| invariant.checks.iter().any(|id| checks.contains(id)))
-        .map(|Invariant { id, text, .. }| {
-            format!("- **{id}.** {}", unwrap_lines(text.get(locale::current())))
-        })
-        .collect();
-    if items.is_empty() {
-        return items;
+    let critical = package.rubric.critical();
+    let mut items = Vec::new();
+    for invariant in &package.exercise.invariants {
+        let is_critical = invariant
+            .checks
+            .iter()
+            .any(|id| critical.checks.contains(id));
+        if is_critical {
+            let text = unwrap_lines(invariant.text.get(locale::current()));
+            items.push(format!("- **{}.** {text}", invariant.id));
+        }
     }
-    let core: Vec<String> = package
+    if items.is_empty() {
+        return Vec::new();
+    }
+
+    let operations: Vec<String> = package
         .exercise
         .core
         .iter()
         .map(|name| format!("`{name}`"))
         .collect();
-    let before = [
+
+    let mut lines = vec![
         String::new(),
-        tr!("cap-invariants", cap = *cap),
+        tr!("cap-invariants", cap = critical.cap),
         String::new(),
     ];
-    let after = [String::new(), tr!("cap-core", operations = core.join(", "))];
-    before.into_iter().chain(items).chain(after).collect()
+    lines.extend(items);
+    lines.push(String::new());
+    lines.push(tr!("cap-core", operations = operations.join(", ")));
+    lines
 }
 
-fn table_row(title: &str, points: &str, checks: Vec<&CheckId>, package: &Package) -> String {
-    let checks = package
-        .checks
-        .iter()
-        .filter(|check| checks.contains(&&check.id));
-    let covered: Vec<&str> = checks
-        .flat_map(|check| &check.requirements)
-        .map(String::as_str)
-        .collect();
-    let ids = package
-        .exercise
-        .requirements
-        .iter()
-        .map(|requirement| requirement.id.as_str());
-    format!(
-        "| {} | {points} | {} |",
-        title.replace('|', "\\|"),
-        ids.filter(|id| covered.contains(id))
-            .collect::<Vec<_>>()
-            .join(", ")
-    )
-}
+/// Returns a row such as `| Merging | 20 | R2, R3 |`. Its last cell lists the requirements that
+/// `checks` name, in the order of the exercise.
+fn table_row(title: &str, points: &str, checks: &[&CheckId], package: &Package) -> String {
+    let mut covered = BTreeSet::new();
+    for check in &package.checks {
+        if checks.contains(&&check.id) {
+            covered.extend(&check.requirements);
+        }
+    }
 
-/// Checks that a statement shows the points and each requirement exactly once, and mentions no
-/// unknown requirement. Returns one message per problem.
-pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
-    let mut problems = Vec::new();
-    let mut shown = Vec::new();
-    let mut in_code = false;
-    for (number, line) in (1..).zip(source.lines()) {
-        in_code ^= line.starts_with("```");
-        match parse(line, requirements) {
-            Line::Requirements(selected) => shown.extend(selected.iter().map(|requirement| format!("requirements {}", requirement.id))),
-            Line::Points(_) => shown.push("points".to_owned()),
-            Line::Invalid => problems.push(format!(
-                "line {number}: invalid placeholder `{line}`; use `points`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
-            )),
-            // A course without requirements may use such words for something else.
-            Line::Text if in_code || requirements.is_empty() => {}
-            Line::Text => {
-                let ids = line.split(|c: char| !c.is_alphanumeric()).filter(|word| Requirement::is_id(word));
-                let unknown = ids.filter(|id| requirements.iter().all(|requirement| requirement.id != *id));
-                problems.extend(unknown.map(|id| format!("line {number}: unknown requirement `{id}`; add it to exercise.toml")));
-            }
+    let mut ids = Vec::new();
+    for requirement in &package.exercise.requirements {
+        if covered.contains(&requirement.id) {
+            ids.push(requirement.id.as_str());
         }
     }
-    let expected = requirements
-        .iter()
-        .map(|requirement| format!("requirements {}", requirement.id));
-    for part in expected.chain(["points".to_owned()]) {
-        match shown.iter().filter(|other| **other == part).count() {
-            0 => problems.push(format!(
-                "`{{{{{part}}}}}` is missing; add it on a line of its own"
-            )),
-            1 => {}
-            count => problems.push(format!("`{{{{{part}}}}}` is shown {count} times; keep one")),
-        }
-    }
-    problems
+
+    let escaped_title = title.replace('|', "\\|");
+    format!("| {escaped_title} | {points} | {} |", ids.join(", "))
 }
 
 #[cfg(test)]

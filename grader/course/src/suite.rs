@@ -9,16 +9,20 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnostic::Diagnostic;
 use super::listing::{Listed, Listing, TargetKind};
-use super::{Course, discovery, hash_file};
+use super::{Course, discovery};
 use moulinette_model::check::CheckInfo;
-use moulinette_model::exercise::{Exercise, TestKind};
+use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 
 mod checks;
+mod files;
 mod targets;
 
 /// The path of `spec.rs` in a crate.
 pub const SPEC: &str = "tests/spec.rs";
+
+/// The contents of a crate's files, by path in the crate.
+type CrateFiles<'a> = BTreeMap<&'a str, &'a [u8]>;
 
 /// The tests of one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,100 +93,13 @@ impl Target {
 impl Suite {
     /// Reads the targets and files of an exercise. The listing has its digest and no tests yet.
     pub(super) fn unlisted(course: &Course, exercise: &Exercise) -> Result<Self, Diagnostic> {
-        let id = &exercise.id;
-        let in_folder = |folder: &str| {
-            let prefix = format!("{folder}/{id}/");
-            let (skip, files) = (prefix.len(), course.below(&prefix));
-            files
-                .map(|(path, bytes)| (&path[skip..], bytes))
-                .collect::<BTreeMap<_, _>>()
-        };
-        let (mut reference, starter) = (in_folder("reference"), in_folder("templates"));
-        let spec_path = format!("exercises/{id}/spec.rs");
-        if let Some(spec) = course.bytes(&spec_path)
-            && reference
-                .insert(SPEC, spec)
-                .is_some_and(|other| other != spec)
-        {
-            let message = format!("`reference/{id}/{SPEC}` has the same name in the crate");
-            return Err(Diagnostic::about(
-                course.label(&spec_path),
-                message,
-                "rename that file",
-            ));
-        }
-        let mut suite = targets::read(course, exercise, &reference)?;
+        let crates = files::Crates::read(course, exercise)?;
 
-        let settings = &exercise.tests;
-        suite.optional_fields = settings.optional_fields;
-        let is_in = |path: &str, place: &String| {
-            let rest = path.strip_prefix(place.trim_end_matches('/'));
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-        };
-        let named = || settings.secret.iter().chain(&settings.data);
-        let wrong = |message, remedy| {
-            Diagnostic::about(
-                course.label(&format!("exercises/{id}/exercise.toml")),
-                message,
-                remedy,
-            )
-        };
-        for place in named() {
-            let mut matched = reference
-                .keys()
-                .filter(|path| is_in(path, place))
-                .peekable();
-            if matched.peek().is_none() {
-                let message =
-                    format!("`[tests]` names `{place}`, which `reference/{id}` does not have");
-                return Err(wrong(message, "write a path relative to that folder"));
-            }
-            if matched.any(|path| path.starts_with("src/") && path.ends_with(".rs")) {
-                let message = format!("`[tests]` names `{place}`, which is part of the solution");
-                return Err(wrong(message, "name only integration tests and data files"));
-            }
-        }
-        let roots = suite
-            .targets
-            .iter()
-            .filter(|target| target.kind == TargetKind::Test);
-        let roots: Vec<String> = roots.map(|target| target.path.clone()).collect();
-        let places = || roots.iter().chain(named());
-        let given = starter.iter().filter(|(path, _)| !path.ends_with(".rs"));
-        let own = reference.iter().filter(|(path, _)| {
-            path.starts_with("tests/") || places().any(|place| is_in(path, place))
-        });
-        let files = given.chain(own).filter(|(path, _)| **path != "Cargo.lock");
-        suite.files = files
-            .map(|(path, bytes)| ((*path).to_owned(), bytes.to_vec()))
-            .collect();
-        let is_secret = |path: &&String| settings.secret.iter().any(|place| is_in(path, place));
-        suite.secret = suite.files.keys().filter(is_secret).cloned().collect();
-        if let Some(path) = suite
-            .secret
-            .iter()
-            .find(|path| starter.contains_key(path.as_str()))
-        {
-            let message = format!("`{path}` is secret, but `templates/{id}` has it too");
-            return Err(wrong(message, "remove it from the starter"));
-        }
-
-        let mut hasher = blake3::Hasher::new();
-        hash_file(&mut hasher, "", format!("{:?}", settings.kinds).as_bytes());
-        let reads_sources = settings
-            .kinds
-            .iter()
-            .any(|kind| *kind != TestKind::Integration);
-        for (path, bytes) in reference {
-            if reads_sources || !path.starts_with("src/") {
-                hash_file(&mut hasher, path, bytes);
-            }
-        }
-        // Macros can make a test for each data file.
-        for path in suite.files.keys() {
-            hash_file(&mut hasher, path, b"");
-        }
-        suite.listing.digest = hasher.finalize().to_hex()[..16].to_owned();
+        let mut suite = targets::read(course, exercise, &crates.reference)?;
+        suite.optional_fields = exercise.tests.optional_fields;
+        suite.files = crates.select_files(&suite.targets)?;
+        suite.secret = crates.select_secrets(&suite.files)?;
+        suite.listing.digest = crates.listing_digest(&suite.files);
         Ok(suite)
     }
 
@@ -197,17 +114,19 @@ impl Suite {
         if course.handout().is_some() {
             return Ok((Self::published(course, id)?, Vec::new()));
         }
+
         let mut suite = Self::unlisted(course, exercise)?;
-        suite.listing = Listing::read(course, id, &suite.listing.digest).ok_or_else(|| {
-            let remedy = format!("run `moulinette verify {id}`");
-            Diagnostic::about(
+        let Some(listing) = Listing::read(course, id, &suite.listing.digest) else {
+            return Err(Diagnostic::about(
                 course.label(&Listing::path(id)),
                 "the list is out of date",
-                &remedy,
-            )
-        })?;
-        let checks;
-        (suite.tests, checks) = checks::of(course, exercise, &suite)?.into_iter().unzip();
+                format!("run `moulinette verify {id}`"),
+            ));
+        };
+        suite.listing = listing;
+
+        let (tests, checks) = checks::list(course, exercise, &suite)?.into_iter().unzip();
+        suite.tests = tests;
         Ok((suite, checks))
     }
 
@@ -217,69 +136,83 @@ impl Suite {
             if self.is_secret(&self.listing.programs[index]) {
                 // The entry stays, because tests refer to programs by index.
                 let listed = &mut self.listing.programs[index];
-                (listed.tests, listed.ignored) = Default::default();
+                listed.tests.clear();
+                listed.ignored.clear();
             }
         }
+
         self.tests.retain(|test| !test.is_secret);
         self.files.retain(|path, _| !self.secret.contains(path));
     }
 
     /// Returns the files that a handout needs for these tests, by path in its course.
     pub fn publish(&self, id: &ExerciseId) -> Vec<(String, Vec<u8>)> {
+        let mut published = Vec::new();
+        for (path, bytes) in &self.files {
+            published.push((format!("exercises/{id}/suite/{path}"), bytes.clone()));
+        }
+
         let index = serde_json::to_vec_pretty(self).expect("a suite is plain data");
-        let files = self.files.clone().into_iter();
-        files
-            .map(|(path, bytes)| (format!("exercises/{id}/suite/{path}"), bytes))
-            .chain([(format!("exercises/{id}/suite.json"), index)])
-            .collect()
+        published.push((format!("exercises/{id}/suite.json"), index));
+        published
     }
 
+    /// Reads from a handout what [`Self::publish`] wrote.
     fn published(course: &Course, id: &ExerciseId) -> Result<Self, Diagnostic> {
-        let (index, folder) = (
-            format!("exercises/{id}/suite.json"),
-            format!("exercises/{id}/suite/"),
-        );
-        let mut suite: Self = serde_json::from_slice(course.bytes(&index).unwrap_or_default())
-            .map_err(|error| {
-                Diagnostic::about(index, error.to_string(), "download the handout again")
-            })?;
-        let files = course.below(&folder);
-        suite.files = files
-            .map(|(path, bytes)| (path[folder.len()..].to_owned(), bytes.to_vec()))
-            .collect();
+        let index_path = format!("exercises/{id}/suite.json");
+        let index = course.bytes(&index_path).unwrap_or_default();
+        let mut suite: Self = serde_json::from_slice(index).map_err(|error| {
+            Diagnostic::about(index_path, error.to_string(), "download the handout again")
+        })?;
+
+        let folder = format!("exercises/{id}/suite/");
+        for (path, bytes) in course.below(&folder) {
+            suite
+                .files
+                .insert(path[folder.len()..].to_owned(), bytes.to_vec());
+        }
         Ok(suite)
     }
 
     /// Returns a remark on the test functions of the starter and the reference that the compiler
     /// did not list, if there are any.
     pub fn describe_unlisted(&self, course: &Course, id: &ExerciseId) -> Option<String> {
-        let listed = self
+        let mut unlisted = BTreeSet::new();
+        for folder in ["reference", "templates"] {
+            let read_file = |path: &str| {
+                course
+                    .text(&format!("{folder}/{id}/{path}"))
+                    .map(String::from)
+            };
+
+            for target in self.targets.iter().filter(|target| target.has_tests) {
+                for (path, function) in discovery::functions(&target.path, &read_file) {
+                    if function.looks_like_test && !self.lists_function(&path) {
+                        unlisted.insert(format!("`{path}`"));
+                    }
+                }
+            }
+        }
+        if unlisted.is_empty() {
+            return None;
+        }
+
+        let names = Vec::from_iter(unlisted).join(", ");
+        Some(format!(
+            "not graded, because the solution lacks them or a `cfg` turns them off: {names}"
+        ))
+    }
+
+    /// Returns whether the compiler listed the function `path` as a test, or as a module of
+    /// parameterised tests.
+    fn lists_function(&self, path: &str) -> bool {
+        let prefix = format!("{path}::");
+        let mut tests = self
             .listing
             .programs
             .iter()
             .flat_map(|listed| &listed.tests);
-        let is_listed = |path: &str| {
-            listed
-                .clone()
-                .any(|test| format!("{test}::").starts_with(&format!("{path}::")))
-        };
-        let mut unlisted = BTreeSet::new();
-        for folder in ["reference", "templates"] {
-            let text =
-                |path: &str| Some(course.text(&format!("{folder}/{id}/{path}"))?.into_owned());
-            for target in self.targets.iter().filter(|target| target.has_tests) {
-                let functions = discovery::functions(&target.path, &text).into_iter();
-                let tests = functions
-                    .filter(|(path, function)| function.looks_like_test && !is_listed(path));
-                unlisted.extend(tests.map(|(path, _)| format!("`{path}`")));
-            }
-        }
-        let names = Vec::from_iter(unlisted).join(", ");
-        (!names.is_empty()).then(|| {
-            format!(
-                "not graded, because the solution lacks them or a `cfg` turns them off: {names}"
-            )
-        })
+        tests.any(|test| format!("{test}::").starts_with(&prefix))
     }
 
     /// Returns the library, unless the exercise consists of programs.
@@ -298,8 +231,13 @@ impl Suite {
 
     /// Returns whether students write only a library, and all tests are outside it.
     pub fn is_library_with_integration_tests(&self) -> bool {
-        let mut programs = self.listing.programs.iter();
-        self.programs().next().is_none() && programs.all(|listed| listed.kind == TargetKind::Test)
+        let has_programs = self.programs().next().is_some();
+        let has_only_integration_tests = self
+            .listing
+            .programs
+            .iter()
+            .all(|listed| listed.kind == TargetKind::Test);
+        !has_programs && has_only_integration_tests
     }
 
     /// Returns the target that a test program is built from. For doctests, that is the library.
@@ -308,8 +246,9 @@ impl Suite {
             TargetKind::Doc => TargetKind::Lib,
             kind => kind,
         };
-        let mut targets = self.targets.iter();
-        targets.find(|target| target.kind == kind && target.name == listed.target)
+        self.targets
+            .iter()
+            .find(|target| target.kind == kind && target.name == listed.target)
     }
 
     /// Returns whether the root file of a test program is secret.
@@ -330,10 +269,9 @@ impl Suite {
 
     /// Returns the files that a secret test, or else any other, is compiled and run with.
     pub fn files_for(&self, is_secret: bool) -> impl Iterator<Item = (&str, &[u8])> {
-        let files = self
-            .files
+        self.files
             .iter()
-            .filter(move |(path, _)| is_secret || !self.secret.contains(*path));
-        files.map(|(path, bytes)| (path.as_str(), bytes.as_slice()))
+            .filter(move |(path, _)| is_secret || !self.secret.contains(*path))
+            .map(|(path, bytes)| (path.as_str(), bytes.as_slice()))
     }
 }

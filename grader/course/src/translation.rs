@@ -64,26 +64,30 @@ impl Translation {
 
     /// Returns the starter's file, the key and the line, from 1, of each entry.
     pub fn entries(&self) -> impl Iterator<Item = (&str, &str, usize)> {
-        self.files.iter().flat_map(move |(path, entries)| {
-            entries.iter().map(move |(key, text)| {
+        let mut entries = Vec::new();
+        for (path, texts) in &self.files {
+            for (key, text) in texts {
                 let line = self.source[..text.span().start].matches('\n').count() + 1;
-                (path.as_str(), key.as_str(), line)
-            })
-        })
+                entries.push((path.as_str(), key.as_str(), line));
+            }
+        }
+        entries.into_iter()
     }
 
     /// Returns the text of the starter's file `path`, with the comments that have a translation replaced.
     pub fn apply(&self, path: &str, original: &str) -> String {
         let lines: Vec<_> = original.split_inclusive('\n').collect();
-        let (mut translated, mut done) = (String::new(), 0);
+
+        let mut translated = String::new();
+        let mut next_line = 0;
         for comment in comments::find(path, original) {
             if let Some(text) = self.get(path, &comment.key) {
-                translated += &lines[done..comment.lines.start].concat();
+                translated += &lines[next_line..comment.lines.start].concat();
                 translated += &comment.render(text);
-                done = comment.lines.end;
+                next_line = comment.lines.end;
             }
         }
-        translated + &lines[done..].concat()
+        translated + &lines[next_line..].concat()
     }
 
     /// Translates a starter, given as texts by path.

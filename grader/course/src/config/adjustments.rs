@@ -3,13 +3,18 @@
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::source::{Source, parse, suggest};
+use super::source::{Source, parse};
 use crate::diagnostic::Diagnostic;
 use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::AttemptRule;
 use moulinette_model::scale::Scale;
+
+mod members;
+
+pub use members::Member;
+use members::Subject;
 
 /// Manual changes to the marks of a class: `adjustments.toml`.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -74,17 +79,6 @@ struct ChoiceTable {
     rule: Option<AttemptRule>,
 }
 
-/// A student whom the file may name.
-#[derive(Debug, Clone, Copy)]
-pub struct Member<'a> {
-    /// The student's ID.
-    pub id: &'a str,
-    /// The team's name, or empty.
-    pub team: &'a str,
-    /// The number of attempts.
-    pub attempts: usize,
-}
-
 /// Returns the adjustments and choices. They may name only the given students and exercises.
 pub fn adjustments(
     path: &str,
@@ -94,179 +88,151 @@ pub fn adjustments(
     scale: Scale,
 ) -> Result<Decisions, Vec<Diagnostic>> {
     parse(path, text, |file: AdjustmentsFile, source| {
-        let mut decisions = Decisions::default();
-        for (index, table) in file.adjustment.into_iter().enumerate() {
-            let path = format!("adjustment.{index}");
-            source.require_line(&format!("{path}.reason"), &table.reason);
-            let attempt = table.attempt.map(|number| number as usize);
-            let ids = find_either(
-                members,
-                [&table.student, &table.team],
-                attempt,
-                &path,
-                source,
-            );
-            if let Some(id) = table.exercise.as_ref().filter(|id| !exercises.contains(id)) {
-                let message = format!("{id} is not graded in this class");
-                source.report(
-                    &format!("{path}.exercise"),
-                    message,
-                    "write an exercise from grades.csv",
-                );
-            }
-            if let Some(change) = change(&table, scale, &path, source) {
-                for id in ids {
-                    decisions
-                        .adjustments
-                        .entry(id.to_owned())
-                        .or_default()
-                        .push(Adjustment {
-                            exercise: table.exercise.clone(),
-                            attempt,
-                            change,
-                            reason: table.reason.clone(),
-                        });
-                }
-            }
+        let mut reader = Reader {
+            source,
+            members,
+            exercises,
+            scale,
+            decisions: Decisions::default(),
+        };
+
+        for (index, table) in file.adjustment.iter().enumerate() {
+            reader.add_adjustment(table, &format!("adjustment.{index}"));
         }
-        for (index, table) in file.choice.iter().enumerate() {
-            let path = format!("choice.{index}");
-            let is_repeat = |other: &ChoiceTable| {
-                (&other.student, &other.team) == (&table.student, &table.team)
-            };
-            if file.choice[..index].iter().any(is_repeat) {
-                source.report(
-                    &path,
-                    "there is a choice for them already",
-                    "keep one of the two",
-                );
-            }
-            add_choice(&mut decisions, table, members, &path, source);
-        }
-        source.require_unique(
-            "excuse.*.student",
-            file.excuse.iter().map(|table| &table.student),
-        );
-        for (index, table) in file.excuse.into_iter().enumerate() {
-            source.require_line(&format!("excuse.{index}.reason"), &table.reason);
-            find(
-                members,
-                "student",
-                &table.student,
-                None,
-                &format!("excuse.{index}"),
-                source,
-            );
-            decisions.excused.insert(table.student, table.reason);
-        }
-        Some(decisions)
+        reader.add_choices(&file.choice);
+        reader.add_excuses(file.excuse);
+
+        Some(reader.decisions)
     })
 }
 
-fn add_choice(
-    decisions: &mut Decisions,
-    table: &ChoiceTable,
-    members: &[Member<'_>],
-    path: &str,
-    source: &mut Source<'_>,
-) {
-    let attempt = table.attempt.map(|number| number as usize);
-    let choice = match (attempt, table.rule) {
-        (Some(number), None) => Choice::Attempt(number),
-        (None, Some(rule)) => Choice::Rule(rule),
-        _ => {
-            let remedy = "write `attempt = N`, or `rule = \"best\"` or `\"latest\"`";
-            return source.report(path, "expected exactly one of `attempt` and `rule`", remedy);
+/// Validates the tables of the file against a class, and collects their decisions.
+struct Reader<'a, 's> {
+    source: &'a mut Source<'s>,
+    members: &'a [Member<'a>],
+    /// The exercises that are graded in the class.
+    exercises: &'a [ExerciseId],
+    scale: Scale,
+    decisions: Decisions,
+}
+
+impl<'a> Reader<'a, '_> {
+    /// Records the `[[adjustment]]` at `path` for its student, or for each member of its team.
+    fn add_adjustment(&mut self, table: &AdjustmentTable, path: &str) {
+        self.source
+            .require_line(&format!("{path}.reason"), &table.reason);
+
+        let attempt = table.attempt.map(|number| number as usize);
+        let ids = self.find_students(
+            table.student.as_deref(),
+            table.team.as_deref(),
+            attempt,
+            path,
+        );
+
+        if let Some(id) = &table.exercise
+            && !self.exercises.contains(id)
+        {
+            self.source.report(
+                &format!("{path}.exercise"),
+                format!("{id} is not graded in this class"),
+                "write an exercise from grades.csv",
+            );
         }
-    };
-    for id in find_either(
-        members,
-        [&table.student, &table.team],
-        attempt,
-        path,
-        source,
-    ) {
-        if table.student.is_some() || !decisions.choices.contains_key(id) {
-            decisions.choices.insert(id.to_owned(), choice);
+
+        let Some(change) = parse_change(table, self.scale, path, self.source) else {
+            return;
+        };
+        for id in ids {
+            let adjustments = self.decisions.adjustments.entry(id.to_owned()).or_default();
+            adjustments.push(Adjustment {
+                exercise: table.exercise.clone(),
+                attempt,
+                change,
+                reason: table.reason.clone(),
+            });
+        }
+    }
+
+    /// Records each `[[choice]]`, and reports a second one for the same student or team.
+    fn add_choices(&mut self, tables: &[ChoiceTable]) {
+        for (index, table) in tables.iter().enumerate() {
+            let path = format!("choice.{index}");
+            let is_repeated = tables[..index]
+                .iter()
+                .any(|earlier| earlier.student == table.student && earlier.team == table.team);
+            if is_repeated {
+                let message = "there is a choice for them already";
+                self.source.report(&path, message, "keep one of the two");
+            }
+
+            self.add_choice(table, &path);
+        }
+    }
+
+    /// Records the `[[choice]]` at `path`. One for a student wins over that for the student's team,
+    /// whichever comes first in the file.
+    fn add_choice(&mut self, table: &ChoiceTable, path: &str) {
+        let attempt = table.attempt.map(|number| number as usize);
+        let choice = match (attempt, table.rule) {
+            (Some(number), None) => Choice::Attempt(number),
+            (None, Some(rule)) => Choice::Rule(rule),
+            _ => {
+                let message = "expected exactly one of `attempt` and `rule`";
+                let remedy = "write `attempt = N`, or `rule = \"best\"` or `\"latest\"`";
+                self.source.report(path, message, remedy);
+                return;
+            }
+        };
+
+        let ids = self.find_students(
+            table.student.as_deref(),
+            table.team.as_deref(),
+            attempt,
+            path,
+        );
+        let is_personal = table.student.is_some();
+        for id in ids {
+            if is_personal || !self.decisions.choices.contains_key(id) {
+                self.decisions.choices.insert(id.to_owned(), choice);
+            }
+        }
+    }
+
+    /// Records each `[[excuse]]`. A student may have only one.
+    fn add_excuses(&mut self, tables: Vec<ExcuseTable>) {
+        let students = tables.iter().map(|table| &table.student);
+        self.source.require_unique("excuse.*.student", students);
+
+        for (index, table) in tables.into_iter().enumerate() {
+            let path = format!("excuse.{index}");
+            self.source
+                .require_line(&format!("{path}.reason"), &table.reason);
+            // This only reports an unknown student.
+            Subject::Student(&table.student).find(self.members, None, &path, self.source);
+
+            self.decisions.excused.insert(table.student, table.reason);
+        }
+    }
+
+    /// Returns the IDs of the students that the table at `path` names by either `student` or `team`.
+    fn find_students(
+        &mut self,
+        student: Option<&str>,
+        team: Option<&str>,
+        attempt: Option<usize>,
+        path: &str,
+    ) -> Vec<&'a str> {
+        match Subject::from_keys(student, team, path, self.source) {
+            Some(subject) => subject.find(self.members, attempt, path, self.source),
+            None => Vec::new(),
         }
     }
 }
 
-/// Like [`find`], for a table that must name either a student or a team.
-fn find_either<'a>(
-    members: &[Member<'a>],
-    student_and_team: [&Option<String>; 2],
-    attempt: Option<usize>,
-    path: &str,
-    source: &mut Source<'_>,
-) -> Vec<&'a str> {
-    match student_and_team {
-        [Some(id), None] => find(members, "student", id, attempt, path, source),
-        [None, Some(team)] => find(members, "team", team, attempt, path, source),
-        _ => {
-            source.report(
-                path,
-                "expected exactly one of `student` and `team`",
-                "say whom it is for",
-            );
-            Vec::new()
-        }
-    }
-}
-
-/// Returns the IDs of the students whose `key`, which is `student` or `team`, has this `name`.
-/// Reports if there are none, or if one of them lacks the `attempt`.
-fn find<'a>(
-    members: &[Member<'a>],
-    key: &str,
-    name: &str,
-    attempt: Option<usize>,
-    path: &str,
-    source: &mut Source<'_>,
-) -> Vec<&'a str> {
-    let name_of = |member: &Member<'a>| {
-        if key == "team" {
-            member.team
-        } else {
-            member.id
-        }
-    };
-    let found = members
-        .iter()
-        .filter(|member| !name.is_empty() && name_of(member) == name);
-    // An attempt concerns only the members who have uploads.
-    let has_uploads = found.clone().any(|member| member.attempts > 0);
-    let found = found.filter(|member| attempt.is_none() || !has_uploads || member.attempts > 0);
-    match (found.clone().map(|member| member.attempts).min(), attempt) {
-        (None, _) => {
-            let remedy = suggest(
-                name,
-                members.iter().map(name_of),
-                "write it as in grades.csv",
-            );
-            let message = format!("the class has no {key} `{name}`");
-            source.report(&format!("{path}.{key}"), message, &remedy);
-        }
-        (Some(0), Some(_)) => source.report(
-            &format!("{path}.attempt"),
-            format!("`{name}` has no upload"),
-            "remove this",
-        ),
-        (Some(count), Some(number)) if !(1..=count).contains(&number) => {
-            let remedy =
-                format!("write a number from 1 to {count}; the class page lists the attempts");
-            source.report(
-                &format!("{path}.attempt"),
-                format!("`{name}` has no attempt {number}"),
-                &remedy,
-            );
-        }
-        _ => {}
-    }
-    found.map(|member| member.id).collect()
-}
-
-fn change(
+/// Returns the change that the table at `path` gives by either `points` or `mark`. Both must fit on
+/// the `scale`.
+fn parse_change(
     table: &AdjustmentTable,
     scale: Scale,
     path: &str,
@@ -274,24 +240,19 @@ fn change(
 ) -> Option<Change> {
     match (table.points, table.mark) {
         (Some(points), None) => {
-            source.require_range(
-                &format!("{path}.points"),
-                points,
-                -f64::from(scale)..=scale.into(),
-            );
-            let change = if points < 0.0 {
-                Change::Subtract
+            let maximum = f64::from(scale);
+            source.require_range(&format!("{path}.points"), points, -maximum..=maximum);
+
+            let amount = Points::rounded(points.abs());
+            if points < 0.0 {
+                Some(Change::Subtract(amount))
             } else {
-                Change::Add
-            };
-            Some(change(Points::rounded(points.abs())))
+                Some(Change::Add(amount))
+            }
         }
         (None, Some(mark)) => {
-            source.require_range(
-                &format!("{path}.mark"),
-                mark,
-                Points::ZERO..=scale.maximum(),
-            );
+            let allowed = Points::ZERO..=scale.maximum();
+            source.require_range(&format!("{path}.mark"), mark, allowed);
             Some(Change::Set(mark))
         }
         _ => {

@@ -28,51 +28,65 @@ struct Topic {
 /// Parses the concepts of the course.
 pub fn concepts(path: &str, text: &str) -> Result<Concepts, Vec<Diagnostic>> {
     parse(path, text, |file: ConceptsFile, source| {
-        let mut concepts = Concepts::new();
         source.require_unique("topic.*.code", file.topic.iter().map(|topic| &topic.code));
+
+        let mut concepts = Concepts::new();
         for (index, topic) in file.topic.into_iter().enumerate() {
-            source.require_text(&format!("topic.{index}.title"), &topic.title);
-            for (letter, reason) in &topic.unchecked {
-                let path = format!("topic.{index}.unchecked.{letter}");
-                source.require_line(&path, reason);
-                if !topic.concepts.contains_key(letter) {
-                    source.report(
-                        &path,
-                        format!("unknown concept `{letter}`"),
-                        "add it to `concepts`, or remove this line",
-                    );
-                }
-            }
-            for (letter, title) in topic.concepts {
-                let path = format!("topic.{index}.concepts.{letter}");
-                let code = format!("{}.{letter}", topic.code);
-                require_code(source, &path, &code);
-                source.require_text(&path, &title);
-                let unchecked = topic.unchecked.get(&letter).cloned();
-                concepts.insert(
-                    code,
-                    Concept {
-                        title,
-                        topic: topic.title.clone(),
-                        unchecked,
-                    },
-                );
-            }
+            let path = format!("topic.{index}");
+            source.require_text(&format!("{path}.title"), &topic.title);
+            validate_unchecked(&topic, &path, source);
+            concepts.extend(list_concepts(topic, &path, source));
         }
         Some(concepts)
     })
 }
 
+/// Requires each entry of a topic's `unchecked` to name one of its concepts, and to give a reason.
+fn validate_unchecked(topic: &Topic, topic_path: &str, source: &mut Source<'_>) {
+    for (letter, reason) in &topic.unchecked {
+        let path = format!("{topic_path}.unchecked.{letter}");
+        source.require_line(&path, reason);
+        if !topic.concepts.contains_key(letter) {
+            source.report(
+                &path,
+                format!("unknown concept `{letter}`"),
+                "add it to `concepts`, or remove this line",
+            );
+        }
+    }
+}
+
+/// Validates the concepts of a topic, and returns them by their full code, such as `5.4.4.k`.
+fn list_concepts(topic: Topic, topic_path: &str, source: &mut Source<'_>) -> Concepts {
+    let mut concepts = Concepts::new();
+    for (letter, title) in topic.concepts {
+        let path = format!("{topic_path}.concepts.{letter}");
+        let code = format!("{}.{letter}", topic.code);
+        require_code(source, &path, &code);
+        source.require_text(&path, &title);
+
+        let concept = Concept {
+            title,
+            topic: topic.title.clone(),
+            unchecked: topic.unchecked.get(&letter).cloned(),
+        };
+        concepts.insert(code, concept);
+    }
+    concepts
+}
+
 /// Requires a well-formed concept code.
 pub(super) fn require_code(source: &mut Source<'_>, path: &str, code: &str) {
-    let is_word = |part: &str| {
-        !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
-    };
-    if !code.contains('.') || !code.split('.').all(is_word) {
+    let is_valid = code.contains('.') && code.split('.').all(is_word);
+    if !is_valid {
         source.report(
             path,
             format!("invalid concept code `{code}`"),
             "write a topic, a dot and a key, as in `5.4.4.k` or `sets.hashing`",
         );
     }
+}
+
+fn is_word(part: &str) -> bool {
+    !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
 }

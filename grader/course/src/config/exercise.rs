@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::concepts::require_code;
 use super::source::{Source, parse, suggest};
 use crate::diagnostic::Diagnostic;
-use moulinette_model::exercise::{BudgetUnit, Exercise, Requirement};
+use moulinette_model::exercise::{Budget, BudgetUnit, Exercise, Requirement};
 use moulinette_model::ids::{CheckId, ExerciseId};
 
 /// Parses an exercise. `id` is the name of its folder, and `crates` are the workspace dependencies
@@ -24,7 +24,17 @@ pub fn exercise(
                 &format!("write `{id}`, or rename the folder"),
             );
         }
-        validate_settings(&exercise, crates, source);
+
+        source.require_text("title", &exercise.title);
+        source.require_text("summary", &exercise.summary);
+        validate_entry(&exercise.entry, source);
+        let allowed_modules = exercise.allows.iter().map(|module| *module as u8);
+        source.require_unique("allows.*", allowed_modules);
+        validate_crates(&exercise, crates, source);
+        let test_kinds = exercise.tests.kinds.iter().map(|kind| *kind as u8);
+        source.require_unique("tests.kinds.*", test_kinds);
+
+        validate_limits(&exercise, source);
         validate_requirements(&exercise.requirements, source);
         validate_invariants(&exercise, source);
         validate_budgets(&exercise, source);
@@ -32,48 +42,46 @@ pub fn exercise(
     })
 }
 
-fn validate_settings(exercise: &Exercise, crates: &BTreeSet<String>, source: &mut Source<'_>) {
-    let Exercise { entry, limits, .. } = exercise;
-    source.require_text("title", &exercise.title);
-    source.require_text("summary", &exercise.summary);
+/// Requires the entry file to be a Rust file below `src/`, with a path that cannot lead elsewhere.
+fn validate_entry(entry: &str, source: &mut Source<'_>) {
     source.require_line("entry", entry);
-    let is_plain = |part: &str| !matches!(part, "" | "." | "..") && !part.contains(['\\', ':']);
-    if !entry.starts_with("src/") || !entry.ends_with(".rs") || !entry.split('/').all(is_plain) {
+
+    let is_plain_path = !entry.contains(['\\', ':'])
+        && entry
+            .split('/')
+            .all(|part| !matches!(part, "" | "." | ".."));
+    let is_valid = is_plain_path && entry.starts_with("src/") && entry.ends_with(".rs");
+    if !is_valid {
         source.report(
             "entry",
             format!("`{entry}` is not a Rust file below `src/`"),
             "write a path such as `src/lib.rs`",
         );
     }
-    source.require_unique(
-        "allows.*",
-        exercise.allows.iter().map(|module| *module as u8),
-    );
+}
+
+/// Requires the crates that the exercise allows to be distinct, and among the course's `known` ones.
+fn validate_crates(exercise: &Exercise, known: &BTreeSet<String>, source: &mut Source<'_>) {
     source.require_unique("crates.*", &exercise.crates);
+
     for (index, name) in exercise.crates.iter().enumerate() {
+        let path = format!("crates.{index}");
         if name.replace('-', "_") == exercise.id.crate_name() {
             source.report(
-                &format!("crates.{index}"),
+                &path,
                 "the crate has the name of the exercise",
                 "rename the exercise",
             );
-        } else if !crates.contains(name) {
-            let remedy = suggest(
-                name,
-                crates,
-                "add it to `[workspace.dependencies]` in the course's Cargo.toml",
-            );
-            source.report(
-                &format!("crates.{index}"),
-                format!("unknown crate `{name}`"),
-                &remedy,
-            );
+        } else if !known.contains(name) {
+            let fallback = "add it to `[workspace.dependencies]` in the course's Cargo.toml";
+            let remedy = suggest(name, known, fallback);
+            source.report(&path, format!("unknown crate `{name}`"), &remedy);
         }
     }
-    source.require_unique(
-        "tests.kinds.*",
-        exercise.tests.kinds.iter().map(|kind| *kind as u8),
-    );
+}
+
+fn validate_limits(exercise: &Exercise, source: &mut Source<'_>) {
+    let limits = &exercise.limits;
     source.require_range("limits.cpu_ms", limits.cpu_ms, 10..=600_000);
     source.require_range("limits.memory_mib", limits.memory_mib, 16..=4096);
     source.require_range("limits.output_kib", limits.output_kib, 1..=16_384);
@@ -85,69 +93,60 @@ fn validate_settings(exercise: &Exercise, crates: &BTreeSet<String>, source: &mu
     );
 }
 
+/// Checks the ID, the texts and the concept codes of each `[[requirement]]`.
 fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) {
-    source.require_unique(
-        "requirement.*.id",
-        requirements.iter().map(|requirement| &requirement.id),
-    );
+    let ids = requirements.iter().map(|requirement| &requirement.id);
+    source.require_unique("requirement.*.id", ids);
+
     for (index, requirement) in requirements.iter().enumerate() {
-        let at = |key: &str| format!("requirement.{index}.{key}");
+        let path = format!("requirement.{index}");
         if !Requirement::is_id(&requirement.id) {
-            source.report(
-                &at("id"),
-                "invalid requirement ID",
-                "write `R` and a number, as in `R3`",
-            );
+            let remedy = "write `R` and a number, as in `R3`";
+            source.report(&format!("{path}.id"), "invalid requirement ID", remedy);
         }
+
         if let Some(title) = &requirement.title {
-            source.require_text(&at("title"), title);
+            source.require_text(&format!("{path}.title"), title);
         }
-        source.require_text(&at("text"), &requirement.text.unwrapped());
+        source.require_text(&format!("{path}.text"), &requirement.text.unwrapped());
         if let Some(hint) = &requirement.hint {
-            source.require_text(&at("hint"), &hint.unwrapped());
+            source.require_text(&format!("{path}.hint"), &hint.unwrapped());
         }
-        source.require_unique(&at("concepts.*"), &requirement.concepts);
-        for (index, code) in requirement.concepts.iter().enumerate() {
-            require_code(source, &at(&format!("concepts.{index}")), code);
+
+        source.require_unique(&format!("{path}.concepts.*"), &requirement.concepts);
+        for (position, code) in requirement.concepts.iter().enumerate() {
+            require_code(source, &format!("{path}.concepts.{position}"), code);
         }
     }
 }
 
-fn validate_invariants(
-    Exercise {
-        core, invariants, ..
-    }: &Exercise,
-    source: &mut Source<'_>,
-) {
-    source.require_unique("core.*", core);
-    if core.is_empty() && !invariants.is_empty() {
+/// Checks the core operations and each `[[invariant]]`. The catalog checks that their checks exist.
+fn validate_invariants(exercise: &Exercise, source: &mut Source<'_>) {
+    let invariants = &exercise.invariants;
+    source.require_unique("core.*", &exercise.core);
+    if exercise.core.is_empty() && !invariants.is_empty() {
         source.report(
             "invariant.0",
             "an exercise with invariants needs core operations",
             "list the operations that their checks call, as in `core = [\"Log::append\"]`",
         );
     }
-    source.require_unique(
-        "invariant.*.id",
-        invariants.iter().map(|invariant| &invariant.id),
-    );
+
+    let ids = invariants.iter().map(|invariant| &invariant.id);
+    source.require_unique("invariant.*.id", ids);
+
     for (index, invariant) in invariants.iter().enumerate() {
-        let at = |key: &str| format!("invariant.{index}.{key}");
-        let number = invariant.id.strip_prefix('I');
-        if !number
-            .is_some_and(|digits| !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit()))
-        {
-            source.report(
-                &at("id"),
-                "invalid invariant ID",
-                "write `I` and a number, as in `I2`",
-            );
+        let path = format!("invariant.{index}");
+        if !is_invariant_id(&invariant.id) {
+            let remedy = "write `I` and a number, as in `I2`";
+            source.report(&format!("{path}.id"), "invalid invariant ID", remedy);
         }
-        source.require_text(&at("text"), &invariant.text.unwrapped());
-        source.require_unique(&at("checks.*"), &invariant.checks);
+        source.require_text(&format!("{path}.text"), &invariant.text.unwrapped());
+
+        source.require_unique(&format!("{path}.checks.*"), &invariant.checks);
         if invariant.checks.is_empty() {
             source.report(
-                &at("checks"),
+                &format!("{path}.checks"),
                 "the invariant has no check",
                 "list the checks that test it",
             );
@@ -155,53 +154,67 @@ fn validate_invariants(
     }
 }
 
+fn is_invariant_id(id: &str) -> bool {
+    match id.strip_prefix('I') {
+        Some(digits) => !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit()),
+        None => false,
+    }
+}
+
+/// Checks the ID, the requirement, the workload, the limit and the sizes of each `[[budget]]`.
 fn validate_budgets(exercise: &Exercise, source: &mut Source<'_>) {
-    source.require_unique(
-        "budget.*.id",
-        exercise.budgets.iter().map(|budget| &budget.id),
-    );
+    let ids = exercise.budgets.iter().map(|budget| &budget.id);
+    source.require_unique("budget.*.id", ids);
+
     for (index, budget) in exercise.budgets.iter().enumerate() {
-        let at = |key: &str| format!("budget.{index}.{key}");
+        let path = format!("budget.{index}");
         if format!("budget/{}", budget.id).parse::<CheckId>().is_err() {
-            source.report(
-                &at("id"),
-                "invalid budget ID",
-                "use letters, digits, `-` and `_`",
-            );
+            let remedy = "use letters, digits, `-` and `_`";
+            source.report(&format!("{path}.id"), "invalid budget ID", remedy);
         }
-        if exercise
+
+        let has_requirement = exercise
             .requirements
             .iter()
-            .all(|known| known.id != budget.requirement)
-        {
+            .any(|known| known.id == budget.requirement);
+        if !has_requirement {
             source.report(
-                &at("requirement"),
+                &format!("{path}.requirement"),
                 "unknown requirement",
                 "write the ID of a `[[requirement]]` in this file",
             );
         }
-        source.require_line(&at("workload"), &budget.workload);
-        source.require_range(&at("limit"), budget.limit, 0.0..=1e9);
-        for (key, sizes) in [("size", budget.size.as_slice()), ("sizes", &budget.sizes)] {
-            for size in sizes {
-                source.require_range(&at(key), *size, 1..=u64::from(u32::MAX));
-            }
-        }
-        if budget.kind == BudgetUnit::Growth {
-            if budget.size.is_some()
-                || budget.sizes.len() < 3
-                || !budget.sizes.is_sorted_by(|a, b| a < b)
-            {
-                let message =
-                    "a growth budget needs at least three increasing `sizes` and no `size`";
-                source.report(&at("sizes"), message, "write `sizes = [64, 256, 1024]`");
-            }
-        } else if budget.size.is_none() || !budget.sizes.is_empty() {
+
+        source.require_line(&format!("{path}.workload"), &budget.workload);
+        source.require_range(&format!("{path}.limit"), budget.limit, 0.0..=1e9);
+        validate_sizes(budget, &path, source);
+    }
+}
+
+/// Requires several `sizes` of a growth budget, and one `size` of any other.
+fn validate_sizes(budget: &Budget, path: &str, source: &mut Source<'_>) {
+    let allowed = 1..=u64::from(u32::MAX);
+    if let Some(size) = budget.size {
+        source.require_range(&format!("{path}.size"), size, allowed.clone());
+    }
+    for size in &budget.sizes {
+        source.require_range(&format!("{path}.sizes"), *size, allowed.clone());
+    }
+
+    if budget.kind == BudgetUnit::Growth {
+        let has_series = budget.sizes.len() >= 3 && budget.sizes.is_sorted_by(|a, b| a < b);
+        if !has_series || budget.size.is_some() {
             source.report(
-                &at("kind"),
-                "this kind of budget needs a `size` and no `sizes`",
-                "write `size = 1024`",
+                &format!("{path}.sizes"),
+                "a growth budget needs at least three increasing `sizes` and no `size`",
+                "write `sizes = [64, 256, 1024]`",
             );
         }
+    } else if budget.size.is_none() || !budget.sizes.is_empty() {
+        source.report(
+            &format!("{path}.kind"),
+            "this kind of budget needs a `size` and no `sizes`",
+            "write `size = 1024`",
+        );
     }
 }

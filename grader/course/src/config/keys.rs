@@ -7,8 +7,7 @@ use schemars::generate::SchemaSettings;
 use serde_json::Value;
 use toml::de::DeValue;
 
-use super::{CourseFile, RubricFile};
-use moulinette_model::exercise::Exercise;
+use super::file_schemas;
 
 /// Returns the schema of `F`, without references.
 pub fn schema<F: JsonSchema>() -> Value {
@@ -20,53 +19,65 @@ pub fn schema<F: JsonSchema>() -> Value {
 }
 
 /// Says where the key at byte `offset` belongs, if that is another table or another file.
-pub fn advise(document: &DeValue<'_>, own: &Value, offset: usize) -> Option<String> {
-    let key = undeclared_key(document, own, offset)?;
-    let within =
-        |schema: &Value| Some(places(schema, "", key).join(" or ")).filter(|text| !text.is_empty());
-    let place = within(own).or_else(|| {
-        let files = [
-            ("course.toml", schema::<CourseFile>()),
-            ("the rubric of an exercise", schema::<RubricFile>()),
-            ("exercise.toml", schema::<Exercise>()),
-        ];
-        let mut files = files.iter();
-        files.find_map(|(file, schema)| Some(format!("in {file}, {}", within(schema)?)))
-    })?;
-    Some(format!("`{key}` belongs {place}"))
+/// `own_schema` is that of the `document`.
+pub fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) -> Option<String> {
+    let key = undeclared_key(document, own_schema, offset)?;
+
+    let own_places = places(own_schema, "", key);
+    if !own_places.is_empty() {
+        return Some(format!("`{key}` belongs {}", own_places.join(" or ")));
+    }
+
+    for (file, schema) in file_schemas() {
+        let other_places = places(&schema, "", key);
+        if !other_places.is_empty() {
+            let place = other_places.join(" or ");
+            return Some(format!("`{key}` belongs in {file}, {place}"));
+        }
+    }
+    None
 }
 
 /// Returns the key of the entry at byte `offset`, unless its table declares it.
 fn undeclared_key<'d>(value: &'d DeValue<'_>, schema: &Value, offset: usize) -> Option<&'d str> {
-    match value {
-        DeValue::Array(items) => items
+    if let DeValue::Array(items) = value {
+        return items
             .iter()
-            .find_map(|item| undeclared_key(item.get_ref(), &schema["items"], offset)),
-        DeValue::Table(table) => table.iter().find_map(|(key, value)| {
-            let name: &str = key.get_ref();
-            match schema["properties"].get(name) {
-                Some(schema) => undeclared_key(value.get_ref(), schema, offset),
-                None => {
-                    (key.span().contains(&offset) || value.span().contains(&offset)).then_some(name)
-                }
-            }
-        }),
-        _ => None,
+            .find_map(|item| undeclared_key(item.get_ref(), &schema["items"], offset));
     }
+
+    for (key, child) in value.as_table()? {
+        let name: &str = key.get_ref();
+        if let Some(child_schema) = schema["properties"].get(name) {
+            if let Some(nested) = undeclared_key(child.get_ref(), child_schema, offset) {
+                return Some(nested);
+            }
+        } else if key.span().contains(&offset) || child.span().contains(&offset) {
+            return Some(name);
+        }
+    }
+    None
 }
 
-/// Describes the tables at or below `path` that declare `key`.
+/// Describes the tables at or below `path` that declare `key`, as in "in `[late]`". `schema` is that
+/// of the value at `path`.
 fn places(schema: &Value, path: &str, key: &str) -> Vec<String> {
     let (table, place) = match schema.get("items") {
         Some(item) => (item, format!("in `[[{path}]]`")),
         None if path.is_empty() => (schema, "at the top, above the first table".to_owned()),
         None => (schema, format!("in `[{path}]`")),
     };
-    if table["properties"].get(key).is_some() {
+    let Some(properties) = table["properties"].as_object() else {
+        return Vec::new();
+    };
+    if properties.contains_key(key) {
         return vec![place];
     }
-    let children = table["properties"].as_object().into_iter().flatten();
-    let below = children
-        .map(|(name, child)| places(child, format!("{path}.{name}").trim_start_matches('.'), key));
-    below.flatten().collect()
+
+    let mut below = Vec::new();
+    for (name, child) in properties {
+        let child_path = format!("{path}.{name}");
+        below.extend(places(child, child_path.trim_start_matches('.'), key));
+    }
+    below
 }

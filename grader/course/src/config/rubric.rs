@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::Deserialize;
-use wildmatch::WildMatch;
 
 use super::source::{Source, parse, suggest};
 use crate::diagnostic::Diagnostic;
@@ -17,6 +16,10 @@ use moulinette_model::rubric::{
     Criterion, Critical, Penalties, Penalty, Rubric, RubricError, Rule, Visibility,
 };
 use moulinette_model::rules::CourseRules;
+
+mod selectors;
+
+use selectors::{assign_checks, assign_weights, selects, validate_selectors};
 
 /// The marking scheme of one exercise: `rubrics/exNN.toml`.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -85,49 +88,15 @@ struct CriterionTable {
     visibility: Visibility,
 }
 
-/// The ways in which a selector matches a check, most specific first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Match {
-    Id,
-    Pattern,
-    /// Holds the position among the check's requirements, which are followed by its invariants.
-    Requirement(usize),
-}
-
-impl Match {
-    fn of(selector: &str, check: &CheckInfo) -> Option<Self> {
-        if selector.split_once('/') == Some((check.id.kind().as_str(), check.id.name())) {
-            Some(Self::Id)
-        } else if selector.contains(['*', '?']) {
-            WildMatch::new(selector)
-                .matches(&check.id.to_string())
-                .then_some(Self::Pattern)
-        } else {
-            check
-                .requirements
-                .iter()
-                .chain(&check.invariants)
-                .position(|id| id == selector)
-                .map(Self::Requirement)
+impl PenaltyOverrides {
+    /// Returns the course's `defaults` with these overrides.
+    fn apply(&self, defaults: &Penalties) -> Penalties {
+        Penalties {
+            warning: self.warning.unwrap_or(defaults.warning),
+            missing_docs: self.missing_docs.unwrap_or(defaults.missing_docs),
+            policy: self.policy.unwrap_or(defaults.policy),
         }
     }
-}
-
-/// Returns the values of the most specific selectors that match `check`.
-fn best_matches<'a, T>(
-    check: &CheckInfo,
-    selectors: impl IntoIterator<Item = (&'a String, T)>,
-) -> Vec<T> {
-    let matches: Vec<_> = selectors
-        .into_iter()
-        .filter_map(|(selector, value)| Some((Match::of(selector, check)?, value)))
-        .collect();
-    let best = matches.iter().map(|(kind, _)| *kind).min();
-    matches
-        .into_iter()
-        .filter(|(kind, _)| Some(*kind) == best)
-        .map(|(_, value)| value)
-        .collect()
 }
 
 /// Parses the rubric of `exercise`. Each of `checks` must end up in exactly one criterion.
@@ -141,117 +110,143 @@ pub fn rubric(
 ) -> Result<Rubric, Vec<Diagnostic>> {
     parse(path, text, |file: RubricFile, source| {
         if file.exercise != *exercise {
-            source.report(
-                "exercise",
-                "the ID differs from the file name",
-                &format!("write `{exercise}`, or rename the file"),
-            );
+            let remedy = format!("write `{exercise}`, or rename the file");
+            source.report("exercise", "the ID differs from the file name", &remedy);
         }
-        for (index, table) in file
-            .criterion
-            .iter()
-            .enumerate()
-            .filter(|(_, table)| table.manual)
-        {
-            let keys = [
-                ("checks", !table.checks.is_empty()),
-                ("weights", !table.weights.is_empty()),
-                ("rule", table.rule != Rule::default()),
-                ("cap", table.cap.is_some()),
-            ];
-            for (key, _) in keys.into_iter().filter(|(_, is_given)| *is_given) {
-                let message = format!("a criterion that is marked by hand has no `{key}`");
-                source.report(
-                    &format!("criterion.{index}.{key}"),
-                    message,
-                    "remove it, or `manual`",
-                );
+        for (index, table) in file.criterion.iter().enumerate() {
+            if table.manual {
+                validate_manual(index, table, source);
             }
         }
-        let members = assign_checks(&file.criterion, checks, &file.void, source);
-        let mut criteria = Vec::new();
-        for (index, (table, members)) in file.criterion.into_iter().zip(members).enumerate() {
-            source.require_text(&format!("criterion.{index}.title"), &table.title);
-            criteria.push(Criterion {
-                checks: assign_weights(index, &table, &members, source),
-                id: table.id,
-                title: table.title,
-                points: table.points,
-                cap: table.cap,
-                factor: table.factor.unwrap_or(Exact::ONE),
-                bonus: table.bonus,
-                manual: table.manual,
-                visibility: table.visibility,
-                rule: table.rule,
-            });
-        }
-        let penalties = Penalties {
-            warning: file.penalties.warning.unwrap_or(rules.penalties.warning),
-            missing_docs: file
-                .penalties
-                .missing_docs
-                .unwrap_or(rules.penalties.missing_docs),
-            policy: file.penalties.policy.unwrap_or(rules.penalties.policy),
-        };
-        validate_selectors("critical", &file.critical, checks, source);
-        let is_critical = |check: &&CheckInfo| {
-            file.critical
-                .iter()
-                .any(|selector| Match::of(selector, check).is_some())
-        };
+
+        let criteria = build_criteria(file.criterion, checks, &file.void, source);
+        let penalties = file.penalties.apply(&rules.penalties);
         let critical = Critical {
-            checks: checks
-                .iter()
-                .filter(is_critical)
-                .map(|check| check.id.clone())
-                .collect(),
+            checks: select_critical(&file.critical, checks, source),
             cap: file.critical_cap.unwrap_or(rules.critical_cap),
         };
         source.require_range("critical_cap", critical.cap, Points::ZERO..=Points::FULL);
-        let last = criteria
-            .iter()
-            .rposition(|criterion| !criterion.bonus)
-            .unwrap_or(0);
-        let rubric = Rubric::new(file.exercise, criteria, penalties);
-        for error in rubric.as_ref().err().into_iter().flatten() {
-            let (index, key, remedy) = match *error {
-                RubricError::Sum(_) => (
-                    last,
-                    "points",
-                    "adjust `points` (or `cap`) of the criteria without `bonus`",
-                ),
-                RubricError::DuplicateCriterion { criterion, .. } => {
-                    (criterion, "id", "rename one of them")
-                }
-                RubricError::NoChecks { criterion } => (
-                    criterion,
-                    "checks",
-                    "select checks, write `manual = true`, or remove the criterion",
-                ),
-                RubricError::NoAutomaticPoints => {
-                    (last, "points", "leave some points to criteria with checks")
-                }
-                RubricError::NoPoints { criterion } => {
-                    (criterion, "points", "give it points, or remove it")
-                }
-                RubricError::Cap { criterion, .. } => {
-                    (criterion, "cap", "write a cap above 0 and at most `points`")
-                }
-                RubricError::OwnedTwice { criterion, .. } => {
-                    (criterion, "checks", "list its ID in exactly one criterion")
-                }
-            };
-            source.report(&format!("criterion.{index}.{key}"), error, remedy);
-        }
-        void_checks(
-            rubric.ok()?.with_critical(critical),
-            file.void,
-            checks,
-            source,
-        )
+
+        let rubric = assemble(file.exercise, criteria, penalties, source)?;
+        void_checks(rubric.with_critical(critical), file.void, checks, source)
     })
 }
 
+/// Reports the keys of a hand-marked criterion that make sense only with checks.
+fn validate_manual(index: usize, table: &CriterionTable, source: &mut Source<'_>) {
+    let keys = [
+        ("checks", !table.checks.is_empty()),
+        ("weights", !table.weights.is_empty()),
+        ("rule", table.rule != Rule::default()),
+        ("cap", table.cap.is_some()),
+    ];
+    for (key, is_given) in keys {
+        if is_given {
+            let path = format!("criterion.{index}.{key}");
+            let message = format!("a criterion that is marked by hand has no `{key}`");
+            source.report(&path, message, "remove it, or `manual`");
+        }
+    }
+}
+
+/// Returns the criteria, each with the checks that it selects and their weights.
+fn build_criteria(
+    tables: Vec<CriterionTable>,
+    checks: &[CheckInfo],
+    voided: &BTreeMap<CheckId, Text>,
+    source: &mut Source<'_>,
+) -> Vec<Criterion> {
+    let members = assign_checks(&tables, checks, voided, source);
+
+    let mut criteria = Vec::new();
+    for (index, table) in tables.into_iter().enumerate() {
+        source.require_text(&format!("criterion.{index}.title"), &table.title);
+        criteria.push(Criterion {
+            checks: assign_weights(index, &table, &members[index], source),
+            id: table.id,
+            title: table.title,
+            points: table.points,
+            cap: table.cap,
+            factor: table.factor.unwrap_or(Exact::ONE),
+            bonus: table.bonus,
+            manual: table.manual,
+            visibility: table.visibility,
+            rule: table.rule,
+        });
+    }
+    criteria
+}
+
+/// Validates the list `critical`, and returns the checks that any of its `selectors` matches.
+fn select_critical(
+    selectors: &[String],
+    checks: &[CheckInfo],
+    source: &mut Source<'_>,
+) -> Vec<CheckId> {
+    validate_selectors("critical", selectors, checks, source);
+
+    let mut critical = Vec::new();
+    for check in checks {
+        if selectors.iter().any(|selector| selects(selector, check)) {
+            critical.push(check.id.clone());
+        }
+    }
+    critical
+}
+
+/// Returns the rubric, or `None` after reporting why the criteria do not form one.
+fn assemble(
+    exercise: ExerciseId,
+    criteria: Vec<Criterion>,
+    penalties: Penalties,
+    source: &mut Source<'_>,
+) -> Option<Rubric> {
+    let last_regular = criteria
+        .iter()
+        .rposition(|criterion| !criterion.bonus)
+        .unwrap_or(0);
+
+    match Rubric::new(exercise, criteria, penalties) {
+        Ok(rubric) => Some(rubric),
+        Err(errors) => {
+            for error in errors {
+                source.report(&path_of(&error, last_regular), &error, remedy_for(&error));
+            }
+            None
+        }
+    }
+}
+
+/// Returns the key at which an error is shown. One about the total goes to the criterion
+/// `last_regular`, the last without a bonus.
+fn path_of(error: &RubricError, last_regular: usize) -> String {
+    let (index, key) = match *error {
+        RubricError::Sum(_) | RubricError::NoAutomaticPoints => (last_regular, "points"),
+        RubricError::DuplicateCriterion { criterion, .. } => (criterion, "id"),
+        RubricError::NoChecks { criterion } => (criterion, "checks"),
+        RubricError::NoPoints { criterion } => (criterion, "points"),
+        RubricError::Cap { criterion, .. } => (criterion, "cap"),
+        RubricError::OwnedTwice { criterion, .. } => (criterion, "checks"),
+    };
+    format!("criterion.{index}.{key}")
+}
+
+fn remedy_for(error: &RubricError) -> &'static str {
+    match error {
+        RubricError::Sum(_) => "adjust `points` (or `cap`) of the criteria without `bonus`",
+        RubricError::NoAutomaticPoints => "leave some points to criteria with checks",
+        RubricError::DuplicateCriterion { .. } => "rename one of them",
+        RubricError::NoChecks { .. } => {
+            "select checks, write `manual = true`, or remove the criterion"
+        }
+        RubricError::NoPoints { .. } => "give it points, or remove it",
+        RubricError::Cap { .. } => "write a cap above 0 and at most `points`",
+        RubricError::OwnedTwice { .. } => "list its ID in exactly one criterion",
+    }
+}
+
+/// Validates the table `[void]`, and returns the rubric in which those checks count for nobody.
+/// Returns `None` after reporting that no points would remain.
 fn void_checks(
     rubric: Rubric,
     voided: BTreeMap<CheckId, Text>,
@@ -261,136 +256,20 @@ fn void_checks(
     for (id, reason) in &voided {
         let path = format!("void.{id}");
         source.require_text(&path, reason);
-        if checks.iter().all(|check| check.id != *id) {
+
+        let is_known = checks.iter().any(|check| check.id == *id);
+        if !is_known {
             let known = checks.iter().map(|check| &check.id);
-            let remedy = suggest(
-                &id.to_string(),
-                known,
-                "`moulinette rubric show` lists the checks",
-            );
+            let fallback = "`moulinette rubric show` lists the checks";
+            let remedy = suggest(&id.to_string(), known, fallback);
             source.report(&path, format!("unknown check `{id}`"), &remedy);
         }
     }
-    let rubric = rubric.void(voided);
-    if rubric.is_none() {
-        source.report(
-            "void",
-            "no points remain",
-            "void fewer checks, or leave the exercise out",
-        );
-    }
-    rubric
-}
 
-/// Reports the selectors of the list at `path` that are repeated or match nothing.
-fn validate_selectors(
-    path: &str,
-    selectors: &[String],
-    checks: &[CheckInfo],
-    source: &mut Source<'_>,
-) {
-    source.require_unique(&format!("{path}.*"), selectors);
-    for (at, selector) in selectors.iter().enumerate() {
-        if checks
-            .iter()
-            .all(|check| Match::of(selector, check).is_none())
-        {
-            let remedy = suggest(
-                selector,
-                checks.iter().map(|check| &check.id),
-                "`moulinette show` lists the checks",
-            );
-            source.report(
-                &format!("{path}.{at}"),
-                format!("`{selector}` matches no check"),
-                &remedy,
-            );
-        }
+    let remaining = rubric.void(voided);
+    if remaining.is_none() {
+        let remedy = "void fewer checks, or leave the exercise out";
+        source.report("void", "no points remain", remedy);
     }
-}
-
-/// Returns the checks of each criterion. A tie puts a check into several, which [`Rubric::new`]
-/// rejects.
-fn assign_checks<'c>(
-    tables: &[CriterionTable],
-    checks: &'c [CheckInfo],
-    voided: &BTreeMap<CheckId, Text>,
-    source: &mut Source<'_>,
-) -> Vec<Vec<&'c CheckInfo>> {
-    let mut selectors = Vec::new();
-    for (index, table) in tables.iter().enumerate() {
-        validate_selectors(
-            &format!("criterion.{index}.checks"),
-            &table.checks,
-            checks,
-            source,
-        );
-        selectors.extend(table.checks.iter().map(|selector| (selector, index)));
-    }
-    // A mistyped selector already explains why its checks are left over.
-    let report_leftovers = source.is_valid();
-    let mut members = vec![Vec::new(); tables.len()];
-    for check in checks {
-        let mut owners = best_matches(check, selectors.iter().copied());
-        owners.dedup();
-        if owners.is_empty() && report_leftovers && !voided.contains_key(&check.id) {
-            source.report(
-                "",
-                format!("no criterion selects `{}`", check.id),
-                "add it to the `checks` of a criterion",
-            );
-        }
-        for owner in owners {
-            members[owner].push(check);
-        }
-    }
-    // A list of plain IDs keeps its own order; any other selection follows the exercise.
-    for (table, members) in tables.iter().zip(&mut members) {
-        let position = |check: &CheckInfo| {
-            table
-                .checks
-                .iter()
-                .position(|id| Match::of(id, check) == Some(Match::Id))
-        };
-        if members.iter().all(|check| position(check).is_some()) {
-            members.sort_by_key(|check| position(check));
-        }
-    }
-    members
-}
-
-fn assign_weights(
-    index: usize,
-    table: &CriterionTable,
-    members: &[&CheckInfo],
-    source: &mut Source<'_>,
-) -> Vec<(CheckId, Weight)> {
-    let path = format!("criterion.{index}.weights");
-    for selector in table.weights.keys() {
-        if members
-            .iter()
-            .all(|check| Match::of(selector, check).is_none())
-        {
-            let message = format!("`{selector}` matches no check of this criterion");
-            source.report(
-                &format!("{path}.{selector}"),
-                message,
-                "add it to `checks`, or remove the weight",
-            );
-        }
-    }
-    let mut weighted = Vec::new();
-    for check in members {
-        let mut weights = best_matches(check, &table.weights);
-        weights.dedup();
-        if weights.len() > 1 {
-            source.report(
-                &path,
-                format!("`{}` has conflicting weights", check.id),
-                "give it a weight by its ID",
-            );
-        }
-        weighted.push((check.id.clone(), weights.pop().copied().unwrap_or_default()));
-    }
-    weighted
+    remaining
 }

@@ -19,6 +19,9 @@ use moulinette_model::language::{Language, Text};
 /// Finding the line of a problem scans the file, so the number of problems is bounded.
 const MAX_PROBLEMS: usize = 100;
 
+/// The least similarity, from 0 to 1, at which a name is suggested for a mistyped one.
+const MIN_SIMILARITY: f32 = 0.7;
+
 /// A parsed file and the problems found in it so far.
 pub struct Source<'a> {
     file: &'a str,
@@ -39,64 +42,69 @@ pub fn parse<F: DeserializeOwned + JsonSchema, T>(
     text: &str,
     validate: impl FnOnce(F, &mut Source<'_>) -> Option<T>,
 ) -> Result<T, Vec<Diagnostic>> {
-    let (table, errors) = DeTable::parse_recoverable(text);
-    let root = Spanned::new(table.span(), DeValue::Table(table.get_ref().clone()));
+    let (table, syntax_errors) = DeTable::parse_recoverable(text);
     let mut source = Source {
         file,
         text,
-        root,
+        root: Spanned::new(table.span(), DeValue::Table(table.get_ref().clone())),
         schema: LazyCell::new(keys::schema::<F>),
         problems: Vec::new(),
     };
-    for error in &errors {
-        source.push(
-            error.span(),
-            error.message(),
-            "correct the TOML; strings are quoted, and each key is given once",
-        );
+
+    for error in &syntax_errors {
+        let remedy = "correct the TOML; strings are quoted, and each key is given once";
+        source.push(error.span(), error.message(), remedy);
     }
-    if errors.is_empty() {
-        // serde_ignored writes `?` for each `Option` on the path.
-        let unknown =
-            |path: serde_ignored::Path<'_>| source.unknown_key(&path.to_string().replace("?.", ""));
-        match serde_ignored::deserialize(Deserializer::from(table), unknown) {
-            Ok(parsed) => {
-                if let Some(value) = validate(parsed, &mut source)
-                    && source.is_valid()
-                {
-                    return Ok(value);
-                }
-            }
-            Err(error) => {
-                let action = if error.message().starts_with("missing field") {
-                    "add the key"
-                } else {
-                    "correct the value"
-                };
-                let message = [
-                    ("f64", "a number"),
-                    ("u64", "a whole number"),
-                    ("u32", "a whole number"),
-                ]
-                .iter()
-                .fold(error.message().to_owned(), |message, (rust, plain)| {
-                    message.replace(&format!("expected {rust}"), &format!("expected {plain}"))
-                });
-                source.push(
-                    error.span(),
-                    message,
-                    &format!("{action}; the manual describes every key"),
-                );
-            }
-        }
+
+    if syntax_errors.is_empty()
+        && let Some(parsed) = source.deserialize(table)
+        && let Some(value) = validate(parsed, &mut source)
+        && source.is_valid()
+    {
+        return Ok(value);
     }
-    source
-        .problems
-        .sort_by_key(|problem| (problem.location.is_none(), problem.line()));
-    Err(source.problems)
+
+    // Problems of the whole file come last.
+    let mut problems = source.problems;
+    problems.sort_by_key(|problem| (problem.location.is_none(), problem.line()));
+    Err(problems)
 }
 
 impl Source<'_> {
+    /// Deserializes the file, and reports its unknown keys. Returns `None` after reporting a missing
+    /// key or a value of the wrong type.
+    fn deserialize<F: DeserializeOwned>(&mut self, table: Spanned<DeTable<'_>>) -> Option<F> {
+        let result = serde_ignored::deserialize(Deserializer::from(table), |path| {
+            // serde_ignored writes `?` for each `Option` on the path.
+            self.report_unknown_key(&path.to_string().replace("?.", ""));
+        });
+
+        match result {
+            Ok(parsed) => Some(parsed),
+            Err(error) => {
+                self.report_serde_error(&error);
+                None
+            }
+        }
+    }
+
+    /// Reports an error of deserialization, with plain words in place of Rust's types.
+    fn report_serde_error(&mut self, error: &toml::de::Error) {
+        let message = error
+            .message()
+            .replace("expected f64", "expected a number")
+            .replace("expected u64", "expected a whole number")
+            .replace("expected u32", "expected a whole number");
+
+        let action = if message.starts_with("missing field") {
+            "add the key"
+        } else {
+            "correct the value"
+        };
+        let remedy = format!("{action}; the manual describes every key");
+        self.push(error.span(), message, &remedy);
+    }
+
     /// Returns whether no problem was reported so far.
     pub fn is_valid(&self) -> bool {
         self.problems.is_empty()
@@ -112,15 +120,23 @@ impl Source<'_> {
         self.span(path).map_or("", |span| &self.text[span])
     }
 
+    /// Returns the bytes of the value at `path`, or of its closest ancestor below the root.
     fn span(&self, path: &str) -> Option<Range<usize>> {
-        let values = path.split('.').scan(&self.root, |value, key| {
-            *value = match (value.get_ref(), key.parse::<usize>()) {
-                (array @ DeValue::Array(_), Ok(index)) => array.get(index)?,
-                (table, _) => table.get(key)?,
+        let mut value = self.root.get_ref();
+        let mut span = None;
+        for key in path.split('.') {
+            let child = match key.parse::<usize>() {
+                Ok(index) if value.is_array() => value.get(index),
+                _ => value.get(key),
             };
-            Some(value.span())
-        });
-        values.last()
+            let Some(child) = child else {
+                break;
+            };
+
+            value = child.get_ref();
+            span = Some(child.span());
+        }
+        span
     }
 
     /// Requires a single line that is not blank.
@@ -136,9 +152,9 @@ impl Source<'_> {
 
     /// Like [`Source::require_line`], for each version of `text`.
     pub fn require_text(&mut self, path: &str, text: &Text) {
-        let base = (Language::English, text.base().to_owned());
-        for (language, version) in [base].into_iter().chain(text.translations()) {
-            self.require_line(&format!("{path}.{language}"), &version);
+        self.require_line(&format!("{path}.{}", Language::English), text.base());
+        for (language, translation) in text.translations() {
+            self.require_line(&format!("{path}.{language}"), &translation);
         }
     }
 
@@ -170,40 +186,44 @@ impl Source<'_> {
     }
 
     /// Reports an unknown key, and suggests the keys that the schema allows in its table.
-    fn unknown_key(&mut self, path: &str) {
+    fn report_unknown_key(&mut self, path: &str) {
         if self.problems.len() >= MAX_PROBLEMS {
             return;
         }
+
         let mut parents = path.split('.');
         let key = parents.next_back().unwrap_or_default();
-        let table = parents.fold(&*self.schema, |schema, key| {
-            schema.get("items").unwrap_or(&schema["properties"][key])
-        });
-        let known: Vec<&str> = table["properties"]
-            .as_object()
-            .into_iter()
-            .flatten()
-            .map(|(key, _)| key.as_str())
-            .collect();
-        let fallback = format!("remove it; valid keys: `{}`", known.join("`, `"));
-        let remedy = suggest(key, &known, &fallback);
+        let mut table_schema = &*self.schema;
+        for parent in parents {
+            // In an array, `parent` is an index, and all items have the same schema.
+            table_schema = table_schema
+                .get("items")
+                .unwrap_or(&table_schema["properties"][parent]);
+        }
+
+        let valid_keys: Vec<&str> = match table_schema["properties"].as_object() {
+            Some(properties) => properties.keys().map(String::as_str).collect(),
+            None => Vec::new(),
+        };
+        let fallback = format!("remove it; valid keys: `{}`", valid_keys.join("`, `"));
+        let remedy = suggest(key, &valid_keys, &fallback);
         self.report(path, format!("unknown key `{key}`"), &remedy);
     }
 
+    /// Records a problem. If it is at a key that belongs elsewhere, the remedy says where.
     fn push(&mut self, span: Option<Range<usize>>, message: impl Display, remedy: &str) {
-        if self.problems.len() < MAX_PROBLEMS {
-            let start = span.as_ref().map(|span| span.start);
-            let advice =
-                start.and_then(|start| keys::advise(self.root.get_ref(), &self.schema, start));
-            let remedy = advice.map_or_else(
-                || remedy.to_owned(),
-                |advice| format!("{advice}; otherwise, {remedy}"),
-            );
-            self.problems.push(Diagnostic {
-                location: span.map(|span| Location::of(self.text, span)),
-                ..Diagnostic::about(self.file, message.to_string(), remedy)
-            });
+        if self.problems.len() >= MAX_PROBLEMS {
+            return;
         }
+
+        let mut problem = Diagnostic::about(self.file, message.to_string(), remedy);
+        if let Some(span) = span {
+            if let Some(advice) = keys::advise(self.root.get_ref(), &self.schema, span.start) {
+                problem.remedy = format!("{advice}; otherwise, {remedy}");
+            }
+            problem.location = Some(Location::of(self.text, span));
+        }
+        self.problems.push(problem);
     }
 }
 
@@ -213,12 +233,13 @@ pub fn suggest(
     candidates: impl IntoIterator<Item = impl Display>,
     fallback: &str,
 ) -> String {
-    let names: Vec<String> = candidates
+    let texts: Vec<String> = candidates
         .into_iter()
         .map(|name| name.to_string())
         .collect();
-    let names: Vec<&str> = names.iter().map(String::as_str).collect();
-    match similar::get_close_matches(word, &names, 1, 0.7).first() {
+    let names: Vec<&str> = texts.iter().map(String::as_str).collect();
+
+    match similar::get_close_matches(word, &names, 1, MIN_SIMILARITY).first() {
         Some(closest) => format!("did you mean `{closest}`?"),
         None => fallback.to_owned(),
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use syn::Item;
+use syn::{Attribute, Item, ItemFn, ItemMod};
 
 use super::{Header, line_of, parse};
 
@@ -17,60 +17,92 @@ pub struct Documented {
     pub looks_like_test: bool,
 }
 
-/// Returns the functions of the crate whose root file is `root`, by path. `text` reads a file.
+/// A function that returns the text of a file by its path in the crate.
+type ReadFile<'a> = &'a dyn Fn(&str) -> Option<String>;
+
+/// A module whose items are not visited yet.
+struct Module {
+    /// The start of the paths of its items, such as `list::iter::`. Empty for the root.
+    prefix: String,
+    /// The folder of its submodules' files.
+    folder: String,
+    items: Vec<Item>,
+}
+
+/// Returns the functions of the crate whose root file is `root`, by path.
 ///
 /// Functions that macros generate, and modules with a `path` attribute, are left out.
-pub fn functions(
-    root: &str,
-    text: &dyn Fn(&str) -> Option<String>,
-) -> BTreeMap<String, Documented> {
-    let items = |file: &str| Some(parse(file, &text(file)?).ok()?.items);
-    let folder = root.rsplit_once('/').map_or(".", |(folder, _)| folder);
-    let mut pending = vec![(
-        String::new(),
-        folder.to_owned(),
-        items(root).unwrap_or_default(),
-    )];
-    let mut found = BTreeMap::new();
-    while let Some((prefix, folder, module)) = pending.pop() {
-        for item in module {
+pub fn functions(root: &str, read_file: ReadFile<'_>) -> BTreeMap<String, Documented> {
+    let root_folder = root.rsplit_once('/').map_or(".", |(folder, _)| folder);
+    let mut pending = vec![Module {
+        prefix: String::new(),
+        folder: root_folder.to_owned(),
+        items: read_items(root, read_file).unwrap_or_default(),
+    }];
+
+    let mut functions = BTreeMap::new();
+    while let Some(Module {
+        prefix,
+        folder,
+        items,
+    }) = pending.pop()
+    {
+        for item in items {
             match item {
                 Item::Fn(function) => {
-                    let (name, header) = (&function.sig.ident, Header::optional(&function.attrs));
-                    let line = line_of(name.span());
-                    let mut attributes = function
-                        .attrs
-                        .iter()
-                        .filter_map(|it| it.path().segments.last());
-                    let looks_like_test =
-                        attributes.any(|last| last.ident.to_string().ends_with("test"));
-                    found.insert(
-                        format!("{prefix}{name}"),
-                        Documented {
-                            line,
-                            header,
-                            looks_like_test,
-                        },
-                    );
+                    let path = format!("{prefix}{}", function.sig.ident);
+                    functions.insert(path, describe(&function));
                 }
-                Item::Mod(module) => {
-                    let folder = format!("{folder}/{}", module.ident);
-                    let in_file = || {
-                        items(&format!("{folder}.rs"))
-                            .or_else(|| items(&format!("{folder}/mod.rs")))
-                    };
-                    let content = module.content.map(|(_, items)| items).or_else(in_file);
-                    pending.push((
-                        format!("{prefix}{}::", module.ident),
-                        folder,
-                        content.unwrap_or_default(),
-                    ));
+                Item::Mod(declaration) => {
+                    pending.push(open_submodule(declaration, &prefix, &folder, read_file));
                 }
                 _ => {}
             }
         }
     }
-    found
+    functions
+}
+
+/// Returns the items of a file, unless it is missing or invalid.
+fn read_items(file: &str, read_file: ReadFile<'_>) -> Option<Vec<Item>> {
+    let text = read_file(file)?;
+    Some(parse(file, &text).ok()?.items)
+}
+
+/// Returns the module that a `mod` item declares. It is empty if its file is missing or invalid.
+fn open_submodule(
+    declaration: ItemMod,
+    parent_prefix: &str,
+    parent_folder: &str,
+    read_file: ReadFile<'_>,
+) -> Module {
+    let name = declaration.ident;
+    let folder = format!("{parent_folder}/{name}");
+    let items = match declaration.content {
+        Some((_, inline)) => inline,
+        None => read_items(&format!("{folder}.rs"), read_file)
+            .or_else(|| read_items(&format!("{folder}/mod.rs"), read_file))
+            .unwrap_or_default(),
+    };
+
+    Module {
+        prefix: format!("{parent_prefix}{name}::"),
+        folder,
+        items,
+    }
+}
+
+fn describe(function: &ItemFn) -> Documented {
+    Documented {
+        line: line_of(function.sig.ident.span()),
+        header: Header::optional(&function.attrs),
+        looks_like_test: function.attrs.iter().any(is_named_like_test),
+    }
+}
+
+fn is_named_like_test(attribute: &Attribute) -> bool {
+    let name = attribute.path().segments.last();
+    name.is_some_and(|name| name.ident.to_string().ends_with("test"))
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Parses the requirement IDs and summary that start a check's doc comment.
 
-use syn::{Attribute, Expr, ExprLit, Lit, Meta};
+use syn::{Attribute, Expr, Lit, Meta};
 
 /// A parsed doc comment such as `/// R1, R3: every tick counts.`
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -9,6 +9,19 @@ pub struct Header {
     pub requirements: Vec<String>,
     /// The first paragraph without the requirements, on one line.
     pub summary: String,
+}
+
+/// The reason why a doc comment is not a header. The message is meant to follow the function's name.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum HeaderError {
+    #[error("names no requirement: start its documentation with `/// R1: what it checks`")]
+    NoRequirement,
+    #[error(
+        "names `{0}` where a requirement is expected: start its documentation with `/// R1: what it checks`"
+    )]
+    InvalidRequirement(String),
+    #[error("does not say what it checks: write a sentence after the requirement")]
+    NoSummary,
 }
 
 impl Header {
@@ -20,27 +33,28 @@ impl Header {
         })
     }
 
-    /// Parses a function's doc comment. The error message is meant to follow the function's name.
-    pub(super) fn of(attributes: &[Attribute]) -> Result<Self, String> {
+    /// Parses a function's doc comment.
+    pub(super) fn of(attributes: &[Attribute]) -> Result<Self, HeaderError> {
         let paragraph = first_paragraph(attributes);
         let (ids, summary) = paragraph
             .split_once(':')
-            .ok_or("names no requirement: start its documentation with `/// R1: what it checks`")?;
-        let requirements: Vec<_> = ids.split(',').map(|id| id.trim().to_owned()).collect();
-        if let Some(wrong) = requirements.iter().find(|id| !is_requirement(id)) {
-            return Err(format!(
-                "names `{wrong}` where a requirement is expected: start its documentation with `/// R1: what it checks`"
-            ));
+            .ok_or(HeaderError::NoRequirement)?;
+
+        let mut requirements = Vec::new();
+        for id in ids.split(',').map(str::trim) {
+            if !is_requirement(id) {
+                return Err(HeaderError::InvalidRequirement(id.to_owned()));
+            }
+            requirements.push(id.to_owned());
         }
-        let summary = summary.trim();
+
+        let summary = summary.trim().to_owned();
         if summary.is_empty() {
-            return Err(
-                "does not say what it checks: write a sentence after the requirement".to_owned(),
-            );
+            return Err(HeaderError::NoSummary);
         }
         Ok(Self {
             requirements,
-            summary: summary.to_owned(),
+            summary,
         })
     }
 }
@@ -53,35 +67,34 @@ pub(super) fn starts_with_requirement(text: &str) -> bool {
 
 /// Returns whether `id` is `R` followed by a number without leading zeros.
 fn is_requirement(id: &str) -> bool {
-    id.strip_prefix('R').is_some_and(|number| {
-        !number.is_empty() && !number.starts_with('0') && number.bytes().all(|c| c.is_ascii_digit())
-    })
+    let Some(number) = id.strip_prefix('R') else {
+        return false;
+    };
+    !number.is_empty() && !number.starts_with('0') && number.bytes().all(|c| c.is_ascii_digit())
 }
 
 /// Returns the first paragraph of the doc comment, on one line.
 pub(super) fn first_paragraph(attributes: &[Attribute]) -> String {
-    let lines = attributes.iter().filter_map(doc_line);
-    let lines = lines.flat_map(|line| {
-        line.split('\n')
-            .map(|line| line.trim().to_owned())
-            .collect::<Vec<_>>()
-    });
-    lines
+    // A `/** .. */` comment is one attribute with several lines.
+    let comments: Vec<String> = attributes.iter().filter_map(doc_text).collect();
+    let text = comments.join("\n");
+
+    let lines: Vec<&str> = text
+        .split('\n')
+        .map(str::trim)
         .take_while(|line| !line.is_empty())
-        .collect::<Vec<_>>()
-        .join(" ")
+        .collect();
+    lines.join(" ")
 }
 
-/// Returns the text of a `///` comment.
-fn doc_line(attribute: &Attribute) -> Option<String> {
-    match &attribute.meta {
-        Meta::NameValue(pair) if pair.path.is_ident("doc") => match &pair.value {
-            Expr::Lit(ExprLit {
-                lit: Lit::Str(text),
-                ..
-            }) => Some(text.value()),
-            _ => None,
-        },
-        _ => None,
+/// Returns the text of a doc comment.
+fn doc_text(attribute: &Attribute) -> Option<String> {
+    if let Meta::NameValue(pair) = &attribute.meta
+        && pair.path.is_ident("doc")
+        && let Expr::Lit(literal) = &pair.value
+        && let Lit::Str(text) = &literal.lit
+    {
+        return Some(text.value());
     }
+    None
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use syn::{FnArg, Item, ItemFn, ReturnType, Signature, Type};
 
-use super::header::{first_paragraph, starts_with_requirement};
+use super::header::{HeaderError, first_paragraph, starts_with_requirement};
 use super::listed::invocation;
 use super::{Header, Problem, line_of, parse};
 
@@ -44,52 +44,78 @@ pub fn hidden_checks(
 ) -> Result<Vec<Check>, Vec<Problem>> {
     let root = parse(file, text).map_err(|problem| vec![problem])?.items;
     invocation(file, &root, &["judge", "main"]).map_err(|problem| vec![problem])?;
-    let mut found = Found::default();
-    found.add_file(file, text, &root, true);
-    let declared = found.declared_modules(file, &root, modules);
-    for (name, text) in modules {
-        // Parsing is slow, and most other files are models or generators.
-        let may_have_checks =
-            text.contains("PropertyRunner") || header_lines(text).next().is_some();
-        if name.ends_with(".rs") && may_have_checks {
-            let path = format!("{}/{name}", file.trim_end_matches(".rs"));
-            match parse(&path, text) {
-                Ok(parsed) => found.add_file(&path, text, &parsed.items, declared.contains(name)),
-                Err(problem) => found.problems.push(problem),
-            }
-        }
+
+    let mut collector = Collector::default();
+    collector.add_file(file, text, &root, Reach::Searched);
+    collector.add_modules(file, &root, modules);
+    if !collector.problems.is_empty() {
+        return Err(collector.problems);
     }
-    let Found {
-        mut checks,
-        problems,
-    } = found;
-    if !problems.is_empty() {
-        return Err(problems);
-    }
+
+    let mut checks = collector.checks;
     if checks.is_empty() {
         let message = "has no check: write a function whose documentation starts with `/// R1: what it checks`";
         return Err(vec![Problem::of_file(file, message)]);
     }
+
     // IDs have no leading zeros, so the shorter one has the smaller number.
     checks.sort_by_cached_key(|check| {
-        check
-            .header
-            .requirements
-            .first()
-            .map(|id| (id.len(), id.clone()))
+        let first = check.header.requirements.first()?;
+        Some((first.len(), first.clone()))
     });
     Ok(checks)
 }
 
+/// Whether `judge::main!` looks for checks in a file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Reach {
+    Searched,
+    NotSearched,
+}
+
+/// The reason why a function is not accepted as a check. The message is meant to follow its name.
+#[derive(Debug, thiserror::Error)]
+enum CheckError {
+    #[error("{0}; for a part of other checks, start it with `/// {HELPER}`")]
+    Header(#[from] HeaderError),
+    #[error("is the name of two checks: rename one of them")]
+    Duplicate,
+}
+
 /// The checks and the mistakes in the files that were read so far.
 #[derive(Default)]
-struct Found {
+struct Collector {
     checks: Vec<Check>,
     problems: Vec<Problem>,
 }
 
-impl Found {
-    /// Returns the names of the files that the `mod` items of `root` declare.
+impl Collector {
+    /// Reads the `modules` of the judge `file`, whose items are `root`.
+    fn add_modules(&mut self, file: &str, root: &[Item], modules: &BTreeMap<String, String>) {
+        let folder = file.trim_end_matches(".rs");
+        let declared = self.declared_modules(file, root, modules);
+
+        for (name, text) in modules {
+            // Parsing is slow, and most other files are models or generators.
+            let may_have_checks = text.contains("PropertyRunner") || !header_lines(text).is_empty();
+            if !name.ends_with(".rs") || !may_have_checks {
+                continue;
+            }
+
+            let path = format!("{folder}/{name}");
+            let reach = if declared.contains(name) {
+                Reach::Searched
+            } else {
+                Reach::NotSearched
+            };
+            match parse(&path, text) {
+                Ok(parsed) => self.add_file(&path, text, &parsed.items, reach),
+                Err(problem) => self.problems.push(problem),
+            }
+        }
+    }
+
+    /// Returns `NAME.rs` for each `mod NAME;` in `root`, and reports those that `modules` lacks.
     fn declared_modules(
         &mut self,
         file: &str,
@@ -99,66 +125,65 @@ impl Found {
         let mut declared = BTreeSet::new();
         for item in root {
             let Item::Mod(module) = item else { continue };
-            if module.content.is_some() {
+            let is_inline = module.content.is_some();
+            if is_inline {
                 continue;
             }
+
             let name = module.ident.to_string();
             let stem = name.trim_start_matches("r#");
-            let own = format!("{stem}.rs");
-            if !modules.contains_key(&own) && !modules.contains_key(&format!("{stem}/mod.rs")) {
+            let file_name = format!("{stem}.rs");
+            let exists =
+                modules.contains_key(&file_name) || modules.contains_key(&format!("{stem}/mod.rs"));
+            if !exists {
                 let folder = file.trim_end_matches(".rs");
                 let message = format!(
-                    "`mod {name}` is the file `{folder}/{own}`, which does not exist: write it"
+                    "`mod {name}` is the file `{folder}/{file_name}`, which does not exist: write it"
                 );
                 self.problems
                     .push(Problem::new(file, module.ident.span(), message));
             }
-            declared.insert(own);
+
+            declared.insert(file_name);
         }
         declared
     }
 
-    /// Reads a file. `is_searched` says whether `judge::main!` looks for checks in it.
-    fn add_file(&mut self, file: &str, text: &str, items: &[Item], is_searched: bool) {
-        let mut misplaced: BTreeSet<u32> = header_lines(text).collect();
+    /// Adds the checks among the top-level `items` of a file. Every other doc comment in its `text`
+    /// that starts with a requirement is reported as a check that would not run.
+    fn add_file(&mut self, file: &str, text: &str, items: &[Item], reach: Reach) {
+        let mut unclaimed_headers = header_lines(text);
         for item in items {
             let Item::Fn(function) = item else { continue };
-            let paragraph = first_paragraph(&function.attrs);
-            let is_check = if starts_with_requirement(&paragraph) {
-                is_searched
-            } else {
-                has_signature_of_check(&function.sig) && !paragraph.starts_with(HELPER)
-            };
-            if is_check {
-                for attribute in &function.attrs {
-                    misplaced.remove(&line_of(attribute.bracket_token.span.join()));
-                }
-                if let Err(message) = self.add_check(file, function) {
-                    let name = &function.sig.ident;
-                    self.problems.push(Problem::new(
-                        file,
-                        name.span(),
-                        format!("`{name}` {message}"),
-                    ));
-                }
+            if !is_meant_as_check(function, reach) {
+                continue;
+            }
+
+            for attribute in &function.attrs {
+                unclaimed_headers.remove(&line_of(attribute.bracket_token.span.join()));
+            }
+            if let Err(error) = self.add_check(file, function) {
+                let name = &function.sig.ident;
+                let message = format!("`{name}` {error}");
+                self.problems.push(Problem::new(file, name.span(), message));
             }
         }
-        self.problems
-            .extend(misplaced.into_iter().map(|line| Problem {
+
+        for line in unclaimed_headers {
+            self.problems.push(Problem {
                 line,
                 ..Problem::of_file(file, MISPLACED)
-            }));
+            });
+        }
     }
 
-    /// Adds a check. The error message is meant to follow the function's name.
-    fn add_check(&mut self, file: &str, function: &ItemFn) -> Result<(), String> {
-        let header = Header::of(&function.attrs).map_err(|message| {
-            format!("{message}; for a part of other checks, start it with `/// {HELPER}`")
-        })?;
+    fn add_check(&mut self, file: &str, function: &ItemFn) -> Result<(), CheckError> {
+        let header = Header::of(&function.attrs)?;
         let name = function.sig.ident.to_string();
         if self.checks.iter().any(|check| check.name == name) {
-            return Err("is the name of two checks: rename one of them".to_owned());
+            return Err(CheckError::Duplicate);
         }
+
         self.checks.push(Check {
             name,
             file: file.to_owned(),
@@ -169,25 +194,40 @@ impl Found {
     }
 }
 
+/// Returns whether a top-level function is a check, or seems to be one whose header is missing.
+fn is_meant_as_check(function: &ItemFn, reach: Reach) -> bool {
+    let paragraph = first_paragraph(&function.attrs);
+    if starts_with_requirement(&paragraph) {
+        return reach == Reach::Searched;
+    }
+    has_signature_of_check(&function.sig) && !paragraph.starts_with(HELPER)
+}
+
 /// Returns the 1-based lines on which a doc comment starts with a requirement, at any depth.
-fn header_lines(text: &str) -> impl Iterator<Item = u32> {
+fn header_lines(text: &str) -> BTreeSet<u32> {
+    let mut numbers = BTreeSet::new();
     let mut follows_doc = false;
-    (1..).zip(text.lines()).filter_map(move |(number, line)| {
+    for (number, line) in (1..).zip(text.lines()) {
         let doc = line.trim_start().strip_prefix("///");
-        let is_first = !std::mem::replace(&mut follows_doc, doc.is_some());
-        (is_first && starts_with_requirement(doc?)).then_some(number)
-    })
+        if !follows_doc && doc.is_some_and(starts_with_requirement) {
+            numbers.insert(number);
+        }
+        follows_doc = doc.is_some();
+    }
+    numbers
 }
 
 /// Returns whether a function takes only a `PropertyRunner` and returns a `Verdict`.
 fn has_signature_of_check(signature: &Signature) -> bool {
-    let (Some(FnArg::Typed(first)), ReturnType::Type(_, output)) =
-        (signature.inputs.first(), &signature.output)
-    else {
+    let Some(FnArg::Typed(argument)) = signature.inputs.first() else {
         return false;
     };
+    let ReturnType::Type(_, output) = &signature.output else {
+        return false;
+    };
+
     signature.inputs.len() == 1
-        && is_named(&first.ty, "PropertyRunner")
+        && is_named(&argument.ty, "PropertyRunner")
         && is_named(output, "Verdict")
 }
 

@@ -1,13 +1,15 @@
 //! Reads the names of protocol steps from an exercise's macro.
 
-use proc_macro2::{TokenStream, TokenTree};
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use syn::{Item, Macro};
 
 use super::{Problem, parse};
 
 /// Returns the step names that `runner::protocol!` declares in a protocol.rs, in order.
 pub fn protocol_steps(file: &str, text: &str) -> Result<Vec<String>, Problem> {
-    let body = invocation(file, &parse(file, text)?.items, &["runner", "protocol"])?;
+    let items = parse(file, text)?.items;
+    let body = invocation(file, &items, &["runner", "protocol"])?;
+
     let steps = names_of_methods(body);
     if steps.is_empty() {
         return Err(Problem::of_file(
@@ -24,29 +26,26 @@ pub(super) fn invocation(
     items: &[Item],
     path: &[&str],
 ) -> Result<TokenStream, Problem> {
-    let mut found = items.iter().filter_map(|item| match item {
-        Item::Macro(item) if is(&item.mac, path) => Some(item.mac.tokens.clone()),
-        _ => None,
-    });
-    let name = path.join("::");
-    let missing = || {
-        Problem::of_file(
-            file,
-            format!("`{name}!` is missing: add it at the top level of the file"),
-        )
-    };
-    let body = found.next().ok_or_else(missing)?;
-    match found.next() {
-        Some(_) => Err(Problem::of_file(
-            file,
-            format!("`{name}!` appears more than once: merge the invocations"),
-        )),
-        None => Ok(body),
+    let mut invocations = Vec::new();
+    for item in items {
+        if let Item::Macro(call) = item
+            && invokes(&call.mac, path)
+        {
+            invocations.push(&call.mac);
+        }
     }
+
+    let name = path.join("::");
+    let message = match invocations[..] {
+        [only] => return Ok(only.tokens.clone()),
+        [] => format!("`{name}!` is missing: add it at the top level of the file"),
+        _ => format!("`{name}!` appears more than once: merge the invocations"),
+    };
+    Err(Problem::of_file(file, message))
 }
 
 /// Returns whether `mac` invokes `path`, with or without the crate name.
-fn is(mac: &Macro, path: &[&str]) -> bool {
+fn invokes(mac: &Macro, path: &[&str]) -> bool {
     let written: Vec<_> = mac
         .path
         .segments
@@ -63,9 +62,7 @@ fn names_of_methods(body: TokenStream) -> Vec<String> {
     for token in body {
         match token {
             TokenTree::Ident(ident) if ident == "trait" => after_trait = true,
-            TokenTree::Group(group)
-                if after_trait && group.delimiter() == proc_macro2::Delimiter::Brace =>
-            {
+            TokenTree::Group(group) if after_trait && group.delimiter() == Delimiter::Brace => {
                 names.extend(names_after_fn(group.stream()));
                 after_trait = false;
             }
@@ -78,20 +75,22 @@ fn names_of_methods(body: TokenStream) -> Vec<String> {
 /// Returns the name after each `fn` that starts a declaration.
 fn names_after_fn(body: TokenStream) -> Vec<String> {
     let mut names = Vec::new();
-    let mut starts = true;
+    // Elsewhere, `fn` is part of a type or of an expression.
+    let mut is_at_start = true;
     let mut tokens = body.into_iter().peekable();
     while let Some(token) = tokens.next() {
         match &token {
-            TokenTree::Ident(ident) if starts && ident == "fn" => {
+            TokenTree::Ident(word) if is_at_start && word == "fn" => {
                 if let Some(TokenTree::Ident(name)) = tokens.peek() {
                     names.push(name.to_string());
                 }
-                starts = false;
+                is_at_start = false;
             }
-            TokenTree::Punct(punct) if punct.as_char() == ';' => starts = true,
+            TokenTree::Punct(punct) if punct.as_char() == ';' => is_at_start = true,
+            // Attributes and doc comments may precede a declaration.
             TokenTree::Punct(punct) if punct.as_char() == '#' => {}
-            TokenTree::Group(group) if group.delimiter() == proc_macro2::Delimiter::Bracket => {}
-            _ => starts = false,
+            TokenTree::Group(group) if group.delimiter() == Delimiter::Bracket => {}
+            _ => is_at_start = false,
         }
     }
     names

@@ -4,7 +4,7 @@
 
 use proc_macro2::TokenStream;
 use syn::spanned::Spanned;
-use syn::{ImplItem, Item, ItemImpl, Type};
+use syn::{ImplItem, Item, ItemImpl, ItemStruct, Type};
 
 use super::Problem;
 use crate::source_edit::bytes;
@@ -16,48 +16,61 @@ use moulinette_model::shim::Shim;
 ///
 /// Fails on anything other than structs and the inherent methods of non-generic types.
 pub fn shims(file: &str, text: &str) -> Result<Vec<Shim>, Problem> {
-    let parsed = syn::parse_file(text)
-        .map_err(|error| Problem::new(file, error.span(), format!("is not valid Rust: {error}")))?;
+    let parsed =
+        syn::parse_file(text).map_err(|error| Problem::invalid_rust(file, error.span(), &error))?;
+
     let mut shims = Vec::new();
     for item in &parsed.items {
-        let found = match item {
-            Item::Struct(item) => {
-                let fields = item
-                    .fields
-                    .iter()
-                    .enumerate()
-                    .map(|(index, field)| Shim::Field {
-                        owner: item.ident.to_string(),
-                        name: field
-                            .ident
-                            .as_ref()
-                            .map_or(index.to_string(), ToString::to_string),
-                    });
-                Some(fields.collect())
-            }
+        let declared = match item {
+            Item::Struct(definition) => Some(fields(definition)),
             Item::Impl(block) if block.trait_.is_none() => methods(text, block),
             _ => None,
         };
-        let message = "unsupported item: write a `struct`, or an `impl Name` block that contains only methods";
-        shims.extend(found.ok_or_else(|| Problem::new(file, item.span(), message))?);
+        let Some(declared) = declared else {
+            let message = "unsupported item: write a `struct`, or an `impl Name` block that contains only methods";
+            return Err(Problem::new(file, item.span(), message));
+        };
+        shims.extend(declared);
     }
     Ok(shims)
 }
 
+/// Returns a shim for each field. The fields of a tuple struct are named by their index.
+fn fields(definition: &ItemStruct) -> Vec<Shim> {
+    let mut shims = Vec::new();
+    for (index, field) in definition.fields.iter().enumerate() {
+        let name = match &field.ident {
+            Some(name) => name.to_string(),
+            None => index.to_string(),
+        };
+        shims.push(Shim::Field {
+            owner: definition.ident.to_string(),
+            name,
+        });
+    }
+    shims
+}
+
+/// Returns a shim for each method of an `impl` block in `text`. Returns `None` if the block has
+/// another kind of item, or if its type is not a plain name.
 fn methods(text: &str, block: &ItemImpl) -> Option<Vec<Shim>> {
     let Type::Path(owner) = &*block.self_ty else {
         return None;
     };
-    let method = |item: &ImplItem| {
+
+    let mut shims = Vec::new();
+    for item in &block.items {
         let ImplItem::Fn(method) = item else {
             return None;
         };
-        Some(Shim::Method {
+
+        // Printing the tokens drops comments and line breaks.
+        let tokens: TokenStream = text[bytes(method)].parse().ok()?;
+        shims.push(Shim::Method {
             owner: owner.path.get_ident()?.to_string(),
             name: method.sig.ident.to_string(),
-            // Printing the tokens drops comments and line breaks.
-            code: text[bytes(method)].parse::<TokenStream>().ok()?.to_string(),
-        })
-    };
-    block.items.iter().map(method).collect()
+            code: tokens.to_string(),
+        });
+    }
+    Some(shims)
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{Suite, TargetKind, Test};
 use crate::Course;
 use crate::diagnostic::Diagnostic;
-use crate::discovery::{self, Documented};
+use crate::discovery::{self, Documented, Header};
 use crate::listing::{Listed, Listing};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
@@ -14,86 +14,148 @@ use moulinette_model::ids::{CheckId, CheckKind};
 /// The name of the check of an exercise that has no tests.
 const COMPILES: &str = "compiles";
 
-/// Returns the tests to grade, by program and then in the order of their source.
-pub(super) fn of(
+/// The test programs that have a test, by the test's path.
+type ProgramsByTest<'a> = BTreeMap<&'a str, Vec<&'a Listed>>;
+
+/// Returns the tests to grade, by program and then in the order of their source. An exercise without
+/// tests gets the check `spec/compiles`.
+pub(super) fn list(
     course: &Course,
     exercise: &Exercise,
     suite: &Suite,
 ) -> Result<Vec<(Test, CheckInfo)>, Diagnostic> {
     let programs = &suite.listing.programs;
-    let mut programs_with: BTreeMap<&str, Vec<&Listed>> = BTreeMap::new();
+    let mut programs_by_test = ProgramsByTest::new();
     for listed in programs {
         for name in &listed.tests {
-            programs_with.entry(name).or_default().push(listed);
+            programs_by_test.entry(name).or_default().push(listed);
         }
     }
+
     let mut checks = Vec::new();
-    for (index, listed) in programs.iter().enumerate() {
-        let (functions, is_secret) = (
-            functions(course, exercise, suite, listed),
-            suite.is_secret(listed),
-        );
-        let is_graded = |name: &&String| exercise.tests.ignored || !listed.ignored.contains(name);
-        let start = checks.len();
-        for name in listed.tests.iter().filter(is_graded) {
-            // Parameterised tests are modules with the name of their function.
-            let mut paths =
-                std::iter::successors(Some(name.as_str()), |path| Some(path.rsplit_once("::")?.0));
-            let function = paths.find_map(|path| functions.get(path));
-            let others = &programs_with[name.as_str()];
-            let shares_target = others
-                .iter()
-                .filter(|other| other.target == listed.target)
-                .count()
-                > 1;
-            let example = listed.examples.iter().find(|example| example.test == *name);
-            let id = match listed.kind {
-                TargetKind::Doc => example.map_or(name, |example| &example.name).clone(),
-                _ if others.len() == 1 => name.clone(),
-                TargetKind::Lib if shares_target => format!("lib::{name}"),
-                TargetKind::Bin if shares_target => format!("bin::{}::{name}", listed.target),
-                _ => format!("{}::{name}", listed.target),
-            };
-            let header = function
-                .map(|function| function.header.clone())
-                .unwrap_or_default();
-            let test = Test {
-                id: CheckId::new(CheckKind::Spec, id),
-                program: Some(index),
-                name: name.clone(),
-                line: function.map_or(0, |function| function.line),
-                is_secret,
-            };
-            // A comment without a requirement was not written for students.
-            let is_shown = !is_secret || !header.requirements.is_empty();
-            let summary = if is_shown {
-                header.summary
-            } else {
-                String::new()
-            };
-            let check = CheckInfo {
-                is_secret,
-                command: (!is_secret).then(|| command(listed, name)),
-                ..CheckInfo::new(test.id.clone(), header.requirements, summary)
-            };
-            checks.push((test, check));
-        }
-        checks[start..].sort_by_key(|(test, _)| (test.line == 0, test.line));
+    for index in 0..programs.len() {
+        checks.extend(list_program(
+            course,
+            exercise,
+            suite,
+            index,
+            &programs_by_test,
+        ));
     }
-    if checks.is_empty() {
-        if programs
-            .iter()
-            .any(|listed| listed.kind != TargetKind::Doc && !listed.tests.is_empty())
-        {
-            return Err(Diagnostic::about(
-                course.label(&Listing::path(&exercise.id)),
-                "all tests have `#[ignore]`",
-                "grade them with `ignored = true` under `[tests]` in exercise.toml",
-            ));
-        }
-        checks.push(Test::compiles());
+    if !checks.is_empty() {
+        return Ok(checks);
     }
-    Ok(checks)
+
+    let has_ignored_tests = programs
+        .iter()
+        .any(|listed| listed.kind != TargetKind::Doc && !listed.tests.is_empty());
+    if has_ignored_tests {
+        return Err(Diagnostic::about(
+            course.label(&Listing::path(&exercise.id)),
+            "all tests have `#[ignore]`",
+            "grade them with `ignored = true` under `[tests]` in exercise.toml",
+        ));
+    }
+    Ok(vec![Test::compiles()])
+}
+
+/// Returns the tests to grade of the program at `index` in the listing, by line. Those without a line,
+/// which macros generate, come last.
+fn list_program(
+    course: &Course,
+    exercise: &Exercise,
+    suite: &Suite,
+    index: usize,
+    programs_by_test: &ProgramsByTest<'_>,
+) -> Vec<(Test, CheckInfo)> {
+    let listed = &suite.listing.programs[index];
+    let functions = read_functions(course, exercise, suite, listed);
+    let is_secret = suite.is_secret(listed);
+
+    let mut checks = Vec::new();
+    for name in &listed.tests {
+        if listed.ignored.contains(name) && !exercise.tests.ignored {
+            continue;
+        }
+
+        let (line, header) = match find_function(&functions, name) {
+            Some(function) => (function.line, function.header.clone()),
+            None => (0, Header::default()),
+        };
+        let unique_name = check_name(listed, name, &programs_by_test[name.as_str()]);
+        let test = Test {
+            id: CheckId::new(CheckKind::Spec, unique_name),
+            program: Some(index),
+            name: name.clone(),
+            line,
+            is_secret,
+        };
+
+        let check = describe(&test, header, listed);
+        checks.push((test, check));
+    }
+
+    checks.sort_by_key(|(test, _)| (test.line == 0, test.line));
+    checks
+}
+
+/// Returns the function that a test comes from. Parameterised tests are modules with the name of their
+/// function, so `sum::case_1` leads to `sum`.
+fn find_function<'a>(
+    functions: &'a BTreeMap<String, Documented>,
+    test: &str,
+) -> Option<&'a Documented> {
+    let mut path = test;
+    loop {
+        if let Some(function) = functions.get(path) {
+            return Some(function);
+        }
+        (path, _) = path.rsplit_once("::")?;
+    }
+}
+
+/// Returns the name of the check for the test `name` of `listed`. `namesakes` are all programs with a
+/// test of that name. If there are several, a prefix tells them apart.
+fn check_name(listed: &Listed, name: &str, namesakes: &[&Listed]) -> String {
+    let target = &listed.target;
+    // A library and a program can both have the name of the package.
+    let is_target_ambiguous = namesakes
+        .iter()
+        .filter(|other| other.target == *target)
+        .count()
+        > 1;
+
+    match listed.kind {
+        TargetKind::Doc => match listed.examples.iter().find(|example| example.test == name) {
+            Some(example) => example.name.clone(),
+            None => name.to_owned(),
+        },
+        _ if namesakes.len() == 1 => name.to_owned(),
+        TargetKind::Lib if is_target_ambiguous => format!("lib::{name}"),
+        TargetKind::Bin if is_target_ambiguous => format!("bin::{target}::{name}"),
+        _ => format!("{target}::{name}"),
+    }
+}
+
+/// Returns the description of a test's check, from the `header` of its doc comment.
+fn describe(test: &Test, header: Header, listed: &Listed) -> CheckInfo {
+    // A comment without a requirement was not written for students.
+    let is_private = test.is_secret && header.requirements.is_empty();
+    let summary = if is_private {
+        String::new()
+    } else {
+        header.summary
+    };
+
+    CheckInfo {
+        is_secret: test.is_secret,
+        command: if test.is_secret {
+            None
+        } else {
+            Some(command(listed, &test.name))
+        },
+        ..CheckInfo::new(test.id.clone(), header.requirements, summary)
+    }
 }
 
 impl Test {
@@ -120,25 +182,25 @@ fn command(listed: &Listed, name: &String) -> String {
     }
 }
 
-/// Returns the functions in the source of a test program, by path.
-fn functions(
+/// Returns the functions in the source of a test program, by path. Doctests have none.
+fn read_functions(
     course: &Course,
     exercise: &Exercise,
     suite: &Suite,
     listed: &Listed,
 ) -> BTreeMap<String, Documented> {
-    let text = |path: &str| match suite.files.get(path) {
-        Some(bytes) => String::from_utf8(bytes.clone()).ok(),
-        None => Some(
-            course
-                .text(&format!("reference/{}/{path}", exercise.id))?
-                .into_owned(),
-        ),
+    if listed.kind == TargetKind::Doc {
+        return BTreeMap::new();
+    }
+    let Some(target) = suite.target(listed) else {
+        return BTreeMap::new();
     };
-    let target = suite
-        .target(listed)
-        .filter(|_| listed.kind != TargetKind::Doc);
-    target.map_or_else(BTreeMap::new, |target| {
-        discovery::functions(&target.path, &text)
-    })
+
+    let read_file = |path: &str| match suite.files.get(path) {
+        Some(bytes) => String::from_utf8(bytes.clone()).ok(),
+        None => course
+            .text(&format!("reference/{}/{path}", exercise.id))
+            .map(String::from),
+    };
+    discovery::functions(&target.path, &read_file)
 }

@@ -1,29 +1,65 @@
 //! Finds the targets and default features of a reference's package by cargo's rules.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashSet};
 use std::io;
 use std::path::Path;
 
-use cargo_toml::{AbstractFilesystem, Manifest, Product};
+use cargo_toml::{AbstractFilesystem, Dependency, Manifest, Package, Product};
 
-use super::{SPEC, Suite, Target, TargetKind};
+use super::{CrateFiles, SPEC, Suite, Target, TargetKind};
 use crate::Course;
 use crate::diagnostic::Diagnostic;
 use moulinette_model::exercise::{Exercise, TestKind};
 
-/// The files of a package by relative path.
-struct Files<'a>(&'a BTreeMap<&'a str, &'a [u8]>);
+/// The reason why a package cannot be the reference of an exercise.
+#[derive(Debug, thiserror::Error)]
+enum PackageError {
+    #[error(transparent)]
+    Invalid(#[from] cargo_toml::Error),
+    #[error("it has no `[package]`")]
+    NoPackage,
+    #[error("an example or benchmark has `test = true`, but its tests cannot be graded")]
+    TestedExample,
+    #[error("the library is a procedural macro, which would run inside the compiler")]
+    ProcMacro,
+    #[error("the target `{target}` has `harness = false`, so nothing proves that its tests ran")]
+    NoHarness { target: String },
+    #[error("the package has no library or program")]
+    NoSolution,
+}
 
-impl AbstractFilesystem for Files<'_> {
+impl PackageError {
+    fn remedy(&self, exercise: &Exercise) -> String {
+        match self {
+            Self::Invalid(_) => "correct the manifest".to_owned(),
+            Self::NoPackage => "make the reference a single crate".to_owned(),
+            Self::TestedExample => "move them to `tests/`, or remove that line".to_owned(),
+            Self::ProcMacro => "such exercises cannot be graded".to_owned(),
+            Self::NoHarness { .. } => {
+                "write `#[test]` functions, or leave it out with `test = false`".to_owned()
+            }
+            Self::NoSolution => format!("write `{}`", exercise.entry),
+        }
+    }
+}
+
+/// Lets `cargo_toml` discover targets among files in memory.
+struct InMemory<'a>(&'a CrateFiles<'a>);
+
+impl AbstractFilesystem for InMemory<'_> {
     fn file_names_in(&self, folder: &str) -> io::Result<HashSet<Box<str>>> {
-        let below = self.0.keys().filter_map(|path| match folder {
-            "" | "." => Some(*path),
-            _ => path.strip_prefix(folder)?.strip_prefix('/'),
-        });
-        Ok(below
-            .filter_map(|path| path.split('/').next())
-            .map(Box::from)
-            .collect())
+        let prefix = match folder {
+            "" | "." => String::new(),
+            _ => format!("{folder}/"),
+        };
+
+        let mut names = HashSet::new();
+        for path in self.0.keys() {
+            if let Some(below) = path.strip_prefix(&prefix) {
+                names.insert(below.split('/').next().unwrap_or(below).into());
+            }
+        }
+        Ok(names)
     }
 }
 
@@ -31,91 +67,38 @@ impl AbstractFilesystem for Files<'_> {
 pub(super) fn read(
     course: &Course,
     exercise: &Exercise,
-    files: &BTreeMap<&str, &[u8]>,
+    files: &CrateFiles<'_>,
 ) -> Result<Suite, Diagnostic> {
-    let file = course.label(&format!("reference/{}/Cargo.toml", exercise.id));
-    let wrong = |message: String, remedy: &str| Diagnostic::about(file.clone(), message, remedy);
-    let manifest =
-        parse(course, files).map_err(|error| wrong(error.to_string(), "correct the manifest"))?;
-    let Some(package) = &manifest.package else {
-        return Err(wrong(
-            "it has no `[package]`".to_owned(),
-            "make the reference a single crate",
-        ));
-    };
-    // cargo_toml takes a missing `test` for `true`, which is not cargo's default for these.
-    let raw: toml::Table = toml::from_slice(files["Cargo.toml"]).unwrap_or_default();
-    let others = ["example", "bench"]
-        .into_iter()
-        .filter_map(|key| raw.get(key)?.as_array());
-    if others
-        .flatten()
-        .any(|target| target.get("test") == Some(&true.into()))
-    {
-        return Err(wrong(
-            "an example or benchmark has `test = true`, but its tests cannot be graded".to_owned(),
-            "move them to `tests/`, or remove that line",
-        ));
+    read_package(course, exercise, files).map_err(|error| {
+        let file = course.label(&format!("reference/{}/Cargo.toml", exercise.id));
+        Diagnostic::about(file, error.to_string(), error.remedy(exercise))
+    })
+}
+
+/// Does the work of [`read`], and refuses a package whose tests cannot be graded.
+fn read_package(
+    course: &Course,
+    exercise: &Exercise,
+    files: &CrateFiles<'_>,
+) -> Result<Suite, PackageError> {
+    let manifest = parse_manifest(course, files)?;
+    let package = manifest.package.as_ref().ok_or(PackageError::NoPackage)?;
+    if has_tested_example(files["Cargo.toml"]) {
+        return Err(PackageError::TestedExample);
     }
+
     let features = default_features(&manifest);
-    let mut tests = manifest.test.clone();
-    if files.contains_key(SPEC) && tests.iter().all(|test| test.path.as_deref() != Some(SPEC)) {
-        tests.push(Product {
-            name: Some("spec".to_owned()),
-            path: Some(SPEC.to_owned()),
-            ..Product::default()
-        });
-    }
-    let kinds = [
-        (TargetKind::Lib, TestKind::Unit, manifest.lib.as_slice()),
-        (TargetKind::Bin, TestKind::Unit, &manifest.bin),
-        (TargetKind::Test, TestKind::Integration, &tests),
-    ];
-    let is_graded = |kind| exercise.tests.kinds.contains(&kind);
     let mut targets = Vec::new();
-    for (kind, test_kind, products) in kinds {
-        let is_built = |product: &&Product| {
-            product
-                .required_features
-                .iter()
-                .all(|name| features.contains(name))
-        };
-        for product in products.iter().filter(is_built) {
-            let name = product.name.clone().unwrap_or_else(|| package.name.clone());
-            let has_tests = product.test && is_graded(test_kind);
-            if product.proc_macro {
-                return Err(wrong(
-                    "the library is a procedural macro, which would run inside the compiler"
-                        .to_owned(),
-                    "such exercises cannot be graded",
-                ));
-            }
-            if has_tests && !product.harness {
-                return Err(wrong(
-                    format!(
-                        "the target `{name}` has `harness = false`, so nothing proves that its tests ran"
-                    ),
-                    "write `#[test]` functions, or leave it out with `test = false`",
-                ));
-            }
-            let edition = product.edition.unwrap_or_else(|| package.edition());
-            targets.push(Target {
-                kind,
-                name,
-                path: product
-                    .path
-                    .as_deref()
-                    .unwrap_or_default()
-                    .trim_start_matches("./")
-                    .to_owned(),
-                edition: edition.to_string(),
-                has_tests,
-                has_doctests: kind == TargetKind::Lib
-                    && product.doctest
-                    && is_graded(TestKind::Doc),
-            });
+    for (kind, product) in list_products(&manifest, files) {
+        let is_built = product
+            .required_features
+            .iter()
+            .all(|name| features.contains(name));
+        if is_built {
+            targets.push(to_target(kind, &product, package, exercise)?);
         }
     }
+
     // Without a library, the program of `entry` comes first.
     targets.sort_by_key(|target| {
         (
@@ -124,44 +107,134 @@ pub(super) fn read(
             target.name.clone(),
         )
     });
-    let Some(first) = targets
-        .first()
-        .filter(|target| target.kind != TargetKind::Test)
-    else {
-        return Err(wrong(
-            "the package has no library or program".to_owned(),
-            &format!("write `{}`", exercise.entry),
-        ));
+    let crate_name = match targets.first() {
+        Some(first) if first.kind != TargetKind::Test => first.crate_name(),
+        _ => return Err(PackageError::NoSolution),
     };
-    let starter = course.bytes(&format!("templates/{}/Cargo.toml", exercise.id));
-    let starter = starter.and_then(|bytes| Manifest::from_slice(bytes).ok());
-    let is_added = |name: &&String| {
-        !exercise.crates.contains(name)
-            && starter
-                .as_ref()
-                .is_some_and(|it| !it.dependencies.contains_key(*name))
-    };
-    let added = manifest.dependencies.keys().filter(is_added);
+
     Ok(Suite {
-        must_declare: added.map(|name| name.replace('-', "_")).collect(),
+        must_declare: crates_to_declare(course, exercise, &manifest),
         package: package.name.clone(),
-        crate_name: first.crate_name(),
+        crate_name,
         features: features.into_iter().collect(),
         targets,
         ..Suite::default()
     })
 }
 
-fn parse(course: &Course, files: &BTreeMap<&str, &[u8]>) -> Result<Manifest, cargo_toml::Error> {
-    let mut manifest = Manifest::from_slice(files.get("Cargo.toml").copied().unwrap_or_default())?;
-    let root = course
-        .manifest()
-        .filter(|_| manifest.needs_workspace_inheritance());
-    manifest.complete_from_abstract_filesystem(
-        Files(files),
-        root.map(|root| (root, Path::new("../.."))),
-    )?;
+/// Parses the Cargo.toml of `files`, with the values that it inherits and the targets that cargo finds
+/// by itself.
+fn parse_manifest(course: &Course, files: &CrateFiles<'_>) -> Result<Manifest, cargo_toml::Error> {
+    let bytes = files.get("Cargo.toml").copied().unwrap_or_default();
+    let mut manifest = Manifest::from_slice(bytes)?;
+
+    let workspace = match course.manifest() {
+        Some(root) if manifest.needs_workspace_inheritance() => Some((root, Path::new("../.."))),
+        _ => None,
+    };
+    manifest.complete_from_abstract_filesystem(InMemory(files), workspace)?;
     Ok(manifest)
+}
+
+/// Returns whether an example or a benchmark has `test = true`.
+fn has_tested_example(manifest: &[u8]) -> bool {
+    // cargo_toml takes a missing `test` for `true`, which is not cargo's default for these.
+    let table: toml::Table = toml::from_slice(manifest).unwrap_or_default();
+    for key in ["example", "bench"] {
+        if let Some(toml::Value::Array(targets)) = table.get(key)
+            && targets
+                .iter()
+                .any(|target| target.get("test") == Some(&true.into()))
+        {
+            return true;
+        }
+    }
+    false
+}
+
+/// Returns the library, the programs and the integration tests. [`SPEC`] is among them even if the
+/// manifest does not lead to it.
+fn list_products(manifest: &Manifest, files: &CrateFiles<'_>) -> Vec<(TargetKind, Product)> {
+    let mut products = Vec::new();
+    if let Some(library) = &manifest.lib {
+        products.push((TargetKind::Lib, library.clone()));
+    }
+    for program in &manifest.bin {
+        products.push((TargetKind::Bin, program.clone()));
+    }
+    for test in &manifest.test {
+        products.push((TargetKind::Test, test.clone()));
+    }
+
+    let lists_spec = manifest
+        .test
+        .iter()
+        .any(|test| test.path.as_deref() == Some(SPEC));
+    if files.contains_key(SPEC) && !lists_spec {
+        let spec = Product {
+            name: Some("spec".to_owned()),
+            path: Some(SPEC.to_owned()),
+            ..Product::default()
+        };
+        products.push((TargetKind::Test, spec));
+    }
+    products
+}
+
+/// Describes one crate of the `package`. Its tests are graded if the manifest enables them, and the
+/// exercise lists their kind in `tests.kinds`.
+fn to_target(
+    kind: TargetKind,
+    product: &Product,
+    package: &Package,
+    exercise: &Exercise,
+) -> Result<Target, PackageError> {
+    let graded_kinds = &exercise.tests.kinds;
+    let test_kind = match kind {
+        TargetKind::Test => TestKind::Integration,
+        _ => TestKind::Unit,
+    };
+    let has_tests = product.test && graded_kinds.contains(&test_kind);
+    let has_doctests =
+        kind == TargetKind::Lib && product.doctest && graded_kinds.contains(&TestKind::Doc);
+
+    let name = product.name.as_ref().unwrap_or(&package.name).clone();
+    if product.proc_macro {
+        return Err(PackageError::ProcMacro);
+    }
+    if has_tests && !product.harness {
+        return Err(PackageError::NoHarness { target: name });
+    }
+
+    let path = product.path.as_deref().unwrap_or_default();
+    let edition = product.edition.unwrap_or_else(|| package.edition());
+    Ok(Target {
+        kind,
+        name,
+        path: path.trim_start_matches("./").to_owned(),
+        edition: edition.to_string(),
+        has_tests,
+        has_doctests,
+    })
+}
+
+/// Returns the dependencies of the `reference` that neither the starter nor exercise.toml has. Without
+/// a valid manifest in the starter, there are none.
+fn crates_to_declare(course: &Course, exercise: &Exercise, reference: &Manifest) -> Vec<String> {
+    let Some(bytes) = course.bytes(&format!("templates/{}/Cargo.toml", exercise.id)) else {
+        return Vec::new();
+    };
+    let Ok(starter) = Manifest::from_slice(bytes) else {
+        return Vec::new();
+    };
+
+    let mut names = Vec::new();
+    for name in reference.dependencies.keys() {
+        if !exercise.crates.contains(name) && !starter.dependencies.contains_key(name) {
+            names.push(name.replace('-', "_"));
+        }
+    }
+    names
 }
 
 /// Returns the features that `default` enables, including those named after optional dependencies.
@@ -169,21 +242,19 @@ fn default_features(manifest: &Manifest) -> BTreeSet<String> {
     let mut enabled = BTreeSet::new();
     let mut pending = vec!["default"];
     while let Some(value) = pending.pop() {
+        // `serde/rc` enables `serde`.
         let name = value.split('/').next().unwrap_or(value);
-        let is_optional = manifest
+        let is_optional_dependency = manifest
             .dependencies
             .get(name)
-            .is_some_and(|it| it.optional());
-        if (is_optional || manifest.features.contains_key(name)) && enabled.insert(name.to_owned())
-        {
-            pending.extend(
-                manifest
-                    .features
-                    .get(name)
-                    .into_iter()
-                    .flatten()
-                    .map(String::as_str),
-            );
+            .is_some_and(Dependency::optional);
+        if !is_optional_dependency && !manifest.features.contains_key(name) {
+            continue;
+        }
+
+        let is_new = enabled.insert(name.to_owned());
+        if is_new && let Some(implied) = manifest.features.get(name) {
+            pending.extend(implied.iter().map(String::as_str));
         }
     }
     enabled

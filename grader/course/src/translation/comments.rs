@@ -22,59 +22,87 @@ pub struct Comment<'a> {
 impl Comment<'_> {
     /// Returns the lines of a comment in the same place that says `text`.
     pub fn render(&self, text: &str) -> String {
-        let space = if self.prefix.is_empty() { "" } else { " " };
-        let line = |line: &str| {
-            format!(
-                "{}{}{line}\n",
-                self.prefix,
-                if line.is_empty() { "" } else { space }
-            )
-        };
-        text.lines().map(line).collect()
+        let mut rendered = String::new();
+        for line in text.lines() {
+            rendered.push_str(self.prefix);
+            if !self.prefix.is_empty() && !line.is_empty() {
+                rendered.push(' ');
+            }
+            rendered.push_str(line);
+            rendered.push('\n');
+        }
+        rendered
     }
 }
 
 /// Returns the comments of a Rust, Protocol Buffers or TOML file. A Markdown file is one comment.
 pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
-    let lines: Vec<_> = file.lines().collect();
-    let markers: &[&str] = match path.rsplit('.').next() {
+    let markers = comment_markers(path);
+    let lines: Vec<&str> = file.lines().collect();
+
+    let mut comments = Vec::new();
+    let mut end = 0;
+    // Each run is either one comment, or the lines between two comments.
+    for run in lines.chunk_by(|a, b| prefix_of(a, markers) == prefix_of(b, markers)) {
+        let start = end;
+        end += run.len();
+        let Some(prefix) = prefix_of(run[0], markers) else {
+            continue;
+        };
+
+        let text = strip_prefixes(run, prefix);
+        let name = match prefix.trim_start() {
+            "//!" => "module",
+            _ => item_name(&lines[end..]).unwrap_or("text"),
+        };
+        comments.push(Comment {
+            lines: start..end,
+            prefix,
+            key: key_of(name, &text),
+            text,
+        });
+    }
+    comments
+}
+
+/// Returns the markers that start a comment in this kind of file, longest first.
+fn comment_markers(path: &str) -> &'static [&'static str] {
+    match path.rsplit('.').next() {
         Some("rs" | "proto") => &["//!", "///", "//"],
         Some("toml") => &["#"],
         Some("md") => &[""],
         _ => &[],
-    };
-    let prefix_of = |line: &'a str| {
-        let marker = markers
-            .iter()
-            .find(|marker| line.trim_start().starts_with(**marker))?;
-        Some(&line[..line.find(marker)? + marker.len()])
-    };
-    let (mut comments, mut end) = (Vec::new(), 0);
-    for run in lines.chunk_by(|a, b| prefix_of(a) == prefix_of(b)) {
-        end += run.len();
-        let Some(prefix) = prefix_of(run[0]) else {
-            continue;
-        };
-        let strip = |line: &&'a str| match line[prefix.len()..].strip_prefix(' ') {
-            Some(rest) if !prefix.is_empty() => rest,
-            _ => &line[prefix.len()..],
-        };
-        let text = run.iter().map(strip).collect::<Vec<_>>().join("\n");
-        // Wrapping a comment differently does not make its translation stale.
-        let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        let name = match prefix.trim_start() {
-            "//!" => Some("module"),
-            _ => item_name(&lines[end..]),
-        };
-        let digest = blake3::hash(words.as_bytes()).to_hex();
-        comments.push(Comment {
-            lines: end - run.len()..end,
-            prefix,
-            text,
-            key: format!("{}-{digest:.6}", name.unwrap_or("text")),
-        });
     }
-    comments
+}
+
+/// Returns the indentation and the marker of a line that holds only a comment.
+fn prefix_of<'a>(line: &'a str, markers: &[&str]) -> Option<&'a str> {
+    let marker = markers
+        .iter()
+        .find(|marker| line.trim_start().starts_with(**marker))?;
+    let end = line.find(marker)? + marker.len();
+    Some(&line[..end])
+}
+
+/// Joins the lines of a comment without their `prefix`, and without the space after a marker.
+fn strip_prefixes(lines: &[&str], prefix: &str) -> String {
+    let mut stripped = Vec::new();
+    for line in lines {
+        let rest = &line[prefix.len()..];
+        match rest.strip_prefix(' ') {
+            Some(text) if !prefix.is_empty() => stripped.push(text),
+            _ => stripped.push(rest),
+        }
+    }
+    stripped.join("\n")
+}
+
+/// Returns the [key](Comment::key) of a comment on the item `name`.
+fn key_of(name: &str, text: &str) -> String {
+    // Wrapping a comment differently does not make its translation stale.
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let digest = blake3::hash(words.join(" ").as_bytes()).to_hex();
+    format!("{name}-{digest:.6}")
 }
 
 /// Returns the first name in `lines` after any attributes, if it is on the first such line.

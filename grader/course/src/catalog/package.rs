@@ -1,0 +1,306 @@
+//! Reads one exercise: its settings, its checks, its rubric and the sources of its runner.
+
+use std::collections::BTreeSet;
+
+use super::Invalid;
+use super::inputs::{required_text, to_diagnostics, workspace_crates};
+use super::key::{exercise_key, package_key, subset_key};
+use crate::diagnostic::Diagnostic;
+use crate::suite::Suite;
+use crate::{Course, config, discovery, skeleton};
+use moulinette_model::check::CheckInfo;
+use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
+use moulinette_model::rubric::Rubric;
+use moulinette_model::rules::CourseRules;
+
+/// The length of [`Package::rubric_digest`], in hexadecimal digits.
+const RUBRIC_DIGEST_DIGITS: usize = 32;
+
+/// An exercise with everything needed to grade it.
+#[derive(Debug, Clone)]
+pub struct Package {
+    /// The contents of exercise.toml.
+    pub exercise: Exercise,
+    /// Its checks: public ones, hidden ones, budgets, each in the order of its file.
+    pub checks: Vec<CheckInfo>,
+    /// The public checks.
+    pub suite: Suite,
+    /// driver.rs and the modules in `driver/`, by path. Empty if the exercise has no judge.
+    pub driver: Vec<(String, String)>,
+    /// The text of workload.rs, if the exercise has budgets.
+    pub workload: Option<String>,
+    /// A digest of everything that its verdicts depend on.
+    pub key: String,
+    /// Its rubric.
+    pub rubric: Rubric,
+    /// A digest of the rubric's text.
+    pub rubric_digest: String,
+}
+
+impl Package {
+    /// Returns whether every check names a requirement. `verify` holds such an exercise to the
+    /// rules for new exercises. An adopted one keeps its starter and its reference as they are.
+    pub fn is_specified(&self) -> bool {
+        self.checks
+            .iter()
+            .all(|check| !check.requirements.is_empty())
+    }
+
+    /// Reads as much of an exercise as it takes to list its tests. The package has no checks, and
+    /// a placeholder for a rubric.
+    pub fn unlisted(course: &Course, id: &ExerciseId) -> Result<Self, Invalid> {
+        let crates = workspace_crates(course).map_err(Invalid)?;
+        let mut exercise = read_settings(course, id, &crates).map_err(Invalid)?;
+        let suite = Suite::unlisted(course, &exercise).map_err(|problem| Invalid(vec![problem]))?;
+        exercise.programs = program_paths(&suite);
+
+        Ok(Self {
+            rubric: placeholder_rubric(id).map_err(Invalid)?,
+            rubric_digest: String::new(),
+            key: exercise_key(course, id),
+            checks: Vec::new(),
+            driver: Vec::new(),
+            workload: None,
+            exercise,
+            suite,
+        })
+    }
+
+    /// Reads an exercise, and stops at the first file with problems. `crates` are those that it may
+    /// allow.
+    pub(super) fn read(
+        course: &Course,
+        id: &ExerciseId,
+        crates: &BTreeSet<String>,
+        rules: &CourseRules,
+    ) -> Result<Self, Vec<Diagnostic>> {
+        let mut exercise = read_settings(course, id, crates)?;
+        let (suite, public_checks) =
+            Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
+        exercise.programs = program_paths(&suite);
+
+        // A handout has no judge sources, so its manifest has the checks and the key.
+        let published = course
+            .handout()
+            .and_then(|handout| handout.manifest.exercises.get(id));
+        let checks = match published {
+            Some(published) => {
+                retain_listed_budgets(&mut exercise, &published.checks);
+                published.checks.clone()
+            }
+            None => list_checks(course, &exercise, public_checks)?,
+        };
+        let key = match published {
+            Some(published) => published.key.clone(),
+            None => package_key(course, id, &suite),
+        };
+
+        let rubric_path = format!("rubrics/{id}.toml");
+        let rubric_text = required_text(course, &rubric_path)?;
+        let rubric = config::rubric(
+            &course.label(&rubric_path),
+            &rubric_text,
+            id,
+            &checks,
+            rules,
+        )?;
+        let rubric_digest =
+            blake3::hash(rubric_text.as_bytes()).to_hex()[..RUBRIC_DIGEST_DIGITS].to_owned();
+
+        let driver = read_driver(course, id)?;
+        let workload = if exercise.budgets.is_empty() {
+            None
+        } else {
+            Some(required_text(
+                course,
+                &format!("exercises/{id}/workload.rs"),
+            )?)
+        };
+
+        Ok(Self {
+            exercise,
+            checks,
+            suite,
+            driver,
+            workload,
+            key,
+            rubric,
+            rubric_digest,
+        })
+    }
+
+    /// Removes every check that names an extension requirement, and rescales the rubric.
+    pub(super) fn drop_extensions(&mut self, course: &Course) -> Result<(), Invalid> {
+        let mut extensions = BTreeSet::new();
+        for requirement in &self.exercise.requirements {
+            if requirement.extension {
+                extensions.insert(requirement.id.clone());
+            }
+        }
+
+        let dropped: Vec<CheckId> = self
+            .checks
+            .extract_if(.., |check| {
+                check.requirements.iter().any(|id| extensions.contains(id))
+            })
+            .map(|check| check.id)
+            .collect();
+        if dropped.is_empty() {
+            return Ok(());
+        }
+
+        self.exercise
+            .budgets
+            .retain(|budget| !extensions.contains(&budget.requirement));
+        if self.exercise.budgets.is_empty() {
+            self.workload = None;
+        }
+
+        let Some(rescaled) = self.rubric.without(&dropped) else {
+            return Err(Invalid(vec![Diagnostic::about(
+                course.label(&format!("exercises/{}/exercise.toml", self.exercise.id)),
+                "no points remain with `extensions = false`",
+                "remove `extension = true` from a requirement, or leave the exercise out",
+            )]));
+        };
+        self.rubric = rescaled;
+
+        // Cached results of this subset must not be reused for the full exercise.
+        self.key = subset_key(&self.key, &dropped);
+        Ok(())
+    }
+}
+
+/// Reads exercise.toml and shims.rs.
+fn read_settings(
+    course: &Course,
+    id: &ExerciseId,
+    crates: &BTreeSet<String>,
+) -> Result<Exercise, Vec<Diagnostic>> {
+    let settings_path = format!("exercises/{id}/exercise.toml");
+    let settings = required_text(course, &settings_path)?;
+    let mut exercise = config::exercise(&course.label(&settings_path), &settings, id, crates)?;
+
+    let shims_path = format!("exercises/{id}/shims.rs");
+    if let Some(text) = course.text(&shims_path) {
+        exercise.shims = discovery::shims(&shims_path, &text)
+            .map_err(|problem| to_diagnostics(course, vec![problem]))?;
+    }
+    Ok(exercise)
+}
+
+fn program_paths(suite: &Suite) -> Vec<String> {
+    suite
+        .programs()
+        .map(|program| program.path.clone())
+        .collect()
+}
+
+/// Returns the rubric of a new exercise, for one invented check.
+fn placeholder_rubric(id: &ExerciseId) -> Result<Rubric, Vec<Diagnostic>> {
+    let check_id = CheckId::new(CheckKind::Spec, "any");
+    let check = CheckInfo::new(check_id, Vec::new(), String::new());
+    config::rubric(
+        "",
+        &skeleton::rubric(id),
+        id,
+        &[check],
+        &CourseRules::default(),
+    )
+}
+
+/// Removes the budgets that are not among `checks`, as in a handout with only public checks.
+fn retain_listed_budgets(exercise: &mut Exercise, checks: &[CheckInfo]) {
+    exercise.budgets.retain(|budget| {
+        let id = CheckId::new(CheckKind::Budget, &budget.id);
+        checks.iter().any(|check| check.id == id)
+    });
+}
+
+/// Returns all checks of an exercise: the `public` ones, then the hidden ones, then the budgets.
+fn list_checks(
+    course: &Course,
+    exercise: &Exercise,
+    public: Vec<CheckInfo>,
+) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
+    let mut checks = public;
+    if course.has_hidden_checks(&exercise.id) {
+        checks.extend(read_hidden_checks(course, &exercise.id)?);
+    }
+
+    for budget in &exercise.budgets {
+        let id = CheckId::new(CheckKind::Budget, budget.id.clone());
+        let requirements = vec![budget.requirement.clone()];
+        checks.push(CheckInfo::new(id, requirements, String::new()));
+    }
+
+    link_invariants(course, exercise, &mut checks)?;
+    Ok(checks)
+}
+
+/// Returns the checks that judge.rs and its modules declare.
+fn read_hidden_checks(course: &Course, id: &ExerciseId) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
+    let path = format!("exercises/{id}/judge.rs");
+    let text = required_text(course, &path)?;
+    let modules = course.texts(&format!("exercises/{id}/judge"));
+    let declared = discovery::hidden_checks(&path, &text, &modules)
+        .map_err(|problems| to_diagnostics(course, problems))?;
+
+    let mut checks = Vec::new();
+    for check in declared {
+        let id = CheckId::new(CheckKind::Hidden, check.name);
+        checks.push(CheckInfo::new(
+            id,
+            check.header.requirements,
+            check.header.summary,
+        ));
+    }
+    Ok(checks)
+}
+
+/// Records in each check the invariants that list it. Fails if one lists an unknown check.
+fn link_invariants(
+    course: &Course,
+    exercise: &Exercise,
+    checks: &mut [CheckInfo],
+) -> Result<(), Vec<Diagnostic>> {
+    let file = course.label(&format!("exercises/{}/exercise.toml", exercise.id));
+
+    let mut problems = Vec::new();
+    for invariant in &exercise.invariants {
+        for id in &invariant.checks {
+            match checks.iter_mut().find(|check| check.id == *id) {
+                Some(check) => check.invariants.push(invariant.id.clone()),
+                None => problems.push(Diagnostic::about(
+                    &file,
+                    format!(
+                        "the invariant `{}` lists the unknown check `{id}`",
+                        invariant.id
+                    ),
+                    "correct its name, or remove it from `checks`",
+                )),
+            }
+        }
+    }
+
+    if problems.is_empty() {
+        Ok(())
+    } else {
+        Err(problems)
+    }
+}
+
+/// Returns the files for [`Package::driver`].
+fn read_driver(course: &Course, id: &ExerciseId) -> Result<Vec<(String, String)>, Vec<Diagnostic>> {
+    let mut files = Vec::new();
+    if course.has_judge(id) {
+        let text = required_text(course, &format!("exercises/{id}/driver.rs"))?;
+        files.push(("driver.rs".to_owned(), text));
+    }
+
+    for (path, text) in course.texts(&format!("exercises/{id}/driver")) {
+        files.push((format!("driver/{path}"), text));
+    }
+    Ok(files)
+}

@@ -1,0 +1,265 @@
+//! Resolves the dates of `course.toml`: its late policy and its assignments.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use super::{AssignmentTable, DateValue, LateTable, MAX_DAYS, MAX_GRACE_MINUTES};
+use crate::config::dates::{self, Bound};
+use crate::config::source::{Source, suggest};
+use moulinette_model::dates::Origin;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::rules::{Assignment, CourseRules, HiddenResults, LatePolicy};
+
+/// Resolves the dates and exercise IDs of the file. An invalid date is reported, and left out.
+pub(super) struct Resolver<'a, 's> {
+    pub source: &'a mut Source<'s>,
+    /// The IDs of the course's exercises.
+    pub known: &'a [String],
+    /// The course's `time_zone`.
+    pub zone: Option<TimeZone>,
+}
+
+impl Resolver<'_, '_> {
+    /// Requires the exercise at `path` to be one of the course.
+    pub(super) fn require_exercise(&mut self, path: &str, id: &ExerciseId) {
+        if !self.known.iter().any(|name| name == id.as_str()) {
+            let message = format!("the course has no exercise `{id}`");
+            let remedy = suggest(id.as_str(), self.known, "correct or remove it");
+            self.source.report(path, message, &remedy);
+        }
+    }
+
+    /// Like [`Self::require_exercise`], for all `exercises` of the assignment with this index.
+    pub(super) fn require_exercises(&mut self, assignment: usize, exercises: &[ExerciseId]) {
+        for (index, id) in exercises.iter().enumerate() {
+            self.require_exercise(&format!("assignment.{assignment}.exercises.{index}"), id);
+        }
+    }
+
+    /// Requires the `due` date at `path` to be after the `release` of the assignment `name`.
+    fn require_order(
+        &mut self,
+        path: &str,
+        name: &str,
+        release: Option<Timestamp>,
+        due: Option<Timestamp>,
+    ) {
+        if let Some(release) = release
+            && let Some(due) = due
+            && due <= release
+        {
+            let message = format!(
+                "with this date, work of assignment `{name}` is due at or before its release"
+            );
+            self.source
+                .report(path, message, "correct this date or `release`");
+        }
+    }
+
+    /// Checks the due dates that assignments take from `[late]`, and the keys that need one.
+    pub(super) fn check_dates(&mut self, rules: &CourseRules) {
+        for assignment in &rules.assignments {
+            self.check_inherited_dates(rules, assignment);
+        }
+
+        if rules.hidden_results == HiddenResults::AfterDue
+            && rules.exercises.iter().all(|id| rules.due(id).is_none())
+        {
+            let remedy = "set `due` in `[late]` or in an `[[assignment]]`";
+            self.source
+                .report("hidden_results", "nothing has a due date", remedy);
+        }
+    }
+
+    /// Requires the due dates that an assignment takes from `[late]` to be after its release.
+    fn check_inherited_dates(&mut self, rules: &CourseRules, assignment: &Assignment) {
+        // By path, so that `late.due` is reported once, and not for each exercise.
+        let mut inherited = BTreeMap::new();
+        for id in &assignment.exercises {
+            let dates = rules.dates(Some(&assignment.name), id);
+            let Some(due) = dates.due else { continue };
+            let path = match due.origin {
+                Origin::Exercise => format!("late.exercises.{id}"),
+                Origin::Course => "late.due".to_owned(),
+                Origin::Assignment(_) => continue,
+            };
+
+            let release = dates.release.map(|release| release.time);
+            inherited.insert(path, (release, due.time));
+        }
+
+        for (path, (release, due)) in inherited {
+            self.require_order(&path, &assignment.name, release, Some(due));
+        }
+    }
+
+    /// Returns the instant of the date at `path`. Returns `None` if it is absent, or after reporting
+    /// that it is invalid.
+    fn resolve_date(
+        &mut self,
+        path: &str,
+        value: Option<DateValue>,
+        bound: Bound,
+    ) -> Option<Timestamp> {
+        let text = self.text_of_date(path, value?);
+        match dates::parse(&text, bound, self.zone.as_ref()) {
+            Ok(instant) => Some(instant),
+            Err(error) => {
+                self.source.report(path, &error, error.remedy());
+                None
+            }
+        }
+    }
+
+    /// Returns a date as it is written, without quotes. A value of another type gives an empty text.
+    fn text_of_date(&self, path: &str, value: DateValue) -> String {
+        match value.0 {
+            toml::Value::String(text) => text,
+            toml::Value::Datetime(date) => {
+                // The parsed value may have lost digits.
+                let written = self.source.written(path);
+                if written.parse().ok() == Some(date) {
+                    written.to_owned()
+                } else {
+                    date.to_string()
+                }
+            }
+            _ => String::new(),
+        }
+    }
+
+    /// Like [`Self::resolve_date`]. A due date without a time lasts until the end of its day.
+    fn resolve_due(&mut self, path: &str, value: Option<DateValue>) -> Option<Timestamp> {
+        self.resolve_date(path, value, Bound::End)
+    }
+
+    /// Validates the table `[late]`, and resolves its dates.
+    pub(super) fn resolve_late(&mut self, table: LateTable) -> LatePolicy {
+        let source = &mut *self.source;
+        source.require_range(
+            "late.grace_minutes",
+            table.grace_minutes,
+            0..=MAX_GRACE_MINUTES,
+        );
+        source.require_range("late.percent_per_day", table.percent_per_day, 0.0..=100.0);
+        source.require_range("late.max_days", table.max_days, 0..=MAX_DAYS);
+        source.require_range("late.floor", table.floor, 0.0..=100.0);
+
+        let mut exercises = BTreeMap::new();
+        for (id, date) in table.exercises {
+            let path = format!("late.exercises.{id}");
+            self.require_exercise(&path, &id);
+            if let Some(due) = self.resolve_due(&path, Some(date)) {
+                exercises.insert(id, due);
+            }
+        }
+
+        LatePolicy {
+            exercises,
+            grace_minutes: table.grace_minutes,
+            percent_per_day: table.percent_per_day,
+            max_days: table.max_days,
+            floor: table.floor,
+            free_days: 0,
+            due: self.resolve_due("late.due", table.due),
+        }
+    }
+
+    /// Validates the `[[assignment]]` with this index, and resolves its dates.
+    pub(super) fn resolve_assignment(
+        &mut self,
+        index: usize,
+        table: AssignmentTable,
+    ) -> Assignment {
+        let path = format!("assignment.{index}");
+        validate_assignment(&table, &path, self.source);
+
+        let release = self.resolve_date(&format!("{path}.release"), table.release, Bound::Start);
+        let sections = self.resolve_sections(
+            &format!("{path}.sections"),
+            &table.name,
+            table.sections,
+            release,
+        );
+        let due_path = format!("{path}.due");
+        let due = self.resolve_due(&due_path, table.due);
+        self.require_order(&due_path, &table.name, release, due);
+
+        // An undated assignment has no effect until it is selected, and is checked then and by
+        // `rubric check`. A course that was cut down to a few exercises can thus keep its course.toml.
+        if release.is_some() || due.is_some() {
+            self.require_exercises(index, &table.exercises);
+        }
+
+        Assignment {
+            name: table.name,
+            exercises: table.exercises,
+            release,
+            due,
+            sections,
+            weight: table.weight,
+        }
+    }
+
+    /// Returns the due date of each section of an `assignment`. A roster must be able to tell the
+    /// names apart, and each date must be after the `release`.
+    fn resolve_sections(
+        &mut self,
+        table_path: &str,
+        assignment: &str,
+        sections: BTreeMap<String, DateValue>,
+        release: Option<Timestamp>,
+    ) -> BTreeMap<String, Timestamp> {
+        let mut resolved = BTreeMap::<String, Timestamp>::new();
+        for (name, date) in sections {
+            let path = format!("{table_path}.{name}");
+            let is_repeated = resolved
+                .keys()
+                .any(|other| other.to_lowercase() == name.to_lowercase());
+            if name.is_empty() || name.trim() != name {
+                self.source.report(
+                    &path,
+                    "no roster can have this section",
+                    "write a name without spaces around it",
+                );
+            } else if is_repeated {
+                self.source.report(
+                    &path,
+                    "two sections differ only in case",
+                    "keep one of them",
+                );
+            }
+
+            let due = self.resolve_due(&path, Some(date));
+            self.require_order(&path, assignment, release, due);
+            if let Some(due) = due {
+                resolved.insert(name, due);
+            }
+        }
+        resolved
+    }
+}
+
+/// Requires a name, distinct exercises, and a `due` date for the students outside all `sections`.
+fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<'_>) {
+    source.require_line(&format!("{path}.name"), &table.name);
+
+    source.require_unique(&format!("{path}.exercises.*"), &table.exercises);
+    if table.exercises.is_empty() {
+        source.report(
+            &format!("{path}.exercises"),
+            "the assignment has no exercise",
+            "list at least one",
+        );
+    }
+
+    if !table.sections.is_empty() && table.due.is_none() {
+        source.report(
+            &format!("{path}.sections"),
+            "the assignment has `sections` but no `due`",
+            "add the `due` date of students in no listed section",
+        );
+    }
+}

@@ -1,0 +1,168 @@
+//! Matches the selectors of a rubric with checks, to find the criterion and the weight of each.
+//!
+//! A selector is a check's ID, a pattern such as `budget/*`, or the ID of a requirement or an
+//! invariant. If several match one check, the most specific wins.
+
+use std::collections::BTreeMap;
+
+use wildmatch::WildMatch;
+
+use super::CriterionTable;
+use crate::config::source::{Source, suggest};
+use moulinette_model::check::CheckInfo;
+use moulinette_model::ids::CheckId;
+use moulinette_model::language::Text;
+use moulinette_model::points::Weight;
+
+/// The ways in which a selector matches a check, most specific first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Match {
+    Id,
+    Pattern,
+    /// Holds the position among the check's requirements, which are followed by its invariants.
+    Requirement(usize),
+}
+
+impl Match {
+    fn of(selector: &str, check: &CheckInfo) -> Option<Self> {
+        let id_parts = (check.id.kind().as_str(), check.id.name());
+        if selector.split_once('/') == Some(id_parts) {
+            return Some(Self::Id);
+        }
+
+        if selector.contains(['*', '?']) {
+            let matches = WildMatch::new(selector).matches(&check.id.to_string());
+            return matches.then_some(Self::Pattern);
+        }
+
+        let mut named = check.requirements.iter().chain(&check.invariants);
+        let position = named.position(|id| id == selector)?;
+        Some(Self::Requirement(position))
+    }
+}
+
+/// Returns whether `selector` matches `check` in any way.
+pub(super) fn selects(selector: &str, check: &CheckInfo) -> bool {
+    Match::of(selector, check).is_some()
+}
+
+/// Returns the values of the most specific selectors that match `check`.
+fn best_matches<'a, T>(
+    check: &CheckInfo,
+    selectors: impl IntoIterator<Item = (&'a String, T)>,
+) -> Vec<T> {
+    let mut values_by_match: BTreeMap<Match, Vec<T>> = BTreeMap::new();
+    for (selector, value) in selectors {
+        if let Some(kind) = Match::of(selector, check) {
+            values_by_match.entry(kind).or_default().push(value);
+        }
+    }
+    values_by_match.into_values().next().unwrap_or_default()
+}
+
+/// Reports the selectors of the list at `path` that are repeated or match nothing.
+pub(super) fn validate_selectors(
+    path: &str,
+    selectors: &[String],
+    checks: &[CheckInfo],
+    source: &mut Source<'_>,
+) {
+    source.require_unique(&format!("{path}.*"), selectors);
+
+    for (index, selector) in selectors.iter().enumerate() {
+        if checks.iter().any(|check| selects(selector, check)) {
+            continue;
+        }
+
+        let ids = checks.iter().map(|check| &check.id);
+        let remedy = suggest(selector, ids, "`moulinette show` lists the checks");
+        let message = format!("`{selector}` matches no check");
+        source.report(&format!("{path}.{index}"), message, &remedy);
+    }
+}
+
+/// Returns the checks of each criterion, and reports those in none unless they are `voided`. A tie
+/// puts a check into several, which [`super::Rubric::new`] rejects.
+pub(super) fn assign_checks<'c>(
+    tables: &[CriterionTable],
+    checks: &'c [CheckInfo],
+    voided: &BTreeMap<CheckId, Text>,
+    source: &mut Source<'_>,
+) -> Vec<Vec<&'c CheckInfo>> {
+    // Every selector, with the index of its criterion.
+    let mut selectors = Vec::new();
+    for (index, table) in tables.iter().enumerate() {
+        let path = format!("criterion.{index}.checks");
+        validate_selectors(&path, &table.checks, checks, source);
+        for selector in &table.checks {
+            selectors.push((selector, index));
+        }
+    }
+
+    // A mistyped selector already explains why its checks are left over.
+    let reports_leftovers = source.is_valid();
+    let mut members = vec![Vec::new(); tables.len()];
+    for check in checks {
+        let mut owners = best_matches(check, selectors.iter().copied());
+        owners.dedup();
+
+        let is_left_over = owners.is_empty() && !voided.contains_key(&check.id);
+        if is_left_over && reports_leftovers {
+            let message = format!("no criterion selects `{}`", check.id);
+            source.report("", message, "add it to the `checks` of a criterion");
+        }
+        for owner in owners {
+            members[owner].push(check);
+        }
+    }
+
+    for (table, members) in tables.iter().zip(&mut members) {
+        sort_as_listed(members, &table.checks);
+    }
+    members
+}
+
+/// Puts `members` in the order of `selectors`, if each is listed there by its ID. Any other selection
+/// keeps the order of the exercise.
+fn sort_as_listed(members: &mut [&CheckInfo], selectors: &[String]) {
+    let position = |check: &CheckInfo| {
+        selectors
+            .iter()
+            .position(|selector| Match::of(selector, check) == Some(Match::Id))
+    };
+    if members.iter().all(|check| position(check).is_some()) {
+        members.sort_by_key(|check| position(check));
+    }
+}
+
+/// Returns the weight of each of the `members` of the criterion with this index. Reports a weight that
+/// selects none of them, and a member whose best selectors disagree.
+pub(super) fn assign_weights(
+    index: usize,
+    table: &CriterionTable,
+    members: &[&CheckInfo],
+    source: &mut Source<'_>,
+) -> Vec<(CheckId, Weight)> {
+    let path = format!("criterion.{index}.weights");
+    for selector in table.weights.keys() {
+        if !members.iter().any(|check| selects(selector, check)) {
+            let message = format!("`{selector}` matches no check of this criterion");
+            let remedy = "add it to `checks`, or remove the weight";
+            source.report(&format!("{path}.{selector}"), message, remedy);
+        }
+    }
+
+    let mut weighted = Vec::new();
+    for check in members {
+        let mut weights = best_matches(check, &table.weights);
+        weights.dedup();
+        if weights.len() > 1 {
+            let message = format!("`{}` has conflicting weights", check.id);
+            source.report(&path, message, "give it a weight by its ID");
+        }
+
+        let weight = weights.pop().copied().unwrap_or_default();
+        weighted.push((check.id.clone(), weight));
+    }
+    weighted
+}

@@ -1,0 +1,75 @@
+//! Checks that a statement agrees with the requirements of its exercise.
+
+use super::placeholder::Line;
+use moulinette_model::exercise::Requirement;
+
+/// The placeholder that shows the points.
+const POINTS: &str = "{{points}}";
+
+/// Checks that a statement shows the points and each requirement exactly once, and mentions no
+/// unknown requirement. Returns one message per problem.
+pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
+    let mut problems = Vec::new();
+    // A range counts as one placeholder for each requirement in it.
+    let mut shown = Vec::new();
+    let mut is_in_code_block = false;
+    for (number, line) in (1..).zip(source.lines()) {
+        if line.starts_with("```") {
+            is_in_code_block = !is_in_code_block;
+        }
+
+        match Line::parse(line, requirements) {
+            Line::Requirements(selected) => shown.extend(selected.iter().map(placeholder_of)),
+            Line::Points(_) => shown.push(POINTS.to_owned()),
+            Line::Invalid => problems.push(format!(
+                "line {number}: invalid placeholder `{line}`; use `points`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
+            )),
+            // A course without requirements may use such words for something else.
+            Line::Text if is_in_code_block || requirements.is_empty() => {}
+            Line::Text => {
+                for id in unknown_ids(line, requirements) {
+                    problems.push(format!(
+                        "line {number}: unknown requirement `{id}`; add it to exercise.toml"
+                    ));
+                }
+            }
+        }
+    }
+
+    problems.extend(check_shown_once(&shown, requirements));
+    problems
+}
+
+/// Returns the placeholder that shows only this requirement.
+fn placeholder_of(requirement: &Requirement) -> String {
+    format!("{{{{requirements {}}}}}", requirement.id)
+}
+
+/// Returns the words of `line` that look like the ID of a requirement, but are none.
+fn unknown_ids<'a>(line: &'a str, requirements: &[Requirement]) -> Vec<&'a str> {
+    let mut unknown = Vec::new();
+    for word in line.split(|c: char| !c.is_alphanumeric()) {
+        if Requirement::is_id(word) && !requirements.iter().any(|known| known.id == word) {
+            unknown.push(word);
+        }
+    }
+    unknown
+}
+
+/// Returns a message for each requirement, and for the points, unless `shown` has it exactly once.
+fn check_shown_once(shown: &[String], requirements: &[Requirement]) -> Vec<String> {
+    let mut expected: Vec<String> = requirements.iter().map(placeholder_of).collect();
+    expected.push(POINTS.to_owned());
+
+    let mut problems = Vec::new();
+    for placeholder in expected {
+        match shown.iter().filter(|other| **other == placeholder).count() {
+            0 => problems.push(format!(
+                "`{placeholder}` is missing; add it on a line of its own"
+            )),
+            1 => {}
+            count => problems.push(format!("`{placeholder}` is shown {count} times; keep one")),
+        }
+    }
+    problems
+}

@@ -1,0 +1,181 @@
+//! Selects the files that the tests of an exercise are compiled and run with, and the secret ones.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{CrateFiles, SPEC, Target, TargetKind};
+use crate::diagnostic::Diagnostic;
+use crate::{Course, hash_file};
+use moulinette_model::exercise::{Exercise, TestKind};
+use moulinette_model::ids::ExerciseId;
+
+/// The length of the digest in a listing, in hexadecimal digits.
+const DIGEST_DIGITS: usize = 16;
+
+/// The two crates that the course has for an exercise.
+pub(super) struct Crates<'a> {
+    course: &'a Course,
+    exercise: &'a Exercise,
+    /// The files of `reference/ID`, with the exercise's `spec.rs` as [`SPEC`].
+    pub reference: CrateFiles<'a>,
+    /// The files of `templates/ID`.
+    starter: CrateFiles<'a>,
+}
+
+impl<'a> Crates<'a> {
+    /// Reads both crates. Fails if the reference has a [`SPEC`] that differs from the exercise's.
+    pub(super) fn read(course: &'a Course, exercise: &'a Exercise) -> Result<Self, Diagnostic> {
+        let id = &exercise.id;
+        let mut reference = crate_files(course, "reference", id);
+        let starter = crate_files(course, "templates", id);
+
+        let spec_path = format!("exercises/{id}/spec.rs");
+        if let Some(spec) = course.bytes(&spec_path) {
+            let replaced = reference.insert(SPEC, spec);
+            if replaced.is_some_and(|other| other != spec) {
+                let message = format!("`reference/{id}/{SPEC}` has the same name in the crate");
+                return Err(Diagnostic::about(
+                    course.label(&spec_path),
+                    message,
+                    "rename that file",
+                ));
+            }
+        }
+
+        Ok(Self {
+            course,
+            exercise,
+            reference,
+            starter,
+        })
+    }
+
+    /// Returns the files for [`super::Suite::files`]: the starter's files other than Rust code, and
+    /// from the reference `tests/`, the roots of integration tests, and what `[tests]` names.
+    pub(super) fn select_files(
+        &self,
+        targets: &[Target],
+    ) -> Result<BTreeMap<String, Vec<u8>>, Diagnostic> {
+        let settings = &self.exercise.tests;
+        let mut places = Vec::new();
+        for place in settings.secret.iter().chain(&settings.data) {
+            self.check_place(place)?;
+            places.push(place);
+        }
+        for target in targets {
+            if target.kind == TargetKind::Test {
+                places.push(&target.path);
+            }
+        }
+
+        let mut files = BTreeMap::new();
+        for (&path, bytes) in &self.starter {
+            if !path.ends_with(".rs") {
+                files.insert(path.to_owned(), bytes.to_vec());
+            }
+        }
+        // The reference's copy replaces the starter's.
+        for (&path, bytes) in &self.reference {
+            if path.starts_with("tests/") || places.iter().any(|place| is_in(path, place)) {
+                files.insert(path.to_owned(), bytes.to_vec());
+            }
+        }
+
+        files.remove("Cargo.lock");
+        Ok(files)
+    }
+
+    /// Checks that a file or folder that `[tests]` names exists, and holds no part of the solution.
+    fn check_place(&self, place: &str) -> Result<(), Diagnostic> {
+        let id = &self.exercise.id;
+        let paths: Vec<_> = self
+            .reference
+            .keys()
+            .filter(|path| is_in(path, place))
+            .collect();
+        if paths.is_empty() {
+            let message =
+                format!("`[tests]` names `{place}`, which `reference/{id}` does not have");
+            return Err(self.settings_problem(message, "write a path relative to that folder"));
+        }
+
+        let has_solution = paths
+            .iter()
+            .any(|path| path.starts_with("src/") && path.ends_with(".rs"));
+        if has_solution {
+            let message = format!("`[tests]` names `{place}`, which is part of the solution");
+            return Err(
+                self.settings_problem(message, "name only integration tests and data files")
+            );
+        }
+        Ok(())
+    }
+
+    /// Returns the paths of `files` that `tests.secret` covers. Fails if the starter has one of them.
+    pub(super) fn select_secrets(
+        &self,
+        files: &BTreeMap<String, Vec<u8>>,
+    ) -> Result<BTreeSet<String>, Diagnostic> {
+        let id = &self.exercise.id;
+        let places = &self.exercise.tests.secret;
+
+        let mut secrets = BTreeSet::new();
+        for path in files.keys() {
+            let is_secret = places.iter().any(|place| is_in(path, place));
+            if !is_secret {
+                continue;
+            }
+
+            if self.starter.contains_key(path.as_str()) {
+                let message = format!("`{path}` is secret, but `templates/{id}` has it too");
+                return Err(self.settings_problem(message, "remove it from the starter"));
+            }
+            secrets.insert(path.clone());
+        }
+        Ok(secrets)
+    }
+
+    /// Returns a digest of everything that can change the list of tests. `files` are the selected ones.
+    pub(super) fn listing_digest(&self, files: &BTreeMap<String, Vec<u8>>) -> String {
+        let kinds = &self.exercise.tests.kinds;
+        let mut hasher = blake3::Hasher::new();
+        hash_file(&mut hasher, "", format!("{kinds:?}").as_bytes());
+
+        // Only unit tests and doctests are in `src/`.
+        let reads_sources = kinds.iter().any(|kind| *kind != TestKind::Integration);
+        for (path, bytes) in &self.reference {
+            if reads_sources || !path.starts_with("src/") {
+                hash_file(&mut hasher, path, bytes);
+            }
+        }
+
+        // Macros can make a test for each data file.
+        for path in files.keys() {
+            hash_file(&mut hasher, path, b"");
+        }
+
+        hasher.finalize().to_hex()[..DIGEST_DIGITS].to_owned()
+    }
+
+    fn settings_problem(&self, message: String, remedy: &str) -> Diagnostic {
+        let path = format!("exercises/{}/exercise.toml", self.exercise.id);
+        Diagnostic::about(self.course.label(&path), message, remedy)
+    }
+}
+
+/// Returns the files of the crate `PART/ID` of the course.
+fn crate_files<'a>(course: &'a Course, part: &str, id: &ExerciseId) -> CrateFiles<'a> {
+    let prefix = format!("{part}/{id}/");
+    let mut files = CrateFiles::new();
+    for (path, bytes) in course.below(&prefix) {
+        files.insert(&path[prefix.len()..], bytes);
+    }
+    files
+}
+
+/// Returns whether `path` is the file `place`, or is below the folder `place`.
+fn is_in(path: &str, place: &str) -> bool {
+    match path.strip_prefix(place.trim_end_matches('/')) {
+        Some(rest) => rest.is_empty() || rest.starts_with('/'),
+        None => false,
+    }
+}
