@@ -65,13 +65,8 @@ pub fn files(course: &Course, sample: &str) -> Result<Files, SampleError> {
 
 /// Like [`files`], for a solution of `exercise` that is stored in a `folder` outside the course.
 pub fn files_in(course: &Course, exercise: &str, folder: &Path) -> Result<Files, SampleError> {
-    apply_own_patch(
-        course,
-        exercise,
-        folder.display().to_string(),
-        read_crate(folder)?,
-        &[],
-    )
+    let stored = read_crate(folder)?;
+    apply_own_patch(course, exercise, folder.display().to_string(), stored, &[])
 }
 
 /// Returns the files that a patch with `Base: NAME` starts from, given `exNN/NAME`.
@@ -91,83 +86,90 @@ pub fn export(course: &Course, sample: &str, directory: &Path) -> io::Result<()>
 
 /// Reads a crate for [`diff()`], without its expected verdicts and cargo's output.
 pub fn read_crate(directory: &Path) -> Result<Files, CourseError> {
-    let files = read_tree(directory, directory)?.into_iter();
-    Ok(files
-        .filter(|(path, _)| is_patched(path))
-        .map(|(path, bytes)| (path, String::from_utf8_lossy(&bytes).into_owned()))
-        .collect())
+    let mut files = Files::new();
+    for (path, bytes) in read_tree(directory, directory)? {
+        if is_patched(&path) {
+            files.insert(path, String::from_utf8_lossy(&bytes).into_owned());
+        }
+    }
+    Ok(files)
 }
 
+/// Returns whether a file is one that patches describe, and that a sample takes from its base.
 fn is_patched(path: &str) -> bool {
     path != EXPECTED && path != "Cargo.lock"
 }
 
-/// `dependents` are the samples that are being expanded and need this one.
+/// Does the work of [`files`]. `dependents` are the samples that are being expanded and need this one.
 fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, SampleError> {
     let folder = format!("{FOLDER}/{sample}");
     if dependents.contains(&sample) {
         return Err(SampleError::Cycle(folder));
     }
-    let own = course.texts(&folder);
-    if own.is_empty() {
+
+    let stored = course.texts(&folder);
+    if stored.is_empty() {
         return Err(SampleError::Missing(sample.to_owned()));
     }
+
     let exercise = sample.split('/').next().unwrap_or_default();
-    apply_own_patch(
-        course,
-        exercise,
-        folder,
-        own,
-        &[dependents, &[sample]].concat(),
-    )
+    let dependents_of_base = [dependents, &[sample]].concat();
+    apply_own_patch(course, exercise, folder, stored, &dependents_of_base)
 }
 
-/// Returns the files `own` of `folder` unchanged, unless one of them is a patch.
+/// Returns the crate that the files `stored` in a sample's `folder` stand for. If one of them is a
+/// patch, that is the patched base. Otherwise, it is the files themselves.
 fn apply_own_patch(
     course: &Course,
     exercise: &str,
     folder: String,
-    mut own: Files,
+    mut stored: Files,
     dependents: &[&str],
 ) -> Result<Files, SampleError> {
-    let Some(text) = own.remove(PATCH) else {
-        return Ok(own);
+    let Some(patch_text) = stored.remove(PATCH) else {
+        return Ok(stored);
     };
-    if let Some(extra) = own.keys().find(|path| *path != EXPECTED) {
+    if let Some(extra) = stored.keys().find(|path| *path != EXPECTED) {
         return Err(SampleError::Mixed(folder, extra.clone()));
     }
-    let Some(base) = patch::base(&text) else {
+    let Some(base) = patch::base(&patch_text) else {
         return Err(SampleError::NoBase(folder));
     };
+
     let original = expand_base(course, &format!("{exercise}/{base}"), dependents)?;
-    let mut files = patch::apply(original, &text).map_err(|error| SampleError::Patch {
+    let mut files = patch::apply(original, &patch_text).map_err(|error| SampleError::Patch {
         folder,
         base: base.to_owned(),
         error,
     })?;
-    files.append(&mut own);
+
+    // Only the expected verdicts can be left.
+    files.append(&mut stored);
     Ok(files)
 }
 
+/// Does the work of [`base_files`]. `dependents` are as in [`expand`].
 fn expand_base(course: &Course, base: &str, dependents: &[&str]) -> Result<Files, SampleError> {
-    let missing = || SampleError::Missing(base.to_owned());
-    let (exercise, name) = base.split_once('/').ok_or_else(missing)?;
-    let starter = || course.texts(&format!("templates/{exercise}"));
-    let mut files = match (
-        name,
-        name.strip_prefix("starter.").and_then(Language::from_code),
-    ) {
-        ("reference", _) => course.texts(&format!("reference/{exercise}")),
-        ("starter", _) => starter(),
-        (_, Some(language)) => Translation::read(course, exercise, language)?.apply_all(starter()),
-        (_, None) => expand(course, base, dependents)?,
+    let Some((exercise, name)) = base.split_once('/') else {
+        return Err(SampleError::Missing(base.to_owned()));
     };
+
+    let mut files = if name == "reference" {
+        course.texts(&format!("reference/{exercise}"))
+    } else if name == "starter" {
+        course.texts(&format!("templates/{exercise}"))
+    } else if let Some(language) = name.strip_prefix("starter.").and_then(Language::from_code) {
+        let starter = course.texts(&format!("templates/{exercise}"));
+        Translation::read(course, exercise, language)?.apply_all(starter)
+    } else {
+        expand(course, base, dependents)?
+    };
+
     files.retain(|path, _| is_patched(path));
     if files.is_empty() {
-        Err(missing())
-    } else {
-        Ok(files)
+        return Err(SampleError::Missing(base.to_owned()));
     }
+    Ok(files)
 }
 
 #[cfg(test)]
@@ -195,8 +197,11 @@ mod tests {
             ("c", "Base: reference\n"),
             ("d", "Base: b\nDelete: Cargo.toml\n"),
         ]);
-        let [a, b, c, d] =
-            ["ex00/a", "ex00/b", "ex00/c", "ex00/d"].map(|name| files(&course, name).unwrap());
+        let a = files(&course, "ex00/a").unwrap();
+        let b = files(&course, "ex00/b").unwrap();
+        let c = files(&course, "ex00/c").unwrap();
+        let d = files(&course, "ex00/d").unwrap();
+
         assert_eq!(
             a["src/lib.rs"],
             course.text("templates/ex00/src/lib.rs").unwrap()

@@ -1,6 +1,6 @@
 //! Parses `rubrics/exNN.toml` and assigns each check to a criterion.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -182,13 +182,13 @@ fn select_critical(
     selectors: &[String],
     checks: &[CheckInfo],
     source: &mut Source<'_>,
-) -> Vec<CheckId> {
+) -> BTreeSet<CheckId> {
     validate_selectors("critical", selectors, checks, source);
 
-    let mut critical = Vec::new();
+    let mut critical = BTreeSet::new();
     for check in checks {
         if selectors.iter().any(|selector| selects(selector, check)) {
-            critical.push(check.id.clone());
+            critical.insert(check.id.clone());
         }
     }
     critical

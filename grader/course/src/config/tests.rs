@@ -381,12 +381,12 @@ fn assert_ranges<F: schemars::JsonSchema, T>(
     }
     let file: Value = toml::from_str(text).unwrap();
     for (pointer, schema) in numbers(&file, &super::keys::schema::<F>(), "") {
-        let least = schema["minimum"].as_f64().map(|least| least.ceil() as i64);
-        let least = least.or(schema["exclusiveMinimum"].as_i64().map(|bound| bound + 1));
-        let (least, most) = (
-            least.expect(&pointer),
-            schema["maximum"].as_f64().expect(&pointer) as i64,
-        );
+        let least = match schema["minimum"].as_f64() {
+            Some(minimum) => minimum.ceil() as i64,
+            None => schema["exclusiveMinimum"].as_i64().expect(&pointer) + 1,
+        };
+        let most = schema["maximum"].as_f64().expect(&pointer) as i64;
+
         for number in [least - 1, least, most, most + 1] {
             let mut file = file.clone();
             *file.pointer_mut(&pointer).unwrap() = number.into();

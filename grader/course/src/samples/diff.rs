@@ -1,134 +1,218 @@
 //! Writes a [patch](super::patch) with no more context than it needs, so that few edits of the base
 //! affect it.
 
+use std::ops::Range;
+
 use similar::{Algorithm, DiffTag};
 
-use super::patch::{Files, Line, matches};
+use super::patch::{Files, Line, find_matches};
 
 /// The number of lines that are quoted at each end of a long removal.
 const QUOTED: usize = 2;
 
+/// The replacement of some lines. Either range may be empty.
+struct Change {
+    /// The indices of the lines in the original.
+    removed: Range<usize>,
+    /// The indices of the lines in the edited text.
+    added: Range<usize>,
+}
+
+/// Changed lines with enough context to match in only one place.
+struct Hunk<'a> {
+    lines: Vec<Line<'a>>,
+    /// The end of its match, in lines after the previous hunk.
+    end: usize,
+}
+
 /// Returns the patch that turns `base`, which is called `base_name`, into `edited`.
 pub fn diff(base_name: &str, base: &Files, edited: &Files) -> String {
     let mut patch = format!("Base: {base_name}\n");
-    for path in base.keys().filter(|path| !edited.contains_key(*path)) {
-        patch += &format!("Delete: {path}\n");
+    for path in base.keys() {
+        if !edited.contains_key(path) {
+            patch += &format!("Delete: {path}\n");
+        }
     }
     patch.push('\n');
-    for (path, text) in edited
-        .iter()
-        .filter(|(path, text)| base.get(*path) != Some(text))
-    {
-        let original = base.get(path);
-        let name = original.map_or("/dev/null".to_owned(), |_| format!("a/{path}"));
-        patch += &format!("--- {name}\n+++ b/{path}\n");
-        patch += &hunks(original.map_or("", String::as_str), text);
+
+    for (path, text) in edited {
+        match base.get(path) {
+            Some(original) if original == text => {}
+            Some(original) => {
+                patch += &format!("--- a/{path}\n+++ b/{path}\n");
+                patch += &hunks(original, text);
+            }
+            None => {
+                patch += &format!("--- /dev/null\n+++ b/{path}\n");
+                patch += &hunks("", text);
+            }
+        }
     }
     patch
 }
 
+/// Returns the text of the hunks that turn one file into another.
+///
+/// Each change gets a hunk of its own, unless the lines around it match in several places. It then
+/// shares one with the next change.
 fn hunks(original: &str, edited: &str) -> String {
-    let [old, new] = [original, edited].map(|text| text.split_inclusive('\n').collect::<Vec<_>>());
-    let operations = similar::capture_diff_slices(Algorithm::RawMyers, &old, &new);
-    let changes = operations
-        .iter()
-        .filter(|change| change.tag() != DiffTag::Equal);
-    let mut changes = changes
-        .map(|change| (change.old_range(), change.new_range()))
-        .peekable();
-    // `done` is the end of the previous hunk in `old`, and `start` that of the first change in `body`.
-    let (mut text, mut done, mut start, mut body) = (String::new(), 0, 0, Vec::new());
-    while let Some((removed, added)) = changes.next() {
+    let old: Vec<&str> = original.split_inclusive('\n').collect();
+    let new: Vec<&str> = edited.split_inclusive('\n').collect();
+    let changes = list_changes(&old, &new);
+
+    let mut text = String::new();
+    // The index in `old` after the previous hunk.
+    let mut previous_end = 0;
+    // The changes that no hunk has yet, and the index in `old` of the first.
+    let mut body = Vec::new();
+    let mut body_start = 0;
+    for (index, change) in changes.iter().enumerate() {
         if body.is_empty() {
-            start = removed.start;
+            body_start = change.removed.start;
         }
-        body.extend(removal(&old[removed.clone()]));
-        body.extend(new[added].iter().copied().map(Line::Added));
-        let after = &old[removed.end..changes.peek().map_or(old.len(), |(next, _)| next.start)];
-        let Some((hunk, end)) = add_context(&old[done..], start - done, &body, after) else {
+        body.extend(removal(&old[change.removed.clone()]));
+        body.extend(new[change.added.clone()].iter().copied().map(Line::Added));
+
+        let next_change = changes
+            .get(index + 1)
+            .map_or(old.len(), |next| next.removed.start);
+        let before = &old[previous_end..body_start];
+        let after = &old[change.removed.end..next_change];
+        let Some(hunk) = add_context(&old[previous_end..], before, &body, after) else {
             // The hunk goes on to the next change. There is one, since the rest of a file matches once.
-            body.extend(after.iter().copied().map(Line::Context));
+            body.extend(context(after));
             continue;
         };
-        let leading = hunk
-            .iter()
-            .take_while(|line| matches!(line, Line::Context(_)))
-            .count();
-        text += format!("@@ {}", enclosing_function(&old, start - leading).trim()).trim_end();
-        text.push('\n');
-        text.extend(hunk.iter().map(Line::to_string));
-        done += end;
+
+        text += &render(&hunk, &old, body_start);
+        previous_end += hunk.end;
         body.clear();
     }
     text
 }
 
+fn list_changes(old: &[&str], new: &[&str]) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for operation in similar::capture_diff_slices(Algorithm::RawMyers, old, new) {
+        if operation.tag() != DiffTag::Equal {
+            changes.push(Change {
+                removed: operation.old_range(),
+                added: operation.new_range(),
+            });
+        }
+    }
+    changes
+}
+
+/// Returns the lines of a hunk that remove `lines`. The middle of a long removal is only counted.
 fn removal<'a>(lines: &[&'a str]) -> Vec<Line<'a>> {
     let mut removal: Vec<_> = lines.iter().copied().map(Line::Removed).collect();
     if lines.len() > 3 * QUOTED {
-        removal.splice(
-            QUOTED..lines.len() - QUOTED,
-            [Line::Omitted(lines.len() - 2 * QUOTED)],
-        );
+        let middle = QUOTED..lines.len() - QUOTED;
+        let omitted = Line::Omitted(middle.len());
+        removal.splice(middle, [omitted]);
     }
     removal
 }
 
-/// Returns the shortest hunk around `body` that matches `rest` once, and the end of that match.
-/// `body` begins at `rest[start]`, and the unchanged lines `after` follow it.
-fn add_context<'a>(
-    rest: &[&'a str],
-    start: usize,
-    body: &[Line<'a>],
-    after: &[&'a str],
-) -> Option<(Vec<Line<'a>>, usize)> {
-    let locate = |leading: usize, trailing: usize| {
-        let mut hunk: Vec<_> = rest[start - leading..start]
-            .iter()
-            .copied()
-            .map(Line::Context)
-            .collect();
-        hunk.extend(body);
-        hunk.extend(after[..trailing].iter().copied().map(Line::Context));
-        match matches(rest, &hunk).collect::<Vec<_>>()[..] {
-            [(_, end)] => Some((hunk, end)),
-            _ => None,
-        }
-    };
-    // Braces and blank lines alone could match by accident after an edit of the base.
-    let quotes_a_word = |line: &Line<'_>| match line {
-        Line::Context(text) | Line::Removed(text) => text.contains(char::is_alphanumeric),
-        Line::Omitted(_) | Line::Added(_) => false,
-    };
-    let longest = locate(start, after.len())?;
-    let sizes = (0..=start + after.len()).flat_map(|total| {
-        (total.saturating_sub(start)..=total.min(after.len()))
-            .map(move |trailing| (total - trailing, trailing))
-    });
-    let mut unique = sizes.filter_map(|(leading, trailing)| locate(leading, trailing));
-    unique
-        .find(|(hunk, _)| hunk.iter().any(quotes_a_word))
-        .or(Some(longest))
+fn context<'a>(lines: &[&'a str]) -> impl Iterator<Item = Line<'a>> {
+    lines.iter().copied().map(Line::Context)
 }
 
-/// Returns the first line of the function around `lines[at]`, judging by indentation, or else "".
-fn enclosing_function<'a>(lines: &[&'a str], at: usize) -> &'a str {
-    let indent = |line: &str| line.len() - line.trim_start_matches(' ').len();
-    let mut depth = usize::MAX;
-    for line in lines[..at]
-        .iter()
-        .rev()
-        .filter(|line| !line.trim().is_empty())
-    {
-        let is_function = line.split_whitespace().any(|word| word == "fn") && !line.contains("//");
-        if is_function && indent(line) < depth && !line.trim_end().ends_with(['}', ';']) {
-            return line;
-        }
-        if line.trim() == "}" {
-            depth = depth.min(indent(line));
+/// Returns the shortest hunk around `body` that matches `rest`, the file after the previous hunk, only
+/// once. The context is taken from the unchanged lines `before` and `after` the body. Returns `None`
+/// if all of them are not enough.
+fn add_context<'a>(
+    rest: &[&'a str],
+    before: &[&'a str],
+    body: &[Line<'a>],
+    after: &[&'a str],
+) -> Option<Hunk<'a>> {
+    let longest = unique_hunk(rest, before, body, after)?;
+
+    for total in 0..=before.len() + after.len() {
+        // Try each way to share `total` lines between the two sides.
+        for trailing in total.saturating_sub(before.len())..=total.min(after.len()) {
+            let leading = total - trailing;
+            let candidate = unique_hunk(
+                rest,
+                &before[before.len() - leading..],
+                body,
+                &after[..trailing],
+            );
+
+            // Braces and blank lines alone could match by accident after an edit of the base.
+            if let Some(hunk) = candidate
+                && hunk.lines.iter().any(quotes_a_word)
+            {
+                return Some(hunk);
+            }
         }
     }
-    ""
+    Some(longest)
+}
+
+/// Returns `body` with exactly this context, if that matches `rest` exactly once.
+fn unique_hunk<'a>(
+    rest: &[&str],
+    before: &[&'a str],
+    body: &[Line<'a>],
+    after: &[&'a str],
+) -> Option<Hunk<'a>> {
+    let mut lines: Vec<Line<'a>> = context(before).collect();
+    lines.extend(body);
+    lines.extend(context(after));
+
+    match find_matches(rest, &lines).as_slice() {
+        [only] => Some(Hunk {
+            lines,
+            end: only.end,
+        }),
+        _ => None,
+    }
+}
+
+fn quotes_a_word(line: &Line<'_>) -> bool {
+    match line {
+        Line::Context(text) | Line::Removed(text) => text.contains(char::is_alphanumeric),
+        Line::Omitted(_) | Line::Added(_) => false,
+    }
+}
+
+/// Returns the text of a hunk whose first change is at `old[first_change]`. Its `@@` line names the
+/// function that it is in.
+fn render(hunk: &Hunk<'_>, old: &[&str], first_change: usize) -> String {
+    let leading_context = hunk
+        .lines
+        .iter()
+        .take_while(|line| matches!(line, Line::Context(_)))
+        .count();
+
+    let mut text = match enclosing_function(old, first_change - leading_context) {
+        Some(function) => format!("@@ {}\n", function.trim()),
+        None => "@@\n".to_owned(),
+    };
+    text.extend(hunk.lines.iter().map(Line::to_string));
+    text
+}
+
+/// Returns the first line of the function around `lines[at]`, judging by indentation.
+fn enclosing_function<'a>(lines: &[&'a str], at: usize) -> Option<&'a str> {
+    // The least indentation of a `}` on the way up. A function that is indented as much has ended.
+    let mut closed_indent = usize::MAX;
+    for line in lines[..at].iter().rev() {
+        let indent = line.len() - line.trim_start_matches(' ').len();
+        let is_function = line.split_whitespace().any(|word| word == "fn") && !line.contains("//");
+        let ends_on_same_line = line.trim_end().ends_with(['}', ';']);
+        if is_function && !ends_on_same_line && indent < closed_indent {
+            return Some(line);
+        }
+
+        if line.trim() == "}" {
+            closed_indent = closed_indent.min(indent);
+        }
+    }
+    None
 }
 
 #[cfg(test)]

@@ -27,6 +27,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::Range;
 
 /// Text files by relative path.
 pub type Files = BTreeMap<String, String>;
@@ -35,12 +36,40 @@ const NO_NEWLINE: &str = "\\ No newline at end of file\n";
 
 /// A line of a patch that is malformed, or that does not fit the base.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-#[error("line {line}: {message}")]
+#[error("line {line}: {fault}")]
 pub struct PatchError {
     /// The line's number, from 1.
-    pub line: usize,
-    /// The fault and its remedy.
-    pub message: String,
+    line: usize,
+    fault: Fault,
+}
+
+/// The mistake in a line of a patch. A text is the path of a file.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+enum Fault {
+    #[error("expected `Delete: FILE` or an empty line")]
+    ExpectedDeletion,
+    #[error("expected `--- a/FILE` and `+++ b/FILE`")]
+    ExpectedFile,
+    #[error("expected `@@`")]
+    ExpectedHunk,
+    #[error("expected a space, `-`, `+` or `~ N lines`")]
+    ExpectedLine,
+    #[error("`{0}` is outside the sample")]
+    Outside(String),
+    #[error("the base has no `{0}`")]
+    MissingFile(String),
+    #[error("the base already has `{0}`")]
+    ExistingFile(String),
+    #[error("`{0}` lacks the lines of this hunk; update them")]
+    NoMatch(String),
+    #[error("this hunk matches `{0}` in several places; add a line of context")]
+    SeveralMatches(String),
+}
+
+impl Fault {
+    fn at(self, line: usize) -> PatchError {
+        PatchError { line, fault: self }
+    }
 }
 
 /// A line of a hunk. Texts include their line ending.
@@ -60,12 +89,10 @@ impl<'a> Line<'a> {
             ("\n", _) => Some(Self::Context(text)),
             ("-", rest) => Some(Self::Removed(rest)),
             ("+", rest) => Some(Self::Added(rest)),
-            ("~", rest) => rest
-                .trim()
-                .strip_suffix(" lines")?
-                .parse()
-                .ok()
-                .map(Self::Omitted),
+            ("~", rest) => {
+                let count = rest.trim().strip_suffix(" lines")?.parse().ok()?;
+                Some(Self::Omitted(count))
+            }
             _ => None,
         }
     }
@@ -94,8 +121,14 @@ struct Section<'a> {
     line: usize,
     path: &'a str,
     is_new: bool,
-    /// The hunks, each with the number of its `@@` line.
-    hunks: Vec<(usize, Vec<Line<'a>>)>,
+    hunks: Vec<Hunk<'a>>,
+}
+
+/// The changes to one place in a file.
+struct Hunk<'a> {
+    /// The number of its `@@` line in the patch.
+    line: usize,
+    lines: Vec<Line<'a>>,
 }
 
 /// Returns the name of a patch's base.
@@ -108,124 +141,144 @@ pub fn base(patch: &str) -> Option<&str> {
 /// # Errors
 /// Fails if the patch is malformed, or if a hunk does not match exactly once.
 pub fn apply(mut files: Files, patch: &str) -> Result<Files, PatchError> {
+    // The first line names the base. The deletions follow it, up to an empty line.
     let mut lines = (1..).zip(patch.split_inclusive('\n')).skip(1);
-    for (line, text) in lines.by_ref().take_while(|(_, text)| *text != "\n") {
-        let path = text.trim_end().strip_prefix("Delete: ");
-        let path = path.ok_or_else(|| error(line, "expected `Delete: FILE` or an empty line"))?;
-        remove(&mut files, path, line)?;
-    }
-    for section in parse(lines)? {
-        let Section { line, path, .. } = section;
-        if path.split('/').any(|part| ["", ".", ".."].contains(&part)) {
-            return Err(error(line, format!("`{path}` is outside the sample")));
+    for (line, text) in lines.by_ref() {
+        if text == "\n" {
+            break;
         }
-        let original = if section.is_new {
-            String::new()
-        } else {
-            remove(&mut files, path, line)?
+        let Some(path) = text.trim_end().strip_prefix("Delete: ") else {
+            return Err(Fault::ExpectedDeletion.at(line));
         };
-        if files
-            .insert(path.to_owned(), edit(&original, &section)?)
-            .is_some()
-        {
-            return Err(error(line, format!("the base already has `{path}`")));
-        }
+        take_file(&mut files, path, line)?;
+    }
+
+    for section in parse_sections(lines)? {
+        apply_section(&mut files, &section)?;
     }
     Ok(files)
 }
 
-/// Returns the ranges of `file` that the unchanged and removed lines of `hunk` match.
-pub(super) fn matches<'a>(
-    file: &'a [&str],
-    hunk: &'a [Line<'_>],
-) -> impl Iterator<Item = (usize, usize)> {
-    let end = |start: usize| {
-        hunk.iter().try_fold(start, |at, line| match *line {
-            Line::Context(text) | Line::Removed(text) => (*file.get(at)? == text).then_some(at + 1),
-            Line::Omitted(count) => at.checked_add(count).filter(|end| *end <= file.len()),
-            Line::Added(_) => Some(at),
-        })
-    };
-    (0..=file.len()).filter_map(move |start| Some((start, end(start)?)))
-}
-
-fn parse<'a>(
-    lines: impl Iterator<Item = (usize, &'a str)>,
-) -> Result<Vec<Section<'a>>, PatchError> {
-    let (mut lines, mut sections) = (lines.peekable(), Vec::new());
-    while let Some((line, mut text)) = lines.next() {
-        if let Some(original) = text.strip_prefix("--- ")
-            && let Some((_, modified)) = lines.next_if(|(_, next)| next.starts_with("+++ b/"))
-        {
-            sections.push(Section {
-                line,
-                path: modified["+++ b/".len()..].trim_end(),
-                is_new: original == "/dev/null\n",
-                hunks: Vec::new(),
-            });
-            continue;
-        }
-        let section = sections.last_mut();
-        let section =
-            section.ok_or_else(|| error(line, "expected `--- a/FILE` and `+++ b/FILE`"))?;
-        if text.starts_with("@@") {
-            section.hunks.push((line, Vec::new()));
-            continue;
-        }
-        if lines.next_if(|(_, next)| *next == NO_NEWLINE).is_some() {
-            text = text.trim_end_matches('\n');
-        }
-        let (_, hunk) = section
-            .hunks
-            .last_mut()
-            .ok_or_else(|| error(line, "expected `@@`"))?;
-        hunk.push(
-            Line::parse(text)
-                .ok_or_else(|| error(line, "expected a space, `-`, `+` or `~ N lines`"))?,
-        );
+/// Edits or creates the file of one section.
+fn apply_section(files: &mut Files, section: &Section<'_>) -> Result<(), PatchError> {
+    let Section { line, path, .. } = *section;
+    if path.split('/').any(|part| matches!(part, "" | "." | "..")) {
+        return Err(Fault::Outside(path.to_owned()).at(line));
     }
-    Ok(sections)
+
+    let original = if section.is_new {
+        String::new()
+    } else {
+        take_file(files, path, line)?
+    };
+    let edited = apply_hunks(&original, section)?;
+
+    if files.contains_key(path) {
+        return Err(Fault::ExistingFile(path.to_owned()).at(line));
+    }
+    files.insert(path.to_owned(), edited);
+    Ok(())
 }
 
-fn edit(original: &str, section: &Section<'_>) -> Result<String, PatchError> {
-    let lines: Vec<_> = original.split_inclusive('\n').collect();
-    let (mut rest, mut edited, path) = (&lines[..], String::new(), section.path);
-    for (line, hunk) in &section.hunks {
-        let (start, end) = match matches(rest, hunk).collect::<Vec<_>>()[..] {
-            [only] => only,
-            [] => {
-                return Err(error(
-                    *line,
-                    format!("`{path}` lacks the lines of this hunk; update them"),
-                ));
-            }
-            _ => {
-                let message =
-                    format!("this hunk matches `{path}` in several places; add a line of context");
-                return Err(error(*line, message));
-            }
+/// Removes the file that this `line` of the patch names, and returns its text.
+fn take_file(files: &mut Files, path: &str, line: usize) -> Result<String, PatchError> {
+    files
+        .remove(path)
+        .ok_or_else(|| Fault::MissingFile(path.to_owned()).at(line))
+}
+
+/// Returns `original` with the hunks of `section` applied. Each must match exactly once after the
+/// previous one.
+fn apply_hunks(original: &str, section: &Section<'_>) -> Result<String, PatchError> {
+    let path = section.path;
+    let lines: Vec<&str> = original.split_inclusive('\n').collect();
+
+    let mut edited = String::new();
+    let mut rest = lines.as_slice();
+    for hunk in &section.hunks {
+        let matched = match find_matches(rest, &hunk.lines).as_slice() {
+            [only] => only.clone(),
+            [] => return Err(Fault::NoMatch(path.to_owned()).at(hunk.line)),
+            _ => return Err(Fault::SeveralMatches(path.to_owned()).at(hunk.line)),
         };
-        edited.extend(rest[..start].iter().copied());
-        edited.extend(hunk.iter().filter_map(|line| match *line {
-            Line::Context(text) | Line::Added(text) => Some(text),
-            Line::Removed(_) | Line::Omitted(_) => None,
-        }));
-        rest = &rest[end..];
+
+        edited += &rest[..matched.start].concat();
+        for line in &hunk.lines {
+            if let Line::Context(text) | Line::Added(text) = line {
+                edited += text;
+            }
+        }
+        rest = &rest[matched.end..];
     }
     Ok(edited + &rest.concat())
 }
 
-fn remove(files: &mut Files, path: &str, line: usize) -> Result<String, PatchError> {
-    files
-        .remove(path)
-        .ok_or_else(|| error(line, format!("the base has no `{path}`")))
+/// Returns the ranges of `file` that the unchanged and removed lines of `hunk` match.
+pub(super) fn find_matches(file: &[&str], hunk: &[Line<'_>]) -> Vec<Range<usize>> {
+    let mut matches = Vec::new();
+    for start in 0..=file.len() {
+        if let Some(length) = match_length(&file[start..], hunk) {
+            matches.push(start..start + length);
+        }
+    }
+    matches
 }
 
-fn error(line: usize, message: impl Into<String>) -> PatchError {
-    PatchError {
-        line,
-        message: message.into(),
+/// If `hunk` matches at the start of `file`, returns the number of lines that it covers.
+fn match_length(file: &[&str], hunk: &[Line<'_>]) -> Option<usize> {
+    let mut rest = file;
+    for line in hunk {
+        match *line {
+            Line::Context(text) | Line::Removed(text) => rest = rest.strip_prefix(&[text])?,
+            Line::Omitted(count) => rest = rest.get(count..)?,
+            Line::Added(_) => {}
+        }
     }
+    Some(file.len() - rest.len())
+}
+
+/// Groups the numbered `lines` of a patch by file, and then by hunk.
+fn parse_sections<'a>(
+    lines: impl Iterator<Item = (usize, &'a str)>,
+) -> Result<Vec<Section<'a>>, PatchError> {
+    let mut lines = lines.peekable();
+    let mut sections = Vec::new();
+    while let Some((line, mut text)) = lines.next() {
+        // Without the `+++` line, `--- x` is the removal of the line `-- x`.
+        if let Some(old_name) = text.strip_prefix("--- ")
+            && let Some((_, header)) = lines.next_if(|(_, next)| next.starts_with("+++ b/"))
+        {
+            sections.push(Section {
+                line,
+                path: header["+++ b/".len()..].trim_end(),
+                is_new: old_name == "/dev/null\n",
+                hunks: Vec::new(),
+            });
+            continue;
+        }
+
+        let section = sections.last_mut().ok_or(Fault::ExpectedFile.at(line))?;
+        if text.starts_with("@@") {
+            section.hunks.push(Hunk {
+                line,
+                lines: Vec::new(),
+            });
+            continue;
+        }
+
+        let lacks_newline = lines.next_if(|(_, next)| *next == NO_NEWLINE).is_some();
+        if lacks_newline {
+            text = text.trim_end_matches('\n');
+        }
+
+        let hunk = section
+            .hunks
+            .last_mut()
+            .ok_or(Fault::ExpectedHunk.at(line))?;
+        let parsed = Line::parse(text).ok_or(Fault::ExpectedLine.at(line))?;
+        hunk.lines.push(parsed);
+    }
+    Ok(sections)
 }
 
 #[cfg(test)]
