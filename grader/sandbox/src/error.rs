@@ -73,11 +73,3 @@ pub(crate) fn system<E: Into<io::Error>>(
         source: error.into(),
     }
 }
-
-/// Returns a function that prefixes an I/O error with the name of the failed step.
-pub(crate) fn step<E: Into<io::Error>>(name: &str) -> impl FnOnce(E) -> io::Error {
-    move |error| {
-        let error = error.into();
-        io::Error::new(error.kind(), format!("{name}: {error}"))
-    }
-}

@@ -37,13 +37,9 @@ impl Sandbox for ScriptedSandbox {
     }
 
     fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {
-        let program = OsString::from(&job.program);
-        Ok(Launcher::new(
-            [program]
-                .into_iter()
-                .chain(job.args.iter().cloned())
-                .collect(),
-        ))
+        let mut argv = vec![OsString::from(&job.program)];
+        argv.extend_from_slice(&job.args);
+        Ok(Launcher::new(argv))
     }
 
     fn layers(&self) -> &[Layer] {

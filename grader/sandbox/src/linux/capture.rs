@@ -19,6 +19,7 @@ pub(super) enum Stream {
 pub(super) struct Capture {
     stdout: Vec<u8>,
     stderr: Vec<u8>,
+    /// The last bytes of standard error that did not fit.
     stderr_tail: Vec<u8>,
     channel: Vec<u8>,
     limit: usize,
@@ -28,6 +29,13 @@ pub(super) struct Capture {
     pub truncated: bool,
     /// Whether bytes that the caller needs were dropped, which ends the job.
     pub overflow: bool,
+}
+
+/// The output of a job that has ended.
+pub(super) struct Output {
+    pub stdout: Vec<u8>,
+    pub stderr: Vec<u8>,
+    pub channel: Vec<u8>,
 }
 
 impl Capture {
@@ -47,29 +55,41 @@ impl Capture {
             Stream::Stderr => (printed, &mut self.stderr),
             Stream::Channel => (self.channel.len(), &mut self.channel),
         };
-        let (kept, surplus) = bytes.split_at(bytes.len().min(self.limit - used));
+
+        let room = self.limit - used;
+        let (kept, surplus) = bytes.split_at(bytes.len().min(room));
         buffer.extend_from_slice(kept);
         if surplus.is_empty() {
             return;
         }
+
         self.truncated = true;
         if self.needs_all_output || stream == Stream::Channel {
             self.overflow = true;
         } else if stream == Stream::Stderr {
-            self.stderr_tail.extend_from_slice(surplus);
-            let excess = self
-                .stderr_tail
-                .len()
-                .saturating_sub(TAIL_BYTES.min(self.limit));
-            self.stderr_tail.drain(..excess);
+            self.push_to_tail(surplus);
         }
     }
 
-    /// Returns standard output, standard error and the channel's output.
-    pub fn finish(mut self) -> [Vec<u8>; 3] {
+    /// Appends to the tail of standard error, and drops its oldest bytes if it gets too long.
+    fn push_to_tail(&mut self, bytes: &[u8]) {
+        self.stderr_tail.extend_from_slice(bytes);
+
+        let capacity = TAIL_BYTES.min(self.limit);
+        let excess = self.stderr_tail.len().saturating_sub(capacity);
+        self.stderr_tail.drain(..excess);
+    }
+
+    /// Appends the tail to standard error, and shortens the rest to stay within the limit.
+    pub fn finish(mut self) -> Output {
         self.stderr.truncate(self.limit - self.stderr_tail.len());
         self.stderr.append(&mut self.stderr_tail);
         self.stdout.truncate(self.limit - self.stderr.len());
-        [self.stdout, self.stderr, self.channel]
+
+        Output {
+            stdout: self.stdout,
+            stderr: self.stderr,
+            channel: self.channel,
+        }
     }
 }

@@ -19,10 +19,12 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 use std::process::ExitCode;
 
+use self::error::INTERNAL_ERROR;
 use super::protocol::{ARGUMENT, Policy, Stage};
 
 mod descriptors;
 mod enter;
+mod error;
 mod init;
 mod kill;
 mod landlock;
@@ -30,9 +32,11 @@ mod namespaces;
 mod probe;
 mod rlimits;
 mod seccomp;
+mod sigchld;
 mod supervise;
 mod sys;
 mod tree;
+mod usage;
 mod view;
 mod wall_clock;
 
@@ -41,32 +45,44 @@ mod wall_clock;
 /// Call this first in `main`, before any thread is started or any file is opened.
 pub fn run_if_child() -> Option<ExitCode> {
     let mut arguments = std::env::args_os().skip(1);
-    (arguments.next()? == ARGUMENT).then(|| main(arguments))
+    if arguments.next()? != ARGUMENT {
+        return None;
+    }
+    Some(main(arguments))
 }
 
 /// Runs the stage that the policy names. `arguments` are those after `__sandbox`.
 fn main(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
-    let Some(Ok(policy)) = arguments
-        .next()
-        .map(|text| serde_json::from_slice::<Policy>(text.as_bytes()))
-    else {
+    let Some(policy) = arguments.next().and_then(parse_policy) else {
         eprintln!("moulinette: `{ARGUMENT}` is used by moulinette itself; see `moulinette --help`");
         return ExitCode::from(2);
     };
     let command: Vec<OsString> = arguments.collect();
+
     match policy.stage {
         Stage::Supervise => supervise::main(policy, &command),
         Stage::Supervised(_) | Stage::Launched => enter::main(&policy, &command).into(),
         Stage::Probe => probe::main(&policy).into(),
         Stage::Init => init::main(),
-        Stage::Cleanup => {
-            if let Some(group) = &policy.group {
-                group.kill();
-            }
-            match policy.uid.map(kill::kill_by_uid) {
-                None | Some(Ok(())) => ExitCode::SUCCESS,
-                Some(Err(_)) => ExitCode::from(70),
-            }
-        }
+        Stage::Cleanup => clean_up(&policy),
+    }
+}
+
+fn parse_policy(argument: OsString) -> Option<Policy> {
+    serde_json::from_slice(argument.as_bytes()).ok()
+}
+
+/// Kills every process of the policy's control group and user.
+fn clean_up(policy: &Policy) -> ExitCode {
+    if let Some(group) = &policy.group {
+        group.kill();
+    }
+
+    let Some(uid) = policy.uid else {
+        return ExitCode::SUCCESS;
+    };
+    match kill::kill_by_uid(uid) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(_) => ExitCode::from(INTERNAL_ERROR),
     }
 }

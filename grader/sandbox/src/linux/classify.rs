@@ -7,6 +7,8 @@ use nix::libc;
 use super::protocol::End;
 use crate::{Clock, Limits, Resource, Termination};
 
+/// The exit status of a Rust program that panics.
+const PANIC_STATUS: i32 = 101;
 /// Messages of failed allocations. They count only if the program then aborts.
 const OUT_OF_MEMORY: &[&[u8]] = &[
     b"memory allocation of ",
@@ -25,25 +27,17 @@ const THREAD_WITHOUT_STACK: &[&[u8]] = &[
 /// Classifies the end that the supervisor reported.
 pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u8]) -> Termination {
     match end {
-        End::Exited(101) if contains(stderr, OUT_OF_TASKS) => {
+        End::Exited(PANIC_STATUS) if contains(stderr, OUT_OF_TASKS) => {
             Termination::Exhausted(Resource::Processes)
         }
         End::Exited(status) => Termination::Exited(*status),
         End::Cpu => Termination::TimedOut(Clock::Cpu),
         End::Signalled(libc::SIGXFSZ) => Termination::Exhausted(Resource::Disk),
         // Where the task limit is approximate, too many threads can reach the memory limit first.
-        End::Signalled(libc::SIGABRT)
-            if THREAD_WITHOUT_STACK
-                .iter()
-                .any(|message| contains(stderr, message)) =>
-        {
+        End::Signalled(libc::SIGABRT) if contains_any(stderr, THREAD_WITHOUT_STACK) => {
             Termination::Exhausted(Resource::Processes)
         }
-        End::Signalled(libc::SIGABRT)
-            if OUT_OF_MEMORY
-                .iter()
-                .any(|message| contains(stderr, message)) =>
-        {
+        End::Signalled(libc::SIGABRT) if contains_any(stderr, OUT_OF_MEMORY) => {
             Termination::Exhausted(Resource::Memory)
         }
         // The kernel sends SIGKILL to a program that ignores SIGXCPU. It counts in ticks, so it can
@@ -60,6 +54,10 @@ pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u
         End::Stopped => Termination::Stalled,
         End::Failed(_) => Termination::Signalled(libc::SIGKILL),
     }
+}
+
+fn contains_any(text: &[u8], messages: &[&[u8]]) -> bool {
+    messages.iter().any(|message| contains(text, message))
 }
 
 fn contains(text: &[u8], message: &[u8]) -> bool {

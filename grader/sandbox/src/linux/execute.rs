@@ -12,9 +12,9 @@ use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{WaitStatus, waitpid};
 use nix::unistd::Pid;
 
-use super::capture::Capture;
+use super::capture::{Capture, Output};
 use super::classify;
-use super::pipes::Pipes;
+use super::pipes::{Pipes, Received};
 use super::protocol::{LOCK, Report};
 use super::slots::Lease;
 use super::spawn::spawn;
@@ -42,42 +42,59 @@ pub(super) fn supervise(
         .enable_all()
         .build()?;
     let _context = runtime.enter();
+
     let (pipes, supervisor) = start(job, argv, lease)?;
     job.supervisor_pid
         .store(supervisor.as_raw().cast_unsigned(), Ordering::Relaxed);
+
     let received = runtime.block_on(pipes.communicate(job, supervisor));
-    if !matches!(received, Ok((_, Some(_)))) {
+    let has_report = matches!(
+        received,
+        Ok(Received {
+            report: Some(_),
+            ..
+        })
+    );
+    if !has_report {
         // The supervisor is not reaped yet, so its process ID cannot have been reused.
         let _ = kill(supervisor, Signal::SIGKILL);
     }
-    let ended = waitpid(supervisor, None);
-    let status = match ended {
-        Ok(WaitStatus::Exited(_, status)) => format!("status {status}"),
-        Ok(WaitStatus::Signaled(_, signal, _)) => format!("signal {signal}"),
-        Ok(other) => format!("{other:?}"),
-        Err(error) => error.to_string(),
-    };
-    let (capture, report) = received?;
+    let status = waitpid(supervisor, None);
+
+    // An error is returned only now, so that the supervisor is reaped in any case.
+    let Received { capture, report } = received?;
     Ok(Finished {
         capture,
         report: report.unwrap_or_default(),
-        status,
-        has_exited: matches!(ended, Ok(WaitStatus::Exited(..))),
+        status: describe(status),
+        has_exited: matches!(status, Ok(WaitStatus::Exited(..))),
     })
 }
 
+fn describe(status: nix::Result<WaitStatus>) -> String {
+    match status {
+        Ok(WaitStatus::Exited(_, code)) => format!("status {code}"),
+        Ok(WaitStatus::Signaled(_, signal, _)) => format!("signal {signal}"),
+        Ok(other) => format!("{other:?}"),
+        Err(error) => error.to_string(),
+    }
+}
+
+/// Spawns the supervisor with the job's pipes and the slot's lock. Returns the grader's ends of the
+/// pipes, and the supervisor's process ID.
 fn start(job: &Job, argv: &[OsString], lease: Option<&Lease>) -> io::Result<(Pipes, Pid)> {
-    let (pipes, ends) = Pipes::open(job)?;
-    let mut inherited: Vec<_> = ends
+    let (pipes, supervisor_ends) = Pipes::open(job)?;
+    let mut inherited: Vec<_> = supervisor_ends
         .iter()
         .map(|(end, number)| (end.as_fd(), *number))
         .collect();
-    inherited.extend(lease.map(|lease| (lease.lock(), LOCK)));
+    if let Some(lease) = lease {
+        inherited.push((lease.lock(), LOCK));
+    }
+
     let program = CString::new(argv[0].as_bytes())?;
-    Ok((
-        pipes,
-        spawn(&program, argv.iter().map(OsString::as_os_str), &inherited)?,
-    ))
+    let supervisor = spawn(&program, argv.iter().map(OsString::as_os_str), &inherited)?;
+    Ok((pipes, supervisor))
 }
 
 /// Returns the job's program and arguments, for the log.
@@ -89,8 +106,14 @@ pub(super) fn command_line(job: &Job) -> Command {
 
 /// Combines the report with the output. `elapsed` is used if the supervisor measured no time.
 pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Duration) -> Outcome {
-    let (overflow, truncated) = (capture.overflow, capture.truncated);
-    let [stdout, stderr, channel] = capture.finish();
+    let overflow = capture.overflow;
+    let truncated = capture.truncated;
+    let Output {
+        stdout,
+        stderr,
+        channel,
+    } = capture.finish();
+
     let cpu = Duration::from_nanos(report.cpu);
     let wall = if report.wall == 0 {
         elapsed
@@ -102,6 +125,7 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
     } else {
         classify::termination(&report.end, cpu, &job.limits, &stderr)
     };
+
     tracing::debug!(
         ?cpu,
         ?wall,
@@ -109,6 +133,7 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
         "{} {termination}",
         job.program.display()
     );
+
     Outcome {
         termination,
         stdout,

@@ -20,9 +20,11 @@ pub(crate) struct Group {
 impl Group {
     /// Moves this single-threaded process, and so its future children, into the group.
     pub fn join(&self) -> io::Result<()> {
-        self.members
-            .iter()
-            .try_for_each(|file| fs::write(file, "0"))
+        for file in &self.members {
+            // The ID 0 stands for the writer.
+            fs::write(file, "0")?;
+        }
+        Ok(())
     }
 
     /// Kills all members. There are some only if a supervisor was killed.
@@ -42,11 +44,12 @@ impl Group {
     /// Returns the number of out-of-memory kills in the group.
     pub fn killed_for_memory(&self) -> u64 {
         let events = fs::read_to_string(&self.events).unwrap_or_default();
-        let count = events
+        match events
             .lines()
-            .find_map(|line| line.strip_prefix("oom_kill "));
-        count
-            .and_then(|count| count.trim().parse().ok())
-            .unwrap_or(0)
+            .find_map(|line| line.strip_prefix("oom_kill "))
+        {
+            Some(count) => count.trim().parse().unwrap_or(0),
+            None => 0,
+        }
     }
 }

@@ -1,10 +1,10 @@
 //! Checks the capabilities and file permissions needed to run jobs as separate users.
 
 use std::fs;
-use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use super::identity::is_root;
+use super::identity::{is_root, read_own};
 use super::users::{LARGE, SMALL, UserRange, is_job_user};
 use crate::error::{SandboxError, system};
 
@@ -16,59 +16,82 @@ const NEEDED: [(&str, u32); 4] = [
     ("CAP_SETUID", 7),
 ];
 
-/// Returns the users that jobs can run as. The error says why there are none.
-pub(super) fn users() -> Result<UserRange, String> {
+/// The permission of other users to read a file.
+const OTHERS_READ: u32 = 0o004;
+/// The permission of other users to execute a file or enter a directory.
+const OTHERS_EXECUTE: u32 = 0o001;
+
+/// The reason why jobs cannot run as separate users.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum NoUsers {
+    #[error("separate users for jobs require root")]
+    NotRoot,
+    #[error("root lacks {0} here")]
+    MissingCapability(&'static str),
+    #[error("this container does not map the users and groups starting at ID {}", SMALL.first)]
+    NotMapped,
+    #[error("this container may not change groups")]
+    FixedGroups,
+}
+
+/// Returns the users that jobs can run as.
+pub(super) fn users() -> Result<UserRange, NoUsers> {
     if !is_root() {
-        return Err("separate users for jobs require root".to_owned());
+        return Err(NoUsers::NotRoot);
     }
-    let own = |file: &str| fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default();
-    if let Some(name) = missing_capability(&own("status")) {
-        return Err(format!("root lacks {name} here"));
+    if let Some(name) = missing_capability(&read_own("status")) {
+        return Err(NoUsers::MissingCapability(name));
     }
+
     // A user namespace may map only some IDs.
-    let maps = [own("uid_map"), own("gid_map")];
+    let user_map = read_own("uid_map");
+    let group_map = read_own("gid_map");
     let range = [LARGE, SMALL]
         .into_iter()
-        .find(|range| maps.iter().all(|map| is_mapped(map, *range)))
-        .ok_or_else(|| {
-            format!(
-                "this container does not map the users and groups starting at ID {}",
-                SMALL.first
-            )
-        })?;
-    if own("setgroups").trim() == "deny" {
-        return Err("this container may not change groups".to_owned());
+        .find(|range| is_mapped(&user_map, *range) && is_mapped(&group_map, *range))
+        .ok_or(NoUsers::NotMapped)?;
+
+    if read_own("setgroups").trim() == "deny" {
+        return Err(NoUsers::FixedGroups);
     }
     Ok(range)
 }
 
+/// Returns the first required capability that `status`, the text of `/proc/self/status`, lacks.
 fn missing_capability(status: &str) -> Option<&'static str> {
-    let line = status.lines().find_map(|line| line.strip_prefix("CapEff:"));
-    let effective = line
-        .and_then(|value| u64::from_str_radix(value.trim(), 16).ok())
-        .unwrap_or(0);
-    NEEDED
-        .iter()
-        .find(|(_, bit)| effective & (1 << bit) == 0)
-        .map(|(name, _)| *name)
+    let effective = match status.lines().find_map(|line| line.strip_prefix("CapEff:")) {
+        Some(mask) => u64::from_str_radix(mask.trim(), 16).unwrap_or(0),
+        None => 0,
+    };
+
+    for (name, bit) in NEEDED {
+        if effective & (1 << bit) == 0 {
+            return Some(name);
+        }
+    }
+    None
 }
 
 /// Returns whether one line of an ID map covers a range and its guard IDs.
-fn is_mapped(map: &str, UserRange { first, count }: UserRange) -> bool {
+fn is_mapped(map: &str, range: UserRange) -> bool {
+    let start = u64::from(range.first);
+    // The range is followed by as many guard IDs.
+    let end = start + 2 * u64::from(range.count);
+
     map.lines().any(|line| {
         let numbers: Vec<u64> = line
             .split_ascii_whitespace()
             .filter_map(|number| number.parse().ok())
             .collect();
-        let [inside, _, length] = numbers[..] else {
+        let [inside, _outside, length] = numbers[..] else {
             return false;
         };
-        inside <= u64::from(first) && u64::from(first) + 2 * u64::from(count) <= inside + length
+        inside <= start && end <= inside + length
     })
 }
 
 /// Checks that every user can reach a path, and execute or enter it.
-pub(super) fn reachable(path: &Path) -> Result<(), SandboxError> {
+pub(super) fn check_reachable(path: &Path) -> Result<(), SandboxError> {
     let real = path
         .canonicalize()
         .map_err(system(format!("find `{}`", path.display())))?;
@@ -87,9 +110,15 @@ pub(super) fn check_readable(path: &Path) -> Result<(), SandboxError> {
     let Ok(metadata) = fs::metadata(path) else {
         return Ok(());
     };
-    let needed = if metadata.is_dir() { 0o001 } else { 0o004 };
+
+    let needed = if metadata.is_dir() {
+        OTHERS_EXECUTE
+    } else {
+        OTHERS_READ
+    };
+    let is_open = metadata.mode() & needed != 0;
     // The permissions of an earlier job's output are not the host's fault.
-    if metadata.mode() & needed != 0 || is_job_user(metadata.uid()) {
+    if is_open || is_job_user(metadata.uid()) {
         return Ok(());
     }
     Err(SandboxError::Unreachable {
@@ -101,12 +130,18 @@ pub(super) fn check_readable(path: &Path) -> Result<(), SandboxError> {
 /// Returns the nearest ancestor of `path`, itself included, that other users cannot enter or
 /// execute.
 pub fn closed_to_others(path: &Path) -> Option<PathBuf> {
-    let open = |part: &&Path| {
-        fs::metadata(part).is_ok_and(|metadata| metadata.permissions().mode() & 0o001 != 0)
-    };
-    path.ancestors()
-        .find(|part| !part.as_os_str().is_empty() && !open(part))
-        .map(Path::to_owned)
+    for ancestor in path.ancestors() {
+        // The last ancestor of a relative path is empty.
+        if ancestor.as_os_str().is_empty() {
+            continue;
+        }
+        let is_open =
+            fs::metadata(ancestor).is_ok_and(|metadata| metadata.mode() & OTHERS_EXECUTE != 0);
+        if !is_open {
+            return Some(ancestor.to_owned());
+        }
+    }
+    None
 }
 
 #[cfg(test)]

@@ -9,17 +9,18 @@ use nix::unistd::geteuid;
 /// After `unshare --map-root-user`, an ordinary user has the ID 0 too. That user cannot open root's
 /// files or become anyone else, and so does not count.
 pub fn is_root() -> bool {
-    geteuid().is_root() && only_mapped_user(&read_user_map()).is_none()
+    geteuid().is_root() && only_mapped_user(&read_own("uid_map")).is_none()
 }
 
 /// Returns the ID by which the host knows this user.
 pub(super) fn host_user() -> u32 {
-    only_mapped_user(&read_user_map()).unwrap_or(geteuid().as_raw())
+    only_mapped_user(&read_own("uid_map")).unwrap_or(geteuid().as_raw())
 }
 
-/// A kernel without user namespaces has no such file.
-fn read_user_map() -> String {
-    fs::read_to_string("/proc/self/uid_map").unwrap_or_default()
+/// Reads a file of `/proc/self`. One that cannot be read counts as empty: a kernel without user
+/// namespaces, for example, has no `uid_map`.
+pub(super) fn read_own(file: &str) -> String {
+    fs::read_to_string(format!("/proc/self/{file}")).unwrap_or_default()
 }
 
 /// Returns the outer ID of the namespace's user, if `map` has only one. See `user_namespaces(7)`.

@@ -1,16 +1,43 @@
 //! Records which layers are active, and checks them against strict mode.
 
-use std::ffi::OsString;
-use std::path::Path;
-use std::process::{Command, Stdio};
-
-use super::protocol::{ADDRESS_SPACE, ARGUMENT, Isolation, Policy, Support};
+use super::protocol::{ADDRESS_SPACE, Isolation, Support};
 use crate::{Layer, LayerName, LayerState, Without};
 
 /// The first Landlock ABI that restricts TCP.
 const LANDLOCK_TCP: i32 = 4;
 /// The first Landlock ABI that restricts signals and abstract sockets.
 const LANDLOCK_SCOPE: i32 = 6;
+
+/// A kind of isolation that strict mode requires.
+struct Requirement {
+    isolates: &'static str,
+    /// One of these must be active.
+    layers: &'static [&'static str],
+    remedy: &'static str,
+}
+
+const STRICT_REQUIREMENTS: [Requirement; 4] = [
+    Requirement {
+        isolates: "memory",
+        layers: &["cgroup", "seccomp"],
+        remedy: "a writable control group or a kernel with seccomp",
+    },
+    Requirement {
+        isolates: "processes",
+        layers: &["seccomp", "namespaces", "user"],
+        remedy: "a kernel with seccomp, or run as root",
+    },
+    Requirement {
+        isolates: "network",
+        layers: &["namespaces", "seccomp"],
+        remedy: "allow user namespaces or use a kernel with seccomp",
+    },
+    Requirement {
+        isolates: "files",
+        layers: &["landlock", "namespaces"],
+        remedy: "allow user namespaces or use a kernel with landlock (5.13)",
+    },
+];
 
 /// The layers of a host by name.
 #[derive(Debug, Clone)]
@@ -33,63 +60,62 @@ impl Layers {
     }
 
     /// Records the probe's results, and returns the layers that are available and not disabled.
+    /// `shared_proc` says that the namespaces work only with the host's `/proc`.
     pub fn add_probed(
         &mut self,
-        found: &Support,
+        support: &Support,
         shared_proc: bool,
         without: &Without,
     ) -> Isolation {
-        let wanted = |name, state| {
-            if without.contains(&name) {
-                LayerState::Off
-            } else {
-                state
-            }
+        let namespaces = state_of(LayerName::Namespaces, &support.namespaces, without);
+        let landlock = state_of(LayerName::Landlock, &support.landlock, without);
+        let seccomp = state_of(LayerName::Seccomp, &support.seccomp, without);
+
+        let owner = match support.namespaces {
+            Ok(owner) if namespaces == LayerState::Active => Some(owner),
+            _ => None,
         };
-        let state = |error: Option<&String>| match error {
-            None => LayerState::Active,
-            Some(reason) => LayerState::Unavailable(reason.clone()),
-        };
-        let namespaces = wanted(
-            LayerName::Namespaces,
-            state(found.namespaces.as_ref().err()),
-        );
-        let landlock = wanted(LayerName::Landlock, state(found.landlock.as_ref().err()));
-        let seccomp = wanted(LayerName::Seccomp, state(found.seccomp.as_ref().err()));
         let isolation = Isolation {
-            namespaces: found
-                .namespaces
-                .as_ref()
-                .ok()
-                .filter(|_| namespaces == LayerState::Active)
-                .copied(),
+            namespaces: owner,
             processes: false,
             shared_proc,
             landlock: landlock == LayerState::Active,
             seccomp: seccomp == LayerState::Active,
         };
-        let part = |least: i32| match &found.landlock {
-            Ok(version) if landlock == LayerState::Active && *version < least => {
-                LayerState::Unavailable(format!(
-                    "needs Landlock ABI {least}, but the kernel has {version}"
-                ))
-            }
-            _ => landlock.clone(),
-        };
-        let (tcp, scope) = (part(LANDLOCK_TCP), part(LANDLOCK_SCOPE));
+
         self.add("namespaces", namespaces);
-        if shared_proc && isolation.namespaces.is_some() {
+        if shared_proc && owner.is_some() {
             let reason = "a new `/proc` cannot be mounted, so compilers see the host's";
             self.add("private-proc", LayerState::Unavailable(reason.to_owned()));
         }
-        self.add("landlock", landlock);
-        self.add("landlock-tcp", tcp);
-        self.add("landlock-scope", scope);
+        self.add_landlock(&landlock, support);
         self.add("seccomp", seccomp);
-        for (name, reason) in found.refused_limits.iter().chain(&found.defects) {
+        for (name, reason) in support.refused_limits.iter().chain(&support.defects) {
             self.add(name, LayerState::Unavailable(reason.clone()));
         }
+
         isolation
+    }
+
+    /// Records Landlock and its later features. They share its state, unless the kernel is too old
+    /// for them.
+    fn add_landlock(&mut self, landlock: &LayerState, support: &Support) {
+        self.add("landlock", landlock.clone());
+
+        for (feature, needed) in [
+            ("landlock-tcp", LANDLOCK_TCP),
+            ("landlock-scope", LANDLOCK_SCOPE),
+        ] {
+            let state = match support.landlock {
+                Ok(abi) if *landlock == LayerState::Active && abi < needed => {
+                    LayerState::Unavailable(format!(
+                        "needs Landlock ABI {needed}, but the kernel has {abi}"
+                    ))
+                }
+                _ => landlock.clone(),
+            };
+            self.add(feature, state);
+        }
     }
 
     /// Returns whether a layer is active.
@@ -101,51 +127,39 @@ impl Layers {
 
     /// Returns a message with a remedy for each unmet requirement of strict mode.
     pub fn below_strict(&self) -> Vec<String> {
-        const REQUIRED: [(&str, &[&str], &str); 4] = [
-            (
-                "memory",
-                &["cgroup", "seccomp"],
-                "a writable control group or a kernel with seccomp",
-            ),
-            (
-                "processes",
-                &["seccomp", "namespaces", "user"],
-                "a kernel with seccomp, or run as root",
-            ),
-            (
-                "network",
-                &["namespaces", "seccomp"],
-                "allow user namespaces or use a kernel with seccomp",
-            ),
-            (
-                "files",
-                &["landlock", "namespaces"],
-                "allow user namespaces or use a kernel with landlock (5.13)",
-            ),
-        ];
-        let lacking = REQUIRED
-            .iter()
-            .filter(|(_, layers, _)| !layers.iter().any(|layer| self.has(layer)));
-        let mut messages: Vec<String> = lacking
-            .map(|(what, layers, remedy)| {
-                let reasons: Vec<String> = self
-                    .0
-                    .iter()
-                    .filter(|layer| layers.contains(&layer.name.as_str()))
-                    .map(|layer| format!("{} is {}", layer.name, layer.state))
-                    .collect();
-                format!(
-                    "{what} would not be isolated ({}; remedy: {remedy})",
-                    reasons.join(", ")
-                )
-            })
-            .collect();
-        if !self.has("cgroup") && self.0.iter().any(|layer| layer.name == ADDRESS_SPACE) {
+        let mut messages = Vec::new();
+        for requirement in &STRICT_REQUIREMENTS {
+            let is_met = requirement.layers.iter().any(|layer| self.has(layer));
+            if !is_met {
+                messages.push(self.describe_unmet(requirement));
+            }
+        }
+
+        // This layer is listed only if the host refuses the limit.
+        let lacks_address_space_limit = self.0.iter().any(|layer| layer.name == ADDRESS_SPACE);
+        if lacks_address_space_limit && !self.has("cgroup") {
             messages.push(format!(
                 "memory would not be limited ({ADDRESS_SPACE} is unavailable; remedy: a writable control group)"
             ));
         }
         messages
+    }
+
+    /// Returns a message with the state of each layer that could meet `requirement`.
+    fn describe_unmet(&self, requirement: &Requirement) -> String {
+        let mut states = Vec::new();
+        for layer in &self.0 {
+            if requirement.layers.contains(&layer.name.as_str()) {
+                states.push(format!("{} is {}", layer.name, layer.state));
+            }
+        }
+
+        format!(
+            "{} would not be isolated ({}; remedy: {})",
+            requirement.isolates,
+            states.join(", "),
+            requirement.remedy
+        )
     }
 
     /// Returns all layers.
@@ -154,19 +168,13 @@ impl Layers {
     }
 }
 
-/// Runs the probe process and returns its results.
-pub(super) fn probe(executable: &Path, policy: &Policy) -> Support {
-    let arguments: [OsString; 2] = [ARGUMENT.into(), policy.to_argument()];
-    let output = Command::new(executable)
-        .args(arguments)
-        .env_clear()
-        .stdin(Stdio::null())
-        .stderr(Stdio::null())
-        .output();
-    match output {
-        Ok(output) => serde_json::from_slice(&output.stdout).unwrap_or_else(|_| {
-            Support::none(&format!("the probe process ended with {}", output.status))
-        }),
-        Err(error) => Support::none(&format!("cannot start `{}`: {error}", executable.display())),
+/// Returns the state of a layer, given the probe's result for it.
+fn state_of<T>(layer: LayerName, probed: &Result<T, String>, without: &Without) -> LayerState {
+    if without.contains(&layer) {
+        return LayerState::Off;
+    }
+    match probed {
+        Ok(_) => LayerState::Active,
+        Err(reason) => LayerState::Unavailable(reason.clone()),
     }
 }

@@ -9,6 +9,7 @@ use std::io::{self, ErrorKind, Read};
 use std::os::fd::{OwnedFd, RawFd};
 use std::time::Duration;
 
+use nix::libc::{STDERR_FILENO, STDIN_FILENO, STDOUT_FILENO};
 use nix::unistd::Pid;
 use procfs::process::Process;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -17,9 +18,10 @@ use tokio::net::unix::ReadHalf;
 use tokio::net::unix::pipe::{self, Receiver, Sender};
 use tokio::sync::oneshot;
 use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
 
 use super::capture::{Capture, Stream};
-use super::protocol::{CONTROL, STOP_TIMEOUT};
+use super::protocol::{CHANNEL_IN, CHANNEL_OUT, CONTROL, STOP_TIMEOUT};
 use crate::job::Job;
 
 const MAX_REPORT_BYTES: usize = 64 << 10;
@@ -29,113 +31,156 @@ const MAX_PIPE_BYTES: u64 = 1 << 20;
 /// The grader's ends of a job's pipes.
 pub(super) struct Pipes {
     control: UnixStream,
-    /// Standard input and descriptor 3.
-    inputs: [Sender; 2],
-    outputs: [(Stream, Receiver); 3],
+    stdin: Sender,
+    channel_in: Sender,
+    outputs: [OutputPipe; 3],
+}
+
+/// The supervisor's ends of a job's pipes, each with the descriptor number that it gets there.
+type SupervisorEnds = Vec<(OwnedFd, RawFd)>;
+
+/// Everything that the grader has read from a job's pipes.
+pub(super) struct Received {
+    pub capture: Capture,
+    /// The supervisor's report. Empty if the supervisor died, and `None` if it stays stopped.
+    pub report: Option<Vec<u8>>,
 }
 
 impl Pipes {
-    /// Creates the pipes. Also returns the supervisor's ends, with their descriptor numbers.
-    pub fn open(job: &Job) -> io::Result<(Self, Vec<(OwnedFd, RawFd)>)> {
+    /// Creates the pipes, and returns both ends.
+    pub fn open(job: &Job) -> io::Result<(Self, SupervisorEnds)> {
         let (control, peer) = std::os::unix::net::UnixStream::pair()?;
         control.set_nonblocking(true)?;
-        let mut inherited = vec![(peer.into(), CONTROL)];
-        let mut input = |number| {
-            let (sender, receiver) = pipe::pipe()?;
-            inherited.push((receiver.into_blocking_fd()?, number));
-            io::Result::Ok(sender)
-        };
-        let inputs = [input(0)?, input(3)?];
-        let mut output = |stream, number| {
-            let (sender, receiver) = pipe::pipe()?;
-            inherited.push((sender.into_blocking_fd()?, number));
-            io::Result::Ok((stream, receiver))
-        };
+        let mut ends = vec![(peer.into(), CONTROL)];
+
+        let stdin = open_input(STDIN_FILENO, &mut ends)?;
+        let channel_in = open_input(CHANNEL_IN, &mut ends)?;
         let outputs = [
-            output(Stream::Stdout, 1)?,
-            output(Stream::Stderr, 2)?,
-            output(Stream::Channel, 4)?,
+            OutputPipe::open(Stream::Stdout, STDOUT_FILENO, &mut ends)?,
+            OutputPipe::open(Stream::Stderr, STDERR_FILENO, &mut ends)?,
+            OutputPipe::open(Stream::Channel, CHANNEL_OUT, &mut ends)?,
         ];
         if job.channel.is_none() {
-            inherited.retain(|(_, number)| !matches!(number, 3 | 4));
+            ends.retain(|(_, number)| !matches!(*number, CHANNEL_IN | CHANNEL_OUT));
         }
-        let control = UnixStream::from_std(control)?;
-        Ok((
-            Self {
-                control,
-                inputs,
-                outputs,
-            },
-            inherited,
-        ))
+
+        let pipes = Self {
+            control: UnixStream::from_std(control)?,
+            stdin,
+            channel_in,
+            outputs,
+        };
+        Ok((pipes, ends))
     }
 
-    /// Returns the job's output and the supervisor's report.
-    ///
-    /// The report is empty if the supervisor died, and `None` if it stays stopped.
-    pub async fn communicate(
-        mut self,
-        job: &Job,
-        supervisor: Pid,
-    ) -> io::Result<(Capture, Option<Vec<u8>>)> {
+    /// Writes the job's input and collects its output, until the supervisor has reported, died or
+    /// stayed stopped. Asks it to kill a job that is cancelled, stalls or overflows its output.
+    pub async fn communicate(mut self, job: &Job, supervisor: Pid) -> io::Result<Received> {
         let capture = RefCell::new(Capture::new(job));
         let stop = job.cancel.child_token();
         let (mut from_supervisor, mut to_supervisor) = self.control.split();
-        let (send_pid, pid) = oneshot::channel();
-        let report = async {
-            let _ = send_pid.send(from_supervisor.read_u32().await?);
+        let (pid_sender, pid_receiver) = oneshot::channel();
+
+        let receive_report = async {
+            // The program's process ID comes first. The watchdog needs it.
+            let program = from_supervisor.read_u32().await?;
+            let _ = pid_sender.send(program);
             read_report(&from_supervisor).await
         };
-        let collect = async |(stream, pipe): &mut (Stream, Receiver)| {
-            let mut chunk = vec![0; 64 << 10];
-            while let Ok(count @ 1..) = pipe.read(&mut chunk).await {
-                capture.borrow_mut().push(*stream, &chunk[..count]);
-                if capture.borrow().overflow {
-                    stop.cancel();
-                }
-            }
-        };
         let request_stop = async {
-            stop.run_until_cancelled(wait_for_stall(job, pid)).await;
+            stop.run_until_cancelled(wait_for_stall(job, pid_receiver))
+                .await;
             // End of file tells the supervisor to kill the job. It may have exited already.
             let _ = to_supervisor.shutdown().await;
         };
-        let [stdin, channel_in] = self.inputs;
+
+        let stdin = self.stdin;
+        let channel_in = self.channel_in;
         let [stdout, stderr, channel_out] = &mut self.outputs;
         let transfer = async {
             tokio::join!(
                 write_and_close(stdin, &job.stdin),
                 write_and_close(channel_in, job.channel.as_deref().unwrap_or_default()),
-                collect(stdout),
-                collect(stderr),
-                collect(channel_out),
+                stdout.collect(&capture, &stop),
+                stderr.collect(&capture, &stop),
+                channel_out.collect(&capture, &stop),
                 request_stop,
             );
+            // Only the supervisor can tell that the job has ended.
             pending().await
         };
+
         let report = tokio::select! {
             biased;
-            report = report => Some(report.or_else(|error| match error.kind() {
-                ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset => Ok(Vec::new()),
-                _ => Err(error),
-            })?),
+            report = receive_report => Some(empty_if_disconnected(report)?),
             () = wait_for_suspension(supervisor) => None,
             never = transfer => never,
         };
-        // Take the buffered bytes without waiting for end of file: if the supervisor was killed,
-        // a surviving process may still hold a pipe open.
+
         let mut capture = capture.into_inner();
-        for (stream, pipe) in self.outputs {
-            let mut rest = Vec::new();
-            match File::from(pipe.into_nonblocking_fd()?)
-                .take(MAX_PIPE_BYTES)
-                .read_to_end(&mut rest)
-            {
-                Err(error) if error.kind() != ErrorKind::WouldBlock => return Err(error),
-                _ => capture.push(stream, &rest),
+        for output in self.outputs {
+            output.drain(&mut capture)?;
+        }
+        Ok(Received { capture, report })
+    }
+}
+
+/// Creates a pipe that the job reads as descriptor `number`, and adds that end to `ends`.
+fn open_input(number: RawFd, ends: &mut SupervisorEnds) -> io::Result<Sender> {
+    let (sender, receiver) = pipe::pipe()?;
+    ends.push((receiver.into_blocking_fd()?, number));
+    Ok(sender)
+}
+
+/// The grader's end of a pipe that the job writes to.
+struct OutputPipe {
+    stream: Stream,
+    receiver: Receiver,
+}
+
+impl OutputPipe {
+    /// Creates a pipe that the job writes as descriptor `number`, and adds that end to `ends`.
+    fn open(stream: Stream, number: RawFd, ends: &mut SupervisorEnds) -> io::Result<Self> {
+        let (sender, receiver) = pipe::pipe()?;
+        ends.push((sender.into_blocking_fd()?, number));
+        Ok(Self { stream, receiver })
+    }
+
+    /// Reads until end of file or an error. Cancels `stop` if the output overflows.
+    async fn collect(&mut self, capture: &RefCell<Capture>, stop: &CancellationToken) {
+        let mut chunk = vec![0; 64 << 10];
+        while let Ok(count @ 1..) = self.receiver.read(&mut chunk).await {
+            capture.borrow_mut().push(self.stream, &chunk[..count]);
+            if capture.borrow().overflow {
+                stop.cancel();
             }
         }
-        Ok((capture, report))
+    }
+
+    /// Takes the buffered bytes without waiting for end of file: if the supervisor was killed, a
+    /// surviving process may still hold the pipe open.
+    fn drain(self, capture: &mut Capture) -> io::Result<()> {
+        let pipe = File::from(self.receiver.into_nonblocking_fd()?);
+        let mut rest = Vec::new();
+        match pipe.take(MAX_PIPE_BYTES).read_to_end(&mut rest) {
+            Ok(_) => {}
+            Err(error) if error.kind() == ErrorKind::WouldBlock => {}
+            Err(error) => return Err(error),
+        }
+
+        capture.push(self.stream, &rest);
+        Ok(())
+    }
+}
+
+/// Turns the errors that a dead supervisor causes into an empty report.
+fn empty_if_disconnected(report: io::Result<Vec<u8>>) -> io::Result<Vec<u8>> {
+    let Err(error) = report else {
+        return report;
+    };
+    match error.kind() {
+        ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset => Ok(Vec::new()),
+        _ => Err(error),
     }
 }
 
@@ -144,7 +189,8 @@ impl Pipes {
 /// After a short read, tokio's `read_to_end` waits for another event unless it has seen a hang-up.
 /// gVisor 20221219 reports none for Unix sockets, so this reads until the socket would block.
 async fn read_report(socket: &ReadHalf<'_>) -> io::Result<Vec<u8>> {
-    let (mut report, mut chunk) = (Vec::new(), [0; 4096]);
+    let mut report = Vec::new();
+    let mut chunk = [0; 4096];
     while report.len() < MAX_REPORT_BYTES {
         socket.readable().await?;
         match socket.try_read(&mut chunk) {
@@ -165,20 +211,31 @@ async fn write_and_close(mut pipe: Sender, bytes: &[u8]) {
 /// Completes when the supervisor has been stopped or frozen for [`STOP_TIMEOUT`]. There is no
 /// deadline, because the job's limits do not count the time that a loaded host takes.
 async fn wait_for_suspension(supervisor: Pid) {
-    let mut seconds = 0;
-    while seconds < STOP_TIMEOUT.as_secs() {
+    let mut seconds_held = 0;
+    while seconds_held < STOP_TIMEOUT.as_secs() {
         sleep(Duration::from_secs(1)).await;
-        let stat = Process::new(supervisor.as_raw()).and_then(|process| process.stat());
-        let is_held = stat.is_ok_and(|stat| matches!(stat.state, 'T' | 't' | 'D'));
-        seconds = if is_held { seconds + 1 } else { 0 };
+        if is_held(supervisor) {
+            seconds_held += 1;
+        } else {
+            seconds_held = 0;
+        }
     }
+}
+
+/// Returns whether a process is stopped by a signal (`T`) or a debugger (`t`), or in an
+/// uninterruptible sleep (`D`), as a frozen one is.
+fn is_held(pid: Pid) -> bool {
+    let stat = Process::new(pid.as_raw()).and_then(|process| process.stat());
+    stat.is_ok_and(|stat| matches!(stat.state, 'T' | 't' | 'D'))
 }
 
 /// Completes when the job's watchdog reports a stall. Never completes without a watchdog.
 async fn wait_for_stall(job: &Job, pid: oneshot::Receiver<u32>) {
+    // The ID is zero if the program did not start.
     let (Some(watchdog), Ok(pid @ 1..)) = (&job.watchdog, pid.await) else {
         return pending().await;
     };
+
     loop {
         sleep(watchdog.period).await;
         if watchdog.is_stalled(pid) {

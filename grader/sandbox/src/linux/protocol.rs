@@ -1,8 +1,9 @@
 //! Messages and constants that the grader shares with the sandbox child.
 
-use serde::{Deserialize, Serialize};
 use std::ffi::OsString;
 use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
 
 use super::group::Group;
 use crate::{Limits, Network, Profile};
@@ -10,6 +11,10 @@ use crate::{Limits, Network, Profile};
 /// The first argument of a sandbox child.
 pub const ARGUMENT: &str = "__sandbox";
 
+/// The descriptor from which a program reads its channel. It follows the standard streams.
+pub(super) const CHANNEL_IN: i32 = 3;
+/// The descriptor to which a program writes its channel.
+pub(super) const CHANNEL_OUT: i32 = 4;
 /// The descriptor of the supervisor's control socket, and of the error pipe in *enter*.
 ///
 /// The supervisor writes the program's process ID (four bytes, big-endian), and later a JSON
@@ -173,11 +178,14 @@ impl Policy {
     /// A job that cannot fork needs none. A user namespace around the supervisor would not map the
     /// job's own user, who then keeps the job apart instead.
     pub fn pid_namespace(&self) -> Option<Owner> {
+        let owner = self.isolation.namespaces?;
         let may_fork = self.starts_programs() || !self.isolation.seccomp;
-        let is_possible = |owner: &Owner| *owner == Owner::Root || self.uid.is_none();
-        self.isolation
-            .namespaces
-            .filter(|owner| may_fork && is_possible(owner))
+        let is_possible = owner == Owner::Root || self.uid.is_none();
+        if may_fork && is_possible {
+            Some(owner)
+        } else {
+            None
+        }
     }
 
     /// Serializes the policy as a command-line argument.
@@ -218,12 +226,11 @@ pub(crate) struct Support {
 impl Support {
     /// Marks every layer as unavailable for the same reason.
     pub fn none(reason: &str) -> Self {
-        let reason = || reason.to_owned();
         Self {
-            namespaces: Err(reason()),
-            landlock: Err(reason()),
-            seccomp: Err(reason()),
-            group: Err(reason()),
+            namespaces: Err(reason.to_owned()),
+            landlock: Err(reason.to_owned()),
+            seccomp: Err(reason.to_owned()),
+            group: Err(reason.to_owned()),
             refused_limits: Vec::new(),
             defects: Vec::new(),
         }

@@ -12,6 +12,7 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 
 use super::identity;
@@ -21,6 +22,18 @@ use crate::error::{SandboxError, system};
 
 /// The directory of root's lock files.
 const DIRECTORY: &str = "/run/moulinette";
+
+/// The directory of the lock files cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum SlotsError {
+    #[error("cannot create `{}`: {source}", .directory.display())]
+    Create {
+        directory: PathBuf,
+        source: io::Error,
+    },
+    #[error("cannot write to `{}`: {}", .directory.display(), .source.desc())]
+    Write { directory: PathBuf, source: Errno },
+}
 
 /// Hands out slots.
 #[derive(Debug)]
@@ -42,7 +55,7 @@ pub struct Lease {
 
 impl Slots {
     /// Opens the current user's slot directory. With `users`, each slot has a user ID.
-    pub fn open(users: Option<UserRange>) -> Result<Self, String> {
+    pub fn open(users: Option<UserRange>) -> Result<Self, SlotsError> {
         let directory = match identity::host_user() {
             0 => PathBuf::from(DIRECTORY),
             user => PathBuf::from(format!("/run/user/{user}/moulinette")),
@@ -50,27 +63,25 @@ impl Slots {
         Self::at(directory, users)
     }
 
-    pub(super) fn at(directory: PathBuf, users: Option<UserRange>) -> Result<Self, String> {
+    pub(super) fn at(directory: PathBuf, users: Option<UserRange>) -> Result<Self, SlotsError> {
         let created = fs::DirBuilder::new()
             .recursive(true)
             .mode(0o700)
             .create(&directory);
-        created.map_err(|error| format!("cannot create `{}`: {error}", directory.display()))?;
+        if let Err(source) = created {
+            return Err(SlotsError::Create { directory, source });
+        }
 
         // The root of a user namespace may see a directory that the host's root has created.
-        access(&directory, AccessFlags::W_OK | AccessFlags::X_OK).map_err(|error| {
-            format!(
-                "cannot write to `{}`: {}",
-                directory.display(),
-                error.desc()
-            )
-        })?;
+        if let Err(source) = access(&directory, AccessFlags::W_OK | AccessFlags::X_OK) {
+            return Err(SlotsError::Write { directory, source });
+        }
 
         let users = users.map(|range| (range, users::container_offset(&directory)));
         Ok(Self { directory, users })
     }
 
-    fn file(&self, slot: u32) -> io::Result<File> {
+    fn open_lock_file(&self, slot: u32) -> io::Result<File> {
         let path = self.directory.join(format!("slot-{slot:03}"));
         File::options()
             .create(true)
@@ -79,27 +90,34 @@ impl Slots {
             .open(path)
     }
 
+    /// Returns the locked file of a slot, or `None` if the slot is in use.
+    fn try_lock(&self, slot: u32) -> io::Result<Option<File>> {
+        let file = self.open_lock_file(slot)?;
+        match file.try_lock() {
+            Ok(()) => Ok(Some(file)),
+            Err(TryLockError::WouldBlock) => Ok(None),
+            Err(TryLockError::Error(error)) => Err(error),
+        }
+    }
+
     /// Locks the first free slot.
     pub fn lease(&self) -> Result<Lease, SandboxError> {
         for index in 0..SLOT_COUNT {
             let uid = self.users.map(|(range, offset)| range.user(offset, index));
             // Graders that share the directory may start at different users.
             let slot = uid.unwrap_or(index);
-            let failed = || format!("lock slot {slot} in `{}`", self.directory.display());
-            let lock = self.file(slot).map_err(system(failed()))?;
-            match lock.try_lock() {
-                Ok(()) => {
-                    return Ok(Lease {
-                        slot,
-                        uid,
-                        lock,
-                        cleanup: None,
-                    });
-                }
-                Err(TryLockError::WouldBlock) => {}
-                Err(TryLockError::Error(error)) => return Err(system(failed())(error)),
+
+            let action = format!("lock slot {slot} in `{}`", self.directory.display());
+            if let Some(lock) = self.try_lock(slot).map_err(system(action))? {
+                return Ok(Lease {
+                    slot,
+                    uid,
+                    lock,
+                    cleanup: None,
+                });
             }
         }
+
         Err(SandboxError::NoSlot {
             count: SLOT_COUNT,
             directory: self.directory.clone(),
@@ -154,15 +172,18 @@ pub(super) fn chown_directory(directory: &Path, uid: u32) -> io::Result<()> {
         return Ok(());
     }
     lchown(directory, Some(uid), Some(uid))?;
-    for entry in walkdir::WalkDir::new(directory)
+
+    let contents = walkdir::WalkDir::new(directory)
         .follow_links(false)
-        .min_depth(1)
-    {
+        .min_depth(1);
+    for entry in contents {
         let Ok(entry) = entry else { continue };
         let Ok(metadata) = entry.metadata() else {
             continue;
         };
-        if metadata.is_dir() || metadata.nlink() == 1 || users::is_job_user(metadata.uid()) {
+
+        let has_other_links = !metadata.is_dir() && metadata.nlink() != 1;
+        if !has_other_links || users::is_job_user(metadata.uid()) {
             lchown(entry.path(), Some(uid), Some(uid))?;
         }
     }
@@ -176,13 +197,13 @@ mod tests {
     #[test]
     fn two_leases_never_share_a_user() {
         let directory = tempfile::tempdir().unwrap();
-        let (slots, others) = (
-            Slots::at(directory.path().into(), Some(users::SMALL)).unwrap(),
-            Slots::at(directory.path().into(), Some(users::SMALL)).unwrap(),
-        );
+        let slots = Slots::at(directory.path().into(), Some(users::SMALL)).unwrap();
+        let others = Slots::at(directory.path().into(), Some(users::SMALL)).unwrap();
+
         let first = slots.lease().unwrap();
         let second = others.lease().unwrap();
         assert_ne!(first.uid(), second.uid());
+
         let freed = first.uid();
         drop(first);
         assert_eq!(others.lease().unwrap().uid(), freed);
@@ -198,9 +219,11 @@ mod tests {
                 .unwrap()
                 .uid()
         };
-        let [a, b, c] = directories
-            .each_ref()
-            .map(|directory| first_user(directory.path()));
+
+        let a = first_user(directories[0].path());
+        let b = first_user(directories[1].path());
+        let c = first_user(directories[2].path());
+
         assert!(a != b || b != c);
     }
 
@@ -213,7 +236,7 @@ mod tests {
         let closed = directory.path().join("locks");
         fs::DirBuilder::new().mode(0o500).create(&closed).unwrap();
 
-        let reason = Slots::at(closed, None).unwrap_err();
+        let reason = Slots::at(closed, None).unwrap_err().to_string();
         assert!(reason.contains("cannot write to"), "{reason}");
     }
 

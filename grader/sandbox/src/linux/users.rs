@@ -57,18 +57,19 @@ pub(super) fn guard(uid: u32) -> Option<u32> {
 /// Returns a number that differs between containers. It stays the same within one, so that a grader
 /// finds the processes that a killed one left. `locks` is the directory of the slots.
 pub(super) fn container_offset(locks: &Path) -> u32 {
-    let mut hasher = DefaultHasher::new();
     // The directory may come from a shared image, and the kernel reuses the numbers of namespaces.
-    let directory = fs::metadata(locks).map(|it| (it.dev(), it.ino(), it.created().ok()));
-    let started = Process::new(1)
+    // So neither is enough, and the start time of the container's first process is added.
+    let directory = fs::metadata(locks)
+        .map(|metadata| (metadata.dev(), metadata.ino(), metadata.created().ok()));
+    let init_start_time = Process::new(1)
         .and_then(|init| init.stat())
         .map(|stat| stat.starttime);
-    (
-        directory.ok(),
-        fs::read_link("/proc/self/ns/mnt").ok(),
-        started.ok(),
-    )
-        .hash(&mut hasher);
+    let mount_namespace = fs::read_link("/proc/self/ns/mnt");
+
+    let mut hasher = DefaultHasher::new();
+    directory.ok().hash(&mut hasher);
+    mount_namespace.ok().hash(&mut hasher);
+    init_start_time.ok().hash(&mut hasher);
     hasher.finish() as u32
 }
 

@@ -8,7 +8,7 @@
     reason = "inherited descriptors are numbers until somebody takes them; see the module's documentation"
 )]
 
-use std::fs::File;
+use std::fs::{self, DirEntry, File};
 use std::io;
 use std::os::fd::{BorrowedFd, FromRawFd, OwnedFd, RawFd};
 
@@ -33,10 +33,11 @@ pub(super) fn take(number: RawFd) -> io::Result<OwnedFd> {
 /// Closes every descriptor from `first` on. Values that own one of them must not be used or dropped
 /// afterwards; the child calls this before it has any.
 pub(super) fn close_from(first: RawFd) -> io::Result<()> {
-    let first = libc::c_uint::try_from(first).map_err(io::Error::other)?;
+    let unsigned_first = libc::c_uint::try_from(first).map_err(io::Error::other)?;
     // SAFETY: close_range takes three integers and touches no memory of this process. No owned
     // descriptor at or above `first` exists yet, as the function's documentation demands.
-    let closed = unsafe { libc::syscall(libc::SYS_close_range, first, libc::c_uint::MAX, 0) };
+    let closed =
+        unsafe { libc::syscall(libc::SYS_close_range, unsigned_first, libc::c_uint::MAX, 0) };
     match Errno::result(closed) {
         Ok(_) => Ok(()),
         // Old kernels answer ENOSYS, container filters EPERM and gVisor EINVAL.
@@ -45,18 +46,24 @@ pub(super) fn close_from(first: RawFd) -> io::Result<()> {
 }
 
 /// Closes the descriptors listed in `/proc/self/fd`, for hosts without `close_range`.
-fn close_listed(first: libc::c_uint) -> io::Result<()> {
-    let numbers: Vec<RawFd> = std::fs::read_dir("/proc/self/fd")?
-        .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok())
-        .filter(|number: &RawFd| {
-            libc::c_uint::try_from(*number).is_ok_and(|number| number >= first)
-        })
+fn close_listed(first: RawFd) -> io::Result<()> {
+    // The list is completed first, because the directory is read through one of the descriptors.
+    let numbers: Vec<RawFd> = fs::read_dir("/proc/self/fd")?
+        .filter_map(number_of)
+        .filter(|number| *number >= first)
         .collect();
+
     for number in numbers {
         // The directory's own descriptor is in the list and already closed.
         let _ = nix::unistd::close(number);
     }
     Ok(())
+}
+
+/// Returns the name of an entry in `/proc`, if it is a number: a descriptor or a process ID.
+pub(super) fn number_of(entry: io::Result<DirEntry>) -> Option<i32> {
+    let name = entry.ok()?.file_name();
+    name.to_str()?.parse().ok()
 }
 
 /// Opens `/dev/null` for reading and writing.

@@ -1,5 +1,6 @@
 //! Applies limits and isolation to the current process, then executes the program.
 
+use std::convert::Infallible;
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::fs::{self, File};
@@ -19,12 +20,13 @@ use nix::unistd::{
     Gid, Uid, dup2_stdin, dup2_stdout, getpgrp, getpid, setgroups, setresgid, setresuid, setsid,
 };
 
+use super::error::{ChildError, Result, step};
 use super::namespaces::Namespaces;
 use super::rlimits::Rlimit;
 use super::seccomp::Rights;
+use super::view::AllowedPath;
 use super::{descriptors, landlock, namespaces, rlimits, seccomp, view};
-use crate::error::step;
-use crate::linux::protocol::{CONTROL, Channel, Owner, Policy, Stage};
+use crate::linux::protocol::{CHANNEL_IN, CHANNEL_OUT, CONTROL, Channel, Owner, Policy, Stage};
 
 /// The exit status when the program could not be executed.
 const FAILED: u8 = 125;
@@ -32,16 +34,14 @@ const FAILED: u8 = 125;
 /// Executes the program. Returns only on failure, with an exit status.
 pub(super) fn main(policy: &Policy, command: &[OsString]) -> u8 {
     let mut error_pipe = None;
-    let error = match exec_program(policy, command, &mut error_pipe) {
-        Ok(never) => match never {},
-        Err(error) => error.to_string(),
-    };
-    let written = match error_pipe {
-        Some(pipe) => File::from(pipe).write_all(error.as_bytes()),
-        None => writeln!(io::stderr(), "moulinette: {error}"),
-    };
+    let Err(error) = exec_program(policy, command, &mut error_pipe);
+
+    let message = error.to_string();
     // If the message cannot be written, the exit status still shows the failure.
-    let _ = written;
+    let _ = match error_pipe {
+        Some(pipe) => File::from(pipe).write_all(message.as_bytes()),
+        None => writeln!(io::stderr(), "moulinette: {message}"),
+    };
     FAILED
 }
 
@@ -57,74 +57,53 @@ fn exec_program(
     policy: &Policy,
     command: &[OsString],
     error_pipe: &mut Option<OwnedFd>,
-) -> io::Result<std::convert::Infallible> {
-    let parent = parent_id();
+) -> Result<Infallible> {
+    let original_parent = parent_id();
     arrange_descriptors(policy, error_pipe)?;
     // Unlike the supervisor that it may be a copy of, this process must own its files in `/proc`.
     prctl::set_dumpable(true)?;
     new_session()?;
     umask(Mode::from_bits_truncate(0o022));
-    // An earlier job may have locked itself out. If this fails, entering the directory will too.
-    if let Some(metadata) = fs::metadata(&policy.dir)
-        .ok()
-        .filter(|it| it.mode() & 0o700 != 0o700)
-    {
-        let _ = fs::set_permissions(
-            &policy.dir,
-            fs::Permissions::from_mode(metadata.mode() | 0o700),
-        );
-    }
-    let (program, args) = command
-        .split_first()
-        .ok_or_else(|| io::Error::other("no program given"))?;
-    let program = view::resolved(Path::new(program)).into_os_string();
-    let allowed_paths = if policy.isolation.namespaces.is_some() || policy.isolation.landlock {
+    restore_owner_permissions(&policy.dir);
+
+    let (given_program, args) = command.split_first().ok_or(ChildError::NoProgram)?;
+    let program = view::resolved(Path::new(given_program));
+    let restricts_files = policy.isolation.namespaces.is_some() || policy.isolation.landlock;
+    let allowed_paths = if restricts_files {
         view::allowed_paths(policy, &program)
     } else {
         Vec::new()
     };
+
     if let Some(group) = &policy.group {
         group.join().map_err(step("join the control group"))?;
     }
     if policy.confined {
         prefer_for_oom_killer();
     }
+
     let (task_limit, other_limits): (Vec<_>, Vec<_>) = rlimits::of(policy)
         .into_iter()
         .partition(Rlimit::is_on_tasks);
     rlimits::apply(&other_limits).map_err(step("limit resources"))?;
-    let mut config = Namespaces::of(policy, &allowed_paths);
-    if policy.uid.is_some() && policy.isolation.namespaces == Some(Owner::User) {
-        // The job's user makes the mounts, and may be unable to reach the tree of the program.
-        let mut trees = allowed_paths.iter().map(|allowed| allowed.path.as_path());
-        config.entered = trees.find(|tree| {
-            Path::new(&program).starts_with(tree) && !tree.is_symlink() && tree.is_dir()
-        });
-        config.entered.map_or(Ok(()), env::set_current_dir)?;
-    }
-    let enter_namespaces = |owner| {
-        if policy.isolation.namespaces == Some(owner) {
-            namespaces::enter(owner, &config).map_err(step("enter namespaces"))
-        } else {
-            Ok(())
-        }
-    };
-    enter_namespaces(Owner::Root)?;
-    if let Some(uid) = policy.uid {
-        change_user(uid).map_err(step("change user"))?;
-    }
-    enter_namespaces(Owner::User)?;
+    enter_namespaces_and_change_user(policy, &program, &allowed_paths)?;
     rlimits::apply(&task_limit).map_err(step("limit resources"))?;
+
     env::set_current_dir(&policy.dir)
         .map_err(step(&format!("enter `{}`", policy.dir.display())))?;
     if policy.confined {
         prctl::set_no_new_privs().map_err(step("set no-new-privs"))?;
     }
+
     prctl::set_pdeathsig(Signal::SIGKILL).map_err(step("set the parent-death signal"))?;
-    check_parent(policy, parent, error_pipe.as_ref())?;
+    // The signal never comes if the parent died before it was set.
+    if !is_parent_alive(policy, original_parent, error_pipe.as_ref())? {
+        return Err(ChildError::ParentExited);
+    }
     SigSet::empty()
         .thread_set_mask()
         .map_err(step("unblock signals"))?;
+
     let mut command = program_command(policy, &program, args);
     if policy.isolation.landlock {
         landlock::restrict(&allowed_paths, policy.network).map_err(step("apply Landlock rules"))?;
@@ -132,42 +111,106 @@ fn exec_program(
     if policy.isolation.seccomp {
         seccomp::restrict(Rights::of(policy)).map_err(step("filter system calls"))?;
     }
+
     let error = command.exec();
     Err(step(&format!("start `{}`", program.display()))(error))
 }
 
-fn arrange_descriptors(policy: &Policy, error_pipe: &mut Option<OwnedFd>) -> io::Result<()> {
-    if policy.stage != Stage::Launched {
+/// Leaves only the standard streams and the job's channel open for the program. Under a supervisor,
+/// also stores the pipe for errors in `error_pipe`; executing the program closes it.
+fn arrange_descriptors(policy: &Policy, error_pipe: &mut Option<OwnedFd>) -> Result<()> {
+    let is_supervised = policy.stage != Stage::Launched;
+    if is_supervised {
         descriptors::close_from(CONTROL + 1)?;
         *error_pipe = Some(descriptors::take(CONTROL)?);
     }
+
     match policy.channel {
-        Channel::Inherited => Ok(()),
-        Channel::None if policy.stage == Stage::Launched => descriptors::close_from(3),
-        Channel::None => {
+        Channel::Inherited => {}
+        Channel::None if is_supervised => {
             // Close the supervisor's descriptors, or those that leaked from the grader's parent.
-            drop(descriptors::take(3));
-            drop(descriptors::take(4));
-            Ok(())
+            drop(descriptors::take(CHANNEL_IN));
+            drop(descriptors::take(CHANNEL_OUT));
         }
-        Channel::Stdio => {
-            descriptors::close_from(3)?;
-            // A duplicate gets the lowest free number, so these are 3 and 4.
-            let moved = (
-                fcntl(io::stdin(), FcntlArg::F_DUPFD(3))?,
-                fcntl(io::stdout(), FcntlArg::F_DUPFD(4))?,
-            );
-            debug_assert_eq!(moved, (3, 4), "everything from 3 on was closed");
-            let null = descriptors::null().map_err(step("open /dev/null"))?;
-            dup2_stdin(&null)?;
-            dup2_stdout(&null)?;
-            Ok(())
-        }
+        Channel::None => descriptors::close_from(CHANNEL_IN)?,
+        Channel::Stdio => move_stdio_to_channel()?,
+    }
+    Ok(())
+}
+
+/// Makes standard input and output the channel, and puts `/dev/null` in their place.
+fn move_stdio_to_channel() -> Result<()> {
+    descriptors::close_from(CHANNEL_IN)?;
+
+    // A duplicate gets the lowest free number, so these are 3 and 4.
+    let input = fcntl(io::stdin(), FcntlArg::F_DUPFD(CHANNEL_IN))?;
+    let output = fcntl(io::stdout(), FcntlArg::F_DUPFD(CHANNEL_OUT))?;
+    debug_assert_eq!(
+        (input, output),
+        (CHANNEL_IN, CHANNEL_OUT),
+        "everything from 3 on was closed"
+    );
+
+    let null = descriptors::null().map_err(step("open /dev/null"))?;
+    dup2_stdin(&null)?;
+    dup2_stdout(&null)?;
+    Ok(())
+}
+
+/// Gives the owner full access to the job's directory, from which an earlier job may have locked
+/// itself out. Errors are ignored: if this fails, entering the directory will too.
+fn restore_owner_permissions(directory: &OsStr) {
+    const OWNER_ALL: u32 = 0o700;
+
+    let Ok(metadata) = fs::metadata(directory) else {
+        return;
+    };
+    if metadata.mode() & OWNER_ALL != OWNER_ALL {
+        let permissions = fs::Permissions::from_mode(metadata.mode() | OWNER_ALL);
+        let _ = fs::set_permissions(directory, permissions);
     }
 }
 
+/// Enters the job's namespaces and switches to its user, as far as the policy has them. Root's
+/// namespaces are entered before the switch, and a user namespace after it.
+fn enter_namespaces_and_change_user(
+    policy: &Policy,
+    program: &Path,
+    allowed_paths: &[AllowedPath],
+) -> Result<()> {
+    let owner = policy.isolation.namespaces;
+    let mut config = Namespaces::of(policy, allowed_paths);
+
+    if policy.uid.is_some() && owner == Some(Owner::User) {
+        // The job's user makes the mounts, and may be unable to reach the tree of the program.
+        config.entered = tree_of(program, allowed_paths);
+        if let Some(tree) = config.entered {
+            env::set_current_dir(tree)?;
+        }
+    }
+
+    if owner == Some(Owner::Root) {
+        namespaces::enter(Owner::Root, &config).map_err(step("enter namespaces"))?;
+    }
+    if let Some(uid) = policy.uid {
+        change_user(uid).map_err(step("change user"))?;
+    }
+    if owner == Some(Owner::User) {
+        namespaces::enter(Owner::User, &config).map_err(step("enter namespaces"))?;
+    }
+    Ok(())
+}
+
+/// Returns the first allowed directory that contains the program and is not a symlink.
+fn tree_of<'a>(program: &Path, allowed_paths: &'a [AllowedPath]) -> Option<&'a Path> {
+    allowed_paths
+        .iter()
+        .map(|allowed| allowed.path.as_path())
+        .find(|tree| program.starts_with(tree) && !tree.is_symlink() && tree.is_dir())
+}
+
 /// Starts a new session and process group, so that one signal reaches the whole job.
-fn new_session() -> io::Result<()> {
+fn new_session() -> Result<()> {
     match setsid() {
         Ok(_) => Ok(()),
         // `setsid` fails if the caller already made this process a group leader.
@@ -184,34 +227,39 @@ fn prefer_for_oom_killer() {
 
 /// Switches permanently to a job's user and group.
 pub(super) fn change_user(uid: u32) -> io::Result<()> {
-    let (user, group) = (Uid::from_raw(uid), Gid::from_raw(uid));
+    let user = Uid::from_raw(uid);
+    let group = Gid::from_raw(uid);
+
     setgroups(&[])?;
     setresgid(group, group, group)?;
     setresuid(user, user, user)?;
     Ok(())
 }
 
-/// Fails if the parent died before the parent-death signal was set.
-fn check_parent(policy: &Policy, parent: u32, error_pipe: Option<&OwnedFd>) -> io::Result<()> {
-    let is_there = match (policy.stage, error_pipe) {
+/// Returns whether the supervisor or judge that started this process still runs. `original_parent`
+/// is the parent's ID when this process began, which is 0 if the parent is in another PID namespace.
+fn is_parent_alive(
+    policy: &Policy,
+    original_parent: u32,
+    error_pipe: Option<&OwnedFd>,
+) -> io::Result<bool> {
+    match (policy.stage, error_pipe) {
         // The supervisor has no ID in a PID namespace, but it is this pipe's only reader.
-        (Stage::Supervised(_), Some(pipe)) if parent == 0 => {
-            let mut pipe = [PollFd::new(pipe.as_fd(), PollFlags::empty())];
-            poll(&mut pipe, PollTimeout::ZERO)?;
-            !pipe[0].any().unwrap_or(true)
-        }
-        (Stage::Supervised(pid), _) => u32::try_from(pid) == Ok(parent_id()),
-        _ => parent_id() == parent,
-    };
-    if is_there {
-        Ok(())
-    } else {
-        Err(io::Error::other("the parent process has exited"))
+        (Stage::Supervised(_), Some(pipe)) if original_parent == 0 => has_reader(pipe),
+        (Stage::Supervised(supervisor), _) => Ok(u32::try_from(supervisor) == Ok(parent_id())),
+        _ => Ok(parent_id() == original_parent),
     }
 }
 
+fn has_reader(pipe: &OwnedFd) -> io::Result<bool> {
+    // A pipe without readers reports an error, even if no events are requested.
+    let mut watched = [PollFd::new(pipe.as_fd(), PollFlags::empty())];
+    poll(&mut watched, PollTimeout::ZERO)?;
+    Ok(watched[0].any() == Some(false))
+}
+
 /// Builds the command. Executing it also resets the signals that the Rust runtime ignores.
-fn program_command(policy: &Policy, program: &OsStr, args: &[OsString]) -> Command {
+fn program_command(policy: &Policy, program: &Path, args: &[OsString]) -> Command {
     let mut command = Command::new(program);
     command.args(args).env_clear();
     command.env("HOME", &policy.dir).env("TMPDIR", &policy.dir);

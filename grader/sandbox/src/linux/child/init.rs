@@ -4,14 +4,14 @@ use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::process::ExitCode;
 
-use nix::errno::Errno;
 use nix::fcntl::OFlag;
-use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use nix::libc::{STDERR_FILENO, STDIN_FILENO, STDOUT_FILENO};
+use nix::poll::PollTimeout;
 use nix::sys::prctl;
-use nix::sys::signal::{SigSet, Signal};
-use nix::sys::signalfd::{SfdFlags, SignalFd};
 use nix::unistd::{Pid, pipe2};
 
+use super::error::{INTERNAL_ERROR, Result};
+use super::sigchld::ChildSignals;
 use super::tree::reap;
 use super::{descriptors, namespaces};
 use crate::linux::protocol::{CONTROL, Policy, Stage};
@@ -28,25 +28,29 @@ pub(super) struct Init {
 impl Init {
     /// Creates a PID namespace for this process's children and starts its init process. Returns
     /// `None` if the job has no PID namespace.
-    pub(super) fn start(policy: &Policy) -> io::Result<Option<Self>> {
+    pub(super) fn start(policy: &Policy) -> Result<Option<Self>> {
         let Some(owner) = policy.pid_namespace() else {
             return Ok(None);
         };
         namespaces::separate_processes(owner)?;
         prctl::set_dumpable(false)?;
-        let policy = Policy {
+
+        let init_policy = Policy {
             stage: Stage::Init,
             env: Vec::new(),
             reads: Vec::new(),
             ..policy.clone()
         };
+
         let (watched, liveness_pipe) = pipe2(OFlag::O_CLOEXEC)?;
         let null = OwnedFd::from(descriptors::null()?);
         let mut given = vec![(watched, CONTROL)];
-        for number in 0..=2 {
+        for number in [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO] {
             given.push((null.try_clone()?, number));
         }
-        let pid = spawn_child(&policy, &given)?;
+
+        // The first child becomes PID 1 of the new namespace.
+        let pid = spawn_child(&init_policy, &given)?;
         Ok(Some(Self {
             pid,
             _liveness_pipe: liveness_pipe,
@@ -60,31 +64,26 @@ impl Init {
 
 /// Reaps orphans until the supervisor exits.
 pub(super) fn main() -> ExitCode {
-    let wait = || -> io::Result<()> {
-        descriptors::close_from(CONTROL + 1)?;
-        let liveness_pipe = descriptors::take(CONTROL)?;
-        let mut child = SigSet::empty();
-        child.add(Signal::SIGCHLD);
-        child.thread_block()?;
-        let ended = SignalFd::with_flags(&child, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)?;
-        loop {
-            reap();
-            let mut ready = [
-                PollFd::new(liveness_pipe.as_fd(), PollFlags::POLLIN),
-                PollFd::new(ended.as_fd(), PollFlags::POLLIN),
-            ];
-            match poll(&mut ready, PollTimeout::NONE) {
-                Ok(_) | Err(Errno::EINTR) => {}
-                Err(error) => return Err(error.into()),
-            }
-            while let Ok(Some(_)) = ended.read_signal() {}
-            if ready[0].any().unwrap_or(true) {
-                return Ok(());
-            }
-        }
-    };
-    match wait() {
+    match reap_orphans() {
         Ok(()) => ExitCode::SUCCESS,
-        Err(_) => ExitCode::from(70),
+        Err(_) => ExitCode::from(INTERNAL_ERROR),
+    }
+}
+
+fn reap_orphans() -> io::Result<()> {
+    descriptors::close_from(CONTROL + 1)?;
+    let liveness_pipe = descriptors::take(CONTROL)?;
+    let child_signals = ChildSignals::open()?;
+
+    loop {
+        reap();
+
+        // Nothing is written to the pipe, so any event means that the supervisor has closed it.
+        let is_closed = child_signals
+            .wait_with(liveness_pipe.as_fd(), PollTimeout::NONE)?
+            .unwrap_or(true);
+        if is_closed {
+            return Ok(());
+        }
     }
 }

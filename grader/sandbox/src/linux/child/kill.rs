@@ -2,12 +2,13 @@
 
 use std::os::unix::fs::MetadataExt;
 use std::time::{Duration, Instant};
-use std::{fs, io, thread};
+use std::{fs, thread};
 
 use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, Uid, setresuid};
 
+use super::error::{ChildError, Result};
 use super::sys;
 use crate::linux::users;
 
@@ -16,12 +17,14 @@ use crate::linux::users;
 /// `kill(-1)` locks the kernel's process list, so a forking job cannot outrun it. The sender takes
 /// the job's user as its effective ID, which selects the targets. Its real ID is an unused one, so
 /// that the job cannot signal it back. Its saved ID stays root, to switch back.
-pub(super) fn kill_by_uid(uid: u32) -> io::Result<()> {
-    let guard = users::guard(uid)
-        .ok_or_else(|| io::Error::other(format!("{uid} is not a sandbox user ID")))?;
-    setresuid(Uid::from_raw(guard), Uid::from_raw(uid), Uid::from_raw(0))?;
+pub(super) fn kill_by_uid(uid: u32) -> Result<()> {
+    let guard = users::guard(uid).ok_or(ChildError::NotJobUser(uid))?;
+    let root = Uid::from_raw(0);
+
+    setresuid(Uid::from_raw(guard), Uid::from_raw(uid), root)?;
     let killed = kill(Pid::from_raw(-1), Signal::SIGKILL);
-    setresuid(Uid::from_raw(0), Uid::from_raw(0), Uid::from_raw(0))?;
+    setresuid(root, root, root)?;
+
     match killed {
         Ok(()) | Err(Errno::ESRCH) => Ok(()),
         Err(error) => Err(error.into()),
@@ -30,11 +33,12 @@ pub(super) fn kill_by_uid(uid: u32) -> io::Result<()> {
 
 /// Kills every process of a job's user and waits up to `timeout` until they are reaped, because
 /// zombies count towards the next job's task limit. A timeout is not an error.
-pub(super) fn kill_by_uid_and_wait(uid: u32, timeout: Duration) -> io::Result<()> {
+pub(super) fn kill_by_uid_and_wait(uid: u32, timeout: Duration) -> Result<()> {
     if sys::is_user_unused(uid) {
         return Ok(());
     }
     kill_by_uid(uid)?;
+
     let started = Instant::now();
     while has_processes(uid) && started.elapsed() < timeout {
         thread::sleep(Duration::from_millis(1));
@@ -43,13 +47,19 @@ pub(super) fn kill_by_uid_and_wait(uid: u32, timeout: Duration) -> io::Result<()
 }
 
 fn has_processes(uid: u32) -> bool {
-    let is_one = |entry: fs::DirEntry| {
+    let Ok(entries) = fs::read_dir("/proc") else {
+        return false;
+    };
+
+    for entry in entries.flatten() {
         let name = entry.file_name();
-        let numbered = name
+        let is_process = name
             .as_encoded_bytes()
             .first()
             .is_some_and(u8::is_ascii_digit);
-        numbered && entry.metadata().is_ok_and(|metadata| metadata.uid() == uid)
-    };
-    fs::read_dir("/proc").is_ok_and(|entries| entries.flatten().any(is_one))
+        if is_process && entry.metadata().is_ok_and(|metadata| metadata.uid() == uid) {
+            return true;
+        }
+    }
+    false
 }

@@ -1,6 +1,6 @@
 //! Landlock rules for files, TCP, Unix sockets and signals.
 
-use std::io;
+use std::fs;
 use std::os::fd::AsFd;
 
 use ::landlock::{
@@ -9,6 +9,7 @@ use ::landlock::{
     RulesetStatus, Scope,
 };
 
+use super::error::{ChildError, Result};
 use super::view::{Access, AllowedPath};
 use crate::Network;
 
@@ -16,24 +17,25 @@ use crate::Network;
 const NEWEST: ABI = ABI::V10;
 
 /// Permanently restricts this process to `allowed_paths`. Returns the enforced ABI version.
-pub(super) fn restrict(allowed_paths: &[AllowedPath], network: Network) -> io::Result<i32> {
-    let status = ruleset(allowed_paths, network).map_err(io::Error::other)?;
+pub(super) fn restrict(allowed_paths: &[AllowedPath], network: Network) -> Result<i32> {
+    let status = apply_rules(allowed_paths, network)?;
     match (status.ruleset, status.landlock) {
         (RulesetStatus::NotEnforced, LandlockStatus::NotEnabled) => {
-            Err(io::Error::other("landlock is not enabled at boot"))
+            Err(ChildError::LandlockDisabled)
         }
-        (RulesetStatus::NotEnforced, _) => Err(io::Error::other(
-            "the kernel has no landlock (it came with Linux 5.13)",
-        )),
+        (RulesetStatus::NotEnforced, _) => Err(ChildError::LandlockMissing),
         (_, LandlockStatus::Available { effective_abi, .. }) => Ok(effective_abi as i32),
         _ => Ok(1),
     }
 }
 
-fn ruleset(
+/// Denies all access to files outside `allowed_paths`, signals and abstract sockets to other
+/// processes, and TCP for a job without network. Returns how much of that the kernel enforces.
+fn apply_rules(
     allowed_paths: &[AllowedPath],
     network: Network,
 ) -> Result<RestrictionStatus, RulesetError> {
+    // Landlock denies every "handled" right, except where a rule allows it.
     let mut rules = Ruleset::default()
         .set_compatibility(CompatLevel::BestEffort)
         .handle_access(AccessFs::from_all(NEWEST))?
@@ -42,19 +44,21 @@ fn ruleset(
     if network == Network::None {
         rules = rules.handle_access(AccessNet::BindTcp | AccessNet::ConnectTcp)?;
     }
+
     let mut created = rules.create()?;
     for allowed in allowed_paths {
         // A path that no longer exists needs no rule.
         let Ok(fd) = PathFd::new(&allowed.path) else {
             continue;
         };
-        let is_directory = std::fs::metadata(&allowed.path).is_ok_and(|metadata| metadata.is_dir());
+        let is_directory = fs::metadata(&allowed.path).is_ok_and(|metadata| metadata.is_dir());
         let mut rights = rights(allowed.access);
         if !is_directory {
             rights &= AccessFs::from_file(NEWEST);
         }
         created = created.add_rule(PathBeneath::new(fd.as_fd(), rights))?;
     }
+
     created.restrict_self()
 }
 
@@ -63,13 +67,13 @@ fn rights(access: Access) -> BitFlags<AccessFs> {
         Access::Read => AccessFs::Execute | AccessFs::ReadFile | AccessFs::ReadDir,
         Access::Special => AccessFs::ReadFile | AccessFs::WriteFile,
         Access::Write => {
-            AccessFs::from_all(NEWEST)
-                & !(AccessFs::Execute
-                    | AccessFs::MakeChar
-                    | AccessFs::MakeBlock
-                    | AccessFs::MakeSock
-                    | AccessFs::IoctlDev
-                    | AccessFs::ResolveUnix)
+            let denied = AccessFs::Execute
+                | AccessFs::MakeChar
+                | AccessFs::MakeBlock
+                | AccessFs::MakeSock
+                | AccessFs::IoctlDev
+                | AccessFs::ResolveUnix;
+            AccessFs::from_all(NEWEST) & !denied
         }
     }
 }

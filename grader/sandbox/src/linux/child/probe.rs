@@ -4,6 +4,7 @@
 //! sometimes only at a later step. The probe therefore takes the same steps as a job.
 
 use std::io;
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use nix::errno::Errno;
@@ -11,65 +12,76 @@ use nix::sys::prctl;
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, socket};
 use nix::sys::wait::{WaitStatus, waitpid};
 use nix::time::ClockId;
+use nix::unistd::geteuid;
 
+use super::error::{ChildError, INTERNAL_ERROR, Result, step};
 use super::namespaces::{self, Namespaces};
+use super::rlimits::Rlimit;
 use super::{descriptors, enter, landlock, rlimits, seccomp, sys, view};
-use crate::linux::group::Group;
-use crate::linux::protocol::{DATA, Owner, Policy, Support};
+use crate::linux::protocol::{CHANNEL_IN, DATA, Owner, Policy, Support};
 use crate::{CPU_CLOCK, Network};
 
 /// A CPU clock with longer steps cannot time a workload. Linux takes less than a microsecond.
 const MAX_CLOCK_STEP: Duration = Duration::from_millis(1);
+/// The probe executes nothing, so any file will do as its program.
+const PROGRAM: &str = "/dev/null";
 
 /// Tries every layer, with the policy's kind of namespaces, and prints a [`Support`] as JSON.
 /// Returns the exit status.
 pub(super) fn main(policy: &Policy) -> u8 {
-    let group = policy.group.as_ref().map_or(Ok(()), Group::join);
-    let policy = &Policy {
+    let mut policy = policy.clone();
+    let cannot_join = policy
+        .group
+        .as_ref()
+        .is_some_and(|group| group.join().is_err());
+    if cannot_join {
         // Later steps report a missing group as unavailable.
-        group: policy.group.clone().filter(|_| group.is_ok()),
-        ..policy.clone()
-    };
+        policy.group = None;
+    }
+
     let Some(owner) = policy.pid_namespace() else {
-        return inside(policy);
+        return probe_here(&policy);
     };
-    let separated = descriptors::close_from(3).and_then(|()| namespaces::separate_processes(owner));
-    let probed = separated.and_then(|()| {
-        let mut policy = policy.clone();
-        policy.isolation.processes = true;
-        let child = sys::fork(&[], || inside(&policy))?;
-        match waitpid(child, None)? {
-            WaitStatus::Exited(_, 0) => Ok(()),
-            other => Err(io::Error::other(format!(
-                "its first process ended with {other:?}"
-            ))),
-        }
-    });
-    match probed {
+    match probe_in_pid_namespace(&policy, owner).map_err(step("cannot create a PID namespace")) {
         Ok(()) => 0,
-        Err(error) => print(&find(
-            policy,
-            rlimits::of(policy),
-            Err(format!("cannot create a PID namespace: {error}")),
-        )),
+        // The other layers may work without namespaces.
+        Err(error) => print(&try_other_layers(&policy, rlimits::of(&policy), Err(error))),
     }
 }
 
-/// Continues the probe as the first process of the new PID namespace, if there is one.
-fn inside(policy: &Policy) -> u8 {
-    let limits = rlimits::of(policy);
-    let entered = try_namespaces(policy).map_err(|error| error.to_string());
-    print(&find(policy, limits, entered))
+/// Continues the probe in a child that is the first process of a new PID namespace. If this
+/// succeeds, the child has printed the results.
+fn probe_in_pid_namespace(policy: &Policy, owner: Owner) -> Result<()> {
+    descriptors::close_from(CHANNEL_IN)?;
+    namespaces::separate_processes(owner)?;
+
+    let mut inner_policy = policy.clone();
+    inner_policy.isolation.processes = true;
+    let child = sys::fork(&[], || probe_here(&inner_policy))?;
+    match waitpid(child, None)? {
+        WaitStatus::Exited(_, 0) => Ok(()),
+        other => Err(ChildError::FirstProcessFailed(other)),
+    }
 }
 
-fn try_namespaces(policy: &Policy) -> io::Result<Owner> {
-    let owner = policy.isolation.namespaces;
-    let owner = owner.ok_or_else(|| io::Error::other("none were requested"))?;
+/// Tries the remaining layers on this process and prints the results. Returns the exit status.
+fn probe_here(policy: &Policy) -> u8 {
+    // This reads the host's `/proc`, which the namespaces hide.
+    let limits = rlimits::of(policy);
+    let namespaces = try_namespaces(policy);
+    print(&try_other_layers(policy, limits, namespaces))
+}
+
+fn try_namespaces(policy: &Policy) -> Result<Owner> {
+    let owner = policy
+        .isolation
+        .namespaces
+        .ok_or(ChildError::NoNamespacesRequested)?;
     if let (Owner::User, Some(uid)) = (owner, policy.uid) {
         enter::change_user(uid)?;
     }
-    // Any file will do as the program.
-    let allowed_paths = view::allowed_paths(policy, "/dev/null".as_ref());
+
+    let allowed_paths = view::allowed_paths(policy, Path::new(PROGRAM));
     namespaces::enter(owner, &Namespaces::of(policy, &allowed_paths))?;
     Ok(owner)
 }
@@ -77,80 +89,110 @@ fn try_namespaces(policy: &Policy) -> io::Result<Owner> {
 fn print(support: &Support) -> u8 {
     match serde_json::to_writer(io::stdout(), support) {
         Ok(()) => 0,
-        Err(_) => 70,
+        Err(_) => INTERNAL_ERROR,
     }
 }
 
-/// Tries the layers that drop privileges permanently.
-fn find(
-    policy: &Policy,
-    limits: Vec<rlimits::Rlimit>,
-    namespaces: Result<Owner, String>,
-) -> Support {
-    let allowed_paths = view::allowed_paths(policy, "/dev/null".as_ref());
-    let refusal = |limit: rlimits::Rlimit| {
-        let error = limit.set().err()?;
-        Some((
-            limit.layer.to_owned(),
-            format!("it cannot be lowered: {error}"),
-        ))
+/// Tries the layers that drop privileges permanently: resource limits, Landlock and seccomp.
+/// Returns their results, with the earlier ones for `namespaces` and the control group.
+fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Owner>) -> Support {
+    let allowed_paths = view::allowed_paths(policy, Path::new(PROGRAM));
+    let refused_limits = try_limits(limits);
+    let defects = find_defects(&refused_limits);
+
+    let landlock;
+    let seccomp;
+    match drop_privileges(policy) {
+        Ok(()) => {
+            landlock = with_message(landlock::restrict(&allowed_paths, Network::None));
+            seccomp = with_message(try_seccomp());
+        }
+        Err(error) => {
+            landlock = Err(error.to_string());
+            seccomp = Err(error.to_string());
+        }
+    }
+
+    let group = match policy.group {
+        Some(_) => Ok(()),
+        None => Err("the group cannot be joined".to_owned()),
     };
-    let refused_limits: Vec<_> = limits.into_iter().filter_map(refusal).collect();
-    let mut defects = Vec::new();
-    if refused_limits.iter().all(|(layer, _)| layer != DATA) && !rlimits::is_data_limit_enforced() {
-        defects.push((
-            DATA.to_owned(),
-            "it does not cover mapped memory".to_owned(),
-        ));
-    }
-    if let Some(step) = cpu_clock_step().filter(|step| *step > MAX_CLOCK_STEP) {
-        let reason = format!("it ticks only every {} ms", step.as_millis());
-        defects.push((CPU_CLOCK.to_owned(), reason));
-    }
-    if let Err(error) = prctl::set_child_subreaper(true) {
-        defects.push((
-            "subreaper".to_owned(),
-            format!("orphans cannot be adopted: {error}"),
-        ));
-    }
-    let is_root = nix::unistd::geteuid().is_root();
-    let user = policy
-        .uid
-        .filter(|_| is_root)
-        .map_or(Ok(()), enter::change_user);
-    let ready = user.and_then(|()| Ok(prctl::set_no_new_privs()?));
-    let text = |error: io::Error| error.to_string();
     Support {
-        namespaces,
-        landlock: match &ready {
-            Ok(()) => landlock::restrict(&allowed_paths, Network::None).map_err(text),
-            Err(error) => Err(error.to_string()),
-        },
-        seccomp: ready
-            .map_err(text)
-            .and_then(|()| try_seccomp().map_err(text)),
-        group: match &policy.group {
-            Some(_) => Ok(()),
-            None => Err("the group cannot be joined".to_owned()),
-        },
+        namespaces: with_message(namespaces),
+        landlock,
+        seccomp,
+        group,
         refused_limits,
         defects,
     }
 }
 
+/// Converts a result to the form in which it is sent to the grader.
+fn with_message<T>(result: Result<T>) -> Result<T, String> {
+    result.map_err(|error| error.to_string())
+}
+
+/// Sets each limit. Returns the layer's name and the reason for those that the host refuses.
+fn try_limits(limits: Vec<Rlimit>) -> Vec<(String, String)> {
+    let mut refused = Vec::new();
+    for limit in limits {
+        if let Err(error) = limit.set() {
+            let reason = format!("it cannot be lowered: {error}");
+            refused.push((limit.layer.to_owned(), reason));
+        }
+    }
+    refused
+}
+
+/// Returns the layer's name and the reason for each basic feature that does not work on this host.
+fn find_defects(refused_limits: &[(String, String)]) -> Vec<(String, String)> {
+    let mut defects = Vec::new();
+
+    let is_data_limit_refused = refused_limits.iter().any(|(layer, _)| layer == DATA);
+    if !is_data_limit_refused && !rlimits::is_data_limit_enforced() {
+        let reason = "it does not cover mapped memory".to_owned();
+        defects.push((DATA.to_owned(), reason));
+    }
+
+    match cpu_clock_step() {
+        Some(tick) if tick > MAX_CLOCK_STEP => {
+            let reason = format!("it ticks only every {} ms", tick.as_millis());
+            defects.push((CPU_CLOCK.to_owned(), reason));
+        }
+        _ => {}
+    }
+
+    if let Err(error) = prctl::set_child_subreaper(true) {
+        let reason = format!("orphans cannot be adopted: {error}");
+        defects.push(("subreaper".to_owned(), reason));
+    }
+
+    defects
+}
+
+/// Switches to the job's user if this process is still root, and sets no-new-privileges, which
+/// Landlock and seccomp require.
+fn drop_privileges(policy: &Policy) -> io::Result<()> {
+    let is_root = geteuid().is_root();
+    match policy.uid {
+        Some(uid) if is_root => enter::change_user(uid)?,
+        _ => {}
+    }
+    prctl::set_no_new_privs()?;
+    Ok(())
+}
+
 /// Returns the shortest of a few steps of this thread's CPU clock. The declared resolution is no
 /// guide: gVisor declares a nanosecond.
 fn cpu_clock_step() -> Option<Duration> {
-    let read = || {
-        ClockId::CLOCK_THREAD_CPUTIME_ID
-            .now()
-            .ok()
-            .map(Duration::from)
-    };
-    let (mut last, mut steps) = (read()?, Vec::new());
+    const STEPS: usize = 3;
+    const TIMEOUT: Duration = Duration::from_secs(5);
+
+    let mut last = thread_cpu_time()?;
+    let mut steps = Vec::new();
     let started = Instant::now();
-    while steps.len() < 3 && started.elapsed() < Duration::from_secs(5) {
-        let now = read()?;
+    while steps.len() < STEPS && started.elapsed() < TIMEOUT {
+        let now = thread_cpu_time()?;
         if now > last {
             steps.push(now - last);
         }
@@ -159,8 +201,15 @@ fn cpu_clock_step() -> Option<Duration> {
     steps.into_iter().min()
 }
 
-fn try_seccomp() -> io::Result<()> {
+fn thread_cpu_time() -> Option<Duration> {
+    let time = ClockId::CLOCK_THREAD_CPUTIME_ID.now().ok()?;
+    Some(time.into())
+}
+
+/// Installs the strictest filter, and checks that it denies a network socket.
+fn try_seccomp() -> Result<()> {
     seccomp::restrict(seccomp::Rights::default())?;
+
     match socket(
         AddressFamily::Inet,
         SockType::Stream,
@@ -168,6 +217,6 @@ fn try_seccomp() -> io::Result<()> {
         None,
     ) {
         Err(Errno::EPERM) => Ok(()),
-        _ => Err(io::Error::other("the installed filter has no effect")),
+        _ => Err(ChildError::IneffectiveFilter),
     }
 }

@@ -5,8 +5,8 @@ use std::{fs, io};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use procfs::KernelVersion;
 
+use super::error::{Result, step};
 use crate::Profile;
-use crate::error::step;
 use crate::linux::protocol::{ADDRESS_SPACE, DATA, Owner, Policy};
 use crate::linux::users;
 
@@ -16,6 +16,10 @@ const STACK: u64 = 8 << 20;
 const RESERVED_BY_THREAD: u64 = 72 << 20;
 /// Descriptors that a program may have open, unless it needs more to have three for each thread.
 const OPEN_FILES: u64 = 1024;
+/// Memory that a program may lock, in bytes.
+const LOCKED_MEMORY: u64 = 64 << 10;
+/// The number of tasks that a host is assumed to have if it does not tell.
+const ASSUMED_HOST_TASKS: u64 = 1 << 15;
 
 /// One resource limit.
 pub(super) struct Rlimit {
@@ -26,16 +30,27 @@ pub(super) struct Rlimit {
 }
 
 impl Rlimit {
+    fn new(layer: &'static str, resource: Resource, value: u64) -> Self {
+        Self {
+            layer,
+            resource,
+            value,
+        }
+    }
+
     /// Sets the limit, or leaves a stricter one.
     pub fn set(&self) -> io::Result<()> {
+        let soft = self.value;
         // SIGXCPU comes one second before SIGKILL.
-        let hard = self.value + u64::from(self.resource == Resource::RLIMIT_CPU);
+        let hard = if self.resource == Resource::RLIMIT_CPU {
+            soft + 1
+        } else {
+            soft
+        };
+
         let (_, ceiling) = getrlimit(self.resource)?;
-        Ok(setrlimit(
-            self.resource,
-            self.value.min(ceiling),
-            hard.min(ceiling),
-        )?)
+        setrlimit(self.resource, soft.min(ceiling), hard.min(ceiling))?;
+        Ok(())
     }
 
     /// Returns whether this is the limit on tasks. A new user namespace applies its creator's limit
@@ -50,89 +65,109 @@ pub(super) fn of(policy: &Policy) -> Vec<Rlimit> {
     if !policy.confined {
         return Vec::new();
     }
-    let limits = &policy.limits;
-    let mut all = vec![("rlimit-core", Resource::RLIMIT_CORE, 0)];
+
+    let mut rlimits = vec![Rlimit::new("rlimit-core", Resource::RLIMIT_CORE, 0)];
     if policy.profile != Profile::Trusted {
-        // Private memory counts as data; shared mappings do not, so the address space is bounded as
-        // well. It has to be larger: threads reserve much that they never touch.
-        let reserved = limits.tasks.saturating_mul(RESERVED_BY_THREAD);
-        let space = limits.memory.saturating_mul(2).saturating_add(reserved);
-        // This limit is per process and in whole seconds; the supervisor enforces the exact total.
-        let seconds = limits.cpu.as_secs() + u64::from(limits.cpu.subsec_nanos() > 0);
-        let others = if counts_only_own_tasks(policy) {
-            0
-        } else {
-            tasks_of_host()
-        };
-        all.extend([
-            (DATA, Resource::RLIMIT_DATA, limits.memory + limits.stacks),
-            (ADDRESS_SPACE, Resource::RLIMIT_AS, space),
-            ("rlimit-cpu", Resource::RLIMIT_CPU, seconds),
-            ("rlimit-fsize", Resource::RLIMIT_FSIZE, limits.file_size),
-            (
-                "rlimit-nofile",
-                Resource::RLIMIT_NOFILE,
-                OPEN_FILES.max(3 * limits.tasks),
-            ),
-            ("rlimit-stack", Resource::RLIMIT_STACK, STACK),
-            ("rlimit-memlock", Resource::RLIMIT_MEMLOCK, 64 << 10),
-            ("rlimit-msgqueue", Resource::RLIMIT_MSGQUEUE, 0),
-            (
-                "rlimit-nproc",
-                Resource::RLIMIT_NPROC,
-                limits.tasks + others,
-            ),
-        ]);
+        rlimits.extend(of_untrusted(policy));
     }
-    all.into_iter()
-        .filter(|(layer, ..)| !policy.refused_limits.iter().any(|refused| refused == layer))
-        .map(|(layer, resource, value)| Rlimit {
-            layer,
-            resource,
-            value,
-        })
-        .collect()
+
+    rlimits.retain(|limit| {
+        !policy
+            .refused_limits
+            .iter()
+            .any(|refused| refused == limit.layer)
+    });
+    rlimits
+}
+
+/// Returns the limits that only compilers and submissions get.
+fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
+    let limits = &policy.limits;
+
+    // Private memory counts as data; shared mappings do not, so the address space is bounded as
+    // well. It has to be larger: threads reserve much that they never touch.
+    let data = limits.memory + limits.stacks;
+    let reserved = limits.tasks.saturating_mul(RESERVED_BY_THREAD);
+    let address_space = limits.memory.saturating_mul(2).saturating_add(reserved);
+
+    // This limit is per process and in whole seconds, rounded up. The supervisor enforces the exact
+    // total.
+    let cpu_seconds = limits.cpu.as_secs() + u64::from(limits.cpu.subsec_nanos() > 0);
+
+    let open_files = OPEN_FILES.max(3 * limits.tasks);
+    let tasks = if counts_only_own_tasks(policy) {
+        limits.tasks
+    } else {
+        limits.tasks + tasks_of_host()
+    };
+
+    [
+        Rlimit::new(DATA, Resource::RLIMIT_DATA, data),
+        Rlimit::new(ADDRESS_SPACE, Resource::RLIMIT_AS, address_space),
+        Rlimit::new("rlimit-cpu", Resource::RLIMIT_CPU, cpu_seconds),
+        Rlimit::new("rlimit-fsize", Resource::RLIMIT_FSIZE, limits.file_size),
+        Rlimit::new("rlimit-nofile", Resource::RLIMIT_NOFILE, open_files),
+        Rlimit::new("rlimit-stack", Resource::RLIMIT_STACK, STACK),
+        Rlimit::new("rlimit-memlock", Resource::RLIMIT_MEMLOCK, LOCKED_MEMORY),
+        Rlimit::new("rlimit-msgqueue", Resource::RLIMIT_MSGQUEUE, 0),
+        Rlimit::new("rlimit-nproc", Resource::RLIMIT_NPROC, tasks),
+    ]
 }
 
 /// Sets some limits. A host that accepted them in the probe must accept them now.
-pub(super) fn apply(limits: &[Rlimit]) -> io::Result<()> {
-    limits
-        .iter()
-        .try_for_each(|limit| limit.set().map_err(step(limit.layer)))
+pub(super) fn apply(limits: &[Rlimit]) -> Result<()> {
+    for limit in limits {
+        limit.set().map_err(step(limit.layer))?;
+    }
+    Ok(())
 }
 
-/// Returns whether the data limit covers mapped memory, as it does since Linux 4.7.
+/// Returns whether the data limit covers mapped memory, as it does since Linux 4.7. It lowers the
+/// limit for a moment and tries to allocate twice as much.
 pub(super) fn is_data_limit_enforced() -> bool {
     const LIMIT: usize = 64 << 20;
+
     let Ok((soft, hard)) = getrlimit(Resource::RLIMIT_DATA) else {
         return false;
     };
     let lowered = setrlimit(Resource::RLIMIT_DATA, hard.min(LIMIT as u64), hard);
+
     let mut memory = Vec::<u8>::new();
-    let refused = memory.try_reserve_exact(2 * LIMIT).is_err();
+    let is_refused = memory.try_reserve_exact(2 * LIMIT).is_err();
+    // The compiler may otherwise remove an allocation that is never used.
     std::hint::black_box(&memory);
-    lowered
-        .and(setrlimit(Resource::RLIMIT_DATA, soft, hard))
-        .is_ok()
-        && refused
+
+    let restored = setrlimit(Resource::RLIMIT_DATA, soft, hard);
+    lowered.is_ok() && restored.is_ok() && is_refused
 }
 
 /// Returns whether only the job's tasks count towards `RLIMIT_NPROC`. The kernel counts by user,
 /// and since Linux 5.14 also by user namespace.
 fn counts_only_own_tasks(policy: &Policy) -> bool {
-    let counts_by_namespace =
-        || KernelVersion::current().is_ok_and(|kernel| kernel >= KernelVersion::new(5, 14, 0));
-    policy.uid.is_some_and(|uid| users::LARGE.contains(uid))
-        || (policy.isolation.namespaces == Some(Owner::User) && counts_by_namespace())
+    // In the small range, a neighbouring container may have chosen the same user.
+    let has_own_user = policy.uid.is_some_and(|uid| users::LARGE.contains(uid));
+    if has_own_user {
+        return true;
+    }
+
+    let has_user_namespace = policy.isolation.namespaces == Some(Owner::User);
+    has_user_namespace
+        && KernelVersion::current().is_ok_and(|kernel| kernel >= KernelVersion::new(5, 14, 0))
 }
 
 /// Returns the number of tasks on the host: a cheap upper bound for those of the job's user.
 fn tasks_of_host() -> u64 {
     let load = fs::read_to_string("/proc/loadavg").unwrap_or_default();
-    let tasks = load
-        .split_ascii_whitespace()
-        .nth(3)
-        .and_then(|pair| pair.split_once('/')?.1.parse().ok());
-    // gVisor always reports none.
-    tasks.filter(|tasks| *tasks > 0).unwrap_or(1 << 15)
+    match total_tasks(&load) {
+        // gVisor always reports none.
+        None | Some(0) => ASSUMED_HOST_TASKS,
+        Some(tasks) => tasks,
+    }
+}
+
+/// Parses `/proc/loadavg`. For `0.20 0.18 0.12 1/80 11206`, it returns 80.
+fn total_tasks(load: &str) -> Option<u64> {
+    let tasks = load.split_ascii_whitespace().nth(3)?;
+    let (_runnable, total) = tasks.split_once('/')?;
+    total.parse().ok()
 }

@@ -10,8 +10,7 @@ use nix::fcntl::{FcntlArg, FdFlag, fcntl};
 use nix::libc;
 use nix::unistd::{self, ForkResult, Pid};
 
-/// The exit status of a forked process that could not do its work.
-const FAILED: u8 = 70;
+use super::error::INTERNAL_ERROR;
 
 /// Runs `work` in a copy of this process, which exits with the status that `work` returns. This
 /// saves loading the executable again, which takes as long as running a small test.
@@ -24,22 +23,30 @@ pub(super) fn fork(given: &[(OwnedFd, RawFd)], work: impl FnOnce() -> u8) -> io:
     if let ForkResult::Parent { child } = unsafe { unistd::fork() }? {
         return Ok(child);
     }
-    let place = |(descriptor, number): &(OwnedFd, RawFd)| {
+
+    let status = match place_descriptors(given) {
+        // A panic must not unwind into the caller's code, which belongs to the parent.
+        Ok(()) => catch_unwind(AssertUnwindSafe(work)).unwrap_or(INTERNAL_ERROR),
+        Err(_) => INTERNAL_ERROR,
+    };
+    std::process::exit(status.into())
+}
+
+/// Duplicates each descriptor to its number. Only the copy that [`fork`] makes may call this.
+fn place_descriptors(given: &[(OwnedFd, RawFd)]) -> nix::Result<()> {
+    for (descriptor, number) in given {
         // `dup2` leaves close-on-exec set if both numbers are the same.
         fcntl(descriptor, FcntlArg::F_SETFD(FdFlag::empty()))?;
         // SAFETY: a value that owns `number` is never used or dropped in this process.
-        Errno::result(unsafe { libc::dup2(descriptor.as_raw_fd(), *number) }).map(drop)
-    };
-    let status = match given.iter().try_for_each(place) {
-        Ok(()) => catch_unwind(AssertUnwindSafe(work)).unwrap_or(FAILED),
-        Err(_) => FAILED,
-    };
-    std::process::exit(status.into())
+        Errno::result(unsafe { libc::dup2(descriptor.as_raw_fd(), *number) })?;
+    }
+    Ok(())
 }
 
 /// Returns true if no process or zombie has the real user ID `uid`. False proves nothing, since
 /// gVisor does not look.
 pub(super) fn is_user_unused(uid: u32) -> bool {
+    // -1 is also a valid priority, so only `errno` tells an error.
     Errno::clear();
     // SAFETY: getpriority takes two integers and touches no memory of this process.
     let priority = unsafe { libc::getpriority(libc::PRIO_USER, uid) };

@@ -2,6 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 use std::fs;
+use std::path::Path;
 use std::time::Duration;
 
 use nix::errno::Errno;
@@ -9,6 +10,8 @@ use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{SysconfVar, sysconf};
 use procfs::FromRead;
 use procfs::process::{Stat, StatFlags};
+
+use super::descriptors::number_of;
 
 /// One process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,13 +40,19 @@ impl Process {
 
 /// Returns whether no thread of `pid` is runnable, stopped or waiting for a disk.
 pub(super) fn is_asleep(pid: i32) -> bool {
-    let threads = fs::read_dir(format!("/proc/{pid}/task"))
-        .into_iter()
-        .flatten()
-        .flatten();
-    threads
-        .filter_map(|thread| parse(&fs::read(thread.path().join("stat")).ok()?))
-        .all(|thread| thread.state == 'S' || !thread.is_alive())
+    let Ok(threads) = fs::read_dir(format!("/proc/{pid}/task")) else {
+        return true;
+    };
+
+    for entry in threads.flatten() {
+        let Some(thread) = read_stat(entry.path().join("stat")) else {
+            continue;
+        };
+        if thread.is_alive() && thread.state != 'S' {
+            return false;
+        }
+    }
+    true
 }
 
 /// Returns the private memory that a process occupies, in bytes. One that has not executed a
@@ -51,8 +60,13 @@ pub(super) fn is_asleep(pid: i32) -> bool {
 pub(super) fn private_memory(pid: i32) -> Option<u64> {
     let process = procfs::process::Process::new(pid).ok()?;
     let is_copy = process.stat().ok()?.flags & StatFlags::PF_FORKNOEXEC.bits() != 0;
-    let pages = process.statm().ok().filter(|_| !is_copy)?;
-    Some(pages.resident.saturating_sub(pages.shared) * constant(SysconfVar::PAGE_SIZE))
+    let pages = process.statm().ok()?;
+    if is_copy {
+        return None;
+    }
+
+    let private_pages = pages.resident.saturating_sub(pages.shared);
+    Some(private_pages * constant(SysconfVar::PAGE_SIZE))
 }
 
 /// Returns the descendants of `root`. The list is complete if `root` is a subreaper and no process
@@ -61,28 +75,41 @@ pub(super) fn descendants(root: i32) -> Vec<Process> {
     let Ok(entries) = fs::read_dir("/proc") else {
         return Vec::new();
     };
-    let all: Vec<Process> = entries
-        .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<i32>().ok())
-        .filter_map(|pid| parse(&fs::read(format!("/proc/{pid}/stat")).ok()?))
-        .collect();
+
+    let mut all = Vec::new();
+    for pid in entries.filter_map(number_of) {
+        if let Some(process) = read_stat(format!("/proc/{pid}/stat")) {
+            all.push(process);
+        }
+    }
     below(root, &all)
 }
 
+/// Returns the descendants of `root` among `all`. The list is read while process IDs are reused, so
+/// its parents may form a cycle.
 fn below(root: i32, all: &[Process]) -> Vec<Process> {
     let mut children: HashMap<i32, Vec<Process>> = HashMap::new();
     for process in all {
         children.entry(process.parent).or_default().push(*process);
     }
-    let (mut found, mut seen, mut next) = (Vec::new(), HashSet::from([root]), vec![root]);
-    while let Some(parent) = next.pop() {
+
+    let mut descendants = Vec::new();
+    let mut seen = HashSet::from([root]);
+    let mut unvisited = vec![root];
+    while let Some(parent) = unvisited.pop() {
         for child in children.remove(&parent).unwrap_or_default() {
             if seen.insert(child.pid) {
-                next.push(child.pid);
-                found.push(child);
+                unvisited.push(child.pid);
+                descendants.push(child);
             }
         }
     }
-    found
+    descendants
+}
+
+/// Reads the `stat` file of a process or thread. Returns `None` if that has vanished.
+fn read_stat(path: impl AsRef<Path>) -> Option<Process> {
+    parse(&fs::read(path).ok()?)
 }
 
 /// Parses the contents of `/proc/<pid>/stat`.
@@ -99,7 +126,8 @@ fn parse(line: &[u8]) -> Option<Process> {
 
 /// Converts clock ticks to a duration.
 pub(super) fn time(ticks: u64) -> Duration {
-    Duration::from_nanos(ticks.saturating_mul(1_000_000_000 / constant(SysconfVar::CLK_TCK)))
+    let nanoseconds_per_tick = 1_000_000_000 / constant(SysconfVar::CLK_TCK);
+    Duration::from_nanos(ticks.saturating_mul(nanoseconds_per_tick))
 }
 
 /// Returns a constant of the system. Before Linux 6.4, `procfs` reads these from `/proc/self/auxv`,

@@ -1,6 +1,5 @@
 //! The paths that a job may access. Both its mounts and its Landlock rules come from this list.
 
-use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use crate::linux::protocol::Policy;
@@ -53,6 +52,15 @@ pub(super) struct AllowedPath {
     pub access: Access,
 }
 
+impl AllowedPath {
+    fn new(path: impl Into<PathBuf>, access: Access) -> Self {
+        Self {
+            path: path.into(),
+            access,
+        }
+    }
+}
+
 /// The permitted use of a path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Access {
@@ -65,14 +73,28 @@ pub(super) enum Access {
 }
 
 /// Returns the job's allowed paths that exist on this host, parents first.
-pub(super) fn allowed_paths(policy: &Policy, program: &OsStr) -> Vec<AllowedPath> {
+pub(super) fn allowed_paths(policy: &Policy, program: &Path) -> Vec<AllowedPath> {
+    let mut allowed_paths = system_paths(policy);
+    for path in &policy.reads {
+        allowed_paths.push(AllowedPath::new(resolved(Path::new(path)), Access::Read));
+    }
+    allowed_paths.push(AllowedPath::new(resolved(program), Access::Read));
+    allowed_paths.push(AllowedPath::new(&policy.dir, Access::Write));
+
+    allowed_paths.retain(|allowed| allowed.path.symlink_metadata().is_ok());
+    allowed_paths.sort_by_key(|allowed| allowed.path.components().count());
+    allowed_paths
+}
+
+/// Returns the parts of the system that this kind of job needs, whether or not they exist.
+fn system_paths(policy: &Policy) -> Vec<AllowedPath> {
     let mut allowed_paths = Vec::new();
     let mut add = |access, paths: &[&str]| {
-        allowed_paths.extend(paths.iter().map(|path| AllowedPath {
-            path: path.into(),
-            access,
-        }));
+        for path in paths {
+            allowed_paths.push(AllowedPath::new(path, access));
+        }
     };
+
     add(Access::Read, LIBRARIES);
     add(Access::Special, DEVICES);
     if policy.starts_programs() {
@@ -84,21 +106,7 @@ pub(super) fn allowed_paths(policy: &Policy, program: &OsStr) -> Vec<AllowedPath
     if policy.network == Network::Loopback {
         add(Access::Read, RESOLVER_FILES);
     }
-    let read = policy
-        .reads
-        .iter()
-        .map(PathBuf::from)
-        .chain([PathBuf::from(program)]);
-    allowed_paths.extend(read.map(|path| AllowedPath {
-        path: resolved(&path),
-        access: Access::Read,
-    }));
-    allowed_paths.push(AllowedPath {
-        path: PathBuf::from(&policy.dir),
-        access: Access::Write,
-    });
-    allowed_paths.retain(|allowed| allowed.path.symlink_metadata().is_ok());
-    allowed_paths.sort_by_key(|allowed| allowed.path.components().count());
+
     allowed_paths
 }
 

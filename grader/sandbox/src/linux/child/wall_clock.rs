@@ -39,18 +39,27 @@ impl WallClock {
     pub fn sample(&mut self, processes: &[Process], cpu: Duration) {
         let stopped = processes.iter().find(|process| process.is_stopped());
         self.paused = self.was_paused() || stopped.is_some();
+
+        // The bound keeps a pause of the supervisor itself from counting.
         let passed = self.sampled.elapsed().min(MAX_INTERVAL * 2);
-        self.counted += if processes.iter().all(|process| tree::is_asleep(process.pid)) {
-            passed
+        let is_job_asleep = processes.iter().all(|process| tree::is_asleep(process.pid));
+        if is_job_asleep {
+            self.counted += passed;
         } else {
-            cpu.saturating_sub(self.cpu).min(passed)
-        };
+            // The job wanted to run, so only the CPU time that it got counts.
+            let ran = cpu.saturating_sub(self.cpu);
+            self.counted += ran.min(passed);
+        }
+
         // A process that ran between two samples differs in its CPU time.
-        self.stopped = stopped.map(|now| match self.stopped {
-            Some((before, time)) if before == *now => (before, time + passed),
-            _ => (*now, Duration::ZERO),
-        });
-        (self.sampled, self.cpu) = (Instant::now(), cpu);
+        self.stopped = match (stopped, self.stopped) {
+            (Some(now), Some((before, time))) if *now == before => Some((before, time + passed)),
+            (Some(now), _) => Some((*now, Duration::ZERO)),
+            (None, _) => None,
+        };
+
+        self.sampled = Instant::now();
+        self.cpu = cpu;
     }
 
     /// Returns the time that counts towards the wall-clock limit.

@@ -1,0 +1,172 @@
+//! Builds a job's root directory, which contains only the paths that it may access.
+
+use std::os::unix::fs::symlink;
+use std::path::Path;
+use std::{env, fs, io};
+
+use nix::mount::{MntFlags, MsFlags, mount, umount2};
+use nix::sys::statvfs::{FsFlags, statvfs};
+use nix::unistd::pivot_root;
+
+use super::{Namespaces, Proc};
+use crate::linux::child::error::{Result, step};
+use crate::linux::child::view::{Access, AllowedPath};
+
+/// The mount point on which the new root is assembled. It exists everywhere and no job needs it.
+const STAGING_ROOT: &str = "/sys";
+/// Options of the new root's tmpfs, which holds only mount points.
+const ROOT_SIZE: &str = "size=256k,nr_inodes=512,mode=755";
+/// Disables set-user-ID programs and devices.
+const UNPRIVILEGED: MsFlags = MsFlags::MS_NOSUID.union(MsFlags::MS_NODEV);
+/// An argument of `mount` that is left out.
+const NONE: Option<&str> = None;
+
+/// Assembles the new root and makes it this process's root. Requires a new mount namespace.
+pub(super) fn change_root(config: &Namespaces<'_>) -> Result<()> {
+    // Keep the following mounts from propagating to the host.
+    change_flags("/", MsFlags::MS_REC | MsFlags::MS_PRIVATE)
+        .map_err(step("make mounts private"))?;
+
+    mount(
+        Some("none"),
+        STAGING_ROOT,
+        Some("tmpfs"),
+        UNPRIVILEGED,
+        Some(ROOT_SIZE),
+    )
+    .map_err(step("mount a root"))?;
+    if let Some(proc) = &config.proc {
+        mount_proc(proc)?;
+    }
+    mount_allowed_paths(config)?;
+
+    // This stacks the old root on top of the new one, from where it is detached. It needs no
+    // directory for the old root; see `pivot_root(2)`.
+    env::set_current_dir(STAGING_ROOT)?;
+    pivot_root(".", ".").map_err(step("change the root"))?;
+    umount2(".", MntFlags::MNT_DETACH).map_err(step("leave the old root"))?;
+    env::set_current_dir("/")?;
+
+    let read_only = UNPRIVILEGED | MsFlags::MS_REMOUNT | MsFlags::MS_BIND | MsFlags::MS_RDONLY;
+    change_flags("/", read_only).map_err(step("make the root read-only"))
+}
+
+fn mount_proc(proc: &Proc) -> Result<()> {
+    let target = Path::new(STAGING_ROOT).join("proc");
+    fs::create_dir(&target)?;
+
+    let flags = UNPRIVILEGED | MsFlags::MS_NOEXEC;
+    let mounted = match proc {
+        Proc::Private => mount(Some("none"), &target, Some("proc"), flags, NONE),
+        Proc::Shared => bind(Path::new("/proc"), &target),
+    };
+    mounted.map_err(step("mount /proc"))
+}
+
+/// Adds each allowed path to the new root, unless a parent with the same access is mounted there.
+fn mount_allowed_paths(config: &Namespaces<'_>) -> Result<()> {
+    let mut mounted: Vec<&AllowedPath> = Vec::new();
+    for allowed in config.allowed_paths {
+        let is_covered = mounted.iter().any(|parent| {
+            parent.access == allowed.access && allowed.path.starts_with(&parent.path)
+        });
+        if is_covered {
+            continue;
+        }
+
+        // The parents of the working directory may be closed to this process.
+        let is_working_directory = config.entered == Some(&allowed.path);
+        let source = if is_working_directory {
+            Path::new(".")
+        } else {
+            &allowed.path
+        };
+
+        let added = add_path(source, allowed)
+            .map_err(step(&format!("mount `{}`", allowed.path.display())))?;
+        if added == Added::Mount {
+            mounted.push(allowed);
+        }
+    }
+    Ok(())
+}
+
+/// The form in which a path appears in the new root.
+#[derive(PartialEq, Eq)]
+enum Added {
+    Mount,
+    Symlink,
+}
+
+/// Mounts `source` at an allowed path of the new root, with that path's access. A symlink to a
+/// directory is copied instead.
+fn add_path(source: &Path, allowed: &AllowedPath) -> Result<Added> {
+    let target = Path::new(STAGING_ROOT).join(allowed.path.strip_prefix("/")?);
+    if let Some(parent) = target.parent() {
+        fs::create_dir_all(parent)?;
+    }
+
+    // `/lib` is often a symlink to `/usr/lib`. Symlinks to files are followed.
+    let is_symlink = fs::symlink_metadata(source)?.is_symlink();
+    if is_symlink && source.is_dir() {
+        symlink(fs::read_link(source)?, &target)?;
+        return Ok(Added::Symlink);
+    }
+
+    // The mount point must be of the same kind as the source.
+    if fs::metadata(source)?.is_dir() {
+        fs::create_dir_all(&target)?;
+    } else if !target.exists() {
+        fs::write(&target, "")?;
+    }
+
+    bind(source, &target)?;
+    restrict_mount(&target, allowed.access)?;
+    Ok(Added::Mount)
+}
+
+/// Makes `source`, with the mounts below it, appear at `target`.
+fn bind(source: &Path, target: &Path) -> nix::Result<()> {
+    let flags = MsFlags::MS_BIND | MsFlags::MS_REC;
+    mount(Some(source), target, NONE, flags, NONE)
+}
+
+/// Sets the flags for `access` on a bind mount. The call that creates one ignores them.
+fn restrict_mount(target: &Path, access: Access) -> io::Result<()> {
+    let restrictions = match access {
+        Access::Read => UNPRIVILEGED | MsFlags::MS_RDONLY,
+        Access::Write => UNPRIVILEGED,
+        // Devices must stay writable, and cannot be mounted with `nodev`.
+        Access::Special => return Ok(()),
+    };
+
+    let flags = MsFlags::MS_REMOUNT | MsFlags::MS_BIND | restrictions | locked_flags(target)?;
+    change_flags(target, flags)?;
+    Ok(())
+}
+
+/// Changes an existing mount.
+fn change_flags(target: impl AsRef<Path>, flags: MsFlags) -> nix::Result<()> {
+    mount(NONE, target.as_ref(), NONE, flags, NONE)
+}
+
+/// Returns the mount flags that a remount in a user namespace must preserve.
+fn locked_flags(path: &Path) -> io::Result<MsFlags> {
+    const LOCKABLE: [(FsFlags, MsFlags); 6] = [
+        (FsFlags::ST_RDONLY, MsFlags::MS_RDONLY),
+        (FsFlags::ST_NODEV, MsFlags::MS_NODEV),
+        (FsFlags::ST_NOEXEC, MsFlags::MS_NOEXEC),
+        (FsFlags::ST_NOATIME, MsFlags::MS_NOATIME),
+        (FsFlags::ST_NODIRATIME, MsFlags::MS_NODIRATIME),
+        (FsFlags::ST_RELATIME, MsFlags::MS_RELATIME),
+    ];
+
+    let current = statvfs(path)?.flags();
+    let mut locked = MsFlags::empty();
+    for (reported_flag, mount_flag) in LOCKABLE {
+        if current.contains(reported_flag) {
+            locked |= mount_flag;
+        }
+    }
+    Ok(locked)
+}

@@ -1,0 +1,175 @@
+//! Finds out which isolation layers the host has, when a sandbox is created.
+
+use std::process::{Command, Stdio};
+
+use super::ProcessSandbox;
+use crate::linux::cgroups::Cgroups;
+use crate::linux::host;
+use crate::linux::protocol::{ARGUMENT, Channel, Owner, Policy, Stage, Support};
+use crate::linux::slots::Slots;
+use crate::{Job, LayerName, LayerState, Limits, Network, Profile, SandboxError, Without};
+
+/// The result of one run of the probe process.
+struct Probed {
+    support: Support,
+    /// Whether it ran with the host's `/proc` instead of a new one.
+    shared_proc: bool,
+}
+
+impl ProcessSandbox {
+    /// Turns on every layer that the host has and `without` does not name, and records the state of
+    /// all layers.
+    pub(super) fn detect_layers(&mut self, without: &Without) -> Result<(), SandboxError> {
+        // The probe needs a user and a group, because it takes the same steps as a job.
+        let user_state = self.open_users(without);
+        let mut cgroup_state = self.open_cgroups(without);
+        let Probed {
+            support,
+            shared_proc,
+        } = self.probe()?;
+
+        // A group that can be created may still be impossible to join.
+        if let (LayerState::Active, Err(reason)) = (&cgroup_state, &support.group) {
+            cgroup_state = LayerState::Unavailable(reason.clone());
+            self.close_cgroups();
+        }
+
+        self.layers.add("rlimits", LayerState::Active);
+        self.layers.add("no-new-privileges", LayerState::Active);
+        self.layers.add("user", user_state);
+        self.isolation = self.layers.add_probed(&support, shared_proc, without);
+        self.layers.add("cgroup", cgroup_state);
+
+        for (layer, _reason) in support.refused_limits {
+            self.refused_limits.push(layer);
+        }
+        if self.isolation.landlock {
+            self.landlock_abi = support.landlock.ok();
+        }
+        Ok(())
+    }
+
+    /// Opens slots with user IDs if possible. Returns the state of the `user` layer.
+    fn open_users(&mut self, without: &Without) -> LayerState {
+        if without.contains(&LayerName::User) {
+            return LayerState::Off;
+        }
+        let users = match host::users() {
+            Ok(users) => users,
+            Err(error) => return LayerState::Unavailable(error.to_string()),
+        };
+
+        match Slots::open(Some(users)) {
+            Ok(slots) => {
+                self.slots = Some(slots);
+                self.has_users = true;
+                LayerState::Active
+            }
+            Err(error) => LayerState::Unavailable(error.to_string()),
+        }
+    }
+
+    /// Opens the control groups if possible, and slots for them unless the users have some. Returns
+    /// the state of the `cgroup` layer.
+    fn open_cgroups(&mut self, without: &Without) -> LayerState {
+        if without.contains(&LayerName::Cgroup) {
+            return LayerState::Off;
+        }
+        if self.slots.is_none() {
+            match Slots::open(None) {
+                Ok(slots) => self.slots = Some(slots),
+                Err(error) => return LayerState::Unavailable(error.to_string()),
+            }
+        }
+
+        match Cgroups::open() {
+            Ok(groups) => {
+                self.cgroups = Some(groups);
+                LayerState::Active
+            }
+            Err(error) => {
+                self.close_cgroups();
+                LayerState::Unavailable(error.to_string())
+            }
+        }
+    }
+
+    /// Removes the control groups, if there are any, and gives up the slots unless users need them.
+    pub(super) fn close_cgroups(&mut self) {
+        if let Some(groups) = self.cgroups.take() {
+            groups.close();
+        }
+        if !self.has_users {
+            self.slots = None;
+        }
+    }
+
+    /// Probes the host with each kind of namespaces, strongest first, until one works. If none
+    /// does, returns the result for the strongest.
+    fn probe(&self) -> Result<Probed, SandboxError> {
+        let lease = match &self.slots {
+            Some(slots) => Some(slots.lease()?),
+            None => None,
+        };
+        // Any directory that exists; nothing is written there.
+        let job = Job::new(
+            &self.executable,
+            "/usr",
+            Limits::trusted(),
+            Profile::Compile,
+        );
+        self.prepare_group(lease.as_ref(), &job)?;
+        let mut policy = self.policy(&job, Stage::Probe, lease.as_ref(), Channel::None);
+        policy.network = Network::Loopback;
+
+        // In a container, root usually lacks CAP_SYS_ADMIN, but may be allowed a user namespace.
+        let owners: &[Owner] = if self.has_users {
+            &[Owner::Root, Owner::User]
+        } else {
+            &[Owner::User]
+        };
+
+        policy.isolation.namespaces = Some(owners[0]);
+        policy.isolation.shared_proc = false;
+        let strongest = self.run_probe(&policy);
+        if strongest.support.namespaces.is_ok() {
+            return Ok(strongest);
+        }
+
+        policy.isolation.shared_proc = true;
+        for &owner in owners {
+            policy.isolation.namespaces = Some(owner);
+            let weaker = self.run_probe(&policy);
+            if weaker.support.namespaces.is_ok() {
+                return Ok(weaker);
+            }
+        }
+        Ok(strongest)
+    }
+
+    /// Runs the probe process once. If it gives no answer, every layer counts as unavailable.
+    fn run_probe(&self, policy: &Policy) -> Probed {
+        let output = Command::new(&self.executable)
+            .arg(ARGUMENT)
+            .arg(policy.to_argument())
+            .env_clear()
+            .stdin(Stdio::null())
+            .stderr(Stdio::null())
+            .output();
+
+        let support = match output {
+            Ok(output) => match serde_json::from_slice(&output.stdout) {
+                Ok(support) => support,
+                Err(_) => Support::none(&format!("the probe process ended with {}", output.status)),
+            },
+            Err(error) => Support::none(&format!(
+                "cannot start `{}`: {error}",
+                self.executable.display()
+            )),
+        };
+        Probed {
+            support,
+            shared_proc: policy.isolation.shared_proc,
+        }
+    }
+}
