@@ -9,12 +9,15 @@ use crate::support::{full, sandbox, scratch, shell, sleepers, unique_duration, w
 
 #[test]
 fn cancelling_kills_a_running_job() {
-    let (dir, duration) = (scratch(), unique_duration(51));
+    let dir = scratch();
+    let duration = unique_duration(51);
     let mut job = shell(dir.path(), &format!("sleep {duration}; touch finished"));
     job.limits.wall = Duration::from_secs(100);
+
     let result = thread::scope(|scope| {
         let running = scope.spawn(|| sandbox().run(&job));
         assert!(within(Duration::from_secs(10), || sleepers(&duration) == 1));
+
         job.cancel.cancel();
         running.join().unwrap()
     });
@@ -31,6 +34,7 @@ fn a_cancelled_job_does_not_start() {
     let dir = scratch();
     let job = shell(dir.path(), ": > started");
     job.cancel.cancel();
+
     let result = sandbox().run(&job);
     assert!(
         matches!(result, Err(SandboxError::Interrupted)),
@@ -45,10 +49,13 @@ fn a_watchdog_gets_the_process_id_and_can_end_the_job() {
     for profile in [Profile::Run, Profile::Compile] {
         let dir = scratch();
         let mut job = shell(dir.path(), "");
-        (job.program, job.args, job.profile) = ("/bin/sleep".into(), vec!["53".into()], profile);
+        job.program = "/bin/sleep".into();
+        job.args = vec!["53".into()];
+        job.profile = profile;
         job.watchdog = Some(Watchdog::new(Duration::from_millis(5), |pid| {
             fs::read_to_string(format!("/proc/{pid}/comm")).unwrap() == "sleep\n"
         }));
+
         assert_eq!(full().run(&job).unwrap().termination, Termination::Stalled);
         assert!(!job.cancel.is_cancelled());
     }

@@ -31,8 +31,10 @@ pub fn assert_programs_can_be_controlled(sandbox: &ProcessSandbox) {
     let dir = scratch();
     let mut job = attempt(dir.path(), "family", "");
     job.children = true;
+
     let outcome = sandbox.run(&job).unwrap();
     let expected = "signal: 9 (SIGKILL); signal: 6 (SIGABRT)";
+
     assert!(text(&outcome.stdout).starts_with(expected), "{outcome:?}");
 }
 
@@ -40,9 +42,12 @@ pub fn assert_programs_can_be_controlled(sandbox: &ProcessSandbox) {
 fn children_can_be_started_piped_to_and_killed_only_if_allowed() {
     for sandbox in sandboxes() {
         assert_programs_can_be_controlled(&sandbox);
+
         let dir = scratch();
         let mut job = parent(dir.path(), "echo a | tr a b");
+
         assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "b\n");
+
         job.children = false;
         assert!(!has(&sandbox, "seccomp") || sandbox.run(&job).unwrap().stdout.is_empty());
     }
@@ -51,8 +56,10 @@ fn children_can_be_started_piped_to_and_killed_only_if_allowed() {
 #[test]
 fn children_and_orphans_end_with_the_job() {
     for sandbox in sandboxes() {
-        let (dir, duration) = (scratch(), unique_duration(71));
+        let dir = scratch();
+        let duration = unique_duration(71);
         let script = format!("(sleep {duration} &); sleep {duration} & sleep 0.1");
+
         let outcome = sandbox.run(&parent(dir.path(), &script)).unwrap();
         assert_eq!(
             (outcome.termination, sleepers(&duration)),
@@ -67,6 +74,7 @@ fn children_share_the_cpu_and_memory_limits() {
         let dir = scratch();
         let mut job = parent(dir.path(), "(while :; do :; done &); sleep 60");
         job.limits.cpu = Duration::from_millis(200);
+
         let outcome = sandbox.run(&job).unwrap();
         assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
         assert!(outcome.cpu >= job.limits.cpu);
@@ -81,6 +89,7 @@ fn children_share_the_cpu_and_memory_limits() {
         job.reads = vec![holder];
         job.limits.memory = 64 << 20;
         job.limits.cpu *= 10;
+
         assert_eq!(
             sandbox.run(&job).unwrap().termination,
             Termination::Exhausted(Resource::Memory)
@@ -93,8 +102,10 @@ fn children_share_the_task_limit() {
     for sandbox in sandboxes() {
         let dir = scratch();
         let job = parent(dir.path(), "for _ in $(seq 20); do sleep 60 & done; wait");
+
         let outcome = sandbox.run(&job).unwrap();
         let is_refused = text(&outcome.stderr).contains("fork");
+
         assert!(
             is_refused || outcome.termination == Termination::Exhausted(Resource::Processes),
             "{outcome:?}"
@@ -115,8 +126,10 @@ fn a_parent_cannot_signal_processes_outside_its_job() {
             ));
             outcome.unwrap().termination.success()
         };
+
         assert!(may_signal("$!"));
         assert!(!has(&sandbox, "seccomp") || !may_signal("-1"));
+
         if ["user", "namespaces", "landlock-scope"]
             .iter()
             .any(|layer| has(&sandbox, layer))

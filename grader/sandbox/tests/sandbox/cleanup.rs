@@ -20,6 +20,7 @@ fn a_job_with_too_many_processes_is_stopped_and_cleaned_up() {
         &format!("for _ in $(seq 40); do sleep {duration} & done; wait"),
     );
     job.limits.cpu = Duration::from_secs(1);
+
     let outcome = sandbox().run(&job).unwrap();
     // Either the kernel refuses a fork, or the supervisor counts the processes.
     assert!(
@@ -34,6 +35,7 @@ fn a_job_with_too_many_processes_is_stopped_and_cleaned_up() {
 #[test]
 fn daemons_do_not_survive_their_job() {
     let duration = unique_duration(27);
+
     let outcome = run(&format!(
         "setsid sh -c 'setsid sleep {duration} & sleep {duration}' >/dev/null 2>&1 & sleep 0.2; exit 0"
     ));
@@ -45,6 +47,7 @@ fn daemons_do_not_survive_their_job() {
 fn a_background_child_that_keeps_the_output_open_does_not_delay_the_end() {
     let duration = unique_duration(16);
     let started = Instant::now();
+
     assert_eq!(
         run(&format!("sleep {duration} & exit 0")).termination,
         Termination::Exited(0)
@@ -62,6 +65,7 @@ fn a_trusted_job_keeps_its_user_but_is_supervised() {
         &format!("id -u; setsid sleep {duration} >/dev/null 2>&1 & sleep 0.1"),
     );
     job.profile = Profile::Trusted;
+
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(outcome.termination, Termination::Exited(0));
     assert_eq!(
@@ -85,6 +89,7 @@ fn a_grader_to_be_killed() {
     let dir = PathBuf::from(std::env::var_os(SCRATCH).unwrap());
     let duration = std::env::var(DURATION).unwrap();
     let script = format!("setsid sleep {duration} & sleep {duration} & sleep {duration}");
+
     let outcome = if std::env::var_os(BARE).is_some() {
         sandbox().run(&shell(&dir, &script))
     } else {
@@ -116,12 +121,15 @@ fn a_killed_grader_leaves_nothing_running() {
         let duration = unique_duration(33);
         let dir = scratch();
         let mut grader = grader(dir.path(), &duration, bare);
+
         assert!(
             within(Duration::from_secs(10), || sleepers(&duration) == 3),
             "the job did not start"
         );
+
         grader.kill().unwrap();
         grader.wait().unwrap();
+
         assert!(
             within(Duration::from_secs(5), || processes_with(&duration)
                 .is_empty()),
@@ -139,17 +147,20 @@ fn the_moment_at_which_a_grader_is_killed_does_not_matter() {
         std::thread::sleep(Duration::from_millis(moment));
         grader.kill().unwrap();
         grader.wait().unwrap();
+
         assert!(
             within(Duration::from_secs(10), || processes_with(&duration)
                 .is_empty()),
             "{:?} are left after {moment} ms",
             processes_with(&duration)
         );
+
         // The next job is not affected.
         let after = full().run(&Job {
             profile: Profile::Compile,
             ..shell(dir.path(), "echo well > file; cat file")
         });
+
         assert_eq!(text(&after.unwrap().stdout), "well\n");
     }
 }
@@ -162,15 +173,18 @@ fn a_killed_supervisor_leaves_nothing_running() {
         {
             continue;
         }
+
         let duration = unique_duration(37);
         let dir = scratch();
         let job = Job {
             profile: Profile::Compile,
             ..shell(dir.path(), &format!("sleep {duration} & sleep {duration}"))
         };
+
         let outcome = std::thread::scope(|scope| {
             let running = scope.spawn(|| sandbox.run(&job));
             assert!(within(Duration::from_secs(10), || sleepers(&duration) == 2));
+
             let supervisor = processes_with(&duration)
                 .into_iter()
                 .find(|(_, line)| line.contains("\"stage\":\"supervise\""));
@@ -184,12 +198,14 @@ fn a_killed_supervisor_leaves_nothing_running() {
         });
         assert!(within(Duration::from_secs(5), || processes_with(&duration)
             .is_empty()));
+
         if has(&sandbox, "user") {
             assert!(
                 matches!(outcome, Err(SandboxError::Lost { .. })),
                 "{outcome:?}"
             );
         }
+
         assert_eq!(
             sandbox
                 .run(&shell(dir.path(), "exit 3"))
@@ -217,18 +233,22 @@ fn a_job_cannot_signal_another_job() {
         return;
     }
 
-    let (dir, duration) = (scratch(), unique_duration(39));
+    let dir = scratch();
+    let duration = unique_duration(39);
     let other = shell(dir.path(), &format!("echo $$ > pid; exec sleep {duration}"));
     std::thread::scope(|scope| {
         let running = scope.spawn(|| sandbox().run(&other));
         assert!(within(Duration::from_secs(10), || sleepers(&duration) == 1));
+
         let pid = std::fs::read_to_string(dir.path().join("pid")).unwrap();
+
         let outcome = run(&format!("kill {pid}"));
         assert!(
             text(&outcome.stderr).contains("not permitted"),
             "{outcome:?}"
         );
         assert_eq!(sleepers(&duration), 1);
+
         other.cancel.cancel();
         running.join().unwrap().unwrap_err();
     });

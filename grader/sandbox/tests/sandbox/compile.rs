@@ -19,8 +19,11 @@ fn compile(out: &Path, source: &str) -> Outcome {
         .canonicalize()
         .unwrap();
     // Without namespaces, the grader mirrors a private toolchain; this crate does not.
-    let sandbox = Some(full()).filter(|sandbox| has(sandbox, "namespaces"));
-    let sandbox = sandbox.unwrap_or_else(|| without(&[LayerName::User]));
+    let mut sandbox = full();
+    if !has(&sandbox, "namespaces") {
+        sandbox = without(&[LayerName::User]);
+    }
+
     let mut job = Job::new(
         sysroot.join("bin/rustc"),
         out,
@@ -38,8 +41,10 @@ fn compile(out: &Path, source: &str) -> Outcome {
 
 #[test]
 fn a_program_is_compiled_linked_and_run_by_two_jobs() {
-    let (out, home) = (scratch(), scratch());
+    let out = scratch();
+    let home = scratch();
     let source = r#"fn main() { println!("{}", std::thread::spawn(|| 6 * 7).join().unwrap()); }"#;
+
     let compiled = compile(out.path(), source);
     assert_eq!(
         compiled.termination,
@@ -48,6 +53,7 @@ fn a_program_is_compiled_linked_and_run_by_two_jobs() {
         text(&compiled.stderr)
     );
     assert!(compiled.cpu.as_millis() > 10);
+
     let outcome = run_at(home.path(), out.path().join("program"));
     assert_eq!(
         (outcome.termination, text(&outcome.stdout)),
@@ -73,6 +79,7 @@ fn a_compiler_that_dies_hangs_or_prints_too_much_is_reported() {
         let mut job = shell(dir.path(), script);
         job.profile = Profile::Compile;
         job.limits.wall = Duration::from_secs(seconds);
+
         assert_eq!(full().run(&job).unwrap().termination, expected, "{script}");
     }
 }
@@ -83,15 +90,19 @@ fn a_compiler_cannot_include_an_unlisted_file() {
     if !has(&sandbox, "landlock") && lacks_layer(&sandbox, "namespaces") {
         return;
     }
-    let (out, other) = (scratch(), scratch());
+
+    let out = scratch();
+    let other = scratch();
     let hidden = other.path().join("hidden");
     fs::write(&hidden, "secret").unwrap();
     set_mode(&hidden, 0o644);
+
     let outcome = compile(
         out.path(),
         &format!("fn main() {{ include_str!({hidden:?}); }}"),
     );
     assert_eq!(outcome.termination, Termination::Exited(1));
+
     let stderr = text(&outcome.stderr);
     assert!(
         stderr.contains("Permission denied") || stderr.contains("No such file"),

@@ -19,16 +19,19 @@ fn no_descriptor_leaks_in() {
     .unwrap();
     let list =
         "for n in 0 1 2 3 4 5 6 7 8 9 10 11 12 20 30; do [ -e /proc/$$/fd/$n ] && echo $n; done; :";
+
     assert_eq!(
         text(&run(list).stdout)
             .split_whitespace()
             .collect::<Vec<_>>(),
         ["0", "1", "2"]
     );
+
     let dir = scratch();
     let mut job = shell(dir.path(), list);
     job.channel = Some(Vec::new());
     let with_channel = sandbox().run(&job).unwrap();
+
     assert_eq!(
         text(&with_channel.stdout)
             .split_whitespace()
@@ -44,10 +47,12 @@ fn the_environment_is_what_the_job_lists() {
     job.program = "/usr/bin/env".into();
     job.args.clear();
     job.env = vec![("LANG".into(), "C".into())];
+
     let outcome = sandbox().run(&job).unwrap();
     let mut lines: Vec<String> = text(&outcome.stdout).lines().map(str::to_owned).collect();
     lines.sort();
     let home = dir.path().display();
+
     assert_eq!(
         lines,
         [
@@ -61,6 +66,7 @@ fn the_environment_is_what_the_job_lists() {
 #[test]
 fn the_grader_can_read_and_remove_files_of_a_job() {
     let dir = scratch();
+
     let outcome = sandbox()
         .run(&shell(
             dir.path(),
@@ -75,6 +81,7 @@ fn the_grader_can_read_and_remove_files_of_a_job() {
         fs::read_to_string(dir.path().join("deep/file")).unwrap(),
         "kept\n"
     );
+
     dir.close().unwrap();
 }
 
@@ -85,6 +92,7 @@ fn a_directory_passes_from_one_job_to_the_next() {
     let other = scratch();
     // Keeps the first user busy, so that the second job runs as another one.
     let _held = sandbox.launcher(&shell(other.path(), "")).unwrap();
+
     assert!(
         sandbox
             .run(&shell(dir.path(), "umask 077; echo one > file"))
@@ -92,7 +100,9 @@ fn a_directory_passes_from_one_job_to_the_next() {
             .termination
             .success()
     );
+
     drop(_held);
+
     let second = sandbox
         .run(&shell(
             dir.path(),
@@ -107,11 +117,13 @@ fn jobs_of_root_run_as_an_unprivileged_user() {
     if lacks_layer(&sandbox(), "user") {
         return;
     }
+
     let outcome =
         run("id -u; id -g; id -G; grep -E 'NoNewPrivs|CapEff' /proc/self/status; cat /etc/shadow");
     let stdout = text(&outcome.stdout);
     let lines: Vec<&str> = stdout.lines().collect();
     let uid: u32 = lines[0].parse().unwrap();
+
     assert!(uid >= 61_000);
     assert_eq!((lines[1], lines[2]), (lines[0], lines[0]));
     assert!(
@@ -125,6 +137,7 @@ fn jobs_of_root_run_as_an_unprivileged_user() {
 fn a_program_that_is_missing_is_our_error() {
     let dir = scratch();
     let job = Job::new("/no/such/program", dir.path(), limits(), Profile::Run);
+
     let error = sandbox().run(&job).unwrap_err();
     assert!(
         matches!(
@@ -133,6 +146,7 @@ fn a_program_that_is_missing_is_our_error() {
         ),
         "{error}"
     );
+
     let job = Job::new("/etc/passwd", dir.path(), limits(), Profile::Run);
     assert!(sandbox().run(&job).is_err());
 }
@@ -166,7 +180,8 @@ fn many_jobs_at_once_do_not_disturb_each_other() {
 
 #[test]
 fn a_job_owns_the_files_in_its_directory_but_not_hard_links() {
-    let (dir, other) = (scratch(), scratch());
+    let dir = scratch();
+    let other = scratch();
     fs::create_dir(dir.path().join("data")).unwrap();
     fs::write(dir.path().join("data/input"), "").unwrap();
     fs::write(other.path().join("shared"), "").unwrap();
@@ -179,6 +194,7 @@ fn a_job_owns_the_files_in_its_directory_but_not_hard_links() {
             .termination
             .success()
     };
+
     assert!(run("echo >data/input && echo >data/output"));
     assert_eq!(run("echo >link"), !has_users());
 }
@@ -188,6 +204,7 @@ fn a_directory_with_locked_contents_can_be_reused() {
     let scratch = scratch();
     let dir = scratch.path().to_owned();
     let script = "mkdir a && mkdir a/b && echo x > a/b/c  && chmod 0 a/b a .";
+
     assert!(
         sandbox()
             .run(&shell(&dir, script))
@@ -205,6 +222,7 @@ fn a_directory_with_locked_contents_can_be_reused() {
             .termination
             .success()
     );
+
     scratch.close().unwrap();
 }
 
@@ -213,11 +231,14 @@ fn a_program_in_a_closed_directory_is_named_as_unreachable() {
     if lacks_layer(&sandbox(), "user") {
         return;
     }
-    let (dir, home) = (scratch(), scratch());
+
+    let dir = scratch();
+    let home = scratch();
     let closed = dir.path().join("closed");
     fs::create_dir(&closed).unwrap();
     fs::copy("/bin/true", closed.join("program")).unwrap();
     fs::set_permissions(&closed, fs::Permissions::from_mode(0o700)).unwrap();
+
     let error = sandbox()
         .run(&Job::new(
             closed.join("program"),
@@ -237,10 +258,13 @@ fn an_unreadable_input_is_an_error_of_the_host() {
     if lacks_layer(&sandbox(), "user") {
         return;
     }
-    let (dir, input) = (scratch(), scratch());
+
+    let dir = scratch();
+    let input = scratch();
     fs::set_permissions(input.path(), fs::Permissions::from_mode(0o750)).unwrap();
     let mut job = shell(dir.path(), "");
     job.reads = vec![input.path().to_owned()];
+
     let result = sandbox().run(&job);
     assert!(
         matches!(result, Err(SandboxError::Unreachable { .. })),

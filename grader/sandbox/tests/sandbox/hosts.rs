@@ -43,16 +43,20 @@ fn assert_compilers_have_namespaces(sandbox: &ProcessSandbox) {
         sandbox.has_loopback() && is_unavailable(sandbox, "private-proc"),
         "{sandbox:?}"
     );
+
     let dir = scratch();
     let mut job = shell(dir.path(), "readlink /proc/self/exe; test ! -e /etc/passwd");
     job.profile = Profile::Compile;
+
     let outcome = sandbox.run(&job).unwrap();
     assert!(outcome.termination.success(), "{}", text(&outcome.stderr));
     assert!(text(&outcome.stdout).starts_with('/'));
+
     let outcome = sandbox
         .run(&shell(dir.path(), "test ! -e /proc/1"))
         .unwrap();
     assert!(outcome.termination.success(), "{}", text(&outcome.stderr));
+
     crate::children::assert_programs_can_be_controlled(sandbox);
 
     // A toolchain in a private home.
@@ -64,6 +68,7 @@ fn assert_compilers_have_namespaces(sandbox: &ProcessSandbox) {
     fs::copy("/bin/true", tree.join("true")).unwrap();
     let mut job = Job::new(tree.join("true"), dir.path(), limits(), Profile::Compile);
     job.reads = vec![tree];
+
     assert!(sandbox.run(&job).unwrap().termination.success());
 }
 
@@ -79,10 +84,14 @@ fn a_limit_that_cannot_be_lowered_is_listed_and_the_others_apply() {
             (2, SeccompCmpOp::Ne, 0),
         ];
         refusing(libc::SYS_prlimit64, &lowering, || {
-            let (sandbox, dir) = (full(), scratch());
+            let sandbox = full();
+            let dir = scratch();
+
             assert!(is_unavailable(&sandbox, layer) && !is_unavailable(&sandbox, "rlimit-nofile"));
+
             let mut job = shell(dir.path(), "ulimit -n");
             assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "1024\n");
+
             job.profile = Profile::Trusted;
             assert!(sandbox.run(&job).unwrap().termination.success());
         });
@@ -94,6 +103,7 @@ fn namespaces_are_used_where_proc_cannot_be_mounted() {
     if lacks_layer(&full(), "namespaces") {
         return;
     }
+
     let flags = libc::MS_NOSUID | libc::MS_NODEV | libc::MS_NOEXEC;
     refusing(libc::SYS_mount, &[(3, SeccompCmpOp::Eq, flags)], || {
         assert_compilers_have_namespaces(&full());
@@ -114,6 +124,7 @@ fn root_falls_back_to_a_user_namespace() {
     if lacks_layer(&full(), "user") || testing::lacks("user-namespaces", can_unshare) {
         return;
     }
+
     let privileged = [(0, SeccompCmpOp::MaskedEq(libc::CLONE_NEWUSER as u64), 0)];
     refusing(libc::SYS_unshare, &privileged, || {
         let sandbox = full();
@@ -130,19 +141,22 @@ fn the_task_limit_is_exact_with_a_user_or_a_user_namespace() {
     if lacks_layer(&sandbox, "namespaces") || testing::lacks("linux-5.14", is_recent) {
         return;
     }
+
     let source = r#"fn main() {
         for count in 1.. {
             println!("{count}");
             std::thread::spawn(|| loop { std::thread::park() });
         }
     }"#;
-    let (dir, home) = (scratch(), scratch());
+    let dir = scratch();
+    let home = scratch();
     let job = Job::new(
         program(dir.path(), source),
         home.path(),
         limits(),
         Profile::Run,
     );
+
     let outcome = sandbox.run(&job).unwrap();
     assert_eq!(
         outcome.termination,
@@ -171,6 +185,7 @@ fn limits_are_watched_on_kernels_before_6_4() {
             job.limits.cpu = std::time::Duration::from_millis(300);
             // The supervisor then samples memory too.
             job.children = true;
+
             let outcome = full().run(&job).unwrap();
             assert_eq!(
                 outcome.termination,

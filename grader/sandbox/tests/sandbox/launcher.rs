@@ -38,6 +38,7 @@ fn a_launched_program_has_the_script_channel_on_3_and_4() {
     let mut child = launch(launcher.argv());
     child.stdin.take().unwrap().write_all(b"step\n").unwrap();
     let pid = child.id();
+
     let output = child.wait_with_output().unwrap();
     assert!(output.status.success());
     assert_eq!(
@@ -60,8 +61,10 @@ fn a_launched_program_leads_its_group_and_obeys_limits() {
     let launcher = sandbox.launcher(&job).unwrap();
     let mut child = launch(launcher.argv());
     let pid = Pid::from_raw(child.id().try_into().unwrap());
+
     let status = child.wait().unwrap();
     assert_eq!(status.signal(), Some(libc::SIGXCPU));
+
     killpg(pid, Signal::SIGKILL).unwrap();
     assert!(within(Duration::from_secs(2), || sleepers(&duration) == 0));
 }
@@ -72,6 +75,7 @@ fn dropping_a_launcher_ends_what_escaped_from_its_program() {
     if lacks_layer(&sandbox(), "user") {
         return;
     }
+
     let dir = scratch();
     let sandbox = sandbox();
     let launcher = sandbox
@@ -80,13 +84,17 @@ fn dropping_a_launcher_ends_what_escaped_from_its_program() {
             &format!("setsid sleep {duration} >/dev/null 2>&1 & sleep 0.2"),
         ))
         .unwrap();
+
     assert_eq!(
         fs::metadata(dir.path()).unwrap().uid(),
         launcher.uid().unwrap()
     );
+
     let mut child = launch(launcher.argv());
     child.wait().unwrap();
+
     assert!(within(Duration::from_secs(2), || sleepers(&duration) == 1));
+
     drop(launcher);
     assert!(within(Duration::from_secs(2), || sleepers(&duration) == 0));
 }
@@ -94,7 +102,8 @@ fn dropping_a_launcher_ends_what_escaped_from_its_program() {
 #[test]
 fn a_trusted_job_can_start_a_launcher_and_both_are_gone_with_it() {
     let duration = unique_duration(28);
-    let (judge_dir, runner_dir) = (scratch(), scratch());
+    let judge_dir = scratch();
+    let runner_dir = scratch();
     let sandbox = sandbox();
     let launcher = sandbox
         .launcher(&shell(
@@ -110,6 +119,7 @@ fn a_trusted_job_can_start_a_launcher_and_both_are_gone_with_it() {
     judge.profile = Profile::Trusted;
     judge.args.push("judge".into());
     judge.args.extend_from_slice(launcher.argv());
+
     let outcome = sandbox.run(&judge).unwrap();
     assert_eq!(
         outcome.termination,
@@ -117,9 +127,11 @@ fn a_trusted_job_can_start_a_launcher_and_both_are_gone_with_it() {
         "{}",
         text(&outcome.stderr)
     );
+
     let uid = launcher
         .uid()
         .unwrap_or_else(|| nix::unistd::getuid().as_raw());
+
     assert_eq!(text(&outcome.stdout), format!("{uid}\n"));
     assert_eq!(sleepers(&duration), 0);
 }

@@ -108,11 +108,9 @@ impl Drop for Targets {
 #[test]
 fn each_layer_denies_exactly_its_own_operations() {
     let targets = Targets::new();
-    let (victim, tcp, udp) = (
-        targets.victim.id().to_string(),
-        targets.tcp.local_addr().unwrap().to_string(),
-        targets.udp.local_addr().unwrap().to_string(),
-    );
+    let victim = targets.victim.id().to_string();
+    let tcp = targets.tcp.local_addr().unwrap().to_string();
+    let udp = targets.udp.local_addr().unwrap().to_string();
     let table: &[(&str, String, &[&str])] = &[
         ("read", targets.path("hidden"), &["landlock", "namespaces"]),
         (
@@ -173,18 +171,23 @@ fn each_layer_denies_exactly_its_own_operations() {
         if lacks_layer(&sandbox, name) {
             continue;
         }
+
         for ((what, with, denied_by), possible) in table.iter().zip(&possible) {
             assert!(
                 *possible || !sure.contains(what),
                 "`{what} {with}` fails without any layer"
             );
+
             if testing::lacks(&format!("operation-{what}"), *possible) {
                 continue;
             }
+
             let part = denied_by.iter().find(|part| part.starts_with(name));
             let denied = part.is_some_and(|part| enforces(&sandbox, part));
+
             let outcome = try_in(&sandbox, what, with);
             let stdout = text(&outcome.stdout);
+
             assert_eq!(
                 stdout.starts_with("denied"),
                 denied,
@@ -192,6 +195,7 @@ fn each_layer_denies_exactly_its_own_operations() {
             );
         }
     }
+
     // All together deny all of it.
     let all = full();
     for (what, with, denied_by) in table {
@@ -223,6 +227,7 @@ fn termination_is_the_same_with_any_layers() {
             Termination::Exhausted(Resource::Memory)
         );
         assert_eq!(text(&try_in(&sandbox, "threads", "12").stdout), "done\n");
+
         let overflow = try_in(&sandbox, "overflow", "");
         assert_eq!(overflow.termination, Termination::Signalled(6));
         assert!(
@@ -230,9 +235,11 @@ fn termination_is_the_same_with_any_layers() {
             "{}",
             text(&overflow.stderr)
         );
+
         let dir = scratch();
         let mut job = attempt(dir.path(), "loop", "");
         job.limits.cpu = Duration::from_millis(200);
+
         let outcome = sandbox.run(&job).unwrap();
         assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
         assert!(
@@ -240,8 +247,10 @@ fn termination_is_the_same_with_any_layers() {
             "{:?}",
             outcome.cpu
         );
+
         let mut job = attempt(dir.path(), "sleep", "");
         job.limits.wall = Duration::from_millis(200);
+
         assert_eq!(
             sandbox.run(&job).unwrap().termination,
             Termination::TimedOut(Clock::Wall)
@@ -271,21 +280,27 @@ fn a_control_group_limits_the_total_memory() {
     if lacks_layer(&sandbox, "cgroup") {
         return;
     }
+
     let dir = scratch();
     let mut job = attempt(dir.path(), "allocate-thrice", "200");
     job.profile = Profile::Compile;
+
     assert_eq!(
         sandbox.run(&job).unwrap().termination,
         Termination::Exhausted(Resource::Memory)
     );
+
     // The earlier kill is not attributed to the next job.
     job.args = vec!["nothing".into()];
+
     assert_eq!(
         sandbox.run(&job).unwrap().termination,
         Termination::Exited(0)
     );
+
     let mut alone = attempt(dir.path(), "allocate-thrice", "200");
     alone.profile = Profile::Compile;
+
     assert_eq!(
         without(&[Cgroup]).run(&alone).unwrap().termination,
         Termination::Exited(0)
@@ -305,6 +320,7 @@ fn a_daemon_of_a_compiler_is_gone_with_it() {
         let dir = scratch();
         let mut job = attempt(dir.path(), "leave", &duration);
         job.profile = Profile::Compile;
+
         assert_eq!(
             sandbox.run(&job).unwrap().termination,
             Termination::Exited(0)
@@ -319,18 +335,24 @@ fn a_private_loopback_cannot_reach_the_host() {
     if lacks_layer(&sandbox, "namespaces") {
         return;
     }
+
     let targets = Targets::new();
     let dir = scratch();
     let mut job = attempt(dir.path(), "talk", "");
     job.network = Network::Loopback;
+
     assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
+
     job.args = vec![
         "connect".into(),
         targets.tcp.local_addr().unwrap().to_string().into(),
     ];
+
     assert!(text(&sandbox.run(&job).unwrap().stdout).starts_with("denied"));
+
     job.network = Network::None;
     job.args = vec!["talk".into()];
+
     assert!(text(&sandbox.run(&job).unwrap().stdout).starts_with("denied"));
 }
 
@@ -349,10 +371,13 @@ fn a_job_writes_its_directory_and_reads_what_it_was_given() {
         let dir = scratch();
         let mut job = attempt(dir.path(), "write", "file");
         job.reads = vec![given.path().to_owned()];
+
         assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
         assert_eq!(fs::read_to_string(dir.path().join("file")).unwrap(), "x");
+
         job.args = vec!["read".into(), path("given").into()];
         assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
+
         if !["user", "namespaces", "landlock"]
             .iter()
             .any(|layer| has(&sandbox, layer))
@@ -360,6 +385,7 @@ fn a_job_writes_its_directory_and_reads_what_it_was_given() {
             continue;
         }
         job.args = vec!["write".into(), path("new").into()];
+
         assert!(text(&sandbox.run(&job).unwrap().stdout).starts_with("denied"));
         assert!(!given.path().join("new").exists());
     }
@@ -375,6 +401,7 @@ fn ordinary_file_operations_work_in_the_directory_of_a_job() {
     ] {
         let outcome = try_in(&sandbox, "files", "");
         assert_eq!(text(&outcome.stdout), "done\n", "{outcome:?}");
+
         if has(&sandbox, "user") || has(&sandbox, "namespaces") {
             assert_eq!(text(&try_in(&sandbox, "protect", "").stdout), "done\n");
         }
@@ -391,6 +418,7 @@ fn the_number_of_cpus_does_not_depend_on_the_host() {
     {
         return;
     }
+
     let count = || text(&try_in(&sandbox, "cpus", "").stdout);
     let on_all = count();
     std::thread::scope(|scope| {
@@ -398,6 +426,7 @@ fn the_number_of_cpus_does_not_depend_on_the_host() {
             let mut one = CpuSet::new();
             one.set(sched_getcpu().unwrap()).unwrap();
             sched_setaffinity(nix::unistd::Pid::from_raw(0), &one).unwrap();
+
             assert_eq!(count(), on_all);
         });
     });
@@ -410,10 +439,14 @@ fn reserved_stacks_allow_many_threads_but_no_more_memory() {
         let mut job = attempt(dir.path(), "meet", "1000");
         job.limits.cpu *= 10;
         job.limits.tasks = 1004;
+
         assert_ne!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
+
         job.limits.stacks = 2300 << 20;
+
         let outcome = sandbox.run(&job).unwrap();
         assert_eq!(text(&outcome.stdout), "done\n", "{outcome:?}");
+
         job.args = vec!["hold".into(), "500".into()];
         assert_eq!(
             sandbox.run(&job).unwrap().termination,
@@ -428,7 +461,9 @@ fn the_host_loopback_is_opt_in_and_only_for_jobs_that_need_a_network() {
     let dir = scratch();
     let mut job = attempt(dir.path(), "talk", "");
     job.network = Network::Loopback;
+
     assert!(!sandbox.has_loopback());
+
     sandbox.allow_host_loopback().unwrap();
     assert!(sandbox.has_loopback());
     assert!(
@@ -438,6 +473,7 @@ fn the_host_loopback_is_opt_in_and_only_for_jobs_that_need_a_network() {
             .any(|layer| layer.name == sandbox::PRIVATE_LOOPBACK)
     );
     assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
+
     if has(&sandbox, "seccomp") {
         assert!(text(&try_in(&sandbox, "talk", "").stdout).starts_with("denied"));
     }

@@ -34,6 +34,7 @@ fn an_endless_loop_runs_out_of_cpu_time() {
     let dir = scratch();
     let mut job = shell(dir.path(), "while :; do :; done");
     job.limits.cpu = Duration::from_millis(300);
+
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
     assert!(
@@ -51,6 +52,7 @@ fn cpu_time_is_the_sum_over_processes_and_ignoring_the_signal_does_not_help() {
         "trap '' XCPU; (while :; do :; done) & (while :; do :; done) & wait",
     );
     job.limits.cpu = Duration::from_secs(1);
+
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(outcome.termination, Termination::TimedOut(Clock::Cpu));
     assert!(
@@ -66,6 +68,7 @@ fn a_sleeper_runs_out_of_wall_time() {
     let mut job = shell(dir.path(), "sleep 60");
     job.limits.wall = Duration::from_millis(300);
     let started = Instant::now();
+
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(outcome.termination, Termination::TimedOut(Clock::Wall));
     assert!(outcome.wall >= job.limits.wall);
@@ -88,6 +91,7 @@ fn time_spent_stopped_does_not_count_and_is_reported() {
         let _ = kill(Pid::from_raw(pid.cast_signed()), signal);
         false
     }));
+
     let outcome = sandbox().run(&job).unwrap();
     assert!(
         outcome.paused && outcome.wall > Duration::from_secs(3),
@@ -100,6 +104,7 @@ fn a_job_that_stays_stopped_ends_as_suspended() {
     let dir = scratch();
     let mut job = shell(dir.path(), "kill -STOP $$");
     job.limits.wall = Duration::from_secs(2);
+
     assert_eq!(
         sandbox().run(&job).unwrap().termination,
         Termination::Suspended
@@ -108,7 +113,8 @@ fn a_job_that_stays_stopped_ends_as_suspended() {
 
 #[test]
 fn a_job_cannot_stop_itself_under_seccomp() {
-    let (dir, sandbox) = (scratch(), full());
+    let dir = scratch();
+    let sandbox = full();
     if !lacks_layer(&sandbox, "seccomp") {
         let outcome = sandbox
             .run(&shell(dir.path(), "kill -STOP $$ || exit 3"))
@@ -130,6 +136,7 @@ fn endless_output_ends_at_the_time_limit() {
     let dir = scratch();
     let mut job = shell(dir.path(), "yes");
     job.limits.wall = Duration::from_millis(500);
+
     assert_eq!(
         sandbox().run(&job).unwrap().termination,
         Termination::TimedOut(Clock::Wall)
@@ -173,6 +180,7 @@ fn exceeding_the_memory_limit_is_reported() {
     )
     .unwrap();
     let home = scratch();
+
     let outcome = run_at(home.path(), binary);
     assert_eq!(
         outcome.termination,
@@ -188,9 +196,11 @@ fn a_program_that_may_have_one_task_cannot_fork() {
     if lacks_layer(&sandbox(), "user") {
         return;
     }
+
     let dir = scratch();
     let mut job = shell(dir.path(), "/bin/true; echo not reached");
     job.limits.tasks = 1;
+
     let outcome = sandbox().run(&job).unwrap();
     assert!(!outcome.termination.success());
     assert_eq!(text(&outcome.stdout), "");
@@ -213,17 +223,21 @@ fn the_thread_limit_is_enforced_and_reported() {
             .collect();
         println!("{}", threads.into_iter().map(|thread| thread.join().unwrap()).sum::<usize>());
     }"#;
-    let (dir, home) = (scratch(), scratch());
+    let dir = scratch();
+    let home = scratch();
     let binary = program(dir.path(), source);
     let mut job = Job::new(binary, home.path(), limits(), Profile::Run);
     job.args = vec!["15".into()];
+
     let outcome = sandbox().run(&job).unwrap();
     assert_eq!(
         (outcome.termination, text(&outcome.stdout)),
         (Termination::Exited(0), "15000\n".into())
     );
+
     if has_users() {
         job.args = vec!["64".into()];
+
         let outcome = sandbox().run(&job).unwrap();
         assert_eq!(
             outcome.termination,
@@ -236,10 +250,13 @@ fn the_thread_limit_is_enforced_and_reported() {
 
 #[test]
 fn a_program_too_large_to_start_is_not_our_error() {
-    let (dir, home) = (scratch(), scratch());
+    let dir = scratch();
+    let home = scratch();
     let source = "use std::mem::MaybeUninit;
+
         static mut HUGE: MaybeUninit<[u8; 1 << 30]> = MaybeUninit::uninit();
         fn main() { println!(\"{:p}\", &raw const HUGE); }";
+
     let outcome = run_at(home.path(), program(dir.path(), source));
     assert!(!outcome.termination.success());
 }

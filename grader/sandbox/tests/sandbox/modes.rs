@@ -18,10 +18,12 @@ fn strict_demands_that_memory_processes_network_and_files_are_isolated() {
         other => panic!("{other:?}"),
     };
     let files = refused(&[Landlock, Namespaces]);
+
     assert!(files.contains("files would not be isolated"), "{files}");
     assert!(refused(&[Seccomp, Namespaces]).contains("network would not be isolated"));
     assert!(refused(&[Seccomp, Cgroup]).contains("memory would not be isolated"));
     assert!(refused(&[Seccomp, Namespaces, User]).contains("processes would not be isolated"));
+
     let all = full();
     if ["landlock", "namespaces", "seccomp"]
         .iter()
@@ -29,6 +31,7 @@ fn strict_demands_that_memory_processes_network_and_files_are_isolated() {
     {
         let refusal = strict(&[]).unwrap().allow_host_loopback();
         assert!(matches!(refusal, Err(SandboxError::StrictHostLoopback)));
+
         strict(&[Namespaces, User, Cgroup]).unwrap();
     }
 }
@@ -51,9 +54,11 @@ fn off_confines_nothing_and_says_so() {
         } else {
             LayerState::Off
         };
+
         assert_eq!(layer.state, expected, "{}", layer.name);
     }
     let dir = scratch();
+
     let outcome = sandbox
         .run(&shell(
             dir.path(),
@@ -61,9 +66,12 @@ fn off_confines_nothing_and_says_so() {
         ))
         .unwrap();
     assert_eq!(outcome.termination, Termination::Exited(0));
-    let (uid, stdout) = (nix::unistd::getuid(), text(&outcome.stdout));
+
+    let uid = nix::unistd::getuid();
+    let stdout = text(&outcome.stdout);
     // A container may already have set the flag on the test itself.
     let inherited = u8::from(nix::sys::prctl::get_no_new_privs().unwrap());
+
     assert!(
         stdout.starts_with(&format!("{uid}\n"))
             && stdout.contains(&format!("NoNewPrivs:\t{inherited}")),
@@ -79,6 +87,7 @@ fn jobs_run_where_close_range_is_rejected() {
     if lacks_layer(&full(), "seccomp") {
         return;
     }
+
     // The filter imitates gVisor. It applies only to this thread and its child processes.
     let thread = std::thread::spawn(|| {
         let filter = SeccompFilter::new(
@@ -90,11 +99,13 @@ fn jobs_run_where_close_range_is_rejected() {
         seccompiler::apply_filter(&BpfProgram::try_from(filter.unwrap()).unwrap()).unwrap();
         let leaked =
             nix::fcntl::fcntl(std::io::stderr(), nix::fcntl::FcntlArg::F_DUPFD(200)).unwrap();
+
         let outcome = crate::support::run(&format!(
             "[ -e /proc/$$/fd/1 ] && [ ! -e /proc/$$/fd/{leaked} ]"
         ));
         nix::unistd::close(leaked).unwrap();
         outcome.termination
     });
+
     assert_eq!(thread.join().unwrap(), Termination::Exited(0));
 }

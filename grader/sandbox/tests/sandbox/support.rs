@@ -114,33 +114,39 @@ pub fn unique_duration(test: u32) -> String {
 /// Counts the processes that run `sleep` with this argument.
 pub fn sleepers(duration: &str) -> usize {
     let command = format!("sleep\0{duration}\0");
-    let pids = fs::read_dir("/proc")
-        .unwrap()
-        .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<u32>().ok());
-    pids.filter(|pid| {
-        fs::read(format!("/proc/{pid}/cmdline")).is_ok_and(|line| line == command.as_bytes())
-    })
-    .count()
+    process_ids()
+        .filter(|pid| {
+            fs::read(format!("/proc/{pid}/cmdline")).is_ok_and(|line| line == command.as_bytes())
+        })
+        .count()
+}
+
+fn process_ids() -> impl Iterator<Item = i32> {
+    let entries = fs::read_dir("/proc").unwrap();
+    entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok())
 }
 
 /// Returns the processes whose command line contains `text`, including sandbox children.
 pub fn processes_with(text: &str) -> Vec<(i32, String)> {
     let own = i32::try_from(std::process::id()).unwrap();
-    let pids = fs::read_dir("/proc")
-        .unwrap()
-        .filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<i32>().ok());
-    pids.filter(|pid| *pid != own)
-        .filter_map(|pid| {
-            let line = fs::read(format!("/proc/{pid}/cmdline")).ok()?;
-            let line = String::from_utf8_lossy(&line).replace('\0', " ");
-            line.contains(text).then_some((pid, line))
-        })
-        .collect()
+
+    let mut matching = Vec::new();
+    for pid in process_ids().filter(|pid| *pid != own) {
+        let Ok(bytes) = fs::read(format!("/proc/{pid}/cmdline")) else {
+            continue;
+        };
+        let line = String::from_utf8_lossy(&bytes).replace('\0', " ");
+        if line.contains(text) {
+            matching.push((pid, line));
+        }
+    }
+    matching
 }
 
 /// Compiles a small program that a job's user can execute.
 pub fn program(dir: &Path, source: &str) -> PathBuf {
-    let (file, binary) = (dir.join("program.rs"), dir.join("program"));
+    let file = dir.join("program.rs");
+    let binary = dir.join("program");
     fs::write(&file, source).unwrap();
     let status =
         std::process::Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
