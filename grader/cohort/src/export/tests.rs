@@ -30,22 +30,25 @@ pub(crate) fn students(uploads: &[Upload], text: Option<&str>) -> Vec<Student> {
 
 /// Gives each student the mark of their last upload. Uploads beyond the last mark failed.
 pub(crate) fn rows<'a>(students: &'a [Student], marks: &[f64]) -> Vec<Row<'a>> {
-    let row = |student: &'a Student| {
-        let mark = student
-            .attempts
-            .last()
-            .map(|attempt| marks.get(attempt.upload));
-        let (status, reason) = match mark {
-            None => (Status::Absent, "no upload"),
-            Some(None) => (Status::Failed, "disk full"),
-            Some(Some(_)) => (Status::Graded, ""),
+    let mut rows = Vec::new();
+    for student in students {
+        let Some(attempt) = student.attempts.last() else {
+            rows.push(Row::unmarked(
+                student,
+                Status::Absent,
+                "no upload".to_owned(),
+            ));
+            continue;
         };
-        Row {
-            mark: mark.flatten().copied().map(Points::rounded),
-            ..Row::unmarked(student, status, reason.to_owned())
-        }
-    };
-    students.iter().map(row).collect()
+        rows.push(match marks.get(attempt.upload) {
+            Some(&mark) => Row {
+                mark: Some(Points::rounded(mark)),
+                ..Row::unmarked(student, Status::Graded, String::new())
+            },
+            None => Row::unmarked(student, Status::Failed, "disk full".to_owned()),
+        });
+    }
+    rows
 }
 
 /// Returns the cells of a filled sheet under `heading`.
@@ -119,11 +122,12 @@ Participant 3,Cy,Submitted for grading -  - ,,100,-
 Participant 4,Di,Submitted for grading - 1 day late -  - ,,100,-
 ";
     let students = students(&moodle(&["Ada_1", "Bob_2", "Cy_3", "Di_4"]), None);
-    let (mut rows, worksheet) = (
-        rows(&students, &[50.0; 4]),
-        Worksheet::parse(text.as_bytes()).unwrap(),
-    );
-    (rows[0].status, rows[2].days_late, rows[3].days_late) = (Status::Provisional, 1, 1);
+    let worksheet = Worksheet::parse(text.as_bytes()).unwrap();
+    let mut rows = rows(&students, &[50.0; 4]);
+    rows[0].status = Status::Provisional;
+    rows[2].days_late = 1;
+    rows[3].days_late = 1;
+
     let filled = worksheet.fill(&rows, &[]).unwrap();
     assert_eq!(column(&filled, "Grade"), ["", "", "", "50.00"]);
     assert!(filled.advice[0].contains("comes on top"));
@@ -163,10 +167,9 @@ Participant 3,Cy,Submitted for grading - 1 day late,,100,\"Sunday, 7 March 2027,
 ";
     let roster = "name,submitted_at\nAda,2027-03-05 08:00\nBob,2027-03-05 08:00\nCy,";
     let students = students(&moodle(&["Ada_1", "Bob_2", "Cy_3"]), Some(roster));
-    let (worksheet, zone) = (
-        Worksheet::parse(text.as_bytes()).unwrap(),
-        TimeZone::fixed(offset(1)),
-    );
+    let worksheet = Worksheet::parse(text.as_bytes()).unwrap();
+    let zone = TimeZone::fixed(offset(1));
+
     let warnings = worksheet.check_times(&rows(&students, &[50.0; 3]), &[], &zone);
     assert!(
         matches!(&warnings[..], [bob, cy] if bob.starts_with("Bob") && cy.starts_with("Cy")),

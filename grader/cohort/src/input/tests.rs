@@ -6,7 +6,7 @@ use std::io::{Cursor, Write};
 use zip::write::SimpleFileOptions;
 
 use super::*;
-use crate::Concern;
+use crate::{Concern, Upload, matching};
 use moulinette_submission::load::LoadOutcome;
 
 /// Returns a zip whose entries are each a minute later than the one before.
@@ -34,46 +34,50 @@ fn open(files: &[(&str, &[u8])]) -> (tempfile::TempDir, Input) {
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         fs::write(path, bytes).unwrap();
     }
-    let path = Some(dir.path().join("download.zip")).filter(|path| path.exists());
-    let input = Input::open(
-        path.as_deref().unwrap_or(dir.path()),
-        None,
-        &[],
-        &dir.path().join("class"),
-    );
-    (dir, input.unwrap())
+
+    let download = dir.path().join("download.zip");
+    let path = if download.exists() {
+        &download
+    } else {
+        dir.path()
+    };
+    let input = Input::open(path, None, &[], &dir.path().join("class")).unwrap();
+    (dir, input)
 }
 
 /// Returns the attempts of the only upload, and the code of each with `+` between exercises.
 fn attempts(files: &[(&str, &[u8])]) -> (Vec<Found>, Vec<String>) {
-    let exercise = |id: &str| {
-        let text = format!(
-            "id = '{id}'\ntitle = 'T'\nsummary = 'S'\nentry = 'src/lib.rs'\nrequirement = []"
-        );
-        (id.parse().unwrap(), toml::from_str(&text).unwrap())
-    };
     let (_dir, input) = open(files);
     assert_eq!(input.uploads.len(), 1);
-    let code = |outcome: &LoadOutcome| match outcome {
-        LoadOutcome::Received(sources) => sources.files.values().cloned().collect::<String>(),
-        LoadOutcome::Malformed(_) => "malformed".to_owned(),
-    };
-    let loaded = input.load(
-        &input.uploads[0],
-        &["ex00", "ex01"].map(exercise).into(),
-        &[],
-    );
-    let show = |(found, submission): Loaded| {
-        let codes: Vec<String> = submission.unwrap().exercises.values().map(code).collect();
-        (found, codes.join("+"))
-    };
-    let (found, codes): (Vec<Found>, _) = loaded.unwrap().into_iter().map(show).unzip();
+    let exercises = ["ex00", "ex01"].map(exercise).into();
+
+    let mut found = Vec::new();
+    let mut codes = Vec::new();
+    for (attempt, submission) in input.load(&input.uploads[0], &exercises, &[]).unwrap() {
+        let sources: Vec<String> = submission.unwrap().exercises.values().map(code).collect();
+        found.push(attempt);
+        codes.push(sources.join("+"));
+    }
+
     let is_ordered = found.is_sorted_by(|a, b| a.sequence < b.sequence);
     assert_eq!(
         is_ordered,
         !concerns(&found[0]).contains(&Concern::Conflict)
     );
     (found, codes)
+}
+
+fn exercise(id: &str) -> (ExerciseId, Exercise) {
+    let text =
+        format!("id = '{id}'\ntitle = 'T'\nsummary = 'S'\nentry = 'src/lib.rs'\nrequirement = []");
+    (id.parse().unwrap(), toml::from_str(&text).unwrap())
+}
+
+fn code(outcome: &LoadOutcome) -> String {
+    match outcome {
+        LoadOutcome::Received(sources) => sources.files.values().cloned().collect(),
+        LoadOutcome::Malformed(_) => "malformed".to_owned(),
+    }
 }
 
 fn concerns(found: &Found) -> Vec<Concern> {
@@ -105,7 +109,9 @@ fn canvas_files_are_attempts_in_the_order_of_their_ids() {
 
 #[test]
 fn archives_of_different_exercises_are_one_attempt() {
-    let (first, other, fix) = (work("ex00", "a"), work("ex01", "b"), work("ex00", "c"));
+    let first = work("ex00", "a");
+    let other = work("ex01", "b");
+    let fix = work("ex00", "c");
     let mut files = vec![
         ("ada_101_901_hw-1.zip", &first[..]),
         ("ada_101_902_hw-2.zip", &other),
@@ -247,61 +253,72 @@ fn score(username: &str, owner: &str, day: u8, commit: &str) -> String {
     )
 }
 
-/// Describes each student of a download by ID, name, team, upload, day of submission and concerns.
+/// Describes each student of a Classroom 50 download, which must read the same as a folder and as
+/// a zip.
 fn classroom(files: &[(&str, &str)], roster: Option<&str>) -> Vec<String> {
     let files = Vec::from_iter(files.iter().map(|(name, text)| (*name, text.as_bytes())));
-    let [from_folder, from_zip] =
-        [open(&files), open(&[("download.zip", &zip(&files))])].map(|(_dir, input)| {
-            assert_eq!(
-                (input.platform, input.ignored.len()),
-                (Platform::Classroom50, 0)
-            );
-            let upload = |found: &Found| crate::Upload {
-                name: found.name.clone(),
-                found: found.clone(),
-                ..Default::default()
-            };
-            let uploads = Vec::from_iter(input.uploads.iter().map(upload));
-            let roster = roster.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
-            let roster = roster.or(input.roster().unwrap()).unwrap();
-            assert_eq!(roster.warnings, [""; 0]);
-            let describe = |student: Student| {
-                let found = student
-                    .attempts
-                    .first()
-                    .map(|attempt| &uploads[attempt.upload].found);
-                let upload = found.map_or("-", |found| {
-                    if found.parts.is_empty() {
-                        "lost"
-                    } else {
-                        &found.name
-                    }
-                });
-                let time = found.and_then(|found| found.submitted_at);
-                let day = time
-                    .map(|time| time.strftime("%d").to_string())
-                    .unwrap_or_default();
-                let concerns = String::from_iter(
-                    student
-                        .attention
-                        .iter()
-                        .map(|item| item.concern.to_string()),
-                );
-                let fields = [
-                    student.id.as_str(),
-                    &student.name,
-                    &student.team,
-                    upload,
-                    &day,
-                    &concerns,
-                ];
-                fields.join("|").replace("ds-2027-hw-1-", "*")
-            };
-            let students = crate::matching::students(&uploads, Some(&roster));
-            Vec::from_iter(students.into_iter().map(describe))
-        });
+    let from_folder = describe_class(&files, roster);
+    let from_zip = describe_class(&[("download.zip", &zip(&files))], roster);
     assert_eq!(from_folder, from_zip);
     from_folder
+}
+
+fn describe_class(files: &[(&str, &[u8])], roster: Option<&str>) -> Vec<String> {
+    let (_dir, input) = open(files);
+    assert_eq!(
+        (input.platform, input.ignored.len()),
+        (Platform::Classroom50, 0)
+    );
+
+    let mut uploads = Vec::new();
+    for found in &input.uploads {
+        uploads.push(Upload {
+            name: found.name.clone(),
+            found: found.clone(),
+            ..Upload::default()
+        });
+    }
+    let given_roster = roster.map(matching::tests::roster);
+    let roster = given_roster.or(input.roster().unwrap()).unwrap();
+    assert_eq!(roster.warnings, [""; 0]);
+
+    let students = matching::students(&uploads, Some(&roster));
+    students
+        .iter()
+        .map(|student| describe_student(student, &uploads))
+        .collect()
+}
+
+/// Returns `ID|name|team|upload|day of submission|concerns`, with `*` for the clones' prefix.
+fn describe_student(student: &Student, uploads: &[Upload]) -> String {
+    let mut upload = "-";
+    let mut day = String::new();
+    if let Some(attempt) = student.attempts.first() {
+        let found = &uploads[attempt.upload].found;
+        upload = if found.parts.is_empty() {
+            "lost"
+        } else {
+            &found.name
+        };
+        if let Some(time) = found.submitted_at {
+            day = time.strftime("%d").to_string();
+        }
+    }
+    let concerns: String = student
+        .attention
+        .iter()
+        .map(|item| item.concern.to_string())
+        .collect();
+
+    let fields = [
+        student.id.as_str(),
+        &student.name,
+        &student.team,
+        upload,
+        &day,
+        &concerns,
+    ];
+    fields.join("|").replace("ds-2027-hw-1-", "*")
 }
 
 #[test]

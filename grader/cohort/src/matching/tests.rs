@@ -13,21 +13,11 @@ pub(crate) fn roster(text: &str) -> Roster {
 /// Returns the upload with this entry. For Gradescope, that is `NAME=name,sid,email;name,sid,email`.
 pub(crate) fn upload(platform: Platform, entry: &str) -> Upload {
     let found = match (platform, entry.split_once('=')) {
-        (Platform::Gradescope, Some((name, authors))) => {
-            let author = |text: &str| {
-                let fields: Vec<&str> = text.split(',').collect();
-                Author {
-                    name: fields[0].to_owned(),
-                    lms_id: fields[1].to_owned(),
-                    email: fields[2].to_owned(),
-                    ..Author::default()
-                }
-            };
-            let mut found = Found::default();
-            (found.name, found.authors) =
-                (name.to_owned(), authors.split(';').map(author).collect());
-            found
-        }
+        (Platform::Gradescope, Some((name, authors))) => Found {
+            name: name.to_owned(),
+            authors: authors.split(';').map(gradescope_author).collect(),
+            ..Found::default()
+        },
         (Platform::Moodle, _) => {
             input::parse_name(platform, &format!("{entry}_assignsubmission_file"), true).unwrap()
         }
@@ -40,32 +30,46 @@ pub(crate) fn upload(platform: Platform, entry: &str) -> Upload {
     }
 }
 
+/// Parses `name,sid,email`.
+fn gradescope_author(text: &str) -> Author {
+    let fields: Vec<&str> = text.split(',').collect();
+    Author {
+        name: fields[0].to_owned(),
+        lms_id: fields[1].to_owned(),
+        email: fields[2].to_owned(),
+        ..Author::default()
+    }
+}
+
 /// Lists the uploads of each student on the roster by index, with `?` if one is doubtful.
 fn outcome(platform: Platform, text: &str, entries: &[&str]) -> String {
     let uploads: Vec<Upload> = entries
         .iter()
         .map(|entry| upload(platform, entry))
         .collect();
-    let all = students(&uploads, Some(&roster(text)));
-    let show = |student: &Student| {
-        let indices: String = student
-            .attempts
-            .iter()
-            .map(|attempt| attempt.upload.to_string())
-            .collect();
-        let is_doubtful = student
+
+    let mut descriptions = Vec::new();
+    for student in students(&uploads, Some(&roster(text))) {
+        if student.unmatched {
+            continue;
+        }
+        let mut description = format!("{}:", student.id);
+        for attempt in &student.attempts {
+            description += &attempt.upload.to_string();
+        }
+        if student
             .attention
             .iter()
-            .any(|item| item.concern == Concern::Doubtful);
-        format!(
-            "{}:{indices}{}",
-            student.id,
-            if is_doubtful { "?" } else { "" }
-        )
-    };
-    Vec::from_iter(all.iter().filter(|student| !student.unmatched).map(show)).join(" ")
+            .any(|item| item.concern == Concern::Doubtful)
+        {
+            description += "?";
+        }
+        descriptions.push(description);
+    }
+    descriptions.join(" ")
 }
 
+/// Checks cases of a roster, the entries of a download, and the expected [`outcome`].
 fn check(platform: Platform, cases: &[(&str, &[&str], &str)]) {
     for (text, entries, expected) in cases {
         assert_eq!(

@@ -15,6 +15,20 @@ const NAMES: [&str; 5] = ["a", "b", "c", "d", "e"];
 const STUDENTS: [&str; 8] = ["s0", "s1", "s2", "s3", "s4", "s5", "s6", "s7"];
 const DAY: i64 = 24 * 60;
 const GRACE: i64 = 30;
+/// Minutes after a due date, around each limit of the late policy.
+const DELAYS: [i64; 11] = [
+    -DAY,
+    0,
+    GRACE,
+    GRACE + 1,
+    DAY,
+    DAY + 1,
+    2 * DAY,
+    3 * DAY - 1,
+    5 * DAY,
+    5 * DAY + 1,
+    8 * DAY,
+];
 
 /// Grades the assignment `name` in a fixture of its own. Each upload is an owner and the checks that pass.
 fn grade(
@@ -28,6 +42,7 @@ fn grade(
     fixture
 }
 
+/// Grades more uploads into the class of `fixture`. An empty `roster` stands for none.
 fn add(
     fixture: &Fixture,
     course: &str,
@@ -67,7 +82,8 @@ fn open<'a>(classes: impl IntoIterator<Item = &'a Fixture>) -> Result<Term, Coho
 
 /// Writes the term into `class` of a new fixture, where [`Fixture::columns`] finds its grades.
 fn combine<'a>(classes: impl IntoIterator<Item = &'a Fixture>) -> Result<Fixture, CohortError> {
-    let (term, output) = (open(classes)?, Fixture::new());
+    let term = open(classes)?;
+    let output = Fixture::new();
     term.publish(&mut term.totals()?, &output.path("class"))?;
     Ok(output)
 }
@@ -78,10 +94,22 @@ struct Plan {
     scale: i64,
     drops: usize,
     budget: i64,
-    /// The weight of each assignment, and its due dates in the sections 0 and 1.
-    assignments: Vec<(i64, [i64; 2])>,
-    /// Each student's section, and their work on each assignment.
-    students: Vec<(usize, Vec<Part>)>,
+    assignments: Vec<PlannedAssignment>,
+    students: Vec<PlannedStudent>,
+}
+
+#[derive(Debug)]
+struct PlannedAssignment {
+    weight: i64,
+    /// The due dates in the sections 0 and 1.
+    dues: [i64; 2],
+}
+
+#[derive(Debug)]
+struct PlannedStudent {
+    section: usize,
+    /// The work on each assignment.
+    parts: Vec<Part>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -94,221 +122,327 @@ struct Part {
     is_replaced: bool,
 }
 
-impl Plan {
-    fn draw(seed: u64) -> Self {
-        let mut random = blake3::Hasher::new()
-            .update(&seed.to_le_bytes())
-            .finalize_xof();
-        let mut pick = |values: &[i64]| {
-            let mut byte = [0];
-            random.fill(&mut byte);
-            values[usize::from(byte[0]) % values.len()]
-        };
-        let count = pick(&[1, 2, 3, 4, 5, 5]);
-        let assignments = Vec::from_iter((0..count).map(|_| {
-            let dues = [0, 1].map(|_| pick(&[10, 11, 13, 14, 20]) * DAY);
-            (pick(&[1, 4, 8, 8, 8, 16, 20]), dues)
-        }));
-        let delays = [
-            -DAY,
-            0,
-            GRACE,
-            GRACE + 1,
-            DAY,
-            DAY + 1,
-            2 * DAY,
-            3 * DAY - 1,
-            5 * DAY,
-            5 * DAY + 1,
-            8 * DAY,
-        ];
-        let students = STUDENTS.map(|_| {
-            let section = pick(&[0, 1]) as usize;
-            let parts = (0..count).map(|_| Part {
-                upload: (pick(&[0, 1, 1, 1, 1, 1]) == 1)
-                    .then(|| (pick(&[0, 1, 3, 4, 5, 7, 13, 15, 15]) as u8, pick(&delays))),
-                extension: pick(&[0, 0, 0, 0, 2]),
-                is_excused: pick(&[0, 0, 0, 0, 0, 1]) == 1,
-                is_replaced: pick(&[0, 0, 0, 0, 0, 0, 0, 1]) == 1,
-            });
-            (section, parts.collect())
-        });
+/// A source of choices that depend only on a seed.
+struct Dice(blake3::OutputReader);
+
+impl Dice {
+    fn new(seed: u64) -> Self {
+        Self(
+            blake3::Hasher::new()
+                .update(&seed.to_le_bytes())
+                .finalize_xof(),
+        )
+    }
+
+    fn pick<T: Copy>(&mut self, values: &[T]) -> T {
+        let mut byte = [0];
+        self.0.fill(&mut byte);
+        values[usize::from(byte[0]) % values.len()]
+    }
+}
+
+/// The rare kinds of cases that the random terms have contained.
+#[derive(Debug, Default)]
+struct Coverage(BTreeSet<&'static str>);
+
+impl Coverage {
+    fn note(&mut self, kind: &'static str, has_come_up: bool) {
+        if has_come_up {
+            self.0.insert(kind);
+        }
+    }
+}
+
+impl Part {
+    fn draw(dice: &mut Dice) -> Self {
+        let mut upload = None;
+        let is_handed_in = dice.pick(&[0, 1, 1, 1, 1, 1]) == 1;
+        if is_handed_in {
+            let passes = dice.pick(&[0, 1, 3, 4, 5, 7, 13, 15, 15]);
+            upload = Some((passes, dice.pick(&DELAYS)));
+        }
         Self {
-            scale: pick(&[100, 20, 6]),
-            drops: pick(&[0, 1, 1, 2, 5]) as usize,
-            budget: pick(&[0, 1, 3, 3, 7]),
-            assignments,
-            students: students.into(),
+            upload,
+            extension: dice.pick(&[0, 0, 0, 0, 2]),
+            is_excused: dice.pick(&[0, 0, 0, 0, 0, 1]) == 1,
+            is_replaced: dice.pick(&[0, 0, 0, 0, 0, 0, 0, 1]) == 1,
         }
     }
 
-    fn due(&self, student: usize, at: usize) -> i64 {
-        let (section, parts) = &self.students[student];
-        self.assignments[at].1[*section] + parts[at].extension * DAY
+    /// Returns the entry of `adjustments.toml` for this work of the student with this index.
+    fn decision(&self, student: usize) -> String {
+        let id = STUDENTS[student];
+        if self.is_excused {
+            return format!("[[excuse]]\nstudent = '{id}'\nreason = 'Example'\n");
+        }
+        if !self.is_replaced {
+            return String::new();
+        }
+        // There is only one exercise, so both forms replace the whole mark.
+        let exercise = if student.is_multiple_of(2) {
+            "exercise = 'ex'"
+        } else {
+            ""
+        };
+        format!("[[adjustment]]\nstudent = '{id}'\n{exercise}\nmark = 5\nreason = 'Example'\n")
+    }
+}
+
+impl Plan {
+    fn draw(seed: u64) -> Self {
+        let mut dice = Dice::new(seed);
+
+        let mut assignments = Vec::new();
+        for _ in 0..dice.pick(&[1, 2, 3, 4, 5, 5]) {
+            let dues = [0, 1].map(|_| dice.pick(&[10, 11, 13, 14, 20]) * DAY);
+            let weight = dice.pick(&[1, 4, 8, 8, 8, 16, 20]);
+            assignments.push(PlannedAssignment { weight, dues });
+        }
+
+        let mut students = Vec::new();
+        for _ in STUDENTS {
+            let section = dice.pick(&[0, 1]);
+            let parts = assignments.iter().map(|_| Part::draw(&mut dice)).collect();
+            students.push(PlannedStudent { section, parts });
+        }
+
+        Self {
+            scale: dice.pick(&[100, 20, 6]),
+            drops: dice.pick(&[0, 1, 1, 2, 5]),
+            budget: dice.pick(&[0, 1, 3, 3, 7]),
+            assignments,
+            students,
+        }
+    }
+
+    fn due(&self, student: usize, assignment: usize) -> i64 {
+        let PlannedStudent { section, parts } = &self.students[student];
+        self.assignments[assignment].dues[*section] + parts[assignment].extension * DAY
     }
 
     /// Returns the line that `grades.csv` must have for a student.
-    fn expect(&self, student: usize, seen: &mut BTreeSet<&str>) -> String {
-        let (parts, count) = (&self.students[student].1, self.assignments.len());
+    fn expect(&self, student: usize, coverage: &mut Coverage) -> String {
         // Columns, and so all ties, follow the assignments' own due dates.
-        let mut columns = Vec::from_iter(0..count);
-        columns.sort_by_key(|at| self.assignments[*at].1[0]);
-        let mut by_due = columns.clone();
-        by_due.sort_by_key(|at| self.due(student, *at));
-        seen.extend((by_due != columns).then_some("own order"));
-        let (mut marks, mut left) = (vec![None; count], self.budget);
-        for at in by_due.into_iter().filter(|at| !parts[*at].is_excused) {
-            let (passes, delay) = parts[at].upload.unwrap_or((0, 0));
-            let late = if delay > GRACE {
+        let mut columns: Vec<usize> = (0..self.assignments.len()).collect();
+        columns.sort_by_key(|&assignment| self.assignments[assignment].dues[0]);
+
+        let (marks, free_days_used) = self.marks(student, &columns, coverage);
+        let counted = self.without_lowest(&marks, &columns, coverage);
+        let total = self.weighted_mean(&marks, &counted, coverage);
+
+        let mut dropped = Vec::new();
+        for assignment in columns {
+            if marks[assignment].is_some() && !counted.contains(&assignment) {
+                dropped.push(NAMES[assignment]);
+            }
+        }
+        let passed = match total {
+            Some(total) => (total >= 50 * self.scale).to_string(),
+            None => String::new(),
+        };
+
+        let mut cells = vec![
+            STUDENTS[student].to_owned(),
+            show_mark(total),
+            passed,
+            dropped.join("|"),
+            free_days_used.to_string(),
+        ];
+        cells.extend(marks.into_iter().map(show_mark));
+        cells.join(" ")
+    }
+
+    /// Returns the student's mark in hundredths for each assignment that is not excused, and the
+    /// number of free days that they use.
+    fn marks(
+        &self,
+        student: usize,
+        columns: &[usize],
+        coverage: &mut Coverage,
+    ) -> (Vec<Option<i64>>, i64) {
+        let mut by_own_due = columns.to_vec();
+        by_own_due.sort_by_key(|&assignment| self.due(student, assignment));
+        coverage.note("own order", by_own_due != columns);
+
+        let mut marks = vec![None; columns.len()];
+        let mut days_left = self.budget;
+        for assignment in by_own_due {
+            let part = self.students[student].parts[assignment];
+            if part.is_excused {
+                continue;
+            }
+            let (passes, delay) = part.upload.unwrap_or((0, 0));
+            let days_late = if delay > GRACE {
                 (delay + DAY - 1) / DAY
             } else {
                 0
             };
-            if parts[at].is_replaced {
-                seen.extend((late > 0 && left > 0).then_some("late but replaced"));
-                marks[at] = Some(500);
+            if part.is_replaced {
+                coverage.note("late but replaced", days_late > 0 && days_left > 0);
+                marks[assignment] = Some(500);
                 continue;
             }
-            let free = late.min(left);
-            left -= free;
-            seen.extend((0 < free && free < late).then_some("partly free"));
-            seen.extend((late > 5 && late - free <= 5).then_some("saved from zero"));
-            let kept = if late - free > 5 {
-                0
-            } else {
-                (100 - 15 * (late - free)).max(40)
-            };
-            let tenths = 165 * i64::from((passes & 3).count_ones())
-                + 335 * i64::from((passes >> 2).count_ones());
-            marks[at] = Some((tenths * kept * self.scale + 500) / 1000);
+
+            let free_days = days_late.min(days_left);
+            let charged_days = days_late - free_days;
+            days_left -= free_days;
+            coverage.note("partly free", free_days > 0 && charged_days > 0);
+            coverage.note("saved from zero", days_late > 5 && charged_days <= 5);
+            marks[assignment] = Some(self.mark(passes, charged_days));
         }
-        let (mut counted, mut dropped) = (columns.clone(), Vec::new());
-        counted.retain(|at| marks[*at].is_some());
-        while dropped.len() < self.drops && counted.len() > 1 {
-            let lowest = *counted
-                .iter()
-                .min_by_key(|at| (marks[**at], -self.assignments[**at].0))
-                .unwrap();
-            counted.retain(|at| *at != lowest);
-            seen.extend(
-                counted
-                    .iter()
-                    .any(|at| marks[*at] == marks[lowest])
-                    .then_some("tied drop"),
-            );
-            dropped.push(lowest);
-        }
-        let weights: i64 = counted.iter().map(|at| self.assignments[*at].0).sum();
-        let sum: i64 = counted
-            .iter()
-            .map(|at| self.assignments[*at].0 * marks[*at].unwrap())
-            .sum();
-        let total = (2 * sum + weights).checked_div(2 * weights);
-        seen.extend(total.is_none().then_some("all excused"));
-        seen.extend((weights > 0 && 2 * (sum % weights) == weights).then_some("half"));
-        let show = |mark: Option<i64>| {
-            mark.map(|mark| format!("{}.{:02}", mark / 100, mark % 100))
-                .unwrap_or_default()
-        };
-        let mut cells = vec![
-            STUDENTS[student].to_owned(),
-            show(total),
-            total
-                .map(|total| (total >= 50 * self.scale).to_string())
-                .unwrap_or_default(),
-            Vec::from_iter(
-                columns
-                    .iter()
-                    .filter(|at| dropped.contains(at))
-                    .map(|at| NAMES[*at]),
-            )
-            .join("|"),
-            (self.budget - left).to_string(),
-        ];
-        cells.extend(marks.into_iter().map(show));
-        cells.join(" ")
+        (marks, self.budget - days_left)
     }
 
-    fn grade(&self, at: usize) -> Fixture {
-        let time = |minutes: i64| {
-            format!(
-                "2027-01-{:02}T{:02}:{:02}:00Z",
-                1 + minutes / DAY,
-                minutes % DAY / 60,
-                minutes % 60
-            )
+    /// Returns the mark in hundredths. `passes` has a bit for each of the four checks: the low two
+    /// are worth 16.5 points each, and the others 33.5.
+    fn mark(&self, passes: u8, charged_days: i64) -> i64 {
+        let kept_percent = if charged_days > 5 {
+            0
+        } else {
+            (100 - 15 * charged_days).max(40)
         };
+        let tenths = 165 * i64::from((passes & 3).count_ones())
+            + 335 * i64::from((passes >> 2).count_ones());
+        (tenths * kept_percent * self.scale + 500) / 1000
+    }
+
+    /// Returns the assignments that count: those that are neither excused nor dropped.
+    fn without_lowest(
+        &self,
+        marks: &[Option<i64>],
+        columns: &[usize],
+        coverage: &mut Coverage,
+    ) -> Vec<usize> {
+        let mut counted = columns.to_vec();
+        counted.retain(|&assignment| marks[assignment].is_some());
+
+        for _ in 0..self.drops {
+            if counted.len() <= 1 {
+                break;
+            }
+            let lowest = *counted
+                .iter()
+                .min_by_key(|&&assignment| {
+                    (marks[assignment], -self.assignments[assignment].weight)
+                })
+                .unwrap();
+            counted.retain(|&assignment| assignment != lowest);
+            let is_tie = counted.iter().any(|&other| marks[other] == marks[lowest]);
+            coverage.note("tied drop", is_tie);
+        }
+        counted
+    }
+
+    /// Returns the mean of the `counted` marks, rounded half up, or `None` if there are none.
+    fn weighted_mean(
+        &self,
+        marks: &[Option<i64>],
+        counted: &[usize],
+        coverage: &mut Coverage,
+    ) -> Option<i64> {
+        let mut weights = 0;
+        let mut sum = 0;
+        for &assignment in counted {
+            let weight = self.assignments[assignment].weight;
+            weights += weight;
+            sum += weight * marks[assignment].unwrap();
+        }
+        coverage.note("all excused", weights == 0);
+        coverage.note("half", weights > 0 && 2 * (sum % weights) == weights);
+        (2 * sum + weights).checked_div(2 * weights)
+    }
+
+    fn course_toml(&self) -> String {
         let mut course = format!(
             "scale = {}\npass_mark = 50\nletter = [{{ letter = 'A', from = 0 }}]\n\
              term = {{ drop_lowest = {}, free_late_days = {} }}\n\
              late = {{ grace_minutes = {GRACE}, percent_per_day = 15, max_days = 5, floor = 40 }}\n",
             self.scale, self.drops, self.budget
         );
-        for (name, (weight, dues)) in NAMES.iter().zip(&self.assignments) {
-            let (weight, [due, other]) = (*weight as f64 / 8.0, dues.map(time));
+        for (name, assignment) in NAMES.iter().zip(&self.assignments) {
+            let weight = assignment.weight as f64 / 8.0;
+            let due = show_time(assignment.dues[0]);
+            let section_due = show_time(assignment.dues[1]);
             course += &format!(
-                "[[assignment]]\nname = '{name}'\nexercises = ['ex']\nweight = {weight}\ndue = {due}\nsections.g1 = {other}\n"
+                "[[assignment]]\nname = '{name}'\nexercises = ['ex']\nweight = {weight}\ndue = {due}\nsections.g1 = {section_due}\n"
             );
         }
-        let (mut roster, mut decisions) = (
-            "id,section,extension_days,submitted_at\n".to_owned(),
-            String::new(),
-        );
+        course
+    }
+
+    /// Grades the class of one assignment.
+    fn grade(&self, assignment: usize) -> Fixture {
+        let mut roster = "id,section,extension_days,submitted_at\n".to_owned();
+        let mut decisions = String::new();
         let mut uploads = Vec::new();
-        for (student, (id, (section, parts))) in
-            STUDENTS.into_iter().zip(&self.students).enumerate()
-        {
-            let part = parts[at];
-            let submitted = part
-                .upload
-                .map(|(_, delay)| time(self.due(student, at) + delay));
-            roster += &format!(
-                "{id},G{section},{},{}\n",
-                part.extension,
-                submitted.unwrap_or_default()
-            );
-            uploads.extend(part.upload.map(|(passes, _)| (id, passes)));
-            if part.is_excused {
-                decisions += &format!("[[excuse]]\nstudent = '{id}'\nreason = 'Example'\n");
-            } else if part.is_replaced {
-                let exercise = if student % 2 == 0 {
-                    "exercise = 'ex'"
-                } else {
-                    ""
-                };
-                decisions += &format!(
-                    "[[adjustment]]\nstudent = '{id}'\n{exercise}\nmark = 5\nreason = 'Example'\n"
-                );
+        for (student, PlannedStudent { section, parts }) in self.students.iter().enumerate() {
+            let id = STUDENTS[student];
+            let part = parts[assignment];
+
+            let mut submitted_at = String::new();
+            if let Some((passes, delay)) = part.upload {
+                submitted_at = show_time(self.due(student, assignment) + delay);
+                uploads.push((id, passes));
             }
+            roster += &format!("{id},G{section},{},{submitted_at}\n", part.extension);
+            decisions += &part.decision(student);
         }
+
         let fixture = Fixture::new();
         fixture.write("class/adjustments.toml", &decisions);
-        add(&fixture, &course, NAMES[at], &roster, &uploads);
+        add(
+            &fixture,
+            &self.course_toml(),
+            NAMES[assignment],
+            &roster,
+            &uploads,
+        );
         fixture
     }
+}
+
+fn show_mark(hundredths: Option<i64>) -> String {
+    match hundredths {
+        Some(mark) => format!("{}.{:02}", mark / 100, mark % 100),
+        None => String::new(),
+    }
+}
+
+fn show_time(minutes: i64) -> String {
+    let day = 1 + minutes / DAY;
+    let hour = minutes % DAY / 60;
+    let minute = minutes % 60;
+    format!("2027-01-{day:02}T{hour:02}:{minute:02}:00Z")
 }
 
 #[test]
 fn random_terms_agree_with_the_model() {
     let range = env::var("MOULINETTE_TESTS_TERMS").unwrap_or_else(|_| "0..40".to_owned());
     let (from, to) = range.split_once("..").expect("a range such as 0..1000");
-    let mut seen = BTreeSet::new();
+
+    let mut coverage = Coverage::default();
     for seed in from.parse().unwrap()..to.parse().unwrap() {
         let plan = Plan::draw(seed);
         let count = plan.assignments.len();
-        let classes = Vec::from_iter((0..count).rev().map(|at| plan.grade(at)));
-        let columns = [
-            &["id", "mark", "passed", "dropped", "free_late_days_used"],
-            &NAMES[..count],
-        ]
-        .concat();
-        let expected =
-            Vec::from_iter((0..STUDENTS.len()).map(|student| plan.expect(student, &mut seen)));
+        let classes: Vec<Fixture> = (0..count)
+            .rev()
+            .map(|assignment| plan.grade(assignment))
+            .collect();
+        let expected: Vec<String> = (0..STUDENTS.len())
+            .map(|student| plan.expect(student, &mut coverage))
+            .collect();
+
+        let mut columns = vec!["id", "mark", "passed", "dropped", "free_late_days_used"];
+        columns.extend(&NAMES[..count]);
         assert_eq!(
             combine(&classes).unwrap().columns(&columns),
             expected,
             "seed {seed}: {plan:?}"
         );
     }
-    assert_eq!(seen.len(), 7, "a kind of case never came up: {seen:?}");
+    assert_eq!(
+        coverage.0.len(),
+        7,
+        "a kind of case never came up: {coverage:?}"
+    );
 }

@@ -18,13 +18,14 @@ const FRENCH: &str = "\u{feff}Identifiant,\"Nom complet\",\"Adresse de courriel\
 /// Writes a worksheet from each student's status, due date and submission time.
 fn worksheet(heading: &str, lines: &[[&str; 3]]) -> String {
     let space = if heading == FRENCH { "" } else { " " };
-    let line = |(number, [status, due, time]): (u32, &[&str; 3])| {
-        format!(
+    let mut text = heading.to_owned();
+    for (number, [status, due, time]) in (1..).zip(lines) {
+        text += &format!(
             "\n\"Participant{space}{number}\",\"Example {number}\",s{number}@example.org,\"{status} -  - \",,\
              \"{due}\",,,20.00,Yes,\"{time}\",,-,"
-        )
-    };
-    heading.to_owned() + &(1..).zip(lines).map(line).collect::<String>()
+        );
+    }
+    text
 }
 
 /// The work is due on 5 March 2027 at 18:00 in Paris.
@@ -37,13 +38,12 @@ fn read(
     let dir = tempfile::tempdir().unwrap();
     let write = |name: &str, text: Option<&str>| {
         let path = dir.path().join(name);
-        text.map(|text| fs_err::write(&path, text).unwrap())
-            .map(|()| path)
+        fs_err::write(&path, text?).unwrap();
+        Some(path)
     };
-    let (roster, worksheet) = (
-        write("roster.csv", roster),
-        write("worksheet.csv", worksheet),
-    );
+    let roster = write("roster.csv", roster);
+    let worksheet = write("worksheet.csv", worksheet);
+
     let mut rules = CourseRules {
         time_zone: TimeZone::fixed(jiff::tz::offset(1)),
         ..CourseRules::default()
@@ -70,11 +70,9 @@ fn concerns(student: &Student) -> Vec<Concern> {
 
 #[test]
 fn extensions_overrides_and_drafts_are_read_in_both_languages() {
-    let (due, early, after) = (
-        "Friday, 5 March 2027, 6:00 PM",
-        "Friday, 5 March 2027, 9:00 AM",
-        "Monday, 8 March 2027, 9:00 AM",
-    );
+    let due = "Friday, 5 March 2027, 6:00 PM";
+    let early = "Friday, 5 March 2027, 9:00 AM";
+    let after = "Monday, 8 March 2027, 9:00 AM";
     let english = [
         ["Submitted for grading", due, early],
         [
@@ -96,11 +94,10 @@ fn extensions_overrides_and_drafts_are_read_in_both_languages() {
             "-",
         ],
     ];
-    let (due, early, after) = (
-        "vendredi 5 mars 2027, 18:00",
-        "vendredi 5 mars 2027, 09:00",
-        "lundi 8 mars 2027, 09:00",
-    );
+
+    let due = "vendredi 5 mars 2027, 18:00";
+    let early = "vendredi 5 mars 2027, 09:00";
+    let after = "lundi 8 mars 2027, 09:00";
     let french = [
         ["Remis pour évaluation", due, early],
         [
@@ -234,7 +231,8 @@ fn a_worksheet_completes_a_roster() {
         read(Some(own), Some(&text), None, None),
         read(None, Some(&text), None, Some(&stored)),
     ] {
-        let [ada, bob] = [0, 1].map(|at| roster.lines[at].to_student());
+        let ada = roster.lines[0].to_student();
+        let bob = roster.lines[1].to_student();
         assert_eq!((ada.lms_id.as_str(), ada.due), ("1", time("09T17:00")));
         assert_eq!((bob.lms_id.as_str(), bob.due), ("", None));
         assert!(roster.warnings[0].contains("that of bob"));

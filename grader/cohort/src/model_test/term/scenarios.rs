@@ -23,16 +23,15 @@ fn totals(classes: &[Fixture]) -> Vec<String> {
 }
 
 fn files(fixture: &Fixture) -> BTreeMap<PathBuf, Vec<u8>> {
-    let entries = walkdir::WalkDir::new(fixture.path("class"))
+    let mut files = BTreeMap::new();
+    for entry in walkdir::WalkDir::new(fixture.path("class"))
         .into_iter()
-        .flatten();
-    let read = |entry: walkdir::DirEntry| {
-        (
-            entry.path().to_owned(),
-            std::fs::read(entry.path()).unwrap_or_default(),
-        )
-    };
-    entries.map(read).collect()
+        .flatten()
+    {
+        let contents = std::fs::read(entry.path()).unwrap_or_default();
+        files.insert(entry.into_path(), contents);
+    }
+    files
 }
 
 #[test]
@@ -82,22 +81,18 @@ fn edits_that_are_not_applied_are_pending() {
 
 #[test]
 fn a_later_best_attempt_takes_only_the_free_days_that_it_needs() {
-    let (rules, fixture) = (format!("attempts = 'best'\n{RULES}"), Fixture::new());
+    let rules = format!("attempts = 'best'\n{RULES}");
+    let fixture = Fixture::new();
     for (day, uploads) in [
         (10, &[("ada", 13), ("bob", 15)][..]),
         (12, &[("ada", 15), ("bob", 15)]),
         (13, &[("ada", 15)]),
     ] {
-        let lines = uploads
-            .iter()
-            .map(|(id, _)| format!("{id},2027-01-{day} 11:00\n"));
-        add(
-            &fixture,
-            &rules,
-            "a",
-            &format!("id,submitted_at\n{}", String::from_iter(lines)),
-            uploads,
-        );
+        let mut roster = "id,submitted_at\n".to_owned();
+        for (id, _) in uploads {
+            roster += &format!("{id},2027-01-{day} 11:00\n");
+        }
+        add(&fixture, &rules, "a", &roster, uploads);
     }
     assert_eq!(fixture.grades(), ["ada 83.50", "bob 100.00"]);
     let lines = combine([&fixture])
