@@ -26,8 +26,8 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 
 use super::{harness, instrumentation};
-use moulinette_course::Course;
 use moulinette_course::catalog::exercise_key;
+use moulinette_course::{Course, hash_file};
 use moulinette_host::cache;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::exercise::Exercise;
@@ -44,6 +44,7 @@ mod files;
 mod prune;
 pub mod published;
 mod repair;
+mod runtime;
 mod versions;
 mod workspace;
 
@@ -80,12 +81,19 @@ impl Kit {
         hasher.update(workspace::LAYOUT.as_bytes());
         // Versions of a course share a directory, so that cargo reuses third-party crates.
         let directory = cache.join("kit").join(&hasher.finalize().to_hex()[..16]);
+        let key = Self::key_of(hasher, course);
+        Self { directory, key }
+    }
 
-        hasher.update(course.digest(&["grader/runner", "grader/judge"]).as_bytes());
+    /// Returns the key of a kit: a digest of the input of `hasher` so far, and of the parts of
+    /// `course` that all exercises share.
+    fn key_of(mut hasher: blake3::Hasher, course: &Course) -> String {
+        for (path, bytes) in runtime::files(course) {
+            hash_file(&mut hasher, path, &bytes);
+        }
         hasher.update(harness::SOURCE.as_bytes());
         hasher.update(versions::describe(course).as_bytes());
-        let key = hasher.finalize().to_hex()[..16].to_owned();
-        Self { directory, key }
+        hasher.finalize().to_hex()[..16].to_owned()
     }
 
     /// Returns a digest of the toolchain, the runtimes and the third-party versions.

@@ -6,7 +6,7 @@ use fs_err as fs;
 use toml::{Table, Value};
 
 use super::dependencies::{self, table_at};
-use super::{KitError, ManifestError, PROFILE, file_error};
+use super::{KitError, ManifestError, PROFILE, file_error, runtime};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_host::cache;
@@ -18,15 +18,16 @@ pub(super) const LAYOUT: &str = "7";
 /// The tables that only the root manifest of a workspace may have.
 const ROOT_KEYS: [&str; 3] = ["workspace", "profile", "patch"];
 
-/// Writes the workspace of the two runtimes.
+/// Writes the workspace of the two runtimes, from the same files that the kit's key covers.
 pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError> {
-    let table = manifest(course, &["grader/runner", "grader/judge"], "")?;
-    write(&root.join("Cargo.toml"), table.to_string().as_bytes())?;
-    for (path, bytes) in course
-        .below("grader/runner")
-        .chain(course.below("grader/judge"))
-    {
-        write(&root.join(path), bytes)?;
+    let root_manifest = manifest(course, &runtime::CRATES, "")?;
+    write(
+        &root.join("Cargo.toml"),
+        root_manifest.to_string().as_bytes(),
+    )?;
+
+    for (path, bytes) in runtime::files(course) {
+        write(&root.join(path), &bytes)?;
     }
     Ok(())
 }

@@ -1,0 +1,185 @@
+//! Selects the sources of the runner and judge crates that kits are built from.
+//!
+//! Tests and examples are left out, so that editing one rebuilds no kit. The kit's key and its
+//! workspace must both come from [`files`]: if the workspace could change under the same key, cargo
+//! would rebuild the runtimes while existing kits still use the old ones.
+
+use std::borrow::Cow;
+
+use toml::{Table, Value};
+
+use moulinette_course::Course;
+
+/// The folders of the two crates in a course.
+pub(super) const CRATES: [&str; 2] = ["grader/runner", "grader/judge"];
+
+/// The start of a test module that is written in the file that it tests.
+const INLINE_TESTS: &str = "\n#[cfg(test)]\nmod tests {";
+
+/// Returns the files of the two crates without their tests and examples, by path in the course.
+pub(super) fn files(course: &Course) -> Vec<(&str, Cow<'_, [u8]>)> {
+    let mut files = Vec::new();
+    for folder in CRATES {
+        for (path, bytes) in course.below(folder) {
+            if !is_test_or_example(path) {
+                files.push((path, without_tests(path, bytes)));
+            }
+        }
+    }
+    files
+}
+
+/// Returns whether `path` is a `tests.rs`, is below a folder `tests`, or is below a package's
+/// folder `examples`.
+fn is_test_or_example(path: &str) -> bool {
+    let is_test = path
+        .split('/')
+        .any(|part| part == "tests" || part == "tests.rs");
+    // Below `src`, `examples` is an ordinary module.
+    let mut outside_src = path.split('/').take_while(|part| *part != "src");
+    is_test || outside_src.any(|part| part == "examples")
+}
+
+/// Returns the content of the file at `path` without the parts that belong to tests.
+fn without_tests<'a>(path: &str, bytes: &'a [u8]) -> Cow<'a, [u8]> {
+    let Ok(text) = str::from_utf8(bytes) else {
+        return bytes.into();
+    };
+
+    if path.ends_with(".rs") {
+        without_inline_tests(text).as_bytes().into()
+    } else if path.ends_with("/Cargo.toml")
+        && let Some(manifest) = without_test_programs(text)
+    {
+        manifest.into_bytes().into()
+    } else {
+        bytes.into()
+    }
+}
+
+/// Removes the inline test module if it is the last item, so that no other code is lost with it.
+fn without_inline_tests(source: &str) -> &str {
+    let Some((code, from_module)) = source.split_once(INLINE_TESTS) else {
+        return source;
+    };
+
+    // In formatted code, the first closing brace that is not indented ends the module.
+    match from_module.split_once("\n}") {
+        Some((_, after_module)) if after_module.trim().is_empty() => code,
+        _ => source,
+    }
+}
+
+/// Removes the `[[bin]]` targets whose source is left out. Returns `None` for a manifest that has
+/// no `[[bin]]` or is invalid.
+fn without_test_programs(manifest: &str) -> Option<String> {
+    let mut parsed: Table = manifest.parse().ok()?;
+    let programs = parsed.get_mut("bin")?.as_array_mut()?;
+    programs.retain(|program| {
+        let path = program.get("path").and_then(Value::as_str);
+        !path.is_some_and(is_test_or_example)
+    });
+
+    if programs.is_empty() {
+        parsed.remove("bin");
+    }
+    Some(parsed.to_string())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use walkdir::WalkDir;
+
+    use super::*;
+    use crate::kit::{Kit, workspace};
+    use moulinette_course::testing::built_in_course;
+
+    const CODE: &str = "fn a() {}\n";
+
+    /// Returns the kit's key for the built-in course with one file added or replaced.
+    fn key_with(path: &str, text: &str) -> String {
+        let mut course = built_in_course();
+        course.insert(path.to_owned(), text.to_owned());
+        Kit::key_of(blake3::Hasher::new(), &course)
+    }
+
+    fn inline_tests(body: &str) -> String {
+        format!("{INLINE_TESTS}\n    {body}\n}}\n")
+    }
+
+    #[test]
+    fn editing_a_test_or_an_example_keeps_the_key() {
+        let key = Kit::key_of(blake3::Hasher::new(), &built_in_course());
+
+        for folder in CRATES {
+            for path in [
+                "tests/a.rs",
+                "tests/support/toy.rs",
+                "examples/a.rs",
+                "src/tests.rs",
+                "src/a/tests.rs",
+                "src/a/tests/b.rs",
+            ] {
+                assert_eq!(key_with(&format!("{folder}/{path}"), CODE), key, "{path}");
+            }
+        }
+    }
+
+    #[test]
+    fn editing_an_inline_test_module_keeps_the_key() {
+        let path = "grader/judge/src/a.rs";
+
+        for body in ["fn b() {}", "fn c() {}"] {
+            let text = CODE.to_owned() + &inline_tests(body);
+            assert_eq!(key_with(path, &text), key_with(path, CODE));
+        }
+    }
+
+    #[test]
+    fn editing_code_changes_the_key() {
+        for path in [
+            "grader/judge/src/lib.rs",
+            "grader/judge/src/examples/a.rs",
+            "grader/judge/src/test_case.rs",
+            "grader/judge/macros/src/lib.rs",
+            "grader/runner/build.rs",
+        ] {
+            assert_ne!(
+                key_with(path, CODE),
+                key_with(path, "fn b() {}\n"),
+                "{path}"
+            );
+        }
+
+        let path = "grader/runner/src/a.rs";
+        let tests = inline_tests("fn b() {}");
+        let key = key_with(path, &tests);
+        assert_ne!(key_with(path, &format!("{CODE}{tests}")), key);
+        assert_ne!(key_with(path, &format!("{tests}{CODE}")), key);
+    }
+
+    #[test]
+    fn the_workspace_has_exactly_the_hashed_files() {
+        let course = built_in_course();
+        let root = tempfile::tempdir().unwrap();
+
+        workspace::write_runtime(root.path(), &course).unwrap();
+
+        let hashed = files(&course);
+        for (path, bytes) in &hashed {
+            assert_eq!(fs::read(root.path().join(path)).unwrap(), **bytes, "{path}");
+        }
+        let written = WalkDir::new(root.path().join("grader"))
+            .into_iter()
+            .flatten();
+        assert_eq!(
+            written.filter(|entry| entry.file_type().is_file()).count(),
+            hashed.len()
+        );
+
+        let manifest = fs::read_to_string(root.path().join("grader/judge/Cargo.toml")).unwrap();
+        assert!(!manifest.contains("tests/"), "{manifest}");
+    }
+}
