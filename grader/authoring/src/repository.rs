@@ -20,6 +20,7 @@ use fs_err as fs;
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::portable_manifest::SolutionCrate;
 use moulinette_course::translation::TranslationError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
@@ -64,6 +65,9 @@ pub enum RepositoryError {
     /// The translation of a starter is invalid.
     #[error(transparent)]
     Translation(#[from] TranslationError),
+    /// A starter depends on part of a solution.
+    #[error(transparent)]
+    Solution(#[from] SolutionCrate),
     /// A file cannot be written.
     #[error(transparent)]
     Io(#[from] io::Error),

@@ -104,10 +104,12 @@ mod tests {
         let text = "a = 1\r\nété = [\n  2,\n]\n";
         let at = text.find("été").expect("there");
         let location = Location::of(text, at..text.len());
+
         assert_eq!(
             (location.line, location.text.as_str(), location.span),
             (2, "été = [", 0..9)
         );
+
         let location = Location::of(text, 4..5);
         assert_eq!(
             (location.line, location.text.as_str(), location.span),

@@ -136,6 +136,7 @@ mod tests {
             ("crates/unused/Cargo.toml", "dependencies.e.path = '../e'"),
         ];
         let files = manifests.map(|(path, text)| (path.to_owned(), text.as_bytes().into()));
+
         assert_eq!(
             Vec::from_iter(find(&files.into())),
             ["../d", "a", "crates/b", "crates/c"]

@@ -1,7 +1,6 @@
 //! Rewrites the manifests of starters and path crates, so that they build outside the course.
 
 use std::collections::BTreeMap;
-use std::io;
 
 use toml::{Table, Value};
 
@@ -28,6 +27,15 @@ pub struct Manifest {
     text: String,
     /// The contents. They inherit nothing, and paths are relative to the root of the course.
     pub table: Table,
+}
+
+/// A path crate that students would get is part of a solution.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "a manifest depends on `{folder}`, which is part of a solution; move the code that students may have to `crates/`"
+)]
+pub struct SolutionCrate {
+    folder: String,
 }
 
 impl Manifest {
@@ -220,7 +228,7 @@ impl Manifest {
         self,
         course: &Course,
         locate: &dyn Fn(&str) -> String,
-    ) -> io::Result<BTreeMap<String, Vec<u8>>> {
+    ) -> Result<BTreeMap<String, Vec<u8>>, SolutionCrate> {
         let path_crates = self.path_crates(course);
 
         let mut files = BTreeMap::new();
@@ -289,11 +297,11 @@ pub fn allowed(course: &Course, exercise: &Exercise) -> Table {
 }
 
 /// Fails if students must not get the path crate in `folder`, as source or compiled.
-pub fn require_public(folder: &str) -> io::Result<()> {
+pub fn require_public(folder: &str) -> Result<(), SolutionCrate> {
     if folder.starts_with("reference/") {
-        return Err(io::Error::other(format!(
-            "a manifest depends on `{folder}`, which is part of a solution; move the code that students may have to `crates/`"
-        )));
+        return Err(SolutionCrate {
+            folder: folder.to_owned(),
+        });
     }
     Ok(())
 }

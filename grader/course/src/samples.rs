@@ -23,7 +23,7 @@ pub const PATCH: &str = "sample.patch";
 /// The file that holds a sample's expected verdicts. It is not inherited from the base.
 pub const EXPECTED: &str = "expected.toml";
 
-/// A failure to read a sample. A missing one is named as in `exNN/NAME`, and the others by their folder.
+/// A failure to read or export a sample. A missing one is named as in `exNN/NAME`, and the others by their folder.
 #[derive(Debug, thiserror::Error)]
 pub enum SampleError {
     /// There is no such sample or base.
@@ -56,6 +56,9 @@ pub enum SampleError {
     /// The base is a starter whose translation is invalid.
     #[error(transparent)]
     Translation(#[from] TranslationError),
+    /// An exported file cannot be written.
+    #[error(transparent)]
+    Write(#[from] io::Error),
 }
 
 /// Returns the files of the sample `exNN/NAME`, with its patch applied.
@@ -75,8 +78,8 @@ pub fn base_files(course: &Course, base: &str) -> Result<Files, SampleError> {
 }
 
 /// Writes the sample `exNN/NAME` as a crate into `directory`.
-pub fn export(course: &Course, sample: &str, directory: &Path) -> io::Result<()> {
-    for (path, text) in files(course, sample).map_err(io::Error::other)? {
+pub fn export(course: &Course, sample: &str, directory: &Path) -> Result<(), SampleError> {
+    for (path, text) in files(course, sample)? {
         let path = directory.join(path);
         fs_err::create_dir_all(path.parent().unwrap_or(directory))?;
         fs_err::write(path, text)?;
@@ -227,6 +230,7 @@ mod tests {
             ("b", "Base: a\n"),
         ]);
         let stale = "ex00/stale/sample.patch` does not apply to its base `starter`: line 5: `src/lib.rs` lacks";
+
         for (sample, expected) in [
             ("ex00/stale", stale),
             ("ex00/dependent", stale),

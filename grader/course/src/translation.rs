@@ -114,6 +114,7 @@ mod tests {
         let original = "/// One\nfn f() {\n    // Two\n}";
         let key = &comments::find("lib.rs", original)[1].key;
         let translation = read(&format!("[\"lib.rs\"]\n{key} = '''\nDeux\nlignes'''")).unwrap();
+
         assert_eq!(
             translation.apply("lib.rs", original),
             "/// One\nfn f() {\n    // Deux\n    // lignes\n}"
@@ -123,6 +124,7 @@ mod tests {
             [("lib.rs", key.as_str(), 2)]
         );
         assert_eq!(translation.apply("main.rs", original), original);
+
         let edited = original.replace("Two", "Three");
         assert_eq!(translation.apply("lib.rs", &edited), edited);
     }

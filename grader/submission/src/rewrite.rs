@@ -113,6 +113,7 @@ mod tests {
         ] {
             assert_eq!(neutralize_attributes(code), expected);
         }
+
         let code =
             "/// #[allow(a)]\nfn f() { allow(x).expect(\"#[deny(a)]\"); include_str!(\"a\") }";
         assert_eq!(neutralize_attributes(code), code);

@@ -4,6 +4,7 @@ use std::io;
 
 use moulinette_course::catalog::Invalid;
 use moulinette_course::handout::Damaged;
+use moulinette_course::portable_manifest::SolutionCrate;
 use moulinette_host::glibc::ObjdumpError;
 use moulinette_model::ids::ExerciseId;
 
@@ -55,6 +56,9 @@ pub enum HandoutError {
     /// The manifest or the index of a kit cannot be written as JSON.
     #[error(transparent)]
     Json(#[from] serde_json::Error),
+    /// The handout would contain part of a solution.
+    #[error(transparent)]
+    Solution(#[from] SolutionCrate),
     /// The finished handout cannot be read back.
     #[error(transparent)]
     Damaged(#[from] Damaged),

@@ -94,6 +94,7 @@ mod tests {
         };
 
         let first = key_with("Cargo.lock");
+
         assert_eq!(key_with("exercises/ex00/statement.md"), first);
         assert_eq!(key_with("exercises/ex00/mutants.toml"), first);
         assert_eq!(key_with("exercises/ex00/tests.lock"), first);

@@ -155,8 +155,10 @@ fn an_exercise_is_read_as_it_is_written() {
     let read = read_exercise(EXERCISE).expect("valid");
     assert_eq!(read.network, Network::Loopback);
     assert!(!read.generated && !read.optimised);
+
     let generating = EXERCISE.replacen("[limits]", "generated = true\n\n[limits]", 1);
     assert!(read_exercise(&generating).expect("valid").generated);
+
     let optimised = EXERCISE.replacen("[limits]", "optimised = true\n\n[limits]", 1);
     assert!(read_exercise(&optimised).expect("valid").optimised);
     assert_eq!(read.limits.threads, 16);
@@ -182,6 +184,7 @@ fn a_rubric_is_read_as_it_is_written() {
     let [ids, cost, extra] = read.criteria() else {
         panic!("three criteria")
     };
+
     assert_eq!(
         (ids.rule, ids.checks[1].1.number()),
         (Rule::AllOrNothing, 2.0)
@@ -429,6 +432,7 @@ fn errors_across_tables_are_reported() {
         rubric("\"spec/test_ids\", ", ""),
         "no criterion selects `spec/test_ids`"
     );
+
     let course = |from, to| {
         read_course(&COURSE.replace(from, to))
             .unwrap_err()
@@ -478,6 +482,7 @@ fn dropping_checks_rescales_the_rest() {
                 .collect(),
         )
     };
+
     assert_eq!(rubric.without(&[]).as_ref(), Some(&rubric));
     assert_eq!(points(1), Some(vec![33.8, 66.2, 5.0]));
     assert_eq!(points(2), Some(vec![100.0, 5.0]));
@@ -489,13 +494,16 @@ fn assignment_dates_are_in_the_course_time_zone() {
     let time = |text: &str| text.parse::<jiff::Timestamp>().unwrap();
     let mut rules = read_course(COURSE).unwrap();
     let release = rules.dates(Some("first"), &id()).release;
+
     assert_eq!(
         release.map(|date| date.time),
         Some(time("2027-01-17T23:00Z"))
     );
     assert_eq!(rules.due(&id()), Some(time("2027-06-30T10:00Z")));
+
     rules.selected_assignment = Some("first".to_owned());
     assert_eq!(rules.due(&id()), Some(time("2027-01-31T22:59:59Z")));
+
     rules.late.exercises.insert(id(), time("2027-01-20T00:00Z"));
     assert_eq!(rules.due(&id()), Some(time("2027-01-20T00:00Z")));
 }
@@ -510,6 +518,7 @@ fn hidden_results_wait_for_the_latest_section() {
     let mut rules = read_course(&text).unwrap();
     rules.selected_assignment = Some("first".to_owned());
     let until = rules.withheld_until(&id(), jiff::Timestamp::MIN);
+
     assert_eq!(until, "2027-02-03T00:29:59+01:00".parse().ok());
     assert!(read_course(&text.replace("01-30", "01-17")).is_err());
 }
@@ -518,6 +527,7 @@ fn hidden_results_wait_for_the_latest_section() {
 fn critical_checks_use_selectors_and_inherit_the_cap() {
     let read = |keys: &str| read_rubric(&format!("{keys}\n{RUBRIC}"));
     let rubric = read("critical = ['R2', 'hidden/*']").unwrap();
+
     assert_eq!(
         (
             rubric.critical().checks.len(),
@@ -525,6 +535,7 @@ fn critical_checks_use_selectors_and_inherit_the_cap() {
         ),
         (3, 55.0)
     );
+
     let reduced = rubric
         .without(&["budget/parse-time".parse().unwrap()])
         .unwrap();

@@ -129,6 +129,7 @@ mod tests {
             "inner::plain:4 [] ",
             "tick:3 [\"R1\", \"R3\"] every tick counts.",
         ];
+
         assert_eq!(shown.collect::<Vec<_>>(), expected);
     }
 }

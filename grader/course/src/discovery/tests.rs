@@ -55,6 +55,7 @@ fn hidden_checks_are_found_in_the_order_of_their_requirements() {
         "ex00/judge/order.rs:5 compare R2 R3",
         "ex00/judge/order.rs:3 sort R10",
     ];
+
     assert_eq!(shown.collect::<Vec<_>>(), expected);
 }
 

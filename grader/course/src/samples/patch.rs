@@ -303,6 +303,7 @@ mod tests {
     fn a_hunk_must_match_exactly_once() {
         let stale = apply_to("c\n", "@@\n-a\n+b\n").unwrap_err();
         assert!(stale.starts_with("line 5: `lib.rs` lacks"), "{stale}");
+
         let ambiguous = apply_to("a\na\n", "@@\n-a\n+b\n").unwrap_err();
         assert!(ambiguous.contains("several places"), "{ambiguous}");
     }

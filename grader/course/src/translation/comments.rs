@@ -134,6 +134,7 @@ mod tests {
             let name = it.key.split('-').next().unwrap();
             (it.lines.clone(), it.prefix, it.text.as_str(), name)
         });
+
         assert_eq!(
             Vec::from_iter(summary),
             [
@@ -162,6 +163,7 @@ mod tests {
     fn the_kind_of_file_decides_what_a_comment_is() {
         let file = "# a\n\n  // b\n";
         let texts = |path| Vec::from_iter(find(path, file).into_iter().map(|comment| comment.text));
+
         assert_eq!(texts("Cargo.toml"), ["a"]);
         assert_eq!(texts("task.proto"), ["b"]);
         assert_eq!(texts("README.md"), [file.trim_end()]);

@@ -40,9 +40,11 @@ fn folders_are_found_in_any_spelling_and_others_are_listed() {
     write(&root, "EX00-clocks/src/lib.rs", b"");
     write(&root, "notes/readme.md", b"");
     write(&root, "ex77/src/lib.rs", b"");
+
     for others in ["scorecard.json", ".git/HEAD", "target/debug/x"] {
         write(&root, others, b"");
     }
+
     let submission = read_all(&root);
     assert!(matches!(
         submission.exercises[&id("ex00")],
@@ -60,6 +62,7 @@ fn two_folders_for_one_exercise_are_a_finding_that_names_both() {
     let LoadOutcome::Malformed(findings) = &submission.exercises[&id("ex00")] else {
         panic!("ambiguous")
     };
+
     assert!(
         findings[0].message.text.contains("`ex00_a`, `ex00_b`"),
         "{}",
@@ -79,10 +82,12 @@ fn a_folder_of_one_exercise_is_a_submission_of_it() {
         &LoadLimits::default(),
     )
     .expect("read");
+
     assert_eq!(
         submission.exercises.keys().collect::<Vec<_>>(),
         [&id("ex01")]
     );
+
     let named = TempDir::new().expect("a directory");
     write(&named, "ex00/src/lib.rs", b"");
     let inside = read(
@@ -93,6 +98,7 @@ fn a_folder_of_one_exercise_is_a_submission_of_it() {
         &LoadLimits::default(),
     )
     .expect("read");
+
     assert_eq!(inside.exercises.keys().collect::<Vec<_>>(), [&id("ex00")]);
 }
 
@@ -142,6 +148,7 @@ fn another_version_of_a_graded_file_is_reported_wherever_it_is() {
     for path in ["lib.rs", "src/lib.rs", "work/final.rs"] {
         assert_eq!(misplaced(STARTER, &[(path, WORK)]), [format!("../{path}")]);
     }
+
     let module = [("ex00/src/a.rs", STARTER), ("ex00/src/src/a.rs", WORK)];
     assert_eq!(misplaced("pub mod a;", &module), ["src/src/a.rs"]);
     assert_eq!(misplaced("", &[("ex00/lib.rs", WORK)]), ["lib.rs"]);

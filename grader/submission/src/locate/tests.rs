@@ -115,6 +115,7 @@ fn skipped_siblings_are_reported() {
         "ex00: graded `hw/ex00` and ignored `hw/ex00-notes`",
         "ex01: graded `hw/ex01-b` and ignored `hw/ex01`",
     ];
+
     assert_eq!(Message::join(&layout.notes, "\n"), notes.join("\n"));
     assert_eq!(layout.ignored, ["hw/docs"]);
 }
@@ -129,6 +130,7 @@ fn nested_archives_are_opened_but_folders_take_precedence() {
         ("ex00/src/lib.rs", CODE),
     ]);
     let layout = find(root.path(), &[]);
+
     assert_eq!(chosen(&layout), ["ex00", "hw.tgz/ex01.ZIP"]);
     assert_eq!(
         Message::join(&layout.notes, "\n"),
@@ -141,6 +143,7 @@ fn an_unnamed_crate_is_identified_by_the_request_or_its_package() {
     let root = folder(&[("ring/src/lib.rs", CODE), ("ring/tests/a.rs", CODE)]);
     assert!(find(root.path(), &[]).is_empty);
     assert_eq!(chosen(&find(root.path(), &["ex00"])), ["ring"]);
+
     fs::write(
         root.path().join("ring/Cargo.toml"),
         "[package]\nname = 'ex01'",
@@ -151,6 +154,7 @@ fn an_unnamed_crate_is_identified_by_the_request_or_its_package() {
         Message::join(&find(root.path(), &[]).notes, "\n"),
         "ex01: graded the folder `ring`"
     );
+
     let layout = find(&root.path().join("ring"), &[]);
     assert_eq!(chosen(&layout), [""]);
     assert!(
@@ -169,6 +173,7 @@ fn a_package_named_after_another_exercise_is_reported() {
         ("ex01/Cargo.toml", manifest),
     ];
     let layout = find(folder(&files).path(), &[]);
+
     assert_eq!(chosen(&layout), ["ex00", "ex01"]);
     assert_eq!(
         Message::join(&layout.notes, "\n"),
@@ -180,6 +185,7 @@ fn a_package_named_after_another_exercise_is_reported() {
 fn work_for_another_assignment_is_named() {
     let layout = find(folder(&[("ex02/src/lib.rs", CODE)]).path(), &[]);
     let notes = Message::join(&layout.notes, "\n");
+
     assert!(
         layout.is_empty && notes.starts_with("the submission holds ex02, but none"),
         "{notes}"
@@ -199,6 +205,7 @@ fn unusable_uploads_are_empty_with_a_reason() {
         (&tar, "damaged"),
         (b"", "not a .zip"),
     ];
+
     for (bytes, reason) in cases {
         let layout = find(folder(&[("hw.zip", bytes)]).path(), &[]);
         assert!(
@@ -213,6 +220,7 @@ fn linked_wrappers_are_not_followed() {
     let root = folder(&[]);
     let other = folder(&[("ex00/src/lib.rs", CODE)]);
     std::os::unix::fs::symlink(other.path(), root.path().join("hw")).unwrap();
+
     assert!(find(root.path(), &["ex00"]).is_empty);
 }
 
@@ -225,6 +233,7 @@ fn each_limit_stops_extraction_and_build_output_is_not_written() {
         entries: 2,
         read_bytes: 4096,
     };
+
     for bytes in [zip(&files), tar_gz(&files)] {
         let root = folder(&[("a", &bytes)]);
         let extract =
@@ -259,13 +268,16 @@ fn only_regular_files_inside_the_destination_are_written() {
     writer
         .add_symlink("link", "file", SimpleFileOptions::default())
         .unwrap();
+
     for name in ["../notes.txt", "file", "file/below"] {
         writer
             .start_file(name, SimpleFileOptions::default())
             .unwrap();
     }
+
     let root = folder(&[("a", &writer.finish().unwrap().into_inner())]);
     let out = root.path().join("out");
+
     assert_eq!(
         archive::extract(&root.path().join("a"), &out, &mut Budget::default()).unwrap(),
         3
@@ -316,6 +328,7 @@ fn the_folder_setting_wins_over_similar_names() {
     let files = files.each_ref().map(|name| (name.as_str(), CODE));
     let upload = folder(&files);
     let archive = folder(&[("work.zip", &zip(&files))]);
+
     assert_eq!(
         chosen(&locate(upload.path(), &course, &[], &[]).unwrap()),
         names[..4]

@@ -135,6 +135,7 @@ mod tests {
     fn the_guide_lists_every_rule_and_item() {
         let repository = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let mut names = vec![UNSAFE.id, INCLUSION.id, PROC_MACRO.id];
+
         for restricted in RESTRICTED {
             names.extend([restricted.rule.id, restricted.module]);
             names.extend(restricted.items);

@@ -28,8 +28,10 @@ fn repeated_uses_are_one_finding_unless_the_exercise_allows_them() {
     let code = "fn f() {\n  let é = std::fs::read(a);\n  std::fs::read(b) }";
     let mut exercise = exercise();
     let found = findings(code, &exercise);
+
     assert_eq!((found.len(), found[0].line, found[0].column), (1, 2, 11));
     assert!(found[0].message.text.ends_with("(also on line 3)"));
+
     exercise.allows.push(Module::StdFs);
     assert_eq!(findings(code, &exercise), []);
 }
@@ -65,6 +67,7 @@ fn restricted_items_are_found_through_imports() {
 fn unsafe_code_in_an_exported_macro_is_refused_unless_allowed() {
     let mut allowing = exercise();
     allowing.allows.push(Module::Unsafe);
+
     for body in [
         "unsafe { f() }",
         "#[cfg(test)] unsafe { f() }",
@@ -80,6 +83,7 @@ fn unsafe_code_in_an_exported_macro_is_refused_unless_allowed() {
             []
         );
     }
+
     let variable = "#[macro_export] macro_rules! m { () => { let export_name = \"unsafe\"; } }";
     assert_eq!(findings(variable, &exercise()), []);
 }

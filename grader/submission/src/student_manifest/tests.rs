@@ -18,6 +18,7 @@ fn edition_follows_cargo_and_falls_back_to_2024() {
         Manifest::read(&Sources::default()).edition(),
         Edition::E2024
     );
+
     let invalid = read("edition = ");
     assert_eq!(
         (invalid.edition(), invalid.error.map(|error| error.line)),
@@ -44,11 +45,13 @@ fn default_features_and_the_target_select_dependencies() {
          off = ['rand']",
     );
     assert_eq!(manifest.features(), ["default", "serde", "wire"]);
+
     let active = manifest.dependencies(TRIPLE);
     let found: Vec<_> = active
         .iter()
         .map(|one| (&*one.name, &*one.package, manifest.line(&one.keys)))
         .collect();
+
     assert_eq!(
         found,
         [
@@ -70,8 +73,10 @@ fn values_are_inherited_from_the_workspace() {
         Some("[workspace]\npackage.version = '1.2.3'\ndependencies.rand = '0.9'".to_owned());
     let manifest = Manifest::read(&sources);
     let variables = manifest.environment("ex00");
+
     assert!(variables.contains(&("CARGO_PKG_VERSION_MINOR", "2".to_owned())));
     assert!(variables.contains(&("CARGO_CRATE_NAME", "my_clocks".to_owned())));
+
     let rand = &manifest.dependencies(TRIPLE)[0];
     assert_eq!(
         (&*rand.entry.req().to_string(), manifest.line(&rand.keys)),

@@ -35,6 +35,7 @@ fn unreached_files_change_nothing() {
         ("scorecard.json", b""),
     ]);
     symlink("nowhere", littered.path().join("src/.#lib.rs")).expect("linked");
+
     assert_eq!(
         load(littered.path()),
         load(tree(&[("src/lib.rs", b"")]).path())
@@ -57,6 +58,7 @@ fn named_files_are_loaded_or_skipped_with_a_reason() {
     symlink("a/mod.rs", folder.join("src/inside.rs")).expect("linked");
     symlink("../../other.rs", folder.join("src/outside.rs")).expect("linked");
     let sources = load(&folder).expect("loaded");
+
     assert_eq!(
         Vec::from_iter(sources.files.keys()),
         ["src/a/mod.rs", "src/inside.rs", "src/lib.rs"]
@@ -77,6 +79,7 @@ fn named_files_are_loaded_or_skipped_with_a_reason() {
             .contains("outside the exercise")
     );
     assert_eq!(sources.findings, []);
+
     fs::write(folder.join("data/x-1.bin"), "new").expect("written");
     assert_ne!(load(&folder).expect("loaded").digest(), sources.digest());
 }
@@ -90,6 +93,7 @@ fn a_module_file_in_the_wrong_case_is_explained() {
         ("src/Draft.rs", b""),
     ]);
     let skipped = load(root.path()).expect("loaded").skipped;
+
     assert_eq!(
         Vec::from_iter(skipped.keys()),
         ["src/clock.rs", "src/error.rs"]
@@ -105,6 +109,7 @@ fn a_module_file_in_the_wrong_case_is_explained() {
 fn a_missing_or_unreadable_entry_file_is_explained() {
     let reason = |path, bytes| load(tree(&[(path, bytes)]).path()).expect_err("no entry file");
     let large = vec![b' '; 2 << 20];
+
     assert!(reason("src/main.rs", &[][..]).contains("found src/main.rs"));
     assert!(reason("work.rs", &[][..]).contains("found work.rs"));
     assert!(reason("src/lib.rs", &large).contains("larger than 1024 KiB"));
@@ -114,5 +119,6 @@ fn a_missing_or_unreadable_entry_file_is_explained() {
 fn loose_files_without_a_src_folder_are_loaded() {
     let root = tree(&[("lib.rs", b"mod clock;"), ("clock.rs", b"")]);
     let sources = load(root.path()).expect("loaded");
+
     assert_eq!(Vec::from_iter(sources.files.keys()), ["clock.rs", "lib.rs"]);
 }
