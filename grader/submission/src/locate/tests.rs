@@ -9,6 +9,7 @@ use zip::write::SimpleFileOptions;
 
 use super::*;
 use crate::archive::{ArchiveError, Budget};
+use moulinette_model::message::Message;
 
 const CODE: &[u8] = b"pub fn f() {}\n";
 

@@ -1,0 +1,155 @@
+//! The result of searching an upload: the folders chosen for each exercise, and notes on the choices.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use super::folder::Folder;
+use super::identify::{self, Contents, Match};
+use moulinette_host::workdir::Workdir;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+
+/// Maximum number of folders named in one message.
+const MAX_NAMED: usize = 5;
+
+/// The exercise folders of an upload.
+#[derive(Debug, Default)]
+pub struct Layout {
+    /// The best folder for each exercise that was found, or several in case of a tie.
+    pub exercises: BTreeMap<ExerciseId, Vec<Folder>>,
+    /// All folders with a crate of each exercise, best first, including those in `exercises`.
+    pub copies: BTreeMap<ExerciseId, Vec<Folder>>,
+    /// Exercises that were found, and are known but not part of the course that was searched for.
+    pub others: BTreeSet<ExerciseId>,
+    /// Folders that contain no exercise.
+    pub ignored: Vec<String>,
+    /// The visited folders that belong to no exercise, including the upload itself.
+    pub unassigned: Vec<Folder>,
+    /// Messages about choices that were made and parts that could not be read.
+    pub notes: Vec<Message>,
+    /// Whether the upload contains no exercise at all, requested or not.
+    pub is_empty: bool,
+    /// Whether the upload is a folder named after the only exercise in it. Never true of an archive,
+    /// whose name the student chose.
+    pub is_single_exercise: bool,
+    /// Keeps extracted files on disk until the layout is dropped.
+    pub(super) _scratch: Option<Workdir>,
+}
+
+impl Layout {
+    /// Records the best candidates for `id`, with a note if the choice is not obvious.
+    pub(super) fn choose(
+        &mut self,
+        id: &ExerciseId,
+        candidates: &[&Folder],
+        recognised: &[ExerciseId],
+    ) {
+        let mut matching = candidates.to_vec();
+        matching.retain(|folder| folder.holds(id));
+        let Some(best_rank) = matching.iter().map(|folder| folder.rank()).min() else {
+            return;
+        };
+
+        let mut crates = Vec::new();
+        let mut best = Vec::new();
+        let mut rejected = Vec::new();
+        for folder in matching {
+            if folder.contents == Contents::Crate {
+                crates.push(folder.clone());
+            }
+            if folder.rank() == best_rank {
+                best.push(folder.clone());
+            } else {
+                rejected.push(folder.clone());
+            }
+        }
+        crates.sort_by_key(Folder::rank);
+
+        // A tie is reported when the exercise is read. The upload itself needs no explanation.
+        if let [chosen] = best.as_slice()
+            && chosen.depth > 0
+        {
+            self.explain_choice(id, chosen, rejected);
+            self.note_other_package(id, chosen, recognised);
+        }
+
+        self.copies.insert(id.clone(), crates);
+        self.exercises.insert(id.clone(), best);
+    }
+
+    /// Adds a note if other folders were `rejected` for the `chosen` one, or if its name is unusual.
+    fn explain_choice(&mut self, id: &ExerciseId, chosen: &Folder, mut rejected: Vec<Folder>) {
+        let name = chosen.name.as_str();
+        // The whole upload and the subfolders of the chosen one were no real alternatives.
+        rejected.retain(|other| other.depth > 0 && !Path::new(&other.name).starts_with(name));
+        let has_unusual_name = chosen
+            .label
+            .as_ref()
+            .is_some_and(|label| label.quality > Match::Prefix);
+
+        if !rejected.is_empty() {
+            self.notes.push(msg!(
+                "note-chosen-folder",
+                exercise = id.as_str(),
+                folder = name,
+                others = names(&rejected)
+            ));
+        } else if has_unusual_name {
+            self.notes.push(msg!(
+                "note-renamed-folder",
+                exercise = id.as_str(),
+                folder = name
+            ));
+        }
+    }
+
+    /// Adds a note if the package in the `chosen` folder is named after another exercise.
+    fn note_other_package(&mut self, id: &ExerciseId, chosen: &Folder, recognised: &[ExerciseId]) {
+        if let Some(other) = identify::by_package(&chosen.path, recognised)
+            && other != *id
+        {
+            self.notes.push(msg!(
+                "note-other-package",
+                exercise = id.as_str(),
+                folder = chosen.name.as_str(),
+                other = other.as_str()
+            ));
+        }
+    }
+
+    /// Adds the note for an upload without any of the `graded` exercises.
+    pub(super) fn explain_emptiness(&mut self, graded: &[ExerciseId]) {
+        let example = graded.first().map_or("exNN", ExerciseId::as_str);
+        let others: Vec<&str> = self.others.iter().map(ExerciseId::as_str).collect();
+
+        let note = if others.is_empty() {
+            msg!("note-no-exercise", example = example)
+        } else {
+            msg!(
+                "note-other-exercises",
+                found = others.join(", "),
+                example = example
+            )
+        };
+        self.notes.push(note);
+    }
+}
+
+/// Formats the first few folder names for a message.
+pub fn names(folders: &[Folder]) -> String {
+    let mut names: Vec<String> = folders
+        .iter()
+        .map(|folder| format!("`{}`", folder.name))
+        .collect();
+    truncate(&mut names, MAX_NAMED);
+    names.join(", ")
+}
+
+/// Keeps the first `limit` items, and replaces the others with one that counts them.
+pub(super) fn truncate<T: From<String>>(items: &mut Vec<T>, limit: usize) {
+    if items.len() > limit {
+        let omitted = items.split_off(limit).len();
+        items.push(T::from(format!("... and {omitted} more")));
+    }
+}
