@@ -12,9 +12,9 @@ use serde_json::json;
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{Scorecard, State};
+use moulinette_model::scorecard::Scorecard;
 
-use super::{escape, gates, json, markdown, overall, view};
+use super::{gates, json, markdown, overall, view};
 
 /// The fields that identify a submission. The service refuses a result in which they are wrong.
 #[derive(Debug, Clone, Serialize)]
@@ -62,71 +62,74 @@ impl Submission {
 /// Renders one test per exercise, and one without points for the result. An incomplete grading
 /// scores 0 of 0, like the service's own errors.
 pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> String {
-    let maximum = card
-        .mark
-        .map_or(0, |_| max_score.hundredths().div_ceil(100) as u32);
-    let score = card.mark.map_or(0, |mark| whole_score(card, mark, maximum));
-    let weights = Vec::from_iter(
-        card.exercises
-            .iter()
-            .map(|exercise| Exact::from(exercise.weight)),
-    );
-    let unit = Exact::from(maximum).over(&weights.iter().cloned().sum());
-    let maxima = apportion(
-        maximum,
-        weights.iter().map(|weight| (weight.times(&unit), maximum)),
-    );
-    let shares = card.exercises.iter().zip(&maxima);
-    let scores = apportion(
-        score,
-        shares.map(|(exercise, &most)| {
-            (
-                exercise.exact.times(&most.into()).over(&Exact::full()),
-                most,
-            )
-        }),
-    );
-    let tests = card.exercises.iter().zip(scores.into_iter().zip(maxima));
-    let mut tests = Vec::from_iter(tests.map(|(exercise, (score, max_score))| {
-        let headline = escape::markdown_prose(&view::exercise_headline(card, exercise));
-        let output = format!("{headline}\n\n{}", markdown::details(card, exercise));
-        Test {
-            test_name: view::name(exercise),
-            passed: exercise.state == State::Graded && exercise.open().next().is_none(),
-            score,
-            max_score,
-            output: output.trim_end().to_owned(),
-        }
-    }));
-    let lines = [
-        vec![overall::headline(card)],
-        gates::texts(card),
-        overall::notices(card),
-    ]
-    .concat();
-    tests.push(Test {
-        test_name: tr!("github-result"),
-        passed: card.passed
-            && !card.provisional
-            && card.withheld_until.is_none()
-            && card.unmet_gates().is_none(),
-        score: 0,
-        max_score: 0,
-        output: Vec::from_iter(lines.iter().map(|line| escape::markdown_prose(line))).join("\n\n"),
-    });
-    // The runner replaces this with the commit date.
-    let time = card
-        .submitted_at
-        .as_ref()
-        .unwrap_or(&card.timing.started_at);
-    let time: Timestamp = time.parse().unwrap_or_default();
-    let mut result = json!(submission);
-    result["schema"] = json!("classroom50/result/v1");
-    result["datetime"] = json!(format!("{time:.0}"));
-    result["score"] = json!(score);
-    result["max-score"] = json!(maximum);
-    result["tests"] = json!(tests);
-    json::render(&result)
+let (score, maximum) = match card.mark {
+Some(mark) => {
+let maximum = max_score.hundredths().div_ceil(100) as u32;
+(whole_score(card, mark, maximum), maximum)
+}
+None => (0, 0),
+};
+
+let mut tests = exercise_tests(card, score, maximum);
+tests.push(result_test(card));
+
+// The runner replaces this with the commit date.
+let time_text = card.submitted_at.as_ref().unwrap_or(&card.timing.started_at);
+let time: Timestamp = time_text.parse().unwrap_or_default();
+
+let mut result = json!(submission);
+result["schema"] = json!("classroom50/result/v1");
+result["datetime"] = json!(format!("{time:.0}"));
+result["score"] = json!(score);
+result["max-score"] = json!(maximum);
+result["tests"] = json!(tests);
+json::render(&result)
+}
+
+/// Returns one test per exercise. They share `maximum` by weight, and `score` by what each earned.
+fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
+let per_weight = Exact::from(maximum).over(&view::total_weight(card));
+let mut by_weight = Vec::new();
+for exercise in &card.exercises {
+let ideal = Exact::from(exercise.weight).times(&per_weight);
+by_weight.push(Share::new(&ideal, maximum));
+}
+let maxima = apportion(maximum, &by_weight);
+
+let mut by_mark = Vec::new();
+for (exercise, &limit) in card.exercises.iter().zip(&maxima) {
+let ideal = exercise.exact.times(&limit.into()).over(&Exact::full());
+by_mark.push(Share::new(&ideal, limit));
+}
+let scores = apportion(score, &by_mark);
+
+let mut tests = Vec::new();
+for (index, exercise) in card.exercises.iter().enumerate() {
+tests.push(Test {
+test_name: view::name(exercise),
+passed: view::is_solved(exercise),
+score: scores[index],
+max_score: maxima[index],
+output: markdown::exercise_output(card, exercise),
+});
+}
+tests
+}
+
+/// Returns the test without points that states the overall result.
+fn result_test(card: &Scorecard) -> Test {
+let mut lines = vec![overall::headline(card)];
+lines.extend(gates::texts(card));
+lines.extend(overall::notices(card));
+
+let is_final = !card.provisional && card.withheld_until.is_none();
+Test {
+test_name: tr!("github-result"),
+passed: card.passed && is_final && card.unmet_gates().is_none(),
+score: 0,
+max_score: 0,
+output: markdown::paragraphs(&lines),
+}
 }
 
 /// Converts `mark` to the nearest whole number up to `maximum` on the same side of the pass mark.
@@ -137,17 +140,30 @@ fn whole_score(card: &Scorecard, mark: Points, maximum: u32) -> u32 {
     score.hundredths().min(maximum.into()) as u32
 }
 
+/// One exercise's claim on a whole number of points.
+struct Share {
+ideal_hundredths: i64,
+/// The most points that it may get.
+limit: u32,
+}
+
+impl Share {
+fn new(ideal: &Exact, limit: u32) -> Self {
+Self { ideal_hundredths: ideal.round().hundredths() as i64, limit }
+}
+}
+
 /// Splits `total` into whole parts, each as close to its ideal value as its limit allows.
-fn apportion(total: u32, ideals_and_limits: impl Iterator<Item = (Exact, u32)>) -> Vec<u32> {
-    let hundredths = |(ideal, limit): (Exact, u32)| (ideal.round().hundredths() as i64, limit);
-    let wanted = Vec::from_iter(ideals_and_limits.map(hundredths));
-    let mut parts = vec![0; wanted.len()];
-    for _ in 0..total {
-        let open = (0..parts.len()).filter(|&at| parts[at] < wanted[at].1);
-        if let Some(at) = open.min_by_key(|&at| Reverse(wanted[at].0 - 100 * i64::from(parts[at])))
-        {
-            parts[at] += 1;
-        }
-    }
-    parts
+fn apportion(total: u32, shares: &[Share]) -> Vec<u32> {
+let mut parts = vec![0; shares.len()];
+
+// Each point goes to the part that is furthest below its ideal, or to the first of several.
+for _ in 0..total {
+let shortfall = |index: usize| shares[index].ideal_hundredths - 100 * i64::from(parts[index]);
+let below_limit = (0..parts.len()).filter(|&index| parts[index] < shares[index].limit);
+if let Some(index) = below_limit.min_by_key(|&index| Reverse(shortfall(index))) {
+parts[index] += 1;
+}
+}
+parts
 }

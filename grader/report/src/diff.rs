@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::{escape, overall, sanitize, view};
-use moulinette_model::exact::Exact;
+
 use moulinette_model::ids::{CheckId, ExerciseId};
-use moulinette_model::points::{Points, Weight};
+use moulinette_model::points::Points;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 
 /// Maximum number of exercises that are named on a student's line.
@@ -32,7 +32,7 @@ impl Marks {
         &'a self,
         other: &'a Self,
     ) -> impl Iterator<Item = &'a ExerciseId> {
-        differences(&self.exercises, &other.exercises).map(|(id, ..)| id)
+        differences(&self.exercises, &other.exercises).map(|difference| difference.key)
     }
 }
 
@@ -60,160 +60,151 @@ pub fn classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>) -> 
 }
 
 /// Like [`classes`], but ends each student's line with their entry of `reasons`.
-pub fn explained_classes(
-    old: &BTreeMap<String, Marks>,
-    new: &BTreeMap<String, Marks>,
-    reasons: &BTreeMap<String, String>,
-) -> String {
-    let (mut lines, mut changed) = (Vec::new(), Vec::new());
-    for (id, before, after) in differences(old, new) {
-        let id = escape::line(id);
-        match (before, after) {
-            (Some(before), Some(after)) => changed.push((
-                gain(before.overall, after.overall).unwrap_or(0.0),
-                id,
-                before,
-                after,
-            )),
-            (Some(_), None) => lines.push(format!("{id}: only in the old class")),
-            (None, _) => lines.push(format!("{id}: only in the new class")),
-        }
-    }
-    changed.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let width = changed
-        .iter()
-        .map(|(_, id, ..)| id.chars().count())
-        .max()
-        .unwrap_or(0);
-    for (_, id, before, after) in &changed {
-        let reason = reasons.get(id).map(|reason| format!("  because: {reason}"));
-        lines.push(format!(
-            "{id:width$}  {}{}{}",
-            overall(before, after),
-            exercises(before, after),
-            reason.unwrap_or_default()
-        ));
-    }
-    let crossings = |passes| {
-        changed
-            .iter()
-            .filter(|(.., old, new)| crossing(old, new) == Some(passes))
-            .count()
-    };
-    lines.push(format!(
-        "Changed: {} of {}. Higher: {}. Lower: {}. Now passing: {}. Now failing: {}.",
-        changed.len(),
-        view::count(new.len(), "student"),
-        changed.iter().filter(|(gain, ..)| *gain > 0.0).count(),
-        changed.iter().filter(|(gain, ..)| *gain < 0.0).count(),
-        crossings(true),
-        crossings(false),
-    ));
-    lines.push(format!("Mean: {}", transition(mean(old), mean(new))));
-    sanitize(&lines.join("\n"))
+pub fn explained_classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>, reasons: &BTreeMap<String, String>) -> String {
+let mut lines = Vec::new();
+let mut changes = Vec::new();
+for difference in differences(old, new) {
+let id = escape::line(difference.key);
+match (difference.old, difference.new) {
+(Some(before), Some(after)) => {
+let gain = gain(before.overall, after.overall).unwrap_or(0.0);
+changes.push(MarkChange { id, before, after, gain });
+}
+(Some(_), None) => lines.push(format!("{id}: only in the old class")),
+(None, _) => lines.push(format!("{id}: only in the new class")),
+}
+}
+changes.sort_by(|a, b| a.gain.total_cmp(&b.gain));
+
+let id_widths = changes.iter().map(|change| change.id.chars().count());
+let width = id_widths.max().unwrap_or(0);
+for MarkChange { id, before, after, .. } in &changes {
+let mut line = format!("{id:width$}  {}", overall(before, after));
+line += &exercises(before, after);
+if let Some(reason) = reasons.get(id) { line += &format!("  because: {reason}"); }
+lines.push(line);
+}
+
+lines.push(totals(&changes, new.len()));
+lines.push(format!("Mean: {}", transition(mean(old), mean(new))));
+sanitize(&lines.join("\n"))
+}
+
+/// A student who is in both classes, with different marks.
+struct MarkChange<'a> {
+/// Escaped.
+id: String,
+before: &'a Marks,
+after: &'a Marks,
+/// The change of the overall mark; 0 if either one is missing.
+gain: f64,
+}
+
+/// Counts the marks that rose, fell and crossed the pass mark, as one line.
+fn totals(changes: &[MarkChange<'_>], class_size: usize) -> String {
+let higher = changes.iter().filter(|change| change.gain > 0.0).count();
+let lower = changes.iter().filter(|change| change.gain < 0.0).count();
+
+let mut now_passing = 0;
+let mut now_failing = 0;
+for change in changes {
+match crossing(change.before, change.after) {
+Some(Crossing::NowPasses) => now_passing += 1,
+Some(Crossing::NowFails) => now_failing += 1,
+None => {}
+}
+}
+
+format!(
+"Changed: {} of {}. Higher: {higher}. Lower: {lower}. \
+         Now passing: {now_passing}. Now failing: {now_failing}.",
+changes.len(), view::count(class_size, "student"))
 }
 
 /// Lists the marks, verdicts, deductions and adjustments that differ. Timings are ignored.
 pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
-    let (before, after) = (Marks::from(old), Marks::from(new));
-    let mut lines = line_changes(&overall::adjustments(old), &overall::adjustments(new));
-    let ids: BTreeSet<_> = old
-        .exercises
-        .iter()
-        .chain(&new.exercises)
-        .map(|exercise| &exercise.id)
-        .collect();
-    for id in ids {
-        let [from, to] = [&before, &after].map(|marks| marks.exercises.get(id).copied());
-        let details = match (old.exercise(id), new.exercise(id)) {
-            (Some(old), Some(new)) => details(old, new),
-            (Some(_), None) => vec!["  only in the old scorecard".to_owned()],
-            (None, _) => vec!["  only in the new scorecard".to_owned()],
-        };
-        if from != to || !details.is_empty() {
-            lines.push(format!("{id}: {}", transition(from, to)));
-            lines.extend(details);
-        }
-    }
-    if lines.is_empty() && before == after {
-        return "No differences in marks or verdicts.".to_owned();
-    }
-    if old.seed != new.seed {
-        lines.push("The seeds differ.".to_owned());
-    }
-    sanitize(&format!(
-        "Mark: {}\n{}",
-        overall(&before, &after),
-        lines.join("\n")
-    ))
+let before = Marks::from(old);
+let after = Marks::from(new);
+let mut lines = line_changes(&overall::adjustments(old), &overall::adjustments(new));
+
+let of_either = old.exercises.iter().chain(&new.exercises);
+let ids: BTreeSet<_> = of_either.map(|exercise| &exercise.id).collect();
+for id in ids {
+let old_mark = before.exercises.get(id).copied();
+let new_mark = after.exercises.get(id).copied();
+let details = match (old.exercise(id), new.exercise(id)) {
+(Some(old), Some(new)) => details(old, new),
+(Some(_), None) => vec!["  only in the old scorecard".to_owned()],
+(None, _) => vec!["  only in the new scorecard".to_owned()],
+};
+if old_mark != new_mark || !details.is_empty() {
+lines.push(format!("{id}: {}", transition(old_mark, new_mark)));
+lines.extend(details);
+}
 }
 
+if lines.is_empty() && before == after { return "No differences in marks or verdicts.".to_owned(); }
+if old.seed != new.seed { lines.push("The seeds differ.".to_owned()); }
+
+let text = format!("Mark: {}\n{}", overall(&before, &after), lines.join("\n"));
+sanitize(&text)
+}
+
+/// Lists the verdicts, weight and lost points that differ in one exercise. If its state differs,
+/// only that is listed.
 fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
-    if old.state != new.state {
-        return vec![format!(
-            "  {} -> {}",
-            view::summary(old),
-            view::summary(new)
-        )];
-    }
-    let mut lines = Vec::new();
-    for (id, from, to) in differences(&verdicts(old), &verdicts(new)) {
-        let [from, to] = [from, to].map(|verdict| verdict.copied().unwrap_or("absent"));
-        lines.push(format!("  {id}: {from} -> {to}"));
-    }
-    if old.weight != new.weight {
-        lines.push(format!(
-            "  weight: {} -> {}",
-            old.weight.number(),
-            new.weight.number()
-        ));
-    }
-    lines.extend(line_changes(
-        &view::lost_points(old),
-        &view::lost_points(new),
-    ));
-    lines
+if old.state != new.state {
+let line = format!("  {} -> {}", view::summary(old), view::summary(new));
+return vec![line];
 }
 
+let mut lines = Vec::new();
+for difference in differences(&verdicts(old), &verdicts(new)) {
+let from = difference.old.unwrap_or(&"absent");
+let to = difference.new.unwrap_or(&"absent");
+lines.push(format!("  {}: {from} -> {to}", difference.key));
+}
+
+if old.weight != new.weight {
+let from = old.weight.number();
+let to = new.weight.number();
+lines.push(format!("  weight: {from} -> {to}"));
+}
+
+lines.extend(line_changes(&view::lost_points(old), &view::lost_points(new)));
+lines
+}
+
+/// Returns the name of each check's verdict, or `voided`.
 fn verdicts(exercise: &ExerciseScore) -> BTreeMap<&CheckId, &'static str> {
-    let counted = exercise
-        .checks
-        .iter()
-        .map(|check| (&check.id, check.verdict.as_str()));
-    counted
-        .chain(
-            exercise
-                .voided
-                .iter()
-                .map(|voided| (&voided.check.id, "voided")),
-        )
-        .collect()
+let mut verdicts = BTreeMap::new();
+for check in &exercise.checks { verdicts.insert(&check.id, check.verdict.as_str()); }
+for voided in &exercise.voided { verdicts.insert(&voided.check.id, "voided"); }
+verdicts
 }
 
 /// Returns the removed lines after a `-`, then the added ones after a `+`.
 fn line_changes(old: &[String], new: &[String]) -> Vec<String> {
-    let removed = old
-        .iter()
-        .filter(|line| !new.contains(line))
-        .map(|line| format!("  - {line}"));
-    let added = new
-        .iter()
-        .filter(|line| !old.contains(line))
-        .map(|line| format!("  + {line}"));
-    removed.chain(added).collect()
+let mut changes = Vec::new();
+for line in old { if !new.contains(line) { changes.push(format!("  - {line}")); } }
+for line in new { if !old.contains(line) { changes.push(format!("  + {line}")); } }
+changes
 }
+
+/// A key with its value in each of two maps.
+struct Difference<'a, K, V> { key: &'a K, old: Option<&'a V>, new: Option<&'a V> }
 
 /// Returns the keys whose values differ, with the old and the new value.
 fn differences<'a, K: Ord, V: PartialEq>(
     old: &'a BTreeMap<K, V>,
     new: &'a BTreeMap<K, V>,
-) -> impl Iterator<Item = (&'a K, Option<&'a V>, Option<&'a V>)> {
+) -> impl Iterator<Item = Difference<'a, K, V>> {
     let keys: BTreeSet<&K> = old.keys().chain(new.keys()).collect();
     keys.into_iter()
-        .map(|key| (key, old.get(key), new.get(key)))
-        .filter(|(_, old, new)| old != new)
+        .map(|key| Difference { key, old: old.get(key), new: new.get(key) }).filter(|difference| difference.old != difference.new)
 }
 
+/// Describes the change of the overall mark, as in `48.00 -> 52.00 (+4.00), F -> E, NOW PASSES`.
 fn overall(old: &Marks, new: &Marks) -> String {
     let mut text = transition(old.overall, new.overall);
     match (old.at_most, new.at_most) {
@@ -226,15 +217,15 @@ fn overall(old: &Marks, new: &Marks) -> String {
     {
         text += &format!(", {from} -> {to}");
     }
-    text + crossing(old, new).map_or("", |passes| {
-        if passes {
-            ", NOW PASSES"
-        } else {
-            ", NOW FAILS"
-        }
-    })
+    
+match crossing(old, new) {
+Some(Crossing::NowPasses) => text + ", NOW PASSES",
+Some(Crossing::NowFails) => text + ", NOW FAILS",
+None => text,
+}
 }
 
+/// Names the exercises whose marks changed, or counts them if there are many.
 fn exercises(old: &Marks, new: &Marks) -> String {
     let ids: Vec<_> = old.changed_exercises(new).map(ExerciseId::as_str).collect();
     match ids.len() {
@@ -244,30 +235,35 @@ fn exercises(old: &Marks, new: &Marks) -> String {
     }
 }
 
-/// Returns whether the student now passes, if that changed. A missing mark or a lower bound is not
-/// a failure.
-fn crossing(old: &Marks, new: &Marks) -> Option<bool> {
-    let is_settled = new.overall.is_some() && (new.passed || new.at_most.is_none());
-    (old.overall.is_some() && is_settled && old.passed != new.passed).then_some(new.passed)
+/// The direction in which a mark crossed the pass mark.
+enum Crossing { NowPasses, NowFails }
+
+/// Returns how the outcome changed, if it did. A missing mark or a lower bound is not a failure.
+fn crossing(old: &Marks, new: &Marks) -> Option<Crossing> {
+let has_both_marks = old.overall.is_some() && new.overall.is_some();
+if !has_both_marks || old.passed == new.passed { return None; }
+
+if new.passed { Some(Crossing::NowPasses) } else if new.at_most.is_none() { Some(Crossing::NowFails) } else { None }
 }
 
 fn gain(old: Option<Points>, new: Option<Points>) -> Option<f64> {
     Some(new?.number() - old?.number())
 }
 
+/// Formats a change of mark as `48.00 -> 52.00 (+4.00)`.
 fn transition(old: Option<Points>, new: Option<Points>) -> String {
-    let [from, to] = [old, new]
-        .map(|mark| mark.map_or("no mark".to_owned(), |mark| format!("{:.2}", mark.number())));
-    let gain = gain(old, new).map(|gain| format!(" ({gain:+.2})"));
-    format!("{from} -> {to}{}", gain.unwrap_or_default())
+let mut text = format!("{} -> {}", mark_text(old), mark_text(new));
+if let Some(gain) = gain(old, new) { text += &format!(" ({gain:+.2})"); }
+text
 }
 
+fn mark_text(mark: Option<Points>) -> String {
+match mark { Some(mark) => format!("{:.2}", mark.number()), None => "no mark".to_owned() }
+}
+
+/// Returns the mean of the students who have a mark, if any do.
 fn mean(class: &BTreeMap<String, Marks>) -> Option<Points> {
-    let marks: Vec<_> = class
-        .values()
-        .filter_map(|marks| Some((marks.overall?.into(), Weight::ONE)))
-        .collect();
-    (!marks.is_empty()).then(|| Exact::mean(marks).round())
+view::mean(class.values().filter_map(|marks| marks.overall))
 }
 
 #[cfg(test)]

@@ -22,18 +22,18 @@ pub(super) fn verdict(card: &Scorecard) -> Option<String> {
 
 /// Returns one line for the gates that were met, then one for each other gate.
 pub(super) fn lines(card: &Scorecard) -> Vec<(GateOutcome, String)> {
-    let met = names(card, GateOutcome::Met);
-    let met =
-        (!met.is_empty()).then(|| (GateOutcome::Met, tr!("gates-met", gates = met.join(", "))));
-    let others = card
-        .gates
-        .iter()
-        .filter(|result| result.outcome != GateOutcome::Met);
-    let others = others.map(|result| {
-        let line = tr!("gate", gate = result.gate, text = reason(card, result));
-        (result.outcome, line)
-    });
-    met.into_iter().chain(others).collect()
+let mut lines = Vec::new();
+
+let met = names(card, GateOutcome::Met);
+if !met.is_empty() { lines.push((GateOutcome::Met, tr!("gates-met", gates = met.join(", ")))); }
+
+for result in &card.gates {
+if result.outcome != GateOutcome::Met {
+let line = tr!("gate", gate = result.gate, text = reason(card, result));
+lines.push((result.outcome, line));
+}
+}
+lines
 }
 
 /// Returns the text of [`lines`].
@@ -46,17 +46,14 @@ fn names(card: &Scorecard, outcome: GateOutcome) -> Vec<String> {
     results.map(|result| result.gate.to_string()).collect()
 }
 
+/// Says why a gate failed, is undecided or does not apply, naming the first exercises at fault.
 fn reason(card: &Scorecard, result: &GateResult) -> String {
-    let causes = result
-        .causes
-        .iter()
-        .take(MAX_CAUSES)
-        .map(|one| cause(card, one));
-    let names = causes.collect::<Vec<_>>().join(", ");
-    let names = match result.causes.len().saturating_sub(MAX_CAUSES) {
-        0 => names,
-        count => tr!("and-more", names = names, count = count),
-    };
+    let mut causes = Vec::new();
+for gate_cause in result.causes.iter().take(MAX_CAUSES) { causes.push(cause(card, gate_cause)); }
+let mut names = causes.join(", ");
+let unnamed = result.causes.len() - causes.len();
+if unnamed > 0 { names = tr!("and-more", names = names, count = unnamed); }
+
     match (result.outcome, result.gate) {
         (GateOutcome::NotApplicable, Gate::Baseline) => tr!("gate-nothing-compared"),
         (GateOutcome::NotApplicable, _) => tr!("gate-no-checks"),

@@ -39,11 +39,13 @@ pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
         .map(|exercise| (exercise, failures::by_priority(exercise)))
         .collect();
     let max_rows = max_rows(&sections);
+
     // Browsers run no script but ours, even if some text were not escaped.
     let hash = BASE64_STANDARD.encode(Sha256::digest(SCRIPT));
     let policy =
         format!("default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-{hash}'");
-    let page = html! {
+    
+let page = html! {
         (DOCTYPE)
         html lang=(locale::current().code()) {
             head {
@@ -69,44 +71,43 @@ pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     page.into_string() + "\n"
 }
 
+/// Lists the students, assignment, upload and time that the report is about.
 fn subject(heading: &Heading) -> Markup {
-    let facts = [
-        (
-            tr!("html-students", count = heading.students.len()),
-            heading.students.join(", "),
-        ),
-        (tr!("html-assignment"), heading.assignment.clone()),
-        (tr!("html-upload"), heading.upload.clone()),
-        (
-            tr!("html-submitted"),
-            heading
-                .submitted_at
-                .clone()
-                .unwrap_or_else(|| tr!("html-time-unknown")),
-        ),
-    ];
-    html! { dl.reason { @for (term, value) in facts { dt { (term) } dd { (escape::line(&value)) } } } }
+let students_label = tr!("html-students", count = heading.students.len());
+let submitted_at = match &heading.submitted_at { Some(time) => time.clone(), None => tr!("html-time-unknown") };
+let facts = [
+(students_label, heading.students.join(", ")),
+(tr!("html-assignment"), heading.assignment.clone()),
+(tr!("html-upload"), heading.upload.clone()),
+(tr!("html-submitted"), submitted_at),
+];
+
+    html! {
+        dl.reason {
+            @for (term, value) in facts {
+                dt { (term) }
+                dd { (escape::line(&value)) }
+            }
+        }
+    }
 }
 
 /// Returns the largest limit on the rows of one diagram with which all fit in [`PAGE_ROWS`].
 fn max_rows(sections: &[Section<'_>]) -> usize {
-    let failures = sections.iter().flat_map(|(_, failures)| failures);
-    let lengths: Vec<usize> = failures
-        .filter_map(
-            |failure| match failure.first().counterexample.as_ref()?.diagram.as_ref()? {
-                Diagram::SpaceTime(diagram) => Some(rows::Run::new(diagram, PAGE_ROWS).rows.len()),
-                Diagram::History(_) => None,
-            },
-        )
-        .collect();
-    let fits = |limit: &usize| {
-        lengths
-            .iter()
-            .map(|length| length.min(limit))
-            .sum::<usize>()
-            <= PAGE_ROWS
-    };
-    (MIN_ROWS..=PAGE_ROWS).rev().find(fits).unwrap_or(MIN_ROWS)
+let mut lengths = Vec::new();
+for (_, failures) in sections {
+for failure in failures {
+if let Some(example) = &failure.first().counterexample && let Some(Diagram::SpaceTime(diagram)) = &example.diagram {
+lengths.push(rows::Run::new(diagram, PAGE_ROWS).rows.len());
+}
+}
+}
+
+for limit in (MIN_ROWS..=PAGE_ROWS).rev() {
+let total: usize = lengths.iter().map(|&length| length.min(limit)).sum();
+if total <= PAGE_ROWS { return limit; }
+}
+MIN_ROWS
 }
 
 fn gate_class(outcome: GateOutcome) -> &'static str {
@@ -127,6 +128,7 @@ fn mark_class(card: &Scorecard, exercise: &ExerciseScore) -> &'static str {
     }
 }
 
+/// Renders the table of exercises, each with its mark and the first thing to fix.
 fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
     html! {
         table.overview {
@@ -154,6 +156,7 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
     }
 }
 
+/// Names the first compiler error, or else the first failure, or else a finding that costs points.
 fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
     let mut findings = exercise.findings.iter();
     html! {
@@ -168,6 +171,7 @@ fn first_fix(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Markup {
     }
 }
 
+/// Renders the foldable section of an exercise, with only its first failure unfolded.
 fn details(card: &Scorecard, (exercise, failures): &Section<'_>, max_rows: usize) -> Markup {
     let findings: Vec<String> = view::findings(exercise)
         .into_iter()

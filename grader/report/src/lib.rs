@@ -1,4 +1,11 @@
-//! Renders a scorecard in each output format.
+//! Turns a scorecard into a report for a terminal, a browser, a CI system or a course platform.
+//!
+//! Start at [`render`], which calls the module of each [`Format`]; `terminal.rs` is the default
+//! one. All formats take their wording from `view.rs` (one exercise) and `overall.rs` (the whole
+//! grading), group failed checks with `failures.rs`, and pass untrusted text through [`escape`].
+//!
+//! The other public items serve one command each: [`explain()`], [`replay`], [`watch`], [`diff`],
+//! the pages for the course staff in [`class`], and a student's [`statement`] for a term.
 //!
 //! Reports show only facts that are in the scorecard. [`Scorecard::for_audience`] removes
 //! instructor-only data beforehand, so no format can leak it.
@@ -106,9 +113,12 @@ impl Default for Options {
 /// Renders `card` in the current language; JSON is the same in all languages. The result is safe to
 /// print to a terminal or a CI log.
 pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
-    let translated = (format != Format::Json).then(|| card.in_language(locale::current()));
-    let card = translated.as_deref().unwrap_or(card);
+    let card = match format {
+Format::Json => card,
+_ => &*card.in_language(locale::current()),
+};
     let max_score = options.max_score.unwrap_or(card.scale.maximum());
+
     match format {
         Format::Terminal => terminal::render(card, options),
         Format::Json => json::render(card),
@@ -123,11 +133,13 @@ pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
 
 /// Returns the reasons why gates were not met, then the headline that names them.
 pub fn unmet_gates(card: &Scorecard) -> Vec<String> {
-    let unmet = gates::lines(card).into_iter();
-    let reasons = unmet.filter_map(|(outcome, line)| (outcome > GateOutcome::Met).then_some(line));
-    reasons
-        .chain(card.unmet_gates().map(|_| overall::headline(card)))
-        .collect()
+let mut lines = Vec::new();
+for (outcome, line) in gates::lines(card) {
+if outcome > GateOutcome::Met { lines.push(line); }
+}
+
+if card.unmet_gates().is_some() { lines.push(overall::headline(card)); }
+lines
 }
 
 /// Makes a message that may quote a submission safe to print to a terminal or a CI log.

@@ -4,7 +4,7 @@ use moulinette_model::locale::tr;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
-use super::failures::{self, Failure};
+use super::failures::{self, Failure, Section};
 use super::{gates, overall, view};
 
 /// Bytes shared by the details of all exercises. GitHub rejects a job summary above 1 MiB.
@@ -12,123 +12,119 @@ const MAX_DETAIL_BYTES: usize = 600 << 10;
 
 /// Renders the scorecard as a Markdown document.
 pub fn render(card: &Scorecard) -> String {
-    let mut text = format!("# {}\n\n", markdown(&overall::headline(card)));
-    for notice in gates::texts(card).into_iter().chain(overall::notices(card)) {
-        text += &format!("> {}\n\n", markdown_prose(&notice));
-    }
-    text += &format!(
-        "| {} | {} | {} |\n| --- | ---: | ---: |\n",
-        tr!("column-exercise"),
-        tr!("column-mark"),
-        tr!("column-checks")
-    );
-    for exercise in view::submitted(card) {
-        let provisional = if exercise.provisional {
-            format!(" ({})", tr!("provisional"))
-        } else {
-            String::new()
-        };
-        let capped = if exercise.cap.is_some() && !exercise.is_cap_undecided() {
-            format!(" ({})", tr!("is-capped"))
-        } else {
-            String::new()
-        };
-        let name = markdown(&view::name(exercise));
-        text += &format!(
-            "| {name} | {}{capped}{provisional} | {} |\n",
-            view::mark(card, exercise),
-            view::state(exercise)
-        );
-    }
-    for line in overall::missing(card)
-        .into_iter()
-        .chain(overall::trust(card))
-    {
-        text += &format!("\n{line}\n");
-    }
-    for exercise in view::submitted(card).filter(|exercise| view::has_details(exercise)) {
-        text += &format!(
-            "\n## {}\n\n{}",
-            markdown(&view::name(exercise)),
-            details(card, exercise)
-        );
-    }
-    let weak = view::weak_concepts(card);
-    if !weak.is_empty() {
-        text += &format!(
-            "\n## {}\n\n| {} | {} |\n| --- | ---: |\n",
-            tr!("concepts-to-review"),
-            tr!("column-concept"),
-            tr!("column-checks")
-        );
-    }
-    for (name, score) in weak {
-        let passed = tr!("part-of", part = score.passed, total = score.total);
-        text += &format!("| {} | {passed} |\n", markdown(&name));
-    }
-    text
+let mut text = format!("# {}\n\n", markdown(&overall::headline(card)));
+for notice in gates::texts(card).into_iter().chain(overall::notices(card)) { text += &format!("> {}\n\n", markdown_prose(&notice)); }
+
+text += &exercise_table(card);
+if let Some(missing) = overall::missing(card) { text += &format!("\n{missing}\n"); }
+if let Some(trust) = overall::trust(card) { text += &format!("\n{trust}\n"); }
+
+for exercise in view::submitted(card) {
+if view::has_details(exercise) {
+let name = markdown(&view::name(exercise));
+text += &format!("\n## {name}\n\n{}", details(card, exercise));
+}
+}
+
+text + &concept_section(card)
+}
+
+/// Renders a table with the mark and the passed checks of each submitted exercise.
+fn exercise_table(card: &Scorecard) -> String {
+let mut table = format!("| {} | {} | {} |\n| --- | ---: | ---: |\n", tr!("column-exercise"), tr!("column-mark"), tr!("column-checks"));
+
+for exercise in view::submitted(card) {
+let name = markdown(&view::name(exercise));
+let mut mark = view::mark(card, exercise);
+if exercise.cap.is_some() && !exercise.is_cap_undecided() { mark += &format!(" ({})", tr!("is-capped")); }
+if exercise.provisional { mark += &format!(" ({})", tr!("provisional")); }
+table += &format!("| {name} | {mark} | {} |\n", view::state(exercise));
+}
+table
+}
+
+/// Renders the table of concepts to review under its heading, or nothing if there are none.
+fn concept_section(card: &Scorecard) -> String {
+let weak = view::weak_concepts(card);
+if weak.is_empty() { return String::new(); }
+
+let mut text = format!("\n## {}\n\n| {} | {} |\n| --- | ---: |\n", tr!("concepts-to-review"), tr!("column-concept"), tr!("column-checks"));
+for (name, score) in weak {
+let passed = tr!("part-of", part = score.passed, total = score.total);
+text += &format!("| {} | {passed} |\n", markdown(&name));
+}
+text
+}
+
+/// Renders each line as an escaped paragraph.
+pub fn paragraphs(lines: &[String]) -> String {
+let escaped: Vec<String> = lines.iter().map(|line| markdown_prose(line)).collect();
+escaped.join("\n\n")
+}
+
+/// Renders the headline and the details of an exercise, as the output of a platform's test.
+pub fn exercise_output(card: &Scorecard, exercise: &ExerciseScore) -> String {
+let headline = markdown_prose(&view::exercise_headline(card, exercise));
+let text = format!("{headline}\n\n{}", details(card, exercise));
+text.trim_end().to_owned()
 }
 
 /// Renders the lost points, errors, failures and findings of an exercise, within its size limit.
-pub fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
-    let item = |line: String| format!("- {}\n", markdown_prose(&line));
-    let mut blocks: Vec<String> = vec![view::lost_points(exercise).into_iter().map(item).collect()];
-    blocks.extend(
-        exercise
-            .errors
-            .iter()
-            .map(|error| fenced("text", &view::compile_error(error))),
-    );
-    for section in failures::sections(exercise) {
-        if let Some(requirement) = section.requirement {
-            blocks.push(format!(
-                "**{}** {}\n",
-                markdown(&requirement.id),
-                markdown_prose(&requirement.text)
-            ));
-        }
-        for failure in &section.failures {
-            blocks.push(item(describe(card, exercise, failure)));
-            // Expected and actual values keep their lines.
-            let reason = failure.reason_lines();
-            blocks.extend((reason.len() > 1).then(|| fenced("text", &reason)));
-            blocks.extend(
-                failure
-                    .first()
-                    .counterexample
-                    .iter()
-                    .map(|example| fenced("rust", &view::steps(example).collect::<Vec<_>>())),
-            );
-        }
-        if let Some(requirement) = section
-            .requirement
-            .filter(|requirement| !requirement.hint.is_empty())
-        {
-            blocks.push(markdown_prose(&view::hint(card, exercise, requirement).join(" ")) + "\n");
-        }
-    }
-    blocks.push(
-        view::findings(exercise)
-            .into_iter()
-            .map(view::finding)
-            .map(item)
-            .collect(),
-    );
-    blocks.retain(|block| !block.is_empty());
+fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
+let mut blocks: Vec<String> = Vec::new();
+blocks.push(view::lost_points(exercise).into_iter().map(item).collect());
+for error in &exercise.errors { blocks.push(fenced("text", &view::compile_error(error))); }
+for section in failures::sections(exercise) { blocks.extend(section_blocks(card, exercise, &section)); }
+let findings = view::findings(exercise).into_iter().map(view::finding);
+blocks.push(findings.map(item).collect());
+blocks.retain(|block| !block.is_empty());
 
-    let total = blocks.len();
-    let mut remaining = MAX_DETAIL_BYTES / view::submitted(card).count().max(1);
-    blocks.retain(|block| {
-        let fits = block.len() <= remaining;
-        remaining -= if fits { block.len() } else { 0 };
-        fits
-    });
-    if blocks.len() < total {
-        blocks.push(tr!("details-too-long", exercise = exercise.id) + "\n");
-    }
-    blocks.join("\n")
+// A block that does not fit is left out whole, so that no code fence stays open.
+let mut remaining_bytes = MAX_DETAIL_BYTES / view::submitted(card).count().max(1);
+let mut shown = Vec::new();
+let mut is_shortened = false;
+for block in blocks {
+if block.len() <= remaining_bytes {
+remaining_bytes -= block.len();
+shown.push(block);
+} else { is_shortened = true; }
 }
 
+if is_shortened { shown.push(tr!("details-too-long", exercise = exercise.id) + "\n"); }
+shown.join("\n")
+}
+
+/// Returns the blocks for a requirement, its failures with their counterexamples, and its hint.
+fn section_blocks(card: &Scorecard, exercise: &ExerciseScore, section: &Section<'_>) -> Vec<String> {
+let mut blocks = Vec::new();
+if let Some(requirement) = section.requirement {
+let id = markdown(&requirement.id);
+blocks.push(format!("**{id}** {}\n", markdown_prose(&requirement.text)));
+}
+
+for failure in &section.failures {
+blocks.push(item(describe(card, exercise, failure)));
+
+// Expected and actual values keep their lines.
+let reason = failure.reason_lines();
+if reason.len() > 1 { blocks.push(fenced("text", &reason)); }
+if let Some(example) = &failure.first().counterexample {
+let steps: Vec<String> = view::steps(example).collect();
+blocks.push(fenced("rust", &steps));
+}
+}
+
+if let Some(requirement) = section.requirement && !requirement.hint.is_empty() {
+let hint = view::hint(card, exercise, requirement).join(" ");
+blocks.push(markdown_prose(&hint) + "\n");
+}
+blocks
+}
+
+/// Renders a list item.
+fn item(line: String) -> String { format!("- {}\n", markdown_prose(&line)) }
+
+/// Names the checks of a failure and their outcome, with a one-line reason and any measurement.
 fn describe(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
     let ids: Vec<String> = failure
         .checks

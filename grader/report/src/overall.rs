@@ -5,66 +5,56 @@ use std::collections::BTreeMap;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
-use moulinette_model::scorecard::{Score, Scorecard, State, TrustScore};
+use moulinette_model::scorecard::{Score, Scorecard, State};
 
 use super::{escape, gates, hand_marks, view};
 
 /// Maximum number of ignored folders that are named.
 const MAX_IGNORED: usize = 10;
+/// Longer notes are truncated.
+const MAX_NOTE_CHARS: usize = 400;
 
 /// States the overall mark, or that there is none. Unmet gates take the place of "passed".
 pub fn headline(card: &Scorecard) -> String {
-    let Some(mark) = card.mark else {
-        return tr!(if card.incomplete {
-            "no-mark"
-        } else {
-            "no-mark-preview"
-        });
-    };
-    let label = if card.automatic_only {
-        "mark-automatic"
-    } else {
-        "mark"
-    };
-    let mut parts = vec![tr!(
-        label,
-        mark = view::range((mark, card.mark_at_most)),
-        scale = card.scale
-    )];
-    parts.extend(
-        card.letter
-            .iter()
-            .map(|letter| tr!("mark-letter", letter = letter)),
-    );
-    let outcome = match (card.passed, card.is_pass_undecided()) {
-        (true, _) => "mark-passed",
-        (false, true) => "mark-undecided",
-        (false, false) => "mark-not-passed",
-    };
-    let unmet_gates = gates::verdict(card);
-    if card.withheld_until.is_some() {
-        parts.push(tr!("without-hidden"));
-    } else if unmet_gates.is_none() && !card.automatic_only {
-        parts.push(tr!(outcome, threshold = card.pass_mark));
-    }
-    parts.extend(card.provisional.then(|| tr!("provisional")));
-    parts.extend(unmet_gates);
-    parts.join(", ")
+let Some(mark) = card.mark else {
+return if card.incomplete { tr!("no-mark") } else { tr!("no-mark-preview") };
+};
+
+let label = if card.automatic_only { "mark-automatic" } else { "mark" };
+let range = view::range((mark, card.mark_at_most));
+let mut parts = vec![tr!(label, mark = range, scale = card.scale)];
+if let Some(letter) = &card.letter { parts.push(tr!("mark-letter", letter = letter)); }
+
+let unmet_gates = gates::verdict(card);
+if card.withheld_until.is_some() {
+parts.push(tr!("without-hidden"));
+} else if unmet_gates.is_none() && !card.automatic_only {
+let outcome = if card.passed { "mark-passed" } else if card.is_pass_undecided() { "mark-undecided" } else { "mark-not-passed" };
+parts.push(tr!(outcome, threshold = card.pass_mark));
+}
+
+if card.provisional { parts.push(tr!("provisional")); }
+if let Some(verdict) = unmet_gates { parts.push(verdict); }
+parts.join(", ")
 }
 
 /// Lists the exercises that were not submitted, with long runs written as ranges.
 pub fn missing(card: &Scorecard) -> Option<String> {
-    let runs = card.exercises.chunk_by(|a, b| {
-        a.state == b.state && a.id.number().is_some_and(|n| b.id.number() == Some(n + 1))
-    });
-    let mut names = Vec::new();
-    for run in runs.filter(|run| run[0].state == State::Missing) {
-        match run {
-            [first, _, _, .., last] => names.push(tr!("range", first = first.id, last = last.id)),
-            _ => names.extend(run.iter().map(|exercise| exercise.id.to_string())),
-        }
-    }
-    (!names.is_empty()).then(|| tr!("not-submitted", names = names.join(", ")))
+let runs = card.exercises.chunk_by(|previous, next| {
+let is_consecutive = previous.id.number().is_some_and(|number| next.id.number() == Some(number + 1));
+is_consecutive && previous.state == next.state
+});
+
+let mut names = Vec::new();
+for run in runs.filter(|run| run[0].state == State::Missing) {
+match run {
+[first, _, _, .., last] => names.push(tr!("range", first = first.id, last = last.id)),
+_ => names.extend(run.iter().map(|exercise| exercise.id.to_string())),
+}
+}
+
+if names.is_empty() { return None; }
+Some(tr!("not-submitted", names = names.join(", ")))
 }
 
 /// Names the exercises that could not be graded, with one line per reason.
@@ -88,97 +78,67 @@ pub fn ungraded(card: &Scorecard) -> Vec<String> {
 
 /// Returns the messages about the grading as a whole, which every format must show.
 pub fn notices(card: &Scorecard) -> Vec<String> {
-    let mut lines = ungraded(card);
-    lines.extend(
-        card.sandbox
-            .warning
-            .iter()
-            .map(|warning| tr!("warning", text = translate_stored(warning))),
-    );
-    lines.extend(card.notes.iter().map(|note| {
-        tr!(
-            "note",
-            text = escape::truncate(&translate_stored(note), 400)
-        )
-    }));
-    if !card.ignored.is_empty() {
-        let names = card.ignored.iter().take(MAX_IGNORED);
-        let names: Vec<String> = names
-            .map(|name| escape::truncate(name, view::MAX_INLINE_CHARS))
-            .collect();
-        let more = if card.ignored.len() > MAX_IGNORED {
-            ", ..."
-        } else {
-            ""
-        };
-        lines.push(tr!("ignored", names = names.join(", ") + more));
-    }
-    for exercise in &card.exercises {
-        for voided in &exercise.voided {
-            lines.push(tr!(
-                "voided",
-                exercise = exercise.id,
-                check = voided.check.id,
-                reason = voided.reason
-            ));
-        }
-    }
-    lines.extend(hand_marks::lines(card));
-    lines.extend(adjustments(card));
-    lines.extend(
-        card.withheld_until
-            .iter()
-            .map(|time| tr!("withheld", time = time)),
-    );
-    if card.scale != Scale::default() && card.exercises.iter().any(view::has_details) {
-        lines.push(tr!("scale-notice", scale = card.scale));
-    }
-    if card.provisional {
-        lines.push(tr!("provisional-notice"));
-    }
-    lines
+let mut lines = ungraded(card);
+if let Some(warning) = &card.sandbox.warning { lines.push(tr!("warning", text = translate_stored(warning))); }
+for note in &card.notes {
+let text = escape::truncate(&translate_stored(note), MAX_NOTE_CHARS);
+lines.push(tr!("note", text = text));
+}
+if !card.ignored.is_empty() { lines.push(ignored_folders(&card.ignored)); }
+
+for exercise in &card.exercises {
+for voided in &exercise.voided {
+lines.push(tr!("voided", exercise = exercise.id, check = voided.check.id, reason = voided.reason));
+}
+}
+lines.extend(hand_marks::lines(card));
+lines.extend(adjustments(card));
+
+if let Some(time) = &card.withheld_until { lines.push(tr!("withheld", time = time)); }
+if card.scale != Scale::default() && card.exercises.iter().any(view::has_details) { lines.push(tr!("scale-notice", scale = card.scale)); }
+if card.provisional { lines.push(tr!("provisional-notice")); }
+lines
+}
+
+/// Names the first few folders that were ignored.
+fn ignored_folders(folders: &[String]) -> String {
+let mut names = Vec::new();
+for folder in folders.iter().take(MAX_IGNORED) { names.push(escape::truncate(folder, view::MAX_INLINE_CHARS)); }
+if folders.len() > MAX_IGNORED { names.push("...".to_owned()); }
+tr!("ignored", names = names.join(", "))
 }
 
 /// Describes each manual adjustment.
 pub fn adjustments(card: &Scorecard) -> Vec<String> {
-    let lines = card.adjustments.iter().map(|applied| {
-        let (before, after, reason) = (applied.before, applied.after, &applied.reason);
-        match &applied.exercise {
-            Some(id) => tr!(
-                "adjusted-exercise",
-                exercise = id,
-                before = before,
-                after = after,
-                reason = reason
-            ),
-            None => tr!(
-                "adjusted-mark",
-                before = before,
-                after = after,
-                reason = reason
-            ),
-        }
-    });
-    lines.collect()
+let mut lines = Vec::new();
+for applied in &card.adjustments {
+let line = match &applied.exercise {
+Some(id) => tr!("adjusted-exercise", exercise = id, before = applied.before, after = applied.after, reason = applied.reason),
+None => tr!("adjusted-mark", before = applied.before, after = applied.after, reason = applied.reason),
+};
+lines.push(line);
+}
+lines
 }
 
 /// Totals the points by who measured them. Only scorecards for instructors have this data.
 pub fn trust(card: &Scorecard) -> Option<String> {
-    let graded = card
-        .exercises
-        .iter()
-        .filter(|exercise| exercise.state == State::Graded);
-    let known: Vec<TrustScore> = graded.filter_map(|exercise| exercise.trust).collect();
-    let total = |level: fn(&TrustScore) -> Score| {
-        let earned: Points = known.iter().map(|trust| level(trust).earned).sum();
-        let possible: Points = known.iter().map(|trust| level(trust).possible).sum();
-        tr!("part-of", part = earned, total = possible)
-    };
-    (!known.is_empty()).then(|| {
-        tr!(
-            "trust",
-            inside = total(|trust| trust.inside),
-            outside = total(|trust| trust.outside)
-        )
-    })
+let mut inside = Vec::new();
+let mut outside = Vec::new();
+for exercise in &card.exercises {
+if exercise.state == State::Graded && let Some(trust) = exercise.trust {
+inside.push(trust.inside);
+outside.push(trust.outside);
+}
+}
+
+if inside.is_empty() { return None; }
+Some(tr!("trust", inside = total(&inside), outside = total(&outside)))
+}
+
+/// Formats the sum of `scores` as `12 of 20`.
+fn total(scores: &[Score]) -> String {
+let earned: Points = scores.iter().map(|score| score.earned).sum();
+let possible: Points = scores.iter().map(|score| score.possible).sum();
+tr!("part-of", part = earned, total = possible)
 }

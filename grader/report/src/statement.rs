@@ -2,7 +2,7 @@
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-use super::escape;
+use super::{escape, view};
 use moulinette_model::adjustment::{Adjustment, Change};
 use moulinette_model::locale::{self, tr};
 use moulinette_model::points::{Points, Weight};
@@ -86,48 +86,45 @@ fn headline(statement: &Statement, rules: &CourseRules) -> String {
     parts.join(", ")
 }
 
+/// Renders the table row of one assignment.
 fn row(entry: &TermEntry, rules: &CourseRules) -> Markup {
-    let (mut remarks, mut late) = (Vec::new(), 0);
-    match entry.work {
-        Work::Marked {
-            before,
-            mark,
-            days_late,
-            kept_percent,
-            ref adjustments,
-            ..
-        } => {
-            late = days_late;
-            remarks.extend(
-                (kept_percent < Points::FULL).then(|| tr!("term-kept", percent = kept_percent)),
-            );
-            remarks.extend(
-                (before != mark).then(|| tr!("term-without-free-days", mark = decimal(before))),
-            );
-            remarks.extend(adjustments.iter().map(describe));
-        }
-        Work::Missing => remarks.push(tr!("state-missing")),
-        Work::Excused(ref reason) => {
-            remarks.push(tr!("term-excused", reason = escape::line(reason)))
-        }
-        Work::Pending => remarks.push(tr!("term-pending")),
-    }
-    remarks.extend(entry.is_dropped.then(|| tr!("term-dropped")));
-    let remarks = remarks
-        .into_iter()
-        .reduce(|first, second| tr!("joined", first = first, second = second));
-    let days = |days: u32| html! { td.number { @if days > 0 { (days) } } };
+let days_late = match entry.work { Work::Marked { days_late, .. } => days_late, _ => 0 };
+let mark = match entry.work.mark() { Some(mark) => decimal(mark), None => "–".to_owned() };
+
     html! {
         tr.faint[entry.is_dropped] {
             td { (escape::line(&entry.assignment)) }
             td { @if let Some(due) = entry.due { (due.to_zoned(rules.time_zone.clone()).strftime("%F %R %Z")) } }
-            (days(late))
-            @if rules.term.free_late_days > 0 { (days(entry.work.free_days())) }
-            td.number { (entry.work.mark().map_or("–".to_owned(), decimal)) }
+            (days_cell(days_late))
+            @if rules.term.free_late_days > 0 { (days_cell(entry.work.free_days())) }
+            td.number { (mark) }
             td.number { (weight(entry.weight)) }
-            td { (remarks.unwrap_or_default()) }
+            td { (view::join_phrases(remarks(entry))) }
         }
     }
+}
+
+/// Renders a number of days, or an empty cell for none.
+fn days_cell(days: u32) -> Markup {
+    html! { td.number { @if days > 0 { (days) } } }
+}
+
+/// Returns the phrases that explain an assignment's mark, or why it has none or does not count.
+fn remarks(entry: &TermEntry) -> Vec<String> {
+let mut remarks = Vec::new();
+match &entry.work {
+Work::Marked { before, mark, kept_percent, adjustments, .. } => {
+if *kept_percent < Points::FULL { remarks.push(tr!("term-kept", percent = *kept_percent)); }
+if before != mark { remarks.push(tr!("term-without-free-days", mark = decimal(*before))); }
+remarks.extend(adjustments.iter().map(describe));
+}
+Work::Missing => remarks.push(tr!("state-missing")),
+Work::Excused(reason) => remarks.push(tr!("term-excused", reason = escape::line(reason))),
+Work::Pending => remarks.push(tr!("term-pending")),
+}
+
+if entry.is_dropped { remarks.push(tr!("term-dropped")); }
+remarks
 }
 
 fn describe(adjustment: &Adjustment) -> String {
@@ -144,22 +141,18 @@ fn describe(adjustment: &Adjustment) -> String {
 
 /// Returns a line such as `(2 × 15.00 + 1 × 12.00) ÷ (2 + 1) = 14.00`.
 fn formula(entries: &[&TermEntry], total: Points) -> String {
-    let (products, weights): (Vec<_>, Vec<_>) = entries
-        .iter()
-        .filter_map(|entry| entry.counted())
-        .map(|(mark, factor)| {
-            (
-                format!("{} × {}", weight(factor), decimal(mark)),
-                weight(factor),
-            )
-        })
-        .unzip();
-    format!(
-        "({}) ÷ ({}) = {}",
-        products.join(" + "),
-        weights.join(" + "),
-        decimal(total)
-    )
+let mut products = Vec::new();
+let mut weights = Vec::new();
+for entry in entries {
+if let Some((mark, factor)) = entry.counted() {
+products.push(format!("{} × {}", weight(factor), decimal(mark)));
+weights.push(weight(factor));
+}
+}
+
+let numerator = products.join(" + ");
+let denominator = weights.join(" + ");
+format!("({numerator}) ÷ ({denominator}) = {}", decimal(total))
 }
 
 fn decimal(mark: Points) -> String {

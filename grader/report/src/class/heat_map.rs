@@ -40,14 +40,18 @@ pub(super) fn render(page: &ClassPage) -> Markup {
     }
 }
 
+/// Renders a student's row: their name, their mark or the reason for none, and a cell per exercise.
 fn student(page: &ClassPage, row: &Row) -> Markup {
     let name = escape::line(&row.student.name);
+let same_name = page.rows.iter().filter(|other| other.student.name == row.student.name);
+let has_namesake = same_name.count() > 1;
+
     html! {
         tr data-id=(row.student.id) {
             th scope="row" title={ (name) " (" (row.student.id) ")" } {
                 @if row.has_report { a href=(row.student.report) { (name) } } @else { (name) }
                 // Namesakes differ only in this.
-                @if page.rows.iter().filter(|other| other.student.name == row.student.name).count() > 1 { " " span.faint { (row.student.id) } }
+                @if has_namesake { " " span.faint { (row.student.id) } }
             }
             @if let Some(mark) = row.mark {
                 td.bad[!row.passed && !row.is_undecided] data-value=(mark) {

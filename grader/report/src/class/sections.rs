@@ -31,15 +31,11 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
     layout::sections(&sections)
 }
 
+/// Lists the checks that strong students fail unusually often, highest failure rate first.
 fn suspects(page: &ClassPage) -> Markup {
     let mut suspects = Vec::new();
     for (id, stats) in &page.exercises {
-        suspects.extend(
-            stats
-                .suspects(&page.rows)
-                .into_iter()
-                .map(|suspect| (id, suspect)),
-        );
+        for suspect in stats.suspects(&page.rows) { suspects.push((id, suspect)); }
     }
     suspects.sort_by(|(_, a), (_, b)| b.strong.value().total_cmp(&a.strong.value()));
     if suspects.is_empty() {
@@ -91,6 +87,7 @@ fn failures(page: &ClassPage) -> Markup {
     }
 }
 
+/// Lists the groups of students who fail the same checks, largest first, then those in no group.
 fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -> Markup {
     let (mut shared, single): (Vec<_>, Vec<_>) = stats
         .groups

@@ -7,9 +7,8 @@ use maud::{Markup, html};
 
 use super::layout::{self, column, text};
 use super::{Attention, ClassPage, Row, Student, distribution, heat_map, uploads};
-use crate::{count, escape};
-use moulinette_model::exact::Exact;
-use moulinette_model::points::{Points, Weight};
+use crate::{count, escape, view};
+use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::term::{Statement, TermEntry, Work};
 
@@ -49,7 +48,9 @@ impl TermPage<'_> {
             passed: statement.total >= Some(pass_mark),
             ..Row::default()
         });
-        let overview = ClassPage {
+        
+// The first two sections are those of a class page whose marks are the totals.
+let overview = ClassPage {
             attention: self.attention.clone(),
             pass_mark,
             scale: self.rules.scale,
@@ -88,30 +89,28 @@ impl TermPage<'_> {
         }
     }
 
+/// Renders the row of the assignment whose entries are at index `at` of each statement.
     fn assignment(&self, at: usize, assignment: &TermAssignment) -> Markup {
-        let entries = || {
-            self.students
-                .iter()
-                .map(|(_, statement)| &statement.entries[at])
-        };
-        let number =
-            |select: fn(&TermEntry) -> bool| entries().filter(|entry| select(entry)).count();
-        let submitted = entries().filter(|entry| entry.work != Work::Missing);
-        let marks = Vec::from_iter(
-            submitted.filter_map(|entry| Some((Exact::from(entry.work.mark()?), Weight::ONE))),
-        );
-        let mean = (!marks.is_empty()).then(|| decimal(Exact::mean(marks).round()));
-        let figures = [
-            self.rules
-                .assignment_weight(&assignment.name)
-                .number()
-                .to_string(),
-            mean.unwrap_or_default(),
-            number(|entry| entry.work == Work::Missing).to_string(),
-            number(|entry| matches!(entry.work, Work::Excused(_))).to_string(),
-            number(|entry| entry.work == Work::Pending).to_string(),
-            number(|entry| entry.is_dropped).to_string(),
-        ];
+        let mut marks = Vec::new();
+let mut missing = 0;
+let mut excused = 0;
+let mut pending = 0;
+let mut dropped = 0;
+for (_, statement) in &self.students {
+let entry = &statement.entries[at];
+match entry.work {
+Work::Marked { mark, .. } => marks.push(mark),
+Work::Missing => missing += 1,
+Work::Excused(_) => excused += 1,
+Work::Pending => pending += 1,
+}
+if entry.is_dropped { dropped += 1; }
+}
+
+let weight = self.rules.assignment_weight(&assignment.name);
+let mean = view::mean(marks.into_iter());
+let figures = [weight.number().to_string(), mean.map(decimal).unwrap_or_default(), missing.to_string(), excused.to_string(), pending.to_string(), dropped.to_string()];
+
         html! {
             tr {
                 th scope="row" { (text(&assignment.name)) }
@@ -122,6 +121,7 @@ impl TermPage<'_> {
         }
     }
 
+/// Renders the table of each student's total and marks. `rows` is in the order of the students.
     fn students(&self, rows: &[Row]) -> Markup {
         let mut namesakes = BTreeMap::<&str, usize>::new();
         for row in rows {

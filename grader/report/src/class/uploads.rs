@@ -11,6 +11,7 @@ use crate::html::prose;
 /// A longer list of students is folded.
 const MAX_NAMES: usize = 8;
 
+/// Renders the table of things that need attention, with links to the students concerned.
 pub(super) fn attention(page: &ClassPage) -> Markup {
     if page.attention.is_empty() {
         return html! { p { "Nothing needs attention." } };
@@ -58,11 +59,10 @@ pub(super) fn table(page: &ClassPage) -> Markup {
     }
 }
 
+/// Renders a student's row: their team, attempts, days late and adjustments.
 fn line(row: &Row) -> Markup {
     let student = &row.student;
-    let days = Some(student.days_late)
-        .filter(|days| *days > 0)
-        .map(|days| days.to_string());
+    
     html! {
         tr id={ "student-" (student.id) } {
             th scope="row" {
@@ -78,7 +78,7 @@ fn line(row: &Row) -> Markup {
                     }
                 }
             }
-            td.bad data-value=(student.days_late) { (days.unwrap_or_default()) }
+            td.bad data-value=(student.days_late) { @if student.days_late > 0 { (student.days_late) } }
             td data-value=(row.adjustments.len()) {
                 @for adjustment in &row.adjustments {
                     div {

@@ -60,6 +60,11 @@ pub fn render(run: &Run<'_>) -> Markup {
     }
 }
 
+/// Consecutive rows that are drawn alike, from `top` to `bottom` in pixels.
+struct Stretch<'r> {
+/// The first of the rows.
+row: &'r Row<'r>, top: usize, bottom: usize }
+
 struct Lanes<'r> {
     run: &'r Run<'r>,
     /// The first words of the message labels. Each has a colour.
@@ -71,6 +76,7 @@ impl Lanes<'_> {
         self.between(node, node, 0.0)
     }
 
+/// Returns the horizontal position that is `share` of the way from one node's line to another's.
     fn between(&self, from: usize, to: usize, share: f64) -> String {
         let lane = from as f64 + (to as f64 - from as f64) * share;
         format!(
@@ -88,24 +94,25 @@ impl Lanes<'_> {
             % COLORS
     }
 
-    /// Returns the first row, the top and the bottom of each stretch of rows that are `alike`.
-    fn stretches(
-        &self,
-        alike: impl Fn(&Row<'_>, &Row<'_>) -> bool,
-    ) -> Vec<(&Row<'_>, usize, usize)> {
-        let mut end = 0;
-        let stretches = self.run.rows.chunk_by(|a, b| alike(a, b)).map(|rows| {
-            let top = if end == 0 { 0 } else { y(end) };
-            end += rows.len();
-            (&rows[0], top, y(end).min(self.run.rows.len() * ROW_HEIGHT))
-        });
-        stretches.collect()
+/// Splits the rows wherever two neighbours are not `alike`.
+    fn stretches(&self, alike: impl Fn(&Row<'_>, &Row<'_>) -> bool) -> Vec<Stretch<'_>> {
+let height = self.run.rows.len() * ROW_HEIGHT;
+let mut stretches = Vec::new();
+let mut top = 0;
+let mut next_row = 0;
+for rows in self.run.rows.chunk_by(|a, b| alike(a, b)) {
+next_row += rows.len();
+let bottom = y(next_row).min(height);
+stretches.push(Stretch { row: &rows[0], top, bottom });
+top = bottom;
+}
+stretches
     }
 
     fn node_line(&self, node: usize) -> Markup {
         let is_down = |row: &Row<'_>| row.after.crashed.contains(&node);
         html! {
-            @for (row, top, bottom) in self.stretches(|a, b| is_down(a) == is_down(b)) {
+            @for Stretch { row, top, bottom } in self.stretches(|a, b| is_down(a) == is_down(b)) {
                 line.node.down[is_down(row)] x1=(self.x(node)) y1=(top) x2=(self.x(node)) y2=(bottom) {}
             }
         }
@@ -115,9 +122,9 @@ impl Lanes<'_> {
     /// the groups unless they interleave, since messages would then cross the walls.
     fn partitions(&self) -> Markup {
         let mut stretches = self.stretches(|a, b| a.after.groups == b.after.groups);
-        stretches.retain(|(row, ..)| !row.after.groups.is_empty());
+        stretches.retain(|stretch| !stretch.row.after.groups.is_empty());
         html! {
-            @for (row, top, bottom) in stretches {
+            @for Stretch { row, top, bottom } in stretches {
                 rect.partition y=(top) width="100%" height=(bottom - top) {}
                 @let groups: Vec<usize> = (0..self.run.nodes.len()).map(|node| row.after.group(node)).collect();
                 @let has_walls = groups.chunk_by(usize::eq).count() == BTreeSet::from_iter(&groups).len();
@@ -134,6 +141,8 @@ impl Lanes<'_> {
         }
     }
 
+/// Draws row `at`: stubs for its messages that never arrive, its event, a marker on the line of
+/// the node where that happens, and the states that changed.
     fn row(&self, at: usize, row: &Row<'_>) -> Markup {
         let sent = row.sent.iter().map(|id| &self.run.messages[id]);
         html! {
@@ -170,7 +179,8 @@ impl Lanes<'_> {
     }
 
     fn arrow(&self, at: usize, message: &Message<'_>) -> Markup {
-        let (color, top) = (format!("c{}", self.color(message)), departure(at, message));
+        let color = format!("c{}", self.color(message));
+let top = departure(at, message);
         html! {
             @if message.from == message.to {
                 // Paths cannot use percentages, but a nested picture can.
@@ -186,10 +196,8 @@ impl Lanes<'_> {
 
     fn lost(&self, at: usize, message: &Message<'_>) -> Markup {
         let share = 1.0 - LOST_GAP / message.from.abs_diff(message.to).max(1) as f64;
-        let (color, x) = (
-            self.color(message),
-            self.between(message.from, message.to, share),
-        );
+        let color = self.color(message);
+let x = self.between(message.from, message.to, share);
         html! {
             line class={ "lost c" (color) } x1=(self.x(message.from)) y1=(departure(at, message)) x2=(x) y2=(y(at)) {}
             text.cross x=(x) y=(y(at) + 7) { "×" }
@@ -226,6 +234,7 @@ fn caption(label: &str) -> Markup {
     html! { (kind) @if !details.is_empty() { tspan { (details) } } }
 }
 
+/// Splits a label after its first word: `Vote(3)` gives `Vote` and `(3)`.
 fn split_kind(label: &str) -> (&str, &str) {
     label.split_at(label.find([' ', '(', '{', ':', ',']).unwrap_or(label.len()))
 }

@@ -1,6 +1,7 @@
 //! Plots the cost of a submission against the reference's, for a failed budget.
 
 use std::error::Error;
+use std::ops::Range;
 
 use maud::{Markup, PreEscaped, html};
 use plotters::prelude::*;
@@ -13,69 +14,86 @@ use moulinette_model::run_results::{MeasuredPoint, Measurement};
 const COLORS: [RGBColor; 3] = [RGBColor(224, 104, 48), GREY, RGBColor(56, 132, 214)];
 const GREY: RGBColor = RGBColor(128, 128, 128);
 /// Logarithmic axes need positive, finite values.
-const COST_RANGE: (f64, f64) = (1e-3, 1e15);
+const MIN_COST: f64 = 1e-3;
+const MAX_COST: f64 = 1e15;
+/// The factor by which an axis extends beyond its values at each end.
+const AXIS_MARGIN: f64 = 1.4;
 
 /// Renders bars for one input size, or curves and a table for several.
 pub fn render(measurement: &Measurement) -> Markup {
-    let names = [
-        tr!("plot-submission"),
-        tr!("plot-limit"),
-        tr!("plot-reference"),
-    ];
-    let fill = |series: usize| {
-        let RGBColor(red, green, blue) = COLORS[series];
-        format!("background:rgb({red},{green},{blue})")
-    };
-    let is_time = ["ratio", "exponent"].contains(&measurement.unit.as_str());
-    let show = |cost: f64| {
-        if is_time {
-            duration(cost)
-        } else {
-            tr!("number", value = cost)
-        }
-    };
-    let unit = if is_time {
-        tr!("plot-time")
-    } else {
-        escape::line(&measurement.unit)
-    };
+match measurement.points.as_slice() {
+[] => html! {},
+[point] => one_size(measurement, point),
+_ => growth(measurement),
+}
+}
+
+/// Renders a bar for each of the [`costs`] at `point`, in proportion to the largest.
+fn one_size(measurement: &Measurement, point: &MeasuredPoint) -> Markup {
+let names = series_names();
+let costs = costs(measurement, point);
+let largest = costs.into_iter().fold(MIN_COST, f64::max);
+let unit = if is_time(measurement) { tr!("plot-time") } else { escape::line(&measurement.unit) };
+
     html! {
-        @match measurement.points.as_slice() {
-            [] => {},
-            [point] => figure.plot {
-                @let costs = costs(measurement, point);
-                @let most = costs.into_iter().fold(COST_RANGE.0, f64::max);
-                table.bars {
-                    @for (series, cost) in costs.into_iter().enumerate() {
-                        tr {
-                            th { (names[series]) }
-                            td.number { (show(cost)) }
-                            td { span style=(format!("{};width:{:.1}%", fill(series), cost * 100.0 / most)) {} }
-                        }
-                    }
-                }
-                figcaption { (tr!("plot-one-size", unit = unit, size = point.size)) }
-            },
-            points => figure.plot {
-                @if let Ok(svg) = curves(measurement) {
-                    div role="img" aria-label=(tr!("plot-time")) { (PreEscaped(svg)) }
-                }
-                table {
+        figure.plot {
+            table.bars {
+                @for (series, cost) in costs.into_iter().enumerate() {
+                    @let percent = cost * 100.0 / largest;
                     tr {
-                        th.number { (tr!("plot-size")) }
-                        @for (series, name) in names.iter().enumerate() { th.number { span style=(fill(series)) {} (name) } }
-                    }
-                    @for point in points {
-                        tr {
-                            td.number { (point.size) }
-                            @for cost in costs(measurement, point) { td.number { (show(cost)) } }
-                        }
+                        th { (names[series]) }
+                        td.number { (format_cost(measurement, cost)) }
+                        td { span style=(format!("{};width:{percent:.1}%", fill(series))) {} }
                     }
                 }
-                figcaption { (tr!("plot-growth")) }
-            },
+            }
+            figcaption { (tr!("plot-one-size", unit = unit, size = point.size)) }
         }
     }
+}
+
+/// Renders the [`costs`] by input size, as curves and as a table whose headings are their legend.
+fn growth(measurement: &Measurement) -> Markup {
+    html! {
+        figure.plot {
+            @if let Ok(svg) = curves(measurement) {
+                div role="img" aria-label=(tr!("plot-time")) { (PreEscaped(svg)) }
+            }
+            table {
+                tr {
+                    th.number { (tr!("plot-size")) }
+                    @for (series, name) in series_names().iter().enumerate() {
+                        th.number { span style=(fill(series)) {} (name) }
+                    }
+                }
+                @for point in &measurement.points {
+                    tr {
+                        td.number { (point.size) }
+                        @for cost in costs(measurement, point) {
+                            td.number { (format_cost(measurement, cost)) }
+                        }
+                    }
+                }
+            }
+            figcaption { (tr!("plot-growth")) }
+        }
+    }
+}
+
+/// Returns the names of the series, in the order of [`COLORS`].
+fn series_names() -> [String; 3] { [tr!("plot-submission"), tr!("plot-limit"), tr!("plot-reference")] }
+
+/// Returns the CSS that gives an element the colour of a series.
+fn fill(series: usize) -> String {
+let RGBColor(red, green, blue) = COLORS[series];
+format!("background:rgb({red},{green},{blue})")
+}
+
+/// Returns whether the costs are times in nanoseconds, rather than counts.
+fn is_time(measurement: &Measurement) -> bool { matches!(measurement.unit.as_str(), "ratio" | "exponent") }
+
+fn format_cost(measurement: &Measurement, cost: f64) -> String {
+if is_time(measurement) { duration(cost) } else { tr!("number", value = cost) }
 }
 
 /// Returns the submission's cost, the limit and the reference's cost at `point`.
@@ -92,20 +110,20 @@ fn costs(measurement: &Measurement, point: &MeasuredPoint) -> [f64; 3] {
     [point.submission, limit, point.reference]
 }
 
+/// Draws the [`costs`] against the input size as SVG, with logarithmic axes.
 fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
-    let (least, most) = COST_RANGE;
-    let curves = [0, 1, 2].map(|series| {
-        let cost = |point| costs(measurement, point)[series].max(least).min(most);
-        let points = measurement
-            .points
-            .iter()
-            .map(|point| (point.size.max(1) as f64, cost(point)));
-        points.collect::<Vec<_>>()
-    });
-    let range = |coordinate: fn(&(f64, f64)) -> f64| {
-        let values = || curves.iter().flatten().map(coordinate);
-        values().fold(most, f64::min) / 1.4..values().fold(least, f64::max) * 1.4
-    };
+    let mut curves: [Vec<(f64, f64)>; 3] = Default::default();
+for point in &measurement.points {
+let size = point.size.max(1) as f64;
+for (curve, cost) in curves.iter_mut().zip(costs(measurement, point)) {
+// Unlike `clamp`, `max` also replaces NaN.
+let positive = cost.max(MIN_COST);
+curve.push((size, positive.min(MAX_COST)));
+}
+}
+let size_axis = axis_range(curves.iter().flatten().map(|&(size, _)| size));
+let cost_axis = axis_range(curves.iter().flatten().map(|&(_, cost)| cost));
+
     let mut svg = String::new();
     {
         let area = SVGBackend::with_string(&mut svg, (440, 280)).into_drawing_area();
@@ -114,8 +132,7 @@ fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
             .x_label_area_size(40)
             .y_label_area_size(56)
             .build_cartesian_2d(
-                range(|point| point.0).log_scale(),
-                range(|point| point.1).log_scale(),
+                size_axis.log_scale(), cost_axis.log_scale()
             )?;
         chart
             .configure_mesh()
@@ -130,7 +147,8 @@ fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
             .y_label_formatter(&|nanos| duration(*nanos))
             .x_desc(tr!("plot-size"))
             .draw()?;
-        for (curve, color) in curves.iter().zip(COLORS) {
+        
+for (curve, color) in curves.iter().zip(COLORS) {
             chart.draw_series([PathElement::new(curve.clone(), color.stroke_width(2))])?;
             // `report.css` dashes the limit. The dashes of plotters call `hypotf`, which needs glibc 2.35.
             if color != GREY {
@@ -156,4 +174,12 @@ fn duration(nanos: f64) -> String {
         "{} {unit}",
         tr!("number", value = (nanos / scale * 10.0).round() / 10.0)
     )
+}
+
+/// Returns a range that holds all `values`, with a margin.
+fn axis_range(values: impl Iterator<Item = f64>) -> Range<f64> {
+let mut lowest = MAX_COST;
+let mut highest = MIN_COST;
+for value in values { lowest = lowest.min(value); highest = highest.max(value); }
+lowest / AXIS_MARGIN..highest * AXIS_MARGIN
 }

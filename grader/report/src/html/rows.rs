@@ -68,24 +68,23 @@ pub struct Run<'d> {
 impl<'d> Run<'d> {
     /// Arranges `diagram` and keeps its last `max_rows` rows.
     pub fn new(diagram: &'d SpaceTime, max_rows: usize) -> Self {
-        let mut run = Self {
-            nodes: &diagram.nodes,
-            rows: vec![Row::default()],
-            messages: BTreeMap::new(),
-            truncated: diagram.truncated,
-        };
-        diagram.earlier.iter().for_each(|event| run.add(event));
-        let start = run.rows.len() - 1;
-        for (at, step) in diagram.steps.iter().enumerate() {
-            run.push_row();
-            run.last().step = Some(step);
-            run.last().violates = at + 1 == diagram.steps.len();
-            step.events.iter().for_each(|event| run.add(event));
-        }
-        let first = (run.rows.len() - 1).saturating_sub(max_rows).max(start);
-        run.truncated |= first > start;
-        run.start_at(first);
-        run
+let mut run = Self { nodes: &diagram.nodes, rows: vec![Row::default()], messages: BTreeMap::new(), truncated: diagram.truncated };
+
+// The earlier events are never shown, but they determine the states and messages in flight.
+for event in &diagram.earlier { run.add(event); }
+let last_earlier_row = run.rows.len() - 1;
+
+for (index, step) in diagram.steps.iter().enumerate() {
+run.push_row();
+run.last().step = Some(step);
+run.last().violates = index + 1 == diagram.steps.len();
+for event in &step.events { run.add(event); }
+}
+
+let last_excess_row = (run.rows.len() - 1).saturating_sub(max_rows);
+run.truncated |= last_excess_row > last_earlier_row;
+run.start_at(last_excess_row.max(last_earlier_row));
+run
     }
 
     /// Returns the name of a node.
@@ -98,7 +97,8 @@ impl<'d> Run<'d> {
     }
 
     fn push_row(&mut self) {
-        let (violates, after) = (self.last().violates, self.last().after.clone());
+        let violates = self.last().violates;
+let after = self.last().after.clone();
         self.rows.push(Row {
             violates,
             after,
@@ -112,64 +112,57 @@ impl<'d> Run<'d> {
             self.push_row();
         }
         let row = self.last();
-        (row.event, row.node) = (Some(event), node);
+        row.event = Some(event); row.node = node;
         &mut row.after
     }
 
+/// Records `event` in the last row or in a new one, and applies it to that row's snapshot.
     fn add(&mut self, event: &'d Event) {
-        match *event {
-            Event::Send {
-                id,
-                from,
-                to,
-                ref label,
-            } => {
-                if self.last().node != Some(from) {
-                    self.place(event, Some(from));
-                }
-                self.last().sent.push(id);
-                let row = self.rows.len() - 1;
-                self.messages.insert(
-                    id,
-                    Message {
-                        row,
-                        from,
-                        to,
-                        label,
-                        in_flight: true,
-                    },
-                );
-            }
-            Event::Deliver { id } | Event::Lose { id } => {
-                let Some(message) = self.messages.get_mut(&id) else {
-                    return;
-                };
-                message.in_flight = false;
-                let node = matches!(event, Event::Deliver { .. }).then_some(message.to);
-                // A message without delay takes only one row.
-                let row = self.last();
-                if matches!(row.event, Some(Event::Send { .. })) && row.sent == [id] {
-                    row.event = None;
-                    row.sent.clear();
-                }
-                self.place(event, node);
-            }
-            Event::State { node, ref text } => {
-                let row = self.last();
-                let before = row.after.states.insert(node, text);
-                if before.map_or(row.node == Some(node), |before| {
-                    badge(before) != badge(text)
-                }) {
-                    row.badges.extend(badge(text).map(|badge| (node, badge)));
-                }
-            }
-            Event::Local { node, .. } => _ = self.place(event, Some(node)),
-            Event::Crash { node } => _ = self.place(event, Some(node)).crashed.insert(node),
-            Event::Restart { node } => _ = self.place(event, Some(node)).crashed.remove(&node),
-            Event::Partition { ref groups } => self.place(event, None).groups = groups,
-            Event::Heal => self.place(event, None).groups = &[],
-            Event::Note { .. } => _ = self.place(event, None),
-        }
+match *event {
+Event::Send { id, from, to, ref label } => {
+// A response shares the row of the event that caused it.
+let is_response = self.last().node == Some(from);
+if !is_response { self.place(event, Some(from)); }
+self.last().sent.push(id);
+
+let message = Message { row: self.rows.len() - 1, from, to, label, in_flight: true };
+self.messages.insert(id, message);
+}
+Event::Deliver { id } | Event::Lose { id } => self.end_flight(event, id),
+Event::State { node, ref text } => self.set_state(node, text),
+Event::Local { node, .. } => { self.place(event, Some(node)); }
+Event::Crash { node } => { self.place(event, Some(node)).crashed.insert(node); }
+Event::Restart { node } => { self.place(event, Some(node)).crashed.remove(&node); }
+Event::Partition { ref groups } => self.place(event, None).groups = groups,
+Event::Heal => self.place(event, None).groups = &[],
+Event::Note { .. } => { self.place(event, None); }
+}
+    }
+
+/// Records the delivery or loss of the message `id`, unless it was never sent.
+    fn end_flight(&mut self, event: &'d Event, id: u32) {
+let Some(message) = self.messages.get_mut(&id) else { return; };
+message.in_flight = false;
+let receiver = match event { Event::Deliver { .. } => Some(message.to), _ => None };
+
+// A message without delay takes only one row.
+let row = self.last();
+if matches!(row.event, Some(Event::Send { .. })) && row.sent == [id] {
+row.event = None;
+row.sent.clear();
+}
+self.place(event, receiver);
+    }
+
+/// Records the state of `node` in the last row, with a badge if its short form changed. A first
+/// state gets a badge only if the row's event happens at that node.
+    fn set_state(&mut self, node: usize, state: &'d str) {
+let row = self.last();
+let needs_badge = match row.after.states.insert(node, state) {
+Some(previous) => badge(previous) != badge(state),
+None => row.node == Some(node),
+};
+if needs_badge && let Some(badge) = badge(state) { row.badges.insert(node, badge); }
     }
 
     /// Merges the rows up to and including `first` into one.
@@ -194,15 +187,12 @@ impl<'d> Run<'d> {
 
 /// Returns a short state in full, or else the role before its first comma or bracket, if short.
 fn badge(state: &str) -> Option<&str> {
-    let role = state
-        .split_once([',', '[', '(', '{'])
-        .map(|(role, _)| role.trim());
-    let role = role.filter(|role| {
-        role.chars()
-            .all(|c| c.is_alphanumeric() || " -".contains(c))
-    });
-    [Some(state), role]
-        .into_iter()
-        .flatten()
-        .find(|text| (1..=MAX_BADGE_CHARS).contains(&text.chars().count()))
+if fits_badge(state) { return Some(state); }
+
+let (start, _) = state.split_once([',', '[', '(', '{'])?;
+let role = start.trim();
+let is_plain = role.chars().all(|c| c.is_alphanumeric() || " -".contains(c));
+if is_plain && fits_badge(role) { Some(role) } else { None }
 }
+
+fn fits_badge(text: &str) -> bool { (1..=MAX_BADGE_CHARS).contains(&text.chars().count()) }

@@ -43,15 +43,16 @@ pub fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
     }
 }
 
+/// Renders the list item of row `at`: the step that begins there, its event, and the new states.
 fn entry(run: &Run<'_>, at: usize) -> Markup {
     let row = &run.rows[at];
-    let before = |node| {
-        run.rows[..at]
-            .last()
-            .map(|row| state(&row.after, node))
-            .unwrap_or_default()
-    };
-    let states = (0..run.nodes.len()).map(|node| (node, state(&row.after, node)));
+    let mut changed_states = Vec::new();
+for node in 0..run.nodes.len() {
+let before = match at { 0 => String::new(), _ => state(&run.rows[at - 1].after, node) };
+let after = state(&row.after, node);
+if after != before { changed_states.push((node, after)); }
+}
+
     let description = match at {
         0 if run.truncated => tr!("diagram-truncated"),
         0 => tr!("diagram-start"),
@@ -64,7 +65,7 @@ fn entry(run: &Run<'_>, at: usize) -> Markup {
             }
             p {
                 span { (escape::line(&description)) }
-                @for (index, (node, state)) in states.filter(|(node, state)| *state != before(*node)).enumerate() {
+                @for (index, (node, state)) in changed_states.into_iter().enumerate() {
                     @if index > 0 || !description.is_empty() { " · " }
                     (escape::line(run.name(node))) ": " span data-node=(node) { (state) }
                 }
@@ -83,46 +84,42 @@ fn state(snapshot: &Snapshot<'_>, node: usize) -> String {
     }
 }
 
+/// Describes the event of a row and the messages sent in it. A broadcast is named only once.
 fn describe(run: &Run<'_>, row: &Row<'_>) -> String {
-    let route = |id| {
-        let message = &run.messages[id];
-        format!(
-            "{} → {} {}",
-            run.name(message.from),
-            run.name(message.to),
-            message.label
-        )
-    };
-    let at_node = |node: &usize, text: &str| tr!("labelled", label = run.name(*node), text = text);
-    let event = row.event.and_then(|event| match event {
-        Event::Deliver { id } => Some(route(id)),
-        Event::Lose { id } => Some(tr!("diagram-lost", message = route(id))),
-        Event::Local { node, label } => Some(at_node(node, label)),
-        Event::Crash { node } => Some(at_node(node, &tr!("diagram-crashed"))),
-        Event::Restart { node } => Some(at_node(node, &tr!("diagram-restarted"))),
-        Event::Partition { .. } => Some(tr!("diagram-partition", groups = groups(run, &row.after))),
-        Event::Heal => Some(tr!("diagram-healed")),
-        Event::Note { label } => Some(label.clone()),
-        Event::Send { .. } | Event::State { .. } => None,
-    });
-    let sent: Vec<_> = row.sent.iter().map(|id| &run.messages[id]).collect();
-    let broadcasts = sent.chunk_by(|a, b| a.label == b.label).map(|messages| {
-        let to: Vec<&str> = messages
-            .iter()
-            .map(|message| run.name(message.to))
-            .collect();
-        tr!(
-            "diagram-sends",
-            from = run.name(messages[0].from),
-            label = messages[0].label,
-            to = to.join(", ")
-        )
-    });
-    event
-        .into_iter()
-        .chain(broadcasts)
-        .collect::<Vec<_>>()
-        .join(" · ")
+let mut parts = Vec::new();
+if let Some(description) = describe_event(run, row) { parts.push(description); }
+
+let sent: Vec<_> = row.sent.iter().map(|id| &run.messages[id]).collect();
+for broadcast in sent.chunk_by(|a, b| a.label == b.label) {
+let receivers: Vec<&str> = broadcast.iter().map(|message| run.name(message.to)).collect();
+parts.push(tr!("diagram-sends", from = run.name(broadcast[0].from), label = broadcast[0].label, to = receivers.join(", ")));
+}
+parts.join(" · ")
+}
+
+/// Describes the event of a row, unless it only sends a message or changes a state.
+fn describe_event(run: &Run<'_>, row: &Row<'_>) -> Option<String> {
+let at_node = |node: &usize, text: &str| tr!("labelled", label = run.name(*node), text = text);
+let description = match row.event? {
+Event::Deliver { id } => route(run, *id),
+Event::Lose { id } => tr!("diagram-lost", message = route(run, *id)),
+Event::Local { node, label } => at_node(node, label),
+Event::Crash { node } => at_node(node, &tr!("diagram-crashed")),
+Event::Restart { node } => at_node(node, &tr!("diagram-restarted")),
+Event::Partition { .. } => tr!("diagram-partition", groups = groups(run, &row.after)),
+Event::Heal => tr!("diagram-healed"),
+Event::Note { label } => label.clone(),
+Event::Send { .. } | Event::State { .. } => return None,
+};
+Some(description)
+}
+
+/// Formats the message `id` as `n1 → n2 Vote`.
+fn route(run: &Run<'_>, id: u32) -> String {
+let message = &run.messages[&id];
+let sender = run.name(message.from);
+let receiver = run.name(message.to);
+format!("{sender} → {receiver} {}", message.label)
 }
 
 /// Formats a partition as `n1 n2 | n3`.

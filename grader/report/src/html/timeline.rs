@@ -12,14 +12,15 @@ use moulinette_model::locale::tr;
 pub fn render(operations: &[Operation]) -> Markup {
     let mut operations: Vec<&Operation> = operations.iter().collect();
     operations.sort_by_key(|operation| operation.called_at);
-    let clients: BTreeSet<usize> = operations
-        .iter()
-        .map(|operation| operation.client)
-        .collect();
-    let times = operations
-        .iter()
-        .flat_map(|operation| [Some(operation.called_at), operation.returned_at]);
-    let times: BTreeSet<u64> = times.flatten().collect();
+    
+let mut clients = BTreeSet::new();
+let mut times = BTreeSet::new();
+for operation in &operations {
+clients.insert(operation.client);
+times.insert(operation.called_at);
+if let Some(time) = operation.returned_at { times.insert(time); }
+}
+
     // Grid lines count from 1, and the first row holds the names.
     let row = |time: u64| times.range(..time).count() + 2;
     let area = |operation: &Operation| {

@@ -3,7 +3,7 @@
 use insta::assert_snapshot;
 
 use super::{FORMATS, Format, Options, card, render, student};
-use crate::{self as report, explain};
+use crate::explain;
 use moulinette_model::locale::{self, Language};
 
 #[test]
@@ -21,7 +21,7 @@ fn the_french_summary_fits_a_narrow_terminal() {
         ..Options::default()
     };
     let text = locale::with(Language::French, || {
-        report::render(&student(), Format::Terminal, &options)
+        crate::render(&student(), Format::Terminal, &options)
     });
     assert!(
         text.lines()

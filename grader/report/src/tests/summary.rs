@@ -3,7 +3,7 @@
 use insta::assert_snapshot;
 
 use super::{Format, Options, render, student};
-use crate::{self as report, explain};
+use crate::explain;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::CapScore;
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
@@ -11,7 +11,7 @@ use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 #[test]
 fn the_summary_fits_the_terminal() {
     for width in [40, 60, 80] {
-        let text = report::render(
+        let text = crate::render(
             &student(),
             Format::Terminal,
             &Options {
@@ -42,7 +42,7 @@ fn a_range_claims_no_pass_letter_or_cap_that_it_does_not_settle() {
         uncapped: high,
         checks: vec![exercise.checks[0].id.clone()],
     });
-    let text = report::render(&card, Format::Terminal, &Options::default());
+    let text = crate::render(&card, Format::Terminal, &Options::default());
     assert!(
         text.ends_with("Mark 40.00 to 100.00 / 100, undecided (pass mark 50), provisional\n"),
         "{text}"

@@ -1,0 +1,133 @@
+//! Wording about lost points: criteria, caps, penalties, and the findings and errors behind them.
+
+use moulinette_model::locale::{tr, translate_stored};
+use moulinette_model::run_results::CompileError;
+use moulinette_model::scorecard::{CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, State};
+use moulinette_model::verdict::{Finding, FindingKind, Verdict};
+
+use super::{first_checks, points};
+use crate::escape;
+
+/// Lists the criteria that did not earn full points, then the [`cap`] and the [`deductions`].
+pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
+if exercise.state != State::Graded { return Vec::new(); }
+
+let mut lines = Vec::new();
+for criterion in &exercise.criteria {
+if !criterion.manual && criterion.points.earned < criterion.points.possible { lines.push(criterion_points(exercise, criterion)); }
+}
+
+/// States the points of a criterion, as a lower bound if one of its checks was inconclusive.
+fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> String {
+let Score { earned, possible } = criterion.points;
+let mut share = tr!("part-of", part = earned, total = points(possible));
+let is_lower_bound = exercise.open().any(|check| check.criterion.as_ref() == Some(&criterion.id) && check.verdict == Verdict::Inconclusive);
+if is_lower_bound { share = tr!("at-least", text = share); }
+
+let bonus = if criterion.bonus { " (bonus)" } else { "" };
+let label = format!("{}{bonus}", criterion.title);
+tr!("labelled", label = label, text = share)
+}
+
+/// States the cap, the uncapped points and the critical checks that caused it.
+pub fn cap(exercise: &ExerciseScore) -> Option<String> {
+    let cap = exercise.cap.as_ref()?;
+    Some(tr!(
+        if exercise.is_cap_undecided() {
+            "capped-undecided"
+        } else {
+            "capped"
+        },
+        limit = cap.limit,
+        uncapped = points(cap.uncapped),
+        count = cap.checks.len(),
+        names = first_checks(cap.checks.iter())
+    ))
+}
+
+/// Counts the findings behind a penalty, as in `3 compiler warnings`.
+pub fn penalty_cause(penalty: &PenaltyScore) -> String {
+    let message = match penalty.kind {
+        FindingKind::Files => "file-problems",
+        FindingKind::Policy => "policy-violations",
+        FindingKind::Warning => "compiler-warnings",
+        FindingKind::MissingDocs => "undocumented-items",
+    };
+    tr!(message, count = penalty.count)
+}
+
+/// Lists the penalties for findings and for lateness.
+pub fn deductions(exercise: &ExerciseScore) -> Vec<String> {
+let mut lines = Vec::new();
+for penalty in &exercise.penalties {
+let message = if penalty.capped { "penalty-capped" } else { "penalty" };
+let cause = penalty_cause(penalty);
+lines.push(tr!(message, cause = cause, points = points(penalty.lost)));
+}
+
+/// Describes a late penalty.
+pub fn lateness(late: &Lateness) -> String {
+    let kind = match &late.time_zone {
+        Some(zone) => tr!("calendar-days", zone = zone),
+        None => tr!("days-of-24-hours"),
+    };
+    tr!(
+        "lateness",
+        days = tr!("days", count = late.days),
+        kind = kind,
+        due = late.due,
+        points = points(late.lost),
+        kept = late.kept_percent
+    )
+}
+
+/// Returns whether a finding was penalised or got the exercise refused.
+pub fn costs_points(exercise: &ExerciseScore, finding: &Finding) -> bool {
+    if exercise.state != State::Refused {
+        return exercise
+            .penalties
+            .iter()
+            .any(|penalty| penalty.kind == finding.kind);
+    }
+    // The policy is checked only after loading succeeds, so findings from loading are then notes.
+    let by_policy = exercise
+        .findings
+        .iter()
+        .any(|finding| finding.kind == FindingKind::Policy);
+    let refused_for = if by_policy { FindingKind::Policy } else { FindingKind::Files };
+finding.kind == refused_for
+}
+
+/// Returns the findings of an exercise, with those that cost points first.
+pub fn findings(exercise: &ExerciseScore) -> Vec<&Finding> {
+    let mut findings: Vec<&Finding> = exercise.findings.iter().collect();
+    findings.sort_by_cached_key(|finding| (!costs_points(exercise, finding), finding.kind));
+    findings
+}
+
+/// Formats a finding as `file:line:column: message [policy rule]`.
+pub fn finding(finding: &Finding) -> String {
+    let location = match (finding.file.as_str(), finding.line, finding.column) {
+        ("", ..) => String::new(),
+        (file, 0, _) => format!("{file}: "),
+        (file, line, 0) => format!("{file}:{line}: "),
+        (file, line, column) => format!("{file}:{line}:{column}: "),
+    };
+    let message = translate_stored(&finding.message);
+    match finding.kind {
+        FindingKind::Policy => format!("{location}{message} [{}]", finding.rule),
+        _ => location + &message,
+    }
+}
+
+/// Returns the escaped lines of the compiler's message.
+pub fn compile_error(error: &CompileError) -> Vec<String> {
+if !error.rendered.trim().is_empty() { return escape::lines(error.rendered.trim_end()).collect(); }
+
+let heading = match error.code.as_str() { "" => format!("error: {}", error.message), code => format!("error[{code}]: {}", error.message) };
+let mut lines = vec![escape::line(&heading)];
+match (error.file.as_str(), error.line) {
+("", _) => {}
+(file, 0) => lines.push(escape::line(&format!("at {file}"))),
+(file, line) => lines.push(escape::line(&format!("at {file}:{line}"))),
+}
