@@ -98,18 +98,18 @@ struct Row {
 }
 
 impl Row {
-/// Copies the overall result from `card`. There is no mark while hand marks are awaited.
-fn record_mark(&mut self, card: &Scorecard) {
-self.has_report = true;
-self.is_awaiting = card.automatic_only;
-self.adjustments.clone_from(&card.adjustments);
-self.mark = if card.automatic_only { None } else { card.mark };
-self.passed = card.passed;
+    /// Copies the overall result from `card`. There is no mark while hand marks are awaited.
+    fn record_mark(&mut self, card: &Scorecard) {
+        self.has_report = true;
+        self.is_awaiting = card.automatic_only;
+        self.adjustments.clone_from(&card.adjustments);
+        self.mark = if card.automatic_only { None } else { card.mark };
+        self.passed = card.passed;
 
-let upper_bound = self.student.mark_at_most;
-let could_pass = upper_bound.is_some_and(|bound| bound >= card.pass_mark);
-self.is_undecided = !card.passed && could_pass;
-}
+        let upper_bound = self.student.mark_at_most;
+        let could_pass = upper_bound.is_some_and(|bound| bound >= card.pass_mark);
+        self.is_undecided = !card.passed && could_pass;
+    }
 }
 
 /// One student's result in one exercise.
@@ -148,31 +148,41 @@ impl Ratio {
 impl ClassPage {
     /// Adds a student. `card` is `None` for absentees and for submissions that were not graded.
     pub fn add(&mut self, student: Student, card: Option<&Scorecard>) {
-let mut row = Row { student, ..Row::default() };
+        let mut row = Row {
+            student,
+            ..Row::default()
+        };
 
-if let Some(card) = card {
-self.scale = card.scale;
-self.pass_mark = card.pass_mark;
-row.record_mark(card);
-self.add_exercises(&mut row, card);
-if !card.incomplete { self.add_concepts(card); }
-}
+        if let Some(card) = card {
+            self.scale = card.scale;
+            self.pass_mark = card.pass_mark;
+            row.record_mark(card);
+            self.add_exercises(&mut row, card);
+            if !card.incomplete {
+                self.add_concepts(card);
+            }
+        }
 
-self.rows.push(row);
+        self.rows.push(row);
     }
 
-/// Fills the cells of `row`, which is about to be added, and updates each exercise's statistics.
+    /// Fills the cells of `row`, which is about to be added, and updates each exercise's statistics.
     fn add_exercises(&mut self, row: &mut Row, card: &Scorecard) {
-let row_index = self.rows.len();
-for exercise in &card.exercises {
-let stats = self.exercises.entry(exercise.id.clone()).or_default();
-stats.add(row_index, card, exercise);
+        let row_index = self.rows.len();
+        for exercise in &card.exercises {
+            let stats = self.exercises.entry(exercise.id.clone()).or_default();
+            stats.add(row_index, card, exercise);
 
-for check in checks::decided(exercise) { row.checks.record(check.verdict.earns()); }
+            for check in checks::decided(exercise) {
+                row.checks.record(check.verdict.earns());
+            }
 
-let cell = Cell { state: exercise.state, mark: card.scale.mark(&exercise.exact) };
-row.cells.insert(exercise.id.clone(), cell);
-}
+            let cell = Cell {
+                state: exercise.state,
+                mark: card.scale.mark(&exercise.exact),
+            };
+            row.cells.insert(exercise.id.clone(), cell);
+        }
     }
 
     fn add_concepts(&mut self, card: &Scorecard) {

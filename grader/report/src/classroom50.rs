@@ -62,74 +62,77 @@ impl Submission {
 /// Renders one test per exercise, and one without points for the result. An incomplete grading
 /// scores 0 of 0, like the service's own errors.
 pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> String {
-let (score, maximum) = match card.mark {
-Some(mark) => {
-let maximum = max_score.hundredths().div_ceil(100) as u32;
-(whole_score(card, mark, maximum), maximum)
-}
-None => (0, 0),
-};
+    let (score, maximum) = match card.mark {
+        Some(mark) => {
+            let maximum = max_score.hundredths().div_ceil(100) as u32;
+            (whole_score(card, mark, maximum), maximum)
+        }
+        None => (0, 0),
+    };
 
-let mut tests = exercise_tests(card, score, maximum);
-tests.push(result_test(card));
+    let mut tests = exercise_tests(card, score, maximum);
+    tests.push(result_test(card));
 
-// The runner replaces this with the commit date.
-let time_text = card.submitted_at.as_ref().unwrap_or(&card.timing.started_at);
-let time: Timestamp = time_text.parse().unwrap_or_default();
+    // The runner replaces this with the commit date.
+    let time_text = card
+        .submitted_at
+        .as_ref()
+        .unwrap_or(&card.timing.started_at);
+    let time: Timestamp = time_text.parse().unwrap_or_default();
 
-let mut result = json!(submission);
-result["schema"] = json!("classroom50/result/v1");
-result["datetime"] = json!(format!("{time:.0}"));
-result["score"] = json!(score);
-result["max-score"] = json!(maximum);
-result["tests"] = json!(tests);
-json::render(&result)
+    let mut result = json!(submission);
+    result["schema"] = json!("classroom50/result/v1");
+    result["datetime"] = json!(format!("{time:.0}"));
+    result["score"] = json!(score);
+    result["max-score"] = json!(maximum);
+    result["tests"] = json!(tests);
+    json::render(&result)
 }
 
 /// Returns one test per exercise. They share `maximum` by weight, and `score` by what each earned.
 fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
-let per_weight = Exact::from(maximum).over(&view::total_weight(card));
-let mut by_weight = Vec::new();
-for exercise in &card.exercises {
-let ideal = Exact::from(exercise.weight).times(&per_weight);
-by_weight.push(Share::new(&ideal, maximum));
-}
-let maxima = apportion(maximum, &by_weight);
+    let per_weight = Exact::from(maximum).over(&view::total_weight(card));
+    let mut by_weight = Vec::new();
+    for exercise in &card.exercises {
+        let ideal = Exact::from(exercise.weight).times(&per_weight);
+        by_weight.push(Share::new(&ideal, maximum));
+    }
+    let maxima = apportion(maximum, &by_weight);
 
-let mut by_mark = Vec::new();
-for (exercise, &limit) in card.exercises.iter().zip(&maxima) {
-let ideal = exercise.exact.times(&limit.into()).over(&Exact::full());
-by_mark.push(Share::new(&ideal, limit));
-}
-let scores = apportion(score, &by_mark);
+    let mut by_mark = Vec::new();
+    for (exercise, &limit) in card.exercises.iter().zip(&maxima) {
+        let ideal = exercise.exact.times(&limit.into()).over(&Exact::full());
+        by_mark.push(Share::new(&ideal, limit));
+    }
+    let scores = apportion(score, &by_mark);
 
-let mut tests = Vec::new();
-for (index, exercise) in card.exercises.iter().enumerate() {
-tests.push(Test {
-test_name: view::name(exercise),
-passed: view::is_solved(exercise),
-score: scores[index],
-max_score: maxima[index],
-output: markdown::exercise_output(card, exercise),
-});
-}
-tests
+    let mut tests = Vec::new();
+    for (index, exercise) in card.exercises.iter().enumerate() {
+        tests.push(Test {
+            test_name: view::name(exercise),
+            passed: view::is_solved(exercise),
+            score: scores[index],
+            max_score: maxima[index],
+            output: markdown::exercise_output(card, exercise),
+        });
+    }
+    tests
 }
 
 /// Returns the test without points that states the overall result.
 fn result_test(card: &Scorecard) -> Test {
-let mut lines = vec![overall::headline(card)];
-lines.extend(gates::texts(card));
-lines.extend(overall::notices(card));
+    let mut lines = vec![overall::headline(card)];
+    lines.extend(gates::texts(card));
+    lines.extend(overall::notices(card));
 
-let is_final = !card.provisional && card.withheld_until.is_none();
-Test {
-test_name: tr!("github-result"),
-passed: card.passed && is_final && card.unmet_gates().is_none(),
-score: 0,
-max_score: 0,
-output: markdown::paragraphs(&lines),
-}
+    let is_final = !card.provisional && card.withheld_until.is_none();
+    Test {
+        test_name: tr!("github-result"),
+        passed: card.passed && is_final && card.unmet_gates().is_none(),
+        score: 0,
+        max_score: 0,
+        output: markdown::paragraphs(&lines),
+    }
 }
 
 /// Converts `mark` to the nearest whole number up to `maximum` on the same side of the pass mark.
@@ -142,28 +145,32 @@ fn whole_score(card: &Scorecard, mark: Points, maximum: u32) -> u32 {
 
 /// One exercise's claim on a whole number of points.
 struct Share {
-ideal_hundredths: i64,
-/// The most points that it may get.
-limit: u32,
+    ideal_hundredths: i64,
+    /// The most points that it may get.
+    limit: u32,
 }
 
 impl Share {
-fn new(ideal: &Exact, limit: u32) -> Self {
-Self { ideal_hundredths: ideal.round().hundredths() as i64, limit }
-}
+    fn new(ideal: &Exact, limit: u32) -> Self {
+        Self {
+            ideal_hundredths: ideal.round().hundredths() as i64,
+            limit,
+        }
+    }
 }
 
 /// Splits `total` into whole parts, each as close to its ideal value as its limit allows.
 fn apportion(total: u32, shares: &[Share]) -> Vec<u32> {
-let mut parts = vec![0; shares.len()];
+    let mut parts = vec![0; shares.len()];
 
-// Each point goes to the part that is furthest below its ideal, or to the first of several.
-for _ in 0..total {
-let shortfall = |index: usize| shares[index].ideal_hundredths - 100 * i64::from(parts[index]);
-let below_limit = (0..parts.len()).filter(|&index| parts[index] < shares[index].limit);
-if let Some(index) = below_limit.min_by_key(|&index| Reverse(shortfall(index))) {
-parts[index] += 1;
-}
-}
-parts
+    // Each point goes to the part that is furthest below its ideal, or to the first of several.
+    for _ in 0..total {
+        let shortfall =
+            |index: usize| shares[index].ideal_hundredths - 100 * i64::from(parts[index]);
+        let below_limit = (0..parts.len()).filter(|&index| parts[index] < shares[index].limit);
+        if let Some(index) = below_limit.min_by_key(|&index| Reverse(shortfall(index))) {
+            parts[index] += 1;
+        }
+    }
+    parts
 }

@@ -60,139 +60,178 @@ pub fn classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>) -> 
 }
 
 /// Like [`classes`], but ends each student's line with their entry of `reasons`.
-pub fn explained_classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>, reasons: &BTreeMap<String, String>) -> String {
-let mut lines = Vec::new();
-let mut changes = Vec::new();
-for difference in differences(old, new) {
-let id = escape::line(difference.key);
-match (difference.old, difference.new) {
-(Some(before), Some(after)) => {
-let gain = gain(before.overall, after.overall).unwrap_or(0.0);
-changes.push(MarkChange { id, before, after, gain });
-}
-(Some(_), None) => lines.push(format!("{id}: only in the old class")),
-(None, _) => lines.push(format!("{id}: only in the new class")),
-}
-}
-changes.sort_by(|a, b| a.gain.total_cmp(&b.gain));
+pub fn explained_classes(
+    old: &BTreeMap<String, Marks>,
+    new: &BTreeMap<String, Marks>,
+    reasons: &BTreeMap<String, String>,
+) -> String {
+    let mut lines = Vec::new();
+    let mut changes = Vec::new();
+    for difference in differences(old, new) {
+        let id = escape::line(difference.key);
+        match (difference.old, difference.new) {
+            (Some(before), Some(after)) => {
+                let gain = gain(before.overall, after.overall).unwrap_or(0.0);
+                changes.push(MarkChange {
+                    id,
+                    before,
+                    after,
+                    gain,
+                });
+            }
+            (Some(_), None) => lines.push(format!("{id}: only in the old class")),
+            (None, _) => lines.push(format!("{id}: only in the new class")),
+        }
+    }
+    changes.sort_by(|a, b| a.gain.total_cmp(&b.gain));
 
-let id_widths = changes.iter().map(|change| change.id.chars().count());
-let width = id_widths.max().unwrap_or(0);
-for MarkChange { id, before, after, .. } in &changes {
-let mut line = format!("{id:width$}  {}", overall(before, after));
-line += &exercises(before, after);
-if let Some(reason) = reasons.get(id) { line += &format!("  because: {reason}"); }
-lines.push(line);
-}
+    let id_widths = changes.iter().map(|change| change.id.chars().count());
+    let width = id_widths.max().unwrap_or(0);
+    for MarkChange {
+        id, before, after, ..
+    } in &changes
+    {
+        let mut line = format!("{id:width$}  {}", overall(before, after));
+        line += &exercises(before, after);
+        if let Some(reason) = reasons.get(id) {
+            line += &format!("  because: {reason}");
+        }
+        lines.push(line);
+    }
 
-lines.push(totals(&changes, new.len()));
-lines.push(format!("Mean: {}", transition(mean(old), mean(new))));
-sanitize(&lines.join("\n"))
+    lines.push(totals(&changes, new.len()));
+    lines.push(format!("Mean: {}", transition(mean(old), mean(new))));
+    sanitize(&lines.join("\n"))
 }
 
 /// A student who is in both classes, with different marks.
 struct MarkChange<'a> {
-/// Escaped.
-id: String,
-before: &'a Marks,
-after: &'a Marks,
-/// The change of the overall mark; 0 if either one is missing.
-gain: f64,
+    /// Escaped.
+    id: String,
+    before: &'a Marks,
+    after: &'a Marks,
+    /// The change of the overall mark; 0 if either one is missing.
+    gain: f64,
 }
 
 /// Counts the marks that rose, fell and crossed the pass mark, as one line.
 fn totals(changes: &[MarkChange<'_>], class_size: usize) -> String {
-let higher = changes.iter().filter(|change| change.gain > 0.0).count();
-let lower = changes.iter().filter(|change| change.gain < 0.0).count();
+    let higher = changes.iter().filter(|change| change.gain > 0.0).count();
+    let lower = changes.iter().filter(|change| change.gain < 0.0).count();
 
-let mut now_passing = 0;
-let mut now_failing = 0;
-for change in changes {
-match crossing(change.before, change.after) {
-Some(Crossing::NowPasses) => now_passing += 1,
-Some(Crossing::NowFails) => now_failing += 1,
-None => {}
-}
-}
+    let mut now_passing = 0;
+    let mut now_failing = 0;
+    for change in changes {
+        match crossing(change.before, change.after) {
+            Some(Crossing::NowPasses) => now_passing += 1,
+            Some(Crossing::NowFails) => now_failing += 1,
+            None => {}
+        }
+    }
 
-format!(
-"Changed: {} of {}. Higher: {higher}. Lower: {lower}. \
+    format!(
+        "Changed: {} of {}. Higher: {higher}. Lower: {lower}. \
          Now passing: {now_passing}. Now failing: {now_failing}.",
-changes.len(), view::count(class_size, "student"))
+        changes.len(),
+        view::count(class_size, "student")
+    )
 }
 
 /// Lists the marks, verdicts, deductions and adjustments that differ. Timings are ignored.
 pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
-let before = Marks::from(old);
-let after = Marks::from(new);
-let mut lines = line_changes(&overall::adjustments(old), &overall::adjustments(new));
+    let before = Marks::from(old);
+    let after = Marks::from(new);
+    let mut lines = line_changes(&overall::adjustments(old), &overall::adjustments(new));
 
-let of_either = old.exercises.iter().chain(&new.exercises);
-let ids: BTreeSet<_> = of_either.map(|exercise| &exercise.id).collect();
-for id in ids {
-let old_mark = before.exercises.get(id).copied();
-let new_mark = after.exercises.get(id).copied();
-let details = match (old.exercise(id), new.exercise(id)) {
-(Some(old), Some(new)) => details(old, new),
-(Some(_), None) => vec!["  only in the old scorecard".to_owned()],
-(None, _) => vec!["  only in the new scorecard".to_owned()],
-};
-if old_mark != new_mark || !details.is_empty() {
-lines.push(format!("{id}: {}", transition(old_mark, new_mark)));
-lines.extend(details);
-}
-}
+    let of_either = old.exercises.iter().chain(&new.exercises);
+    let ids: BTreeSet<_> = of_either.map(|exercise| &exercise.id).collect();
+    for id in ids {
+        let old_mark = before.exercises.get(id).copied();
+        let new_mark = after.exercises.get(id).copied();
+        let details = match (old.exercise(id), new.exercise(id)) {
+            (Some(old), Some(new)) => details(old, new),
+            (Some(_), None) => vec!["  only in the old scorecard".to_owned()],
+            (None, _) => vec!["  only in the new scorecard".to_owned()],
+        };
+        if old_mark != new_mark || !details.is_empty() {
+            lines.push(format!("{id}: {}", transition(old_mark, new_mark)));
+            lines.extend(details);
+        }
+    }
 
-if lines.is_empty() && before == after { return "No differences in marks or verdicts.".to_owned(); }
-if old.seed != new.seed { lines.push("The seeds differ.".to_owned()); }
+    if lines.is_empty() && before == after {
+        return "No differences in marks or verdicts.".to_owned();
+    }
+    if old.seed != new.seed {
+        lines.push("The seeds differ.".to_owned());
+    }
 
-let text = format!("Mark: {}\n{}", overall(&before, &after), lines.join("\n"));
-sanitize(&text)
+    let text = format!("Mark: {}\n{}", overall(&before, &after), lines.join("\n"));
+    sanitize(&text)
 }
 
 /// Lists the verdicts, weight and lost points that differ in one exercise. If its state differs,
 /// only that is listed.
 fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
-if old.state != new.state {
-let line = format!("  {} -> {}", view::summary(old), view::summary(new));
-return vec![line];
-}
+    if old.state != new.state {
+        let line = format!("  {} -> {}", view::summary(old), view::summary(new));
+        return vec![line];
+    }
 
-let mut lines = Vec::new();
-for difference in differences(&verdicts(old), &verdicts(new)) {
-let from = difference.old.unwrap_or(&"absent");
-let to = difference.new.unwrap_or(&"absent");
-lines.push(format!("  {}: {from} -> {to}", difference.key));
-}
+    let mut lines = Vec::new();
+    for difference in differences(&verdicts(old), &verdicts(new)) {
+        let from = difference.old.unwrap_or(&"absent");
+        let to = difference.new.unwrap_or(&"absent");
+        lines.push(format!("  {}: {from} -> {to}", difference.key));
+    }
 
-if old.weight != new.weight {
-let from = old.weight.number();
-let to = new.weight.number();
-lines.push(format!("  weight: {from} -> {to}"));
-}
+    if old.weight != new.weight {
+        let from = old.weight.number();
+        let to = new.weight.number();
+        lines.push(format!("  weight: {from} -> {to}"));
+    }
 
-lines.extend(line_changes(&view::lost_points(old), &view::lost_points(new)));
-lines
+    lines.extend(line_changes(
+        &view::lost_points(old),
+        &view::lost_points(new),
+    ));
+    lines
 }
 
 /// Returns the name of each check's verdict, or `voided`.
 fn verdicts(exercise: &ExerciseScore) -> BTreeMap<&CheckId, &'static str> {
-let mut verdicts = BTreeMap::new();
-for check in &exercise.checks { verdicts.insert(&check.id, check.verdict.as_str()); }
-for voided in &exercise.voided { verdicts.insert(&voided.check.id, "voided"); }
-verdicts
+    let mut verdicts = BTreeMap::new();
+    for check in &exercise.checks {
+        verdicts.insert(&check.id, check.verdict.as_str());
+    }
+    for voided in &exercise.voided {
+        verdicts.insert(&voided.check.id, "voided");
+    }
+    verdicts
 }
 
 /// Returns the removed lines after a `-`, then the added ones after a `+`.
 fn line_changes(old: &[String], new: &[String]) -> Vec<String> {
-let mut changes = Vec::new();
-for line in old { if !new.contains(line) { changes.push(format!("  - {line}")); } }
-for line in new { if !old.contains(line) { changes.push(format!("  + {line}")); } }
-changes
+    let mut changes = Vec::new();
+    for line in old {
+        if !new.contains(line) {
+            changes.push(format!("  - {line}"));
+        }
+    }
+    for line in new {
+        if !old.contains(line) {
+            changes.push(format!("  + {line}"));
+        }
+    }
+    changes
 }
 
 /// A key with its value in each of two maps.
-struct Difference<'a, K, V> { key: &'a K, old: Option<&'a V>, new: Option<&'a V> }
+struct Difference<'a, K, V> {
+    key: &'a K,
+    old: Option<&'a V>,
+    new: Option<&'a V>,
+}
 
 /// Returns the keys whose values differ, with the old and the new value.
 fn differences<'a, K: Ord, V: PartialEq>(
@@ -201,7 +240,12 @@ fn differences<'a, K: Ord, V: PartialEq>(
 ) -> impl Iterator<Item = Difference<'a, K, V>> {
     let keys: BTreeSet<&K> = old.keys().chain(new.keys()).collect();
     keys.into_iter()
-        .map(|key| Difference { key, old: old.get(key), new: new.get(key) }).filter(|difference| difference.old != difference.new)
+        .map(|key| Difference {
+            key,
+            old: old.get(key),
+            new: new.get(key),
+        })
+        .filter(|difference| difference.old != difference.new)
 }
 
 /// Describes the change of the overall mark, as in `48.00 -> 52.00 (+4.00), F -> E, NOW PASSES`.
@@ -217,12 +261,12 @@ fn overall(old: &Marks, new: &Marks) -> String {
     {
         text += &format!(", {from} -> {to}");
     }
-    
-match crossing(old, new) {
-Some(Crossing::NowPasses) => text + ", NOW PASSES",
-Some(Crossing::NowFails) => text + ", NOW FAILS",
-None => text,
-}
+
+    match crossing(old, new) {
+        Some(Crossing::NowPasses) => text + ", NOW PASSES",
+        Some(Crossing::NowFails) => text + ", NOW FAILS",
+        None => text,
+    }
 }
 
 /// Names the exercises whose marks changed, or counts them if there are many.
@@ -236,14 +280,25 @@ fn exercises(old: &Marks, new: &Marks) -> String {
 }
 
 /// The direction in which a mark crossed the pass mark.
-enum Crossing { NowPasses, NowFails }
+enum Crossing {
+    NowPasses,
+    NowFails,
+}
 
 /// Returns how the outcome changed, if it did. A missing mark or a lower bound is not a failure.
 fn crossing(old: &Marks, new: &Marks) -> Option<Crossing> {
-let has_both_marks = old.overall.is_some() && new.overall.is_some();
-if !has_both_marks || old.passed == new.passed { return None; }
+    let has_both_marks = old.overall.is_some() && new.overall.is_some();
+    if !has_both_marks || old.passed == new.passed {
+        return None;
+    }
 
-if new.passed { Some(Crossing::NowPasses) } else if new.at_most.is_none() { Some(Crossing::NowFails) } else { None }
+    if new.passed {
+        Some(Crossing::NowPasses)
+    } else if new.at_most.is_none() {
+        Some(Crossing::NowFails)
+    } else {
+        None
+    }
 }
 
 fn gain(old: Option<Points>, new: Option<Points>) -> Option<f64> {
@@ -252,18 +307,23 @@ fn gain(old: Option<Points>, new: Option<Points>) -> Option<f64> {
 
 /// Formats a change of mark as `48.00 -> 52.00 (+4.00)`.
 fn transition(old: Option<Points>, new: Option<Points>) -> String {
-let mut text = format!("{} -> {}", mark_text(old), mark_text(new));
-if let Some(gain) = gain(old, new) { text += &format!(" ({gain:+.2})"); }
-text
+    let mut text = format!("{} -> {}", mark_text(old), mark_text(new));
+    if let Some(gain) = gain(old, new) {
+        text += &format!(" ({gain:+.2})");
+    }
+    text
 }
 
 fn mark_text(mark: Option<Points>) -> String {
-match mark { Some(mark) => format!("{:.2}", mark.number()), None => "no mark".to_owned() }
+    match mark {
+        Some(mark) => format!("{:.2}", mark.number()),
+        None => "no mark".to_owned(),
+    }
 }
 
 /// Returns the mean of the students who have a mark, if any do.
 fn mean(class: &BTreeMap<String, Marks>) -> Option<Points> {
-view::mean(class.values().filter_map(|marks| marks.overall))
+    view::mean(class.values().filter_map(|marks| marks.overall))
 }
 
 #[cfg(test)]

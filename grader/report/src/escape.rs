@@ -48,8 +48,8 @@ pub fn disarm(report: &str) -> String {
         if text.starts_with("::") {
             let indent = &line[..line.len() - text.len()];
             shown.push_str(indent);
-shown.push_str(": ");
-shown.push_str(&text[1..]);
+            shown.push_str(": ");
+            shown.push_str(&text[1..]);
         } else {
             shown.push_str(line);
         }
@@ -67,20 +67,26 @@ pub fn truncate(text: &str, limit: usize) -> String {
 
 /// Escapes Markdown syntax, except for code spans in paired backticks.
 pub fn markdown_prose(text: &str) -> String {
-let text = line(text);
+    let text = line(text);
 
-// The parts alternate between prose and code, starting with prose.
-let parts: Vec<&str> = text.split('`').collect();
-let is_paired = parts.len() % 2 == 1;
-let mut code_spans = parts.iter().skip(1).step_by(2);
-if !is_paired || code_spans.any(|code| code.trim().is_empty()) { return markdown(&text); }
+    // The parts alternate between prose and code, starting with prose.
+    let parts: Vec<&str> = text.split('`').collect();
+    let is_paired = parts.len() % 2 == 1;
+    let mut code_spans = parts.iter().skip(1).step_by(2);
+    if !is_paired || code_spans.any(|code| code.trim().is_empty()) {
+        return markdown(&text);
+    }
 
-let mut shown = String::new();
-for (index, part) in parts.iter().enumerate() {
-let is_code = index % 2 == 1;
-if is_code { shown += &format!("`{part}`"); } else { shown += &markdown(part); }
-}
-shown
+    let mut shown = String::new();
+    for (index, part) in parts.iter().enumerate() {
+        let is_code = index % 2 == 1;
+        if is_code {
+            shown += &format!("`{part}`");
+        } else {
+            shown += &markdown(part);
+        }
+    }
+    shown
 }
 
 /// Escapes all Markdown syntax.

@@ -55,243 +55,341 @@ pub fn explain(
 ) -> Result<String, ExplainError> {
     let card = &*card.in_language(locale::current());
     let exercises = match exercise {
-        Some(id) => match card.exercise(id) { Some(exercise) => vec![exercise], None => return Err(ExplainError::Exercise(id.clone())) },
+        Some(id) => match card.exercise(id) {
+            Some(exercise) => vec![exercise],
+            None => return Err(ExplainError::Exercise(id.clone())),
+        },
         None => view::submitted(card).collect(),
     };
-    
-let mut page = Page::new(options);
+
+    let mut page = Page::new(options);
     if let Some(name) = check {
         for (exercise, check) in find_checks(&exercises, name)? {
             write_check(&mut page, card, exercise, check, options);
         }
         return Ok(page.finish());
     }
-    
-for exercise in exercises { write_exercise(&mut page, card, exercise, options); }
-if exercise.is_none() { write_overall_result(&mut page, card); }
-Ok(page.finish()) }
+
+    for exercise in exercises {
+        write_exercise(&mut page, card, exercise, options);
+    }
+    if exercise.is_none() {
+        write_overall_result(&mut page, card);
+    }
+    Ok(page.finish())
+}
 
 /// Writes the missing exercises, the notices, the gates and the overall mark.
 fn write_overall_result(page: &mut Page, card: &Scorecard) {
-if let Some(missing) = overall::missing(card) { page.text(0, WARNING, &missing); }
-for notice in overall::notices(card) { page.text(0, WARNING, &notice); }
-for gate in gates::texts(card) { page.text(0, WARNING, &gate); }
-page.text(0, BOLD, &overall::headline(card));
+    if let Some(missing) = overall::missing(card) {
+        page.text(0, WARNING, &missing);
+    }
+    for notice in overall::notices(card) {
+        page.text(0, WARNING, &notice);
+    }
+    for gate in gates::texts(card) {
+        page.text(0, WARNING, &gate);
+    }
+    page.text(0, BOLD, &overall::headline(card));
 }
 
 /// Returns the checks called `name`, with or without their prefix. Fails if there are none.
-pub fn find_checks<'c>(exercises: &[&'c ExerciseScore], name: &str) -> Result<Vec<(&'c ExerciseScore, &'c CheckScore)>, ExplainError> {
-let mut matches = Vec::new();
-let mut other_ids = Vec::new();
-for &exercise in exercises {
-for check in &exercise.checks {
-let id = check.id.to_string();
-if check.id.name() == name || id == name { matches.push((exercise, check)); } else { other_ids.push(id); }
-}
-}
+pub fn find_checks<'c>(
+    exercises: &[&'c ExerciseScore],
+    name: &str,
+) -> Result<Vec<(&'c ExerciseScore, &'c CheckScore)>, ExplainError> {
+    let mut matches = Vec::new();
+    let mut other_ids = Vec::new();
+    for &exercise in exercises {
+        for check in &exercise.checks {
+            let id = check.id.to_string();
+            if check.id.name() == name || id == name {
+                matches.push((exercise, check));
+            } else {
+                other_ids.push(id);
+            }
+        }
+    }
 
-if matches.is_empty() {
-return Err(ExplainError::Check { name: name.to_owned(), advice: suggest_check(name, &other_ids) });
-}
-Ok(matches)
+    if matches.is_empty() {
+        return Err(ExplainError::Check {
+            name: name.to_owned(),
+            advice: suggest_check(name, &other_ids),
+        });
+    }
+    Ok(matches)
 }
 
 /// Suggests the ID that is most similar to `name`, or else the first one that contains it.
 fn suggest_check(name: &str, ids: &[String]) -> String {
-let candidates: Vec<&str> = ids.iter().map(String::as_str).collect();
-let closest = similar::get_close_matches(name, &candidates, 1, MIN_SIMILARITY);
-let containing = candidates.iter().find(|id| id.contains(name));
+    let candidates: Vec<&str> = ids.iter().map(String::as_str).collect();
+    let closest = similar::get_close_matches(name, &candidates, 1, MIN_SIMILARITY);
+    let containing = candidates.iter().find(|id| id.contains(name));
 
-match closest.first().or(containing) {
-Some(id) => format!("did you mean `{id}`?"),
-None => "`moulinette explain` lists the failed checks".to_owned(),
-}
+    match closest.first().or(containing) {
+        Some(id) => format!("did you mean `{id}`?"),
+        None => "`moulinette explain` lists the failed checks".to_owned(),
+    }
 }
 
 /// Writes an exercise's mark, compiler errors, failures by requirement, lost points and findings.
 fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
-page.text(0, BOLD, &view::exercise_headline(card, exercise));
-let cap = view::cap(exercise);
-if let Some(cap) = &cap { page.text(2, PLAIN, cap); }
-write_errors(page, exercise);
+    page.text(0, BOLD, &view::exercise_headline(card, exercise));
+    let cap = view::cap(exercise);
+    if let Some(cap) = &cap {
+        page.text(2, PLAIN, cap);
+    }
+    write_errors(page, exercise);
 
-let sections = sections_critical_first(exercise);
-for section in &sections {
-write_section(page, card, exercise, section);
-write_other_hints(page, exercise, section, &sections);
-}
+    let sections = sections_critical_first(exercise);
+    for section in &sections {
+        write_section(page, card, exercise, section);
+        write_other_hints(page, exercise, section, &sections);
+    }
 
-page.blank();
-for line in view::lost_points(exercise) {
-let is_stated_above = Some(&line) == cap.as_ref();
-if !is_stated_above { page.text(2, PLAIN, &format!("- {line}")); }
-}
-write_findings(page, exercise);
+    page.blank();
+    for line in view::lost_points(exercise) {
+        let is_stated_above = Some(&line) == cap.as_ref();
+        if !is_stated_above {
+            page.text(2, PLAIN, &format!("- {line}"));
+        }
+    }
+    write_findings(page, exercise);
 
-if !sections.is_empty() {
-let command = view::explain_command(exercise, options);
-page.text(0, DIM, &tr!("one-check-in-full", command = command));
-page.blank();
-}
+    if !sections.is_empty() {
+        let command = view::explain_command(exercise, options);
+        page.text(0, DIM, &tr!("one-check-in-full", command = command));
+        page.blank();
+    }
 }
 
 /// Returns the failures by requirement. Those that cap the mark cost the most, so they come first.
 fn sections_critical_first(exercise: &ExerciseScore) -> Vec<Section<'_>> {
-let mut sections = failures::sections(exercise);
-for section in &mut sections { section.failures.sort_by_key(|failure| !failure.is_critical()); }
-sections.sort_by_key(|section| !section.failures[0].is_critical());
-sections
+    let mut sections = failures::sections(exercise);
+    for section in &mut sections {
+        section
+            .failures
+            .sort_by_key(|failure| !failure.is_critical());
+    }
+    sections.sort_by_key(|section| !section.failures[0].is_critical());
+    sections
 }
 
 /// Writes a requirement, its failures with their counterexamples, and its hint.
-fn write_section(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, section: &Section<'_>) {
-page.blank();
-if let Some(requirement) = section.requirement { page.text(0, BOLD, &view::requirement(requirement)); }
+fn write_section(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    section: &Section<'_>,
+) {
+    page.blank();
+    if let Some(requirement) = section.requirement {
+        page.text(0, BOLD, &view::requirement(requirement));
+    }
 
-for failure in &section.failures {
-write_failure(page, card, exercise, failure);
-write_steps(page, failure.first());
+    for failure in &section.failures {
+        write_failure(page, card, exercise, failure);
+        write_steps(page, failure.first());
 
-let others = &failure.checks[1..];
-if !others.is_empty() {
-let names = view::first_checks(others.iter().map(|check| &check.id));
-page.text(4, DIM, &tr!("same-cause", names = names));
-}
-}
+        let others = &failure.checks[1..];
+        if !others.is_empty() {
+            let names = view::first_checks(others.iter().map(|check| &check.id));
+            page.text(4, DIM, &tr!("same-cause", names = names));
+        }
+    }
 
-if let Some(requirement) = section.requirement {
-for line in view::hint(card, exercise, requirement) { page.text(2, WARNING, &line); }
-}
+    if let Some(requirement) = section.requirement {
+        for line in view::hint(card, exercise, requirement) {
+            page.text(2, WARNING, &line);
+        }
+    }
 }
 
 /// Writes the hints of the further requirements that a section's checks test, unless they have a
 /// section of their own.
-fn write_other_hints(page: &mut Page, exercise: &ExerciseScore, section: &Section<'_>, all: &[Section<'_>]) {
-let mut hints = Vec::new();
-for requirement in &exercise.requirements {
-let is_tested = section.failures.iter().any(|failure| failure.first().requirements.contains(&requirement.id));
-let has_own_section = all.iter().any(|other| other.requirement == Some(requirement));
-if is_tested && !has_own_section && !requirement.hint.is_empty() {
-hints.push(tr!("hint-for", requirement = requirement.id, text = requirement.hint));
-}
-}
+fn write_other_hints(
+    page: &mut Page,
+    exercise: &ExerciseScore,
+    section: &Section<'_>,
+    all: &[Section<'_>],
+) {
+    let mut hints = Vec::new();
+    for requirement in &exercise.requirements {
+        let is_tested = section
+            .failures
+            .iter()
+            .any(|failure| failure.first().requirements.contains(&requirement.id));
+        let has_own_section = all
+            .iter()
+            .any(|other| other.requirement == Some(requirement));
+        if is_tested && !has_own_section && !requirement.hint.is_empty() {
+            hints.push(tr!(
+                "hint-for",
+                requirement = requirement.id,
+                text = requirement.hint
+            ));
+        }
+    }
 
-for hint in hints.iter().take(MAX_OTHER_HINTS) { page.text(2, WARNING, hint); }
+    for hint in hints.iter().take(MAX_OTHER_HINTS) {
+        page.text(2, WARNING, hint);
+    }
 }
 
 /// Writes a counterexample. A long one keeps its set-up and its end.
 fn write_steps(page: &mut Page, check: &CheckScore) {
-let Some(example) = &check.counterexample else { return; };
-// The note about omitted lines takes a line itself.
-let max_lines = MAX_STEP_LINES + 1;
+    let Some(example) = &check.counterexample else {
+        return;
+    };
+    // The note about omitted lines takes a line itself.
+    let max_lines = MAX_STEP_LINES + 1;
 
-let mut lines: Vec<String> = view::steps(example).collect();
-if lines.len() > max_lines {
-// The message has the values of the failing call, so the calls matter more than the diffs.
-lines.clear();
-for step in &example.steps {
-let without_diff = CounterexampleStep { expected: None, ..step.clone() };
-lines.extend(view::step(&without_diff));
-}
-}
+    let mut lines: Vec<String> = view::steps(example).collect();
+    if lines.len() > max_lines {
+        // The message has the values of the failing call, so the calls matter more than the diffs.
+        lines.clear();
+        for step in &example.steps {
+            let without_diff = CounterexampleStep {
+                expected: None,
+                ..step.clone()
+            };
+            lines.extend(view::step(&without_diff));
+        }
+    }
 
-if lines.len() > max_lines {
-let final_lines = MAX_STEP_LINES - SETUP_LINES;
-let omitted = SETUP_LINES..lines.len() - final_lines;
-let note = format!("// {}", tr!("lines-omitted", count = omitted.len()));
-lines.splice(omitted, [note]);
-}
+    if lines.len() > max_lines {
+        let final_lines = MAX_STEP_LINES - SETUP_LINES;
+        let omitted = SETUP_LINES..lines.len() - final_lines;
+        let note = format!("// {}", tr!("lines-omitted", count = omitted.len()));
+        lines.splice(omitted, [note]);
+    }
 
-for line in &lines { page.text(6, PLAIN, line); }
+    for line in &lines {
+        page.text(6, PLAIN, line);
+    }
 }
 
 /// Writes one check in full: its verdict, its whole counterexample, the commands that run it again,
 /// and the requirements that it tests.
-fn write_check(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore, options: &Options) {
-page.text(0, BOLD, &view::name(exercise));
-write_failure(page, card, exercise, &Failure::of(check));
-if let Some(example) = &check.counterexample {
-for line in view::steps(example) { page.code(6, PLAIN, &line); }
-}
+fn write_check(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+    options: &Options,
+) {
+    page.text(0, BOLD, &view::name(exercise));
+    write_failure(page, card, exercise, &Failure::of(check));
+    if let Some(example) = &check.counterexample {
+        for line in view::steps(example) {
+            page.code(6, PLAIN, &line);
+        }
+    }
 
-// The check did not run, and these say why.
-if exercise.state != State::Graded {
-write_errors(page, exercise);
-write_findings(page, exercise);
-return;
-}
+    // The check did not run, and these say why.
+    if exercise.state != State::Graded {
+        write_errors(page, exercise);
+        write_findings(page, exercise);
+        return;
+    }
 
-let card_file = options.card_file.as_deref();
-if let Some((label, command)) = replay::suggestion(exercise, check, card_file) {
-page.text(4, DIM, &label);
-page.code(6, PLAIN, &command);
-}
-if let Some(command) = &check.command {
-page.text(4, DIM, &tr!("run-public-test", command = command.as_str()));
-}
+    let card_file = options.card_file.as_deref();
+    if let Some((label, command)) = replay::suggestion(exercise, check, card_file) {
+        page.text(4, DIM, &label);
+        page.code(6, PLAIN, &command);
+    }
+    if let Some(command) = &check.command {
+        page.text(4, DIM, &tr!("run-public-test", command = command.as_str()));
+    }
 
-for requirement in view::requirements_of(exercise, check) {
-page.blank();
-page.text(0, BOLD, &view::requirement(requirement));
-if check.verdict != Verdict::Passed {
-for line in view::hint(card, exercise, requirement) { page.text(2, WARNING, &line); }
-}
-}
-page.blank();
+    for requirement in view::requirements_of(exercise, check) {
+        page.blank();
+        page.text(0, BOLD, &view::requirement(requirement));
+        if check.verdict != Verdict::Passed {
+            for line in view::hint(card, exercise, requirement) {
+                page.text(2, WARNING, &line);
+            }
+        }
+    }
+    page.blank();
 }
 
 fn write_errors(page: &mut Page, exercise: &ExerciseScore) {
     for error in &exercise.errors {
         page.blank();
-        for line in view::compile_error(error) { page.code(2, PLAIN, &line); }
+        for line in view::compile_error(error) {
+            page.code(2, PLAIN, &line);
+        }
     }
 }
 
 /// Lists the findings. After the first few undocumented items, one line counts the others.
 fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
-let findings = view::findings(exercise);
-let undocumented_total = findings.iter().filter(|finding| finding.kind == FindingKind::MissingDocs).count();
-let mut undocumented_seen = 0;
+    let findings = view::findings(exercise);
+    let undocumented_total = findings
+        .iter()
+        .filter(|finding| finding.kind == FindingKind::MissingDocs)
+        .count();
+    let mut undocumented_seen = 0;
 
-page.blank();
-for finding in findings {
-if finding.kind == FindingKind::MissingDocs {
-undocumented_seen += 1;
-if undocumented_seen > MAX_UNDOCUMENTED {
-let is_last = undocumented_seen == undocumented_total;
-if is_last {
-let omitted = undocumented_total - MAX_UNDOCUMENTED;
-let text = tr!("other-undocumented", count = omitted);
-page.text(2, PLAIN, &format!("- {text}"));
-}
-continue;
-}
-}
+    page.blank();
+    for finding in findings {
+        if finding.kind == FindingKind::MissingDocs {
+            undocumented_seen += 1;
+            if undocumented_seen > MAX_UNDOCUMENTED {
+                let is_last = undocumented_seen == undocumented_total;
+                if is_last {
+                    let omitted = undocumented_total - MAX_UNDOCUMENTED;
+                    let text = tr!("other-undocumented", count = omitted);
+                    page.text(2, PLAIN, &format!("- {text}"));
+                }
+                continue;
+            }
+        }
 
-let mut text = view::finding(finding);
-if !view::costs_points(exercise, finding) { text = tr!("finding-note", text = text); }
-page.text(2, PLAIN, &format!("- {text}"));
-}
-page.blank();
+        let mut text = view::finding(finding);
+        if !view::costs_points(exercise, finding) {
+            text = tr!("finding-note", text = text);
+        }
+        page.text(2, PLAIN, &format!("- {text}"));
+    }
+    page.blank();
 }
 
 /// Writes a group's verdict, the points that its checks are worth, the reason and any measurement.
-fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) {
-let check = failure.first();
-let (symbol, style) = match check.verdict {
-Verdict::Passed => ('✓', PASSED),
-Verdict::Inconclusive => ('?', WARNING),
-_ => ('✗', FAILED),
-};
+fn write_failure(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failure: &Failure<'_>,
+) {
+    let check = failure.first();
+    let (symbol, style) = match check.verdict {
+        Verdict::Passed => ('✓', PASSED),
+        Verdict::Inconclusive => ('?', WARNING),
+        _ => ('✗', FAILED),
+    };
 
-// A student's scorecard omits the points of hidden checks, and then no sum is shown.
-let worth: Option<Points> = failure.checks.iter().map(|check| Some(check.points?.possible)).sum();
-let mut title = format!("{symbol} {}", failure.title());
-if let Some(points) = worth { title += &format!(" ({})", view::points(points)); }
-page.text(2, style, &title);
+    // A student's scorecard omits the points of hidden checks, and then no sum is shown.
+    let worth: Option<Points> = failure
+        .checks
+        .iter()
+        .map(|check| Some(check.points?.possible))
+        .sum();
+    let mut title = format!("{symbol} {}", failure.title());
+    if let Some(points) = worth {
+        title += &format!(" ({})", view::points(points));
+    }
+    page.text(2, style, &title);
 
-// A labelled reason already states the rule.
-if !failure.is_labelled() { page.text(4, PLAIN, &check.summary); }
-for line in failure.reason_lines() { page.text(4, style, &line); }
-if let Some(measurement) = view::measurement(card, exercise, check) { page.text(4, PLAIN, &measurement); }
+    // A labelled reason already states the rule.
+    if !failure.is_labelled() {
+        page.text(4, PLAIN, &check.summary);
+    }
+    for line in failure.reason_lines() {
+        page.text(4, style, &line);
+    }
+    if let Some(measurement) = view::measurement(card, exercise, check) {
+        page.text(4, PLAIN, &measurement);
+    }
 }

@@ -33,62 +33,85 @@ pub struct Section<'c> {
 
 /// Groups the checks that did not pass by cause. An exercise that was not graded has no failures.
 fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
-if exercise.state != State::Graded { return Vec::new(); }
+    if exercise.state != State::Graded {
+        return Vec::new();
+    }
 
-let mut failures: Vec<Failure<'_>> = Vec::new();
-for check in &exercise.checks {
-if check.verdict == Verdict::Passed { continue; }
+    let mut failures: Vec<Failure<'_>> = Vec::new();
+    for check in &exercise.checks {
+        if check.verdict == Verdict::Passed {
+            continue;
+        }
 
-let known = failures.iter_mut().find(|failure| same_cause(failure.first(), check));
-match known {
-Some(failure) => failure.checks.push(check),
-None => failures.push(Failure::of(check)),
-}
-}
-failures
+        let known = failures
+            .iter_mut()
+            .find(|failure| same_cause(failure.first(), check));
+        match known {
+            Some(failure) => failure.checks.push(check),
+            None => failures.push(Failure::of(check)),
+        }
+    }
+    failures
 }
 
 /// Returns the failures in the order in which to fix them: those that cap the mark first, then
 /// those that affect the most checks, then those with the shortest counterexample. Budgets, which
 /// need correct results, and inconclusive checks come last.
 pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
-let mut failures = group(exercise);
-failures.sort_by_key(|failure| {
-let check = failure.first();
-let is_not_run = check.verdict == Verdict::NotRun;
-let is_budget = check.id.kind() == CheckKind::Budget;
-let is_unrelated_to_cap = exercise.cap.is_some() && !failure.is_critical();
+    let mut failures = group(exercise);
+    failures.sort_by_key(|failure| {
+        let check = failure.first();
+        let is_not_run = check.verdict == Verdict::NotRun;
+        let is_budget = check.id.kind() == CheckKind::Budget;
+        let is_unrelated_to_cap = exercise.cap.is_some() && !failure.is_critical();
 
-// `false` sorts first, so each of the conditions moves a failure back.
-(failure.is_inconclusive(), is_not_run, is_budget, is_unrelated_to_cap, Reverse(failure.checks.len()), counterexample_length(check))
-});
-failures
+        // `false` sorts first, so each of the conditions moves a failure back.
+        (
+            failure.is_inconclusive(),
+            is_not_run,
+            is_budget,
+            is_unrelated_to_cap,
+            Reverse(failure.checks.len()),
+            counterexample_length(check),
+        )
+    });
+    failures
 }
 
 /// Returns the number of steps and the length of their text, for sorting. A check without a
 /// counterexample sorts last.
 fn counterexample_length(check: &CheckScore) -> (usize, usize) {
-let Some(example) = &check.counterexample else { return (usize::MAX, 0); };
+    let Some(example) = &check.counterexample else {
+        return (usize::MAX, 0);
+    };
 
-// Among counterexamples with equally many steps, the shorter text has fewer calls.
-let text_length = example.steps.iter().map(|step| step.call.len()).sum();
-(example.steps.len(), text_length)
+    // Among counterexamples with equally many steps, the shorter text has fewer calls.
+    let text_length = example.steps.iter().map(|step| step.call.len()).sum();
+    (example.steps.len(), text_length)
 }
 
 /// Returns the failures by requirement, in the order of the statement.
 pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
-let mut remaining = group(exercise);
-let mut sections = Vec::new();
+    let mut remaining = group(exercise);
+    let mut sections = Vec::new();
 
-for requirement in &exercise.requirements {
-let requirement = Some(requirement);
-let failures = remaining.extract_if(.., |failure| failure.requirement(exercise) == requirement).collect();
-sections.push(Section { requirement, failures });
-}
-sections.push(Section { requirement: None, failures: remaining });
+    for requirement in &exercise.requirements {
+        let requirement = Some(requirement);
+        let failures = remaining
+            .extract_if(.., |failure| failure.requirement(exercise) == requirement)
+            .collect();
+        sections.push(Section {
+            requirement,
+            failures,
+        });
+    }
+    sections.push(Section {
+        requirement: None,
+        failures: remaining,
+    });
 
-sections.retain(|section| !section.failures.is_empty());
-sections
+    sections.retain(|section| !section.failures.is_empty());
+    sections
 }
 
 /// Returns whether two checks seem to fail because of the same mistake.
@@ -105,22 +128,29 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     if let (Some(first), Some(second)) = (panic_message(left), panic_message(right)) {
         return first == second;
     }
-    
-let same_reason = !reason(left).is_empty() && reason(left) == reason(right);
-if !same_reason { return false; }
-if left.verdict != Verdict::Failed { return true; }
 
-// Different mistakes can give the same wrong answer, so the message alone is not enough.
-match (&left.counterexample, &right.counterexample) {
-            (Some(left), Some(right)) => left.steps == right.steps,
-            (None, None) => left.requirements.first() == right.requirements.first(),
-            _ => false,
-        }
+    let same_reason = !reason(left).is_empty() && reason(left) == reason(right);
+    if !same_reason {
+        return false;
+    }
+    if left.verdict != Verdict::Failed {
+        return true;
+    }
+
+    // Different mistakes can give the same wrong answer, so the message alone is not enough.
+    match (&left.counterexample, &right.counterexample) {
+        (Some(left), Some(right)) => left.steps == right.steps,
+        (None, None) => left.requirements.first() == right.requirements.first(),
+        _ => false,
+    }
 }
 
 /// Returns the failure message: the counterexample's if there is one, or else the check's.
 fn reason(check: &CheckScore) -> &str {
-match &check.counterexample { Some(example) => &example.violation, None => &check.detail }
+    match &check.counterexample {
+        Some(example) => &example.violation,
+        None => &check.detail,
+    }
 }
 
 /// Returns the escaped lines of a failure message, with translated labels.
@@ -136,15 +166,18 @@ pub fn reason_lines(reason: &str) -> Vec<String> {
     {
         text = format!("{heading} ({location}\n  left: {values}");
     }
-    
-escape::lines(&text).map(translate_label).collect() }
+
+    escape::lines(&text).map(translate_label).collect()
+}
 
 /// Translates and pads the label with which `line` begins, if it is one of [`LABELS`].
 fn translate_label(line: String) -> String {
-for (label, message) in LABELS {
-if let Some(rest) = line.strip_prefix(label) { return format!("{:9} {}", tr!(message), rest.trim_start()); }
-}
-line
+    for (label, message) in LABELS {
+        if let Some(rest) = line.strip_prefix(label) {
+            return format!("{:9} {}", tr!(message), rest.trim_start());
+        }
+    }
+    line
 }
 
 fn is_todo(check: &CheckScore) -> bool {
@@ -155,22 +188,30 @@ fn is_todo(check: &CheckScore) -> bool {
 fn location(check: &CheckScore) -> Option<(&str, u32)> {
     let (_, location) = reason(check).strip_suffix(')')?.rsplit_once(" (")?;
     let (file, line) = location.split_once(':')?;
-    if !file.starts_with("src/") { return None; }
-Some((file, line.parse().ok()?))
+    if !file.starts_with("src/") {
+        return None;
+    }
+    Some((file, line.parse().ok()?))
 }
 
 /// Returns the message of a panic in the submission, which public and hidden checks word
 /// differently.
 fn panic_message(check: &CheckScore) -> Option<&str> {
-if location(check).is_none() { return reason(check).strip_prefix("panicked: "); }
+    if location(check).is_none() {
+        return reason(check).strip_prefix("panicked: ");
+    }
 
-let (message, _location) = reason(check).rsplit_once(" (")?;
-Some(message.trim_start_matches("panicked: "))
+    let (message, _location) = reason(check).rsplit_once(" (")?;
+    Some(message.trim_start_matches("panicked: "))
 }
 
 impl<'c> Failure<'c> {
-/// Returns a group of only `check`.
-pub fn of(check: &'c CheckScore) -> Self { Self { checks: vec![check] } }
+    /// Returns a group of only `check`.
+    pub fn of(check: &'c CheckScore) -> Self {
+        Self {
+            checks: vec![check],
+        }
+    }
 
     /// Returns the check that represents the group.
     pub fn first(&self) -> &'c CheckScore {
@@ -203,23 +244,38 @@ pub fn of(check: &'c CheckScore) -> Self { Self { checks: vec![check] } }
 
     /// Completes a judge's message with the rule and, for a panic, crash or hang, with the call.
     fn labelled(&self) -> Option<String> {
-let reason = self.reason();
-let has_labels = reason.contains("\nexpected: ");
-let message = if has_labels { reason.to_owned() } else { self.label_last_call()? };
+        let reason = self.reason();
+        let has_labels = reason.contains("\nexpected: ");
+        let message = if has_labels {
+            reason.to_owned()
+        } else {
+            self.label_last_call()?
+        };
 
-let rule = &self.first().summary;
-if message.starts_with("rule:") || rule.is_empty() { return Some(message); }
-Some(format!("rule: {rule}\n{message}"))
+        let rule = &self.first().summary;
+        if message.starts_with("rule:") || rule.is_empty() {
+            return Some(message);
+        }
+        Some(format!("rule: {rule}\n{message}"))
     }
 
-/// Words the reason as the outcome of the counterexample's last call that has one.
+    /// Words the reason as the outcome of the counterexample's last call that has one.
     fn label_last_call(&self) -> Option<String> {
-if self.is_todo() { return None; }
+        if self.is_todo() {
+            return None;
+        }
 
-let example = self.first().counterexample.as_ref()?;
-let step = example.steps.iter().rfind(|step| !step.actual.is_empty())?;
-let expected = match step.expected.as_deref() { None | Some("") => "the call returns", Some(value) => value };
-Some(format!("call: {}\nexpected: {expected}\nactual: {}", step.call, self.reason()))
+        let example = self.first().counterexample.as_ref()?;
+        let step = example.steps.iter().rfind(|step| !step.actual.is_empty())?;
+        let expected = match step.expected.as_deref() {
+            None | Some("") => "the call returns",
+            Some(value) => value,
+        };
+        Some(format!(
+            "call: {}\nexpected: {expected}\nactual: {}",
+            step.call,
+            self.reason()
+        ))
     }
 
     /// Returns the file and line at which the submission panicked, if known.

@@ -22,18 +22,20 @@ pub(super) fn verdict(card: &Scorecard) -> Option<String> {
 
 /// Returns one line for the gates that were met, then one for each other gate.
 pub(super) fn lines(card: &Scorecard) -> Vec<(GateOutcome, String)> {
-let mut lines = Vec::new();
+    let mut lines = Vec::new();
 
-let met = names(card, GateOutcome::Met);
-if !met.is_empty() { lines.push((GateOutcome::Met, tr!("gates-met", gates = met.join(", ")))); }
+    let met = names(card, GateOutcome::Met);
+    if !met.is_empty() {
+        lines.push((GateOutcome::Met, tr!("gates-met", gates = met.join(", "))));
+    }
 
-for result in &card.gates {
-if result.outcome != GateOutcome::Met {
-let line = tr!("gate", gate = result.gate, text = reason(card, result));
-lines.push((result.outcome, line));
-}
-}
-lines
+    for result in &card.gates {
+        if result.outcome != GateOutcome::Met {
+            let line = tr!("gate", gate = result.gate, text = reason(card, result));
+            lines.push((result.outcome, line));
+        }
+    }
+    lines
 }
 
 /// Returns the text of [`lines`].
@@ -49,10 +51,14 @@ fn names(card: &Scorecard, outcome: GateOutcome) -> Vec<String> {
 /// Says why a gate failed, is undecided or does not apply, naming the first exercises at fault.
 fn reason(card: &Scorecard, result: &GateResult) -> String {
     let mut causes = Vec::new();
-for gate_cause in result.causes.iter().take(MAX_CAUSES) { causes.push(cause(card, gate_cause)); }
-let mut names = causes.join(", ");
-let unnamed = result.causes.len() - causes.len();
-if unnamed > 0 { names = tr!("and-more", names = names, count = unnamed); }
+    for gate_cause in result.causes.iter().take(MAX_CAUSES) {
+        causes.push(cause(card, gate_cause));
+    }
+    let mut names = causes.join(", ");
+    let unnamed = result.causes.len() - causes.len();
+    if unnamed > 0 {
+        names = tr!("and-more", names = names, count = unnamed);
+    }
 
     match (result.outcome, result.gate) {
         (GateOutcome::NotApplicable, Gate::Baseline) => tr!("gate-nothing-compared"),

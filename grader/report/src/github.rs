@@ -21,9 +21,14 @@ const MAX_EXCERPT_CHARS: usize = 90;
 
 /// The place in an exercise that an annotation points to. The default is the entry file.
 #[derive(Default)]
-struct Location<'a> { file: &'a str, line: u32, column: u32 }
+struct Location<'a> {
+    file: &'a str,
+    line: u32,
+    column: u32,
+}
 
-#[derive(Default)] struct Annotation {
+#[derive(Default)]
+struct Annotation {
     level: &'static str,
     /// The exercise ID, or `moulinette` for the whole submission.
     subject: String,
@@ -31,60 +36,81 @@ struct Location<'a> { file: &'a str, line: u32, column: u32 }
     /// Relative to the repository root; may be empty.
     file: String,
     /// Starts at 1; 0 if unknown.
-line: u32,
-/// Starts at 1; 0 if unknown.
-column: u32,
+    line: u32,
+    /// Starts at 1; 0 if unknown.
+    column: u32,
     message: Vec<String>,
 }
 
 /// Renders one workflow command per line. `directory` is the submission's path in the repository.
 pub fn render(card: &Scorecard, directory: &str) -> String {
-let missing = Vec::from_iter(overall::missing(card));
-let mut groups = vec![
-vec![overall_result(card)],
-vec![general("error", &tr!("github-missing"), missing)],
-vec![general("warning", &tr!("github-notes"), overall::notices(card))],
-];
-for exercise in view::submitted(card) { groups.push(annotate(card, exercise, directory)); }
+    let missing = Vec::from_iter(overall::missing(card));
+    let mut groups = vec![
+        vec![overall_result(card)],
+        vec![general("error", &tr!("github-missing"), missing)],
+        vec![general(
+            "warning",
+            &tr!("github-notes"),
+            overall::notices(card),
+        )],
+    ];
+    for exercise in view::submitted(card) {
+        groups.push(annotate(card, exercise, directory));
+    }
 
-let mut output = String::new();
-for level in ["error", "warning", "notice"] {
-let queue = take_turns(&groups, level);
+    let mut output = String::new();
+    for level in ["error", "warning", "notice"] {
+        let queue = take_turns(&groups, level);
 
-// If they do not all fit, the summary takes the last place.
-let shown_count = if queue.len() > MAX_PER_LEVEL { MAX_PER_LEVEL - 1 } else { queue.len() };
-let (shown, omitted) = queue.split_at(shown_count);
-for annotation in shown { output += &annotation.command(); }
-if !omitted.is_empty() { output += &summarize(level, omitted).command(); }
-}
-output
+        // If they do not all fit, the summary takes the last place.
+        let shown_count = if queue.len() > MAX_PER_LEVEL {
+            MAX_PER_LEVEL - 1
+        } else {
+            queue.len()
+        };
+        let (shown, omitted) = queue.split_at(shown_count);
+        for annotation in shown {
+            output += &annotation.command();
+        }
+        if !omitted.is_empty() {
+            output += &summarize(level, omitted).command();
+        }
+    }
+    output
 }
 
 /// Returns the annotation with the overall mark, the gates and the mark of each exercise.
 fn overall_result(card: &Scorecard) -> Annotation {
-let mut lines = vec![overall::headline(card)];
-lines.extend(gates::texts(card));
-lines.extend(overall::ungraded(card));
-for exercise in view::submitted(card) {
-if exercise.state != State::Unfinished { lines.push(view::exercise_headline(card, exercise)); }
-}
+    let mut lines = vec![overall::headline(card)];
+    lines.extend(gates::texts(card));
+    lines.extend(overall::ungraded(card));
+    for exercise in view::submitted(card) {
+        if exercise.state != State::Unfinished {
+            lines.push(view::exercise_headline(card, exercise));
+        }
+    }
 
-let is_error = card.incomplete || card.unmet_gates().is_some();
-let level = if is_error { "error" } else { "notice" };
-general(level, &tr!("github-result"), lines)
+    let is_error = card.incomplete || card.unmet_gates().is_some();
+    let level = if is_error { "error" } else { "notice" };
+    general(level, &tr!("github-result"), lines)
 }
 
 /// Returns the annotations of `level` that have a message: the first of each group, then the
 /// second of each, and so on.
 fn take_turns<'a>(groups: &'a [Vec<Annotation>], level: &str) -> Vec<&'a Annotation> {
-let mut by_turn = Vec::new();
-for group in groups {
-let shown = group.iter().filter(|annotation| annotation.level == level && !annotation.message.is_empty());
-by_turn.extend(shown.enumerate());
-}
+    let mut by_turn = Vec::new();
+    for group in groups {
+        let shown = group
+            .iter()
+            .filter(|annotation| annotation.level == level && !annotation.message.is_empty());
+        by_turn.extend(shown.enumerate());
+    }
 
-by_turn.sort_by_key(|(turn, _)| *turn);
-by_turn.into_iter().map(|(_, annotation)| annotation).collect()
+    by_turn.sort_by_key(|(turn, _)| *turn);
+    by_turn
+        .into_iter()
+        .map(|(_, annotation)| annotation)
+        .collect()
 }
 
 /// Returns an annotation about the whole submission.
@@ -100,76 +126,112 @@ fn general(level: &'static str, title: &str, message: Vec<String>) -> Annotation
 
 /// Returns an annotation that counts the `omitted` ones by subject, and quotes the first of each.
 fn summarize(level: &'static str, omitted: &[&Annotation]) -> Annotation {
-let mut by_subject: BTreeMap<&str, Vec<&Annotation>> = BTreeMap::new();
-for annotation in omitted { by_subject.entry(&annotation.subject).or_default().push(annotation); }
+    let mut by_subject: BTreeMap<&str, Vec<&Annotation>> = BTreeMap::new();
+    for annotation in omitted {
+        by_subject
+            .entry(&annotation.subject)
+            .or_default()
+            .push(annotation);
+    }
 
-let mut message = vec![tr!("github-omitted", count = omitted.len(), level = level)];
-for (subject, annotations) in by_subject {
-let excerpt = escape::truncate(&annotations[0].message[0], MAX_EXCERPT_CHARS);
-message.push(format!("{subject} ({}): {excerpt}", annotations.len()));
-}
-general(level, &tr!("github-summary"), message)
+    let mut message = vec![tr!("github-omitted", count = omitted.len(), level = level)];
+    for (subject, annotations) in by_subject {
+        let excerpt = escape::truncate(&annotations[0].message[0], MAX_EXCERPT_CHARS);
+        message.push(format!("{subject} ({}): {excerpt}", annotations.len()));
+    }
+    general(level, &tr!("github-summary"), message)
 }
 
 /// Returns the annotations of an exercise, most important first.
 fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<Annotation> {
-let mut annotations = Vec::new();
-let mut add = |level, title: &str, location: Location<'_>, message| {
-annotations.push(Annotation {
-level, subject: exercise.id.to_string(), title: title.to_owned(),
-file: view::repository_path(directory, exercise, location.file),
-line: location.line, column: location.column, message,
-});
-};
+    let mut annotations = Vec::new();
+    let mut add = |level, title: &str, location: Location<'_>, message| {
+        annotations.push(Annotation {
+            level,
+            subject: exercise.id.to_string(),
+            title: title.to_owned(),
+            file: view::repository_path(directory, exercise, location.file),
+            line: location.line,
+            column: location.column,
+            message,
+        });
+    };
 
-if let Some(cap) = view::cap(exercise) { add("warning", &tr!("is-capped"), Location::default(), vec![cap]); }
-if let Some(late) = &exercise.late {
-let message = vec![view::lateness(late)];
-add("warning", &tr!("late"), Location::default(), message);
-}
+    if let Some(cap) = view::cap(exercise) {
+        add("warning", &tr!("is-capped"), Location::default(), vec![cap]);
+    }
+    if let Some(late) = &exercise.late {
+        let message = vec![view::lateness(late)];
+        add("warning", &tr!("late"), Location::default(), message);
+    }
 
-for error in &exercise.errors {
-let location = Location { file: &error.file, line: error.line, column: 0 };
-add("error", &error.code, location, view::compile_error(error));
-}
+    for error in &exercise.errors {
+        let location = Location {
+            file: &error.file,
+            line: error.line,
+            column: 0,
+        };
+        add("error", &error.code, location, view::compile_error(error));
+    }
 
-for failure in failures::by_priority(exercise) {
-let level = if failure.is_inconclusive() { "warning" } else { "error" };
-let title = match failure.requirement(exercise) { Some(requirement) => requirement.id.as_str(), None => "" };
-let (file, line) = failure.location().unwrap_or_default();
-let location = Location { file, line, column: 0 };
-let message = view::failure(card, exercise, &failure);
-add(level, title, location, message);
-}
+    for failure in failures::by_priority(exercise) {
+        let level = if failure.is_inconclusive() {
+            "warning"
+        } else {
+            "error"
+        };
+        let title = match failure.requirement(exercise) {
+            Some(requirement) => requirement.id.as_str(),
+            None => "",
+        };
+        let (file, line) = failure.location().unwrap_or_default();
+        let location = Location {
+            file,
+            line,
+            column: 0,
+        };
+        let message = view::failure(card, exercise, &failure);
+        add(level, title, location, message);
+    }
 
-for finding in view::findings(exercise) {
-let level = match finding.kind {
-_ if !view::costs_points(exercise, finding) => "notice",
-FindingKind::Warning | FindingKind::MissingDocs => "warning",
-_ => "error",
-};
-let location = Location { file: &finding.file, line: finding.line, column: finding.column };
-let message = vec![translate_stored(&finding.message)];
-add(level, &finding.rule, location, message);
-}
-annotations
+    for finding in view::findings(exercise) {
+        let level = match finding.kind {
+            _ if !view::costs_points(exercise, finding) => "notice",
+            FindingKind::Warning | FindingKind::MissingDocs => "warning",
+            _ => "error",
+        };
+        let location = Location {
+            file: &finding.file,
+            line: finding.line,
+            column: finding.column,
+        };
+        let message = vec![translate_stored(&finding.message)];
+        add(level, &finding.rule, location, message);
+    }
+    annotations
 }
 
 impl Annotation {
     /// Formats the workflow command, with its newline.
     fn command(&self) -> String {
-let mut properties = String::new();
-if !self.file.is_empty() { properties += &format!("file={},line={},", property(&self.file), self.line.max(1)); }
-if self.column > 0 { properties += &format!("col={},", self.column); }
-let title = property(format!("{} {}", self.subject, self.title).trim());
+        let mut properties = String::new();
+        if !self.file.is_empty() {
+            properties += &format!("file={},line={},", property(&self.file), self.line.max(1));
+        }
+        if self.column > 0 {
+            properties += &format!("col={},", self.column);
+        }
+        let title = property(format!("{} {}", self.subject, self.title).trim());
 
-let lines: Vec<String> = self.message.iter().map(|line| escape::line(line)).collect();
-let full_text = escape::disarm(&lines.join("\n"));
-let message = escape::command(&escape::truncate(&full_text, MAX_MESSAGE_CHARS));
+        let lines: Vec<String> = self.message.iter().map(|line| escape::line(line)).collect();
+        let full_text = escape::disarm(&lines.join("\n"));
+        let message = escape::command(&escape::truncate(&full_text, MAX_MESSAGE_CHARS));
 
-format!("::{} {properties}title={title}::{message}\n", self.level)
+        format!("::{} {properties}title={title}::{message}\n", self.level)
     }
 }
 
 /// Escapes untrusted text for use as a property of a workflow command.
-fn property(text: &str) -> String { escape::property(&escape::disarm(&escape::line(text))) }
+fn property(text: &str) -> String {
+    escape::property(&escape::disarm(&escape::line(text)))
+}

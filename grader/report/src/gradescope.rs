@@ -40,46 +40,83 @@ struct Test {
 
 /// Renders the results, scaled so that the tests' maximum scores add up to `max_score`.
 pub fn render(card: &Scorecard, max_score: Points) -> String {
-let maximum = Exact::from(max_score);
-let overall_score = card.mark.map(|mark| card.scale.convert(mark, card.pass_mark, &maximum));
+    let maximum = Exact::from(max_score);
+    let overall_score = card
+        .mark
+        .map(|mark| card.scale.convert(mark, card.pass_mark, &maximum));
 
-// An adjustment of the overall mark belongs to no exercise, so the tests cannot add up to it.
-let is_adjusted = card.adjustments.iter().any(|applied| applied.exercise.is_none());
-let total_of_tests = if is_adjusted { None } else { overall_score };
-let mut tests = weighted_tests(card, &maximum, total_of_tests);
-let score = match overall_score { Some(score) => score, None => tests.iter().map(|test| test.score).sum() };
+    // An adjustment of the overall mark belongs to no exercise, so the tests cannot add up to it.
+    let is_adjusted = card
+        .adjustments
+        .iter()
+        .any(|applied| applied.exercise.is_none());
+    let total_of_tests = if is_adjusted { None } else { overall_score };
+    let mut tests = weighted_tests(card, &maximum, total_of_tests);
+    let score = match overall_score {
+        Some(score) => score,
+        None => tests.iter().map(|test| test.score).sum(),
+    };
 
-if let Some(before_due) = &card.before_due { withhold_until_due(&mut tests, card, before_due); }
-if !is_final(card) { tests.push(summary_test(card, tr!("gradescope-regrade"), "failed", "hidden")); }
+    if let Some(before_due) = &card.before_due {
+        withhold_until_due(&mut tests, card, before_due);
+    }
+    if !is_final(card) {
+        tests.push(summary_test(
+            card,
+            tr!("gradescope-regrade"),
+            "failed",
+            "hidden",
+        ));
+    }
 
-json::render(&Results {
-score,
-execution_time: (card.timing.wall_ms / 1e3) as u64,
-output: summary(card.before_due.as_deref().unwrap_or(card)),
-output_format: "md",
-tests,
-})
+    json::render(&Results {
+        score,
+        execution_time: (card.timing.wall_ms / 1e3) as u64,
+        output: summary(card.before_due.as_deref().unwrap_or(card)),
+        output_format: "md",
+        tests,
+    })
 }
 
 /// Hides `tests` and the mark until the due date, and adds visible tests without points for the
 /// results in `before_due`.
 fn withhold_until_due(tests: &mut Vec<Test>, card: &Scorecard, before_due: &Scorecard) {
-for test in tests.iter_mut() { test.visibility = Some("after_due_date"); }
+    for test in tests.iter_mut() {
+        test.visibility = Some("after_due_date");
+    }
 
-let status = if card.passed { "passed" } else { "failed" };
-tests.push(summary_test(card, tr!("column-mark"), status, "after_due_date"));
+    let status = if card.passed { "passed" } else { "failed" };
+    tests.push(summary_test(
+        card,
+        tr!("column-mark"),
+        status,
+        "after_due_date",
+    ));
 
-for exercise in &before_due.exercises {
-tests.push(Test {
-name: format!("{}, {}", view::name(exercise), tr!("without-hidden")),
-..test(before_due, exercise, Points::ZERO, Points::ZERO)
-});
-}
+    for exercise in &before_due.exercises {
+        tests.push(Test {
+            name: format!("{}, {}", view::name(exercise), tr!("without-hidden")),
+            ..test(before_due, exercise, Points::ZERO, Points::ZERO)
+        });
+    }
 }
 
 /// Returns a test without points whose output is the [`summary`].
-fn summary_test(card: &Scorecard, name: String, status: &'static str, visibility: &'static str) -> Test {
-Test { name, score: Points::ZERO, max_score: Points::ZERO, status, output: summary(card), output_format: "md", visibility: Some(visibility) }
+fn summary_test(
+    card: &Scorecard,
+    name: String,
+    status: &'static str,
+    visibility: &'static str,
+) -> Test {
+    Test {
+        name,
+        score: Points::ZERO,
+        max_score: Points::ZERO,
+        status,
+        output: summary(card),
+        output_format: "md",
+        visibility: Some(visibility),
+    }
 }
 
 fn is_final(card: &Scorecard) -> bool {
@@ -88,11 +125,13 @@ fn is_final(card: &Scorecard) -> bool {
 
 /// Returns the overall mark, the gates and the notices as Markdown.
 fn summary(card: &Scorecard) -> String {
-let mut lines = vec![overall::headline(card)];
-lines.extend(gates::texts(card));
-lines.extend(overall::notices(card));
-if card.incomplete || card.provisional { lines.push(tr!("gradescope-not-final")); }
-markdown::paragraphs(&lines)
+    let mut lines = vec![overall::headline(card)];
+    lines.extend(gates::texts(card));
+    lines.extend(overall::notices(card));
+    if card.incomplete || card.provisional {
+        lines.push(tr!("gradescope-not-final"));
+    }
+    markdown::paragraphs(&lines)
 }
 
 /// Returns one test per exercise, worth its weighted share of `maximum`. Their scores add up to
@@ -101,49 +140,59 @@ markdown::paragraphs(&lines)
 /// Rounding the running totals keeps both sums exact. Starting with the best exercises gives each
 /// perfect one exactly its maximum.
 fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> Vec<Test> {
-let per_weight = maximum.over(&view::total_weight(card));
+    let per_weight = maximum.over(&view::total_weight(card));
 
-let mut best_first: Vec<&ExerciseScore> = card.exercises.iter().collect();
-best_first.sort_by_key(|exercise| {
-let is_perfect = exercise.percentage == Points::FULL;
-(!is_perfect, Reverse(&exercise.exact))
-});
-let with_points = best_first.iter().filter(|exercise| exercise.exact > Exact::ZERO).count();
+    let mut best_first: Vec<&ExerciseScore> = card.exercises.iter().collect();
+    best_first.sort_by_key(|exercise| {
+        let is_perfect = exercise.percentage == Points::FULL;
+        (!is_perfect, Reverse(&exercise.exact))
+    });
+    let with_points = best_first
+        .iter()
+        .filter(|exercise| exercise.exact > Exact::ZERO)
+        .count();
 
-// The running totals: exact, and as already given to tests.
-let mut earned = Exact::ZERO;
-let mut possible = Exact::ZERO;
-let mut earned_given = Points::ZERO;
-let mut possible_given = Points::ZERO;
+    // The running totals: exact, and as already given to tests.
+    let mut earned = Exact::ZERO;
+    let mut possible = Exact::ZERO;
+    let mut earned_given = Points::ZERO;
+    let mut possible_given = Points::ZERO;
 
-let mut tests = Vec::new();
-for (index, exercise) in best_first.into_iter().enumerate() {
-let worth = per_weight.times(&exercise.weight.into());
-earned = earned.plus(&worth.times(&exercise.exact).over(&Exact::full()));
-possible = possible.plus(&worth);
+    let mut tests = Vec::new();
+    for (index, exercise) in best_first.into_iter().enumerate() {
+        let worth = per_weight.times(&exercise.weight.into());
+        earned = earned.plus(&worth.times(&exercise.exact).over(&Exact::full()));
+        possible = possible.plus(&worth);
 
-// The last exercise with points takes whatever is left of `total`.
-let no_points_follow = index + 1 >= with_points;
-let earned_rounded = match total {
-Some(total) if no_points_follow => total,
-Some(total) => total.min(earned.round()),
-None => earned.round(),
-};
-let possible_rounded = possible.round();
+        // The last exercise with points takes whatever is left of `total`.
+        let no_points_follow = index + 1 >= with_points;
+        let earned_rounded = match total {
+            Some(total) if no_points_follow => total,
+            Some(total) => total.min(earned.round()),
+            None => earned.round(),
+        };
+        let possible_rounded = possible.round();
 
-let score = earned_rounded.less(earned_given);
-let max_score = possible_rounded.less(possible_given);
-tests.push(test(card, exercise, score, max_score));
-earned_given = earned_rounded;
-possible_given = possible_rounded;
-}
+        let score = earned_rounded.less(earned_given);
+        let max_score = possible_rounded.less(possible_given);
+        tests.push(test(card, exercise, score, max_score));
+        earned_given = earned_rounded;
+        possible_given = possible_rounded;
+    }
 
-tests.sort_by(|a, b| a.name.cmp(&b.name));
-tests
+    tests.sort_by(|a, b| a.name.cmp(&b.name));
+    tests
 }
 
 fn test(card: &Scorecard, exercise: &ExerciseScore, score: Points, max_score: Points) -> Test {
-let passed = view::is_solved(exercise);
-Test { name: view::name(exercise), score, max_score, status: if passed { "passed" } else { "failed" },
-output: markdown::exercise_output(card, exercise), output_format: "md", visibility: None }
+    let passed = view::is_solved(exercise);
+    Test {
+        name: view::name(exercise),
+        score,
+        max_score,
+        status: if passed { "passed" } else { "failed" },
+        output: markdown::exercise_output(card, exercise),
+        output_format: "md",
+        visibility: None,
+    }
 }

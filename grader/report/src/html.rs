@@ -44,8 +44,8 @@ pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     let hash = BASE64_STANDARD.encode(Sha256::digest(SCRIPT));
     let policy =
         format!("default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-{hash}'");
-    
-let page = html! {
+
+    let page = html! {
         (DOCTYPE)
         html lang=(locale::current().code()) {
             head {
@@ -73,14 +73,17 @@ let page = html! {
 
 /// Lists the students, assignment, upload and time that the report is about.
 fn subject(heading: &Heading) -> Markup {
-let students_label = tr!("html-students", count = heading.students.len());
-let submitted_at = match &heading.submitted_at { Some(time) => time.clone(), None => tr!("html-time-unknown") };
-let facts = [
-(students_label, heading.students.join(", ")),
-(tr!("html-assignment"), heading.assignment.clone()),
-(tr!("html-upload"), heading.upload.clone()),
-(tr!("html-submitted"), submitted_at),
-];
+    let students_label = tr!("html-students", count = heading.students.len());
+    let submitted_at = match &heading.submitted_at {
+        Some(time) => time.clone(),
+        None => tr!("html-time-unknown"),
+    };
+    let facts = [
+        (students_label, heading.students.join(", ")),
+        (tr!("html-assignment"), heading.assignment.clone()),
+        (tr!("html-upload"), heading.upload.clone()),
+        (tr!("html-submitted"), submitted_at),
+    ];
 
     html! {
         dl.reason {
@@ -94,20 +97,24 @@ let facts = [
 
 /// Returns the largest limit on the rows of one diagram with which all fit in [`PAGE_ROWS`].
 fn max_rows(sections: &[Section<'_>]) -> usize {
-let mut lengths = Vec::new();
-for (_, failures) in sections {
-for failure in failures {
-if let Some(example) = &failure.first().counterexample && let Some(Diagram::SpaceTime(diagram)) = &example.diagram {
-lengths.push(rows::Run::new(diagram, PAGE_ROWS).rows.len());
-}
-}
-}
+    let mut lengths = Vec::new();
+    for (_, failures) in sections {
+        for failure in failures {
+            if let Some(example) = &failure.first().counterexample
+                && let Some(Diagram::SpaceTime(diagram)) = &example.diagram
+            {
+                lengths.push(rows::Run::new(diagram, PAGE_ROWS).rows.len());
+            }
+        }
+    }
 
-for limit in (MIN_ROWS..=PAGE_ROWS).rev() {
-let total: usize = lengths.iter().map(|&length| length.min(limit)).sum();
-if total <= PAGE_ROWS { return limit; }
-}
-MIN_ROWS
+    for limit in (MIN_ROWS..=PAGE_ROWS).rev() {
+        let total: usize = lengths.iter().map(|&length| length.min(limit)).sum();
+        if total <= PAGE_ROWS {
+            return limit;
+        }
+    }
+    MIN_ROWS
 }
 
 fn gate_class(outcome: GateOutcome) -> &'static str {

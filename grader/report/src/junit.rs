@@ -23,33 +23,35 @@ const ERROR: Option<NonSuccessKind> = Some(NonSuccessKind::Error);
 
 /// Renders the XML document. `directory` is the submission's path in the repository.
 pub fn render(card: &Scorecard, directory: &str) -> String {
-let mut report = Report::new("moulinette");
-report.set_time(duration(card.timing.wall_ms));
+    let mut report = Report::new("moulinette");
+    report.set_time(duration(card.timing.wall_ms));
 
-for exercise in &card.exercises { report.add_test_suite(suite(card, exercise, directory)); }
-report.add_test_suite(overall_suite(card));
+    for exercise in &card.exercises {
+        report.add_test_suite(suite(card, exercise, directory));
+    }
+    report.add_test_suite(overall_suite(card));
 
-report.to_string().expect("the report is valid UTF-8")
+    report.to_string().expect("the report is valid UTF-8")
 }
 
 /// Returns the suite about the grading as a whole. Its `result` case passes if the grading is
 /// complete and no gate is unmet, whatever the mark.
 fn overall_suite(card: &Scorecard) -> TestSuite {
-let mut lines = vec![overall::headline(card)];
-let result = match card.unmet_gates() {
-_ if card.incomplete => case("result", ERROR, &lines),
-None => case("result", PASSED, &[]),
-Some(GateOutcome::Failed) => case("result", FAILED, &super::unmet_gates(card)),
-Some(_) => case("result", ERROR, &super::unmet_gates(card)),
-};
-lines.extend(overall::notices(card));
+    let mut lines = vec![overall::headline(card)];
+    let result = match card.unmet_gates() {
+        _ if card.incomplete => case("result", ERROR, &lines),
+        None => case("result", PASSED, &[]),
+        Some(GateOutcome::Failed) => case("result", FAILED, &super::unmet_gates(card)),
+        Some(_) => case("result", ERROR, &super::unmet_gates(card)),
+    };
+    lines.extend(overall::notices(card));
 
-let mut suite = TestSuite::new("moulinette");
-for mut case in [result, notes(&lines)] {
-case.set_classname("moulinette");
-suite.add_test_case(case);
-}
-suite
+    let mut suite = TestSuite::new("moulinette");
+    for mut case in [result, notes(&lines)] {
+        case.set_classname("moulinette");
+        suite.add_test_case(case);
+    }
+    suite
 }
 
 /// Returns the suite of an exercise, with its mark, cap and lateness as properties.
@@ -67,18 +69,15 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
     if let Some(late) = &exercise.late {
         suite.add_property(("late", view::lateness(late).as_str()));
     }
-    
-let timing = card.timing.exercises.get(&exercise.id);
-suite.set_time(duration(timing.map_or(0.0, |timing| timing.wall_ms)));
 
-let entry_file = escape::line(&view::repository_path(directory, exercise, ""));
+    let timing = card.timing.exercises.get(&exercise.id);
+    suite.set_time(duration(timing.map_or(0.0, |timing| timing.wall_ms)));
+
+    let entry_file = escape::line(&view::repository_path(directory, exercise, ""));
     for mut case in cases(card, exercise) {
         case.set_classname(exercise.id.as_str());
         if exercise.state != State::Missing {
-            case.extra.insert(
-                "file".into(),
-                entry_file.as_str().into(),
-            );
+            case.extra.insert("file".into(), entry_file.as_str().into());
         }
         suite.add_test_case(case);
     }
@@ -87,43 +86,57 @@ let entry_file = escape::line(&view::repository_path(directory, exercise, ""));
 
 /// Returns one case per check, then `submission` and `notes`.
 fn cases(card: &Scorecard, exercise: &ExerciseScore) -> Vec<TestCase> {
-let mut cases = Vec::new();
-for check in &exercise.checks { cases.push(check_case(card, exercise, check)); }
-for id in &exercise.missing_checks { cases.push(case(&id.to_string(), FAILED, &[view::summary(exercise)])); }
+    let mut cases = Vec::new();
+    for check in &exercise.checks {
+        cases.push(check_case(card, exercise, check));
+    }
+    for id in &exercise.missing_checks {
+        cases.push(case(&id.to_string(), FAILED, &[view::summary(exercise)]));
+    }
 
-let mut remarks = vec![view::exercise_headline(card, exercise)];
-remarks.extend(view::deductions(exercise));
-if exercise.state == State::Graded {
-cases.push(graded_submission(exercise));
-remarks.extend(view::findings(exercise).into_iter().map(view::finding));
-} else {
-cases.push(ungraded_submission(card, exercise));
-}
+    let mut remarks = vec![view::exercise_headline(card, exercise)];
+    remarks.extend(view::deductions(exercise));
+    if exercise.state == State::Graded {
+        cases.push(graded_submission(exercise));
+        remarks.extend(view::findings(exercise).into_iter().map(view::finding));
+    } else {
+        cases.push(ungraded_submission(card, exercise));
+    }
 
-cases.push(notes(&remarks));
-cases
+    cases.push(notes(&remarks));
+    cases
 }
 
 /// Returns the `submission` case of a graded exercise, which passes unless the mark is capped.
 fn graded_submission(exercise: &ExerciseScore) -> TestCase {
-match view::cap(exercise) {
-None => case("submission", PASSED, &[]),
-Some(cap) if exercise.is_cap_undecided() => case("submission", ERROR, &[cap]),
-Some(cap) => case("submission", FAILED, &[cap]),
-}
+    match view::cap(exercise) {
+        None => case("submission", PASSED, &[]),
+        Some(cap) if exercise.is_cap_undecided() => case("submission", ERROR, &[cap]),
+        Some(cap) => case("submission", FAILED, &[cap]),
+    }
 }
 
 /// Returns the `submission` case that says why an exercise was not graded.
 fn ungraded_submission(card: &Scorecard, exercise: &ExerciseScore) -> TestCase {
-let mut lines = vec![view::summary(exercise)];
-for error in &exercise.errors { lines.extend(view::compile_error(error)); }
-for finding in view::findings(exercise) { lines.push(view::finding(finding)); }
+    let mut lines = vec![view::summary(exercise)];
+    for error in &exercise.errors {
+        lines.extend(view::compile_error(error));
+    }
+    for finding in view::findings(exercise) {
+        lines.push(view::finding(finding));
+    }
 
-let is_nothing_submitted = view::submitted(card).next().is_none();
-if is_nothing_submitted { lines.extend(card.notes.iter().map(translate_stored)); }
+    let is_nothing_submitted = view::submitted(card).next().is_none();
+    if is_nothing_submitted {
+        lines.extend(card.notes.iter().map(translate_stored));
+    }
 
-let kind = if exercise.state == State::Unfinished { ERROR } else { FAILED };
-case("submission", kind, &lines)
+    let kind = if exercise.state == State::Unfinished {
+        ERROR
+    } else {
+        FAILED
+    };
+    case("submission", kind, &lines)
 }
 
 /// Returns the case of a check, with its verdict as the type and its failure as the text.
@@ -139,19 +152,15 @@ fn check_case(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) ->
         | Verdict::NotRun => FAILED,
     };
     let lines = match exercise.state {
-        State::Graded => view::failure(
-            card,
-            exercise,
-            &Failure::of(check)
-        ),
+        State::Graded => view::failure(card, exercise, &Failure::of(check)),
         _ => vec![view::summary(exercise)],
     };
-    
-let mut case = case(&check.id.to_string(), kind, &lines);
+
+    let mut case = case(&check.id.to_string(), kind, &lines);
     case.status.set_type(check.verdict.as_str());
-    
-let exercise_timing = card.timing.exercises.get(&exercise.id);
-let timing = exercise_timing.and_then(|timing| timing.checks.get(&check.id));
+
+    let exercise_timing = card.timing.exercises.get(&exercise.id);
+    let timing = exercise_timing.and_then(|timing| timing.checks.get(&check.id));
     case.set_time(duration(timing.map_or(0.0, |timing| timing.wall_ms)));
     case
 }
@@ -163,7 +172,10 @@ fn notes(lines: &[String]) -> TestCase {
 
 /// Creates a case. One that passed has no text and ignores `lines`.
 fn case(name: &str, kind: Option<NonSuccessKind>, lines: &[String]) -> TestCase {
-    let status = match kind { Some(kind) => TestCaseStatus::non_success(kind), None => TestCaseStatus::success() };
+    let status = match kind {
+        Some(kind) => TestCaseStatus::non_success(kind),
+        None => TestCaseStatus::success(),
+    };
     with_text(name, status, lines)
 }
 

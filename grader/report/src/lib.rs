@@ -114,9 +114,9 @@ impl Default for Options {
 /// print to a terminal or a CI log.
 pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
     let card = match format {
-Format::Json => card,
-_ => &*card.in_language(locale::current()),
-};
+        Format::Json => card,
+        _ => &*card.in_language(locale::current()),
+    };
     let max_score = options.max_score.unwrap_or(card.scale.maximum());
 
     match format {
@@ -133,13 +133,17 @@ _ => &*card.in_language(locale::current()),
 
 /// Returns the reasons why gates were not met, then the headline that names them.
 pub fn unmet_gates(card: &Scorecard) -> Vec<String> {
-let mut lines = Vec::new();
-for (outcome, line) in gates::lines(card) {
-if outcome > GateOutcome::Met { lines.push(line); }
-}
+    let mut lines = Vec::new();
+    for (outcome, line) in gates::lines(card) {
+        if outcome > GateOutcome::Met {
+            lines.push(line);
+        }
+    }
 
-if card.unmet_gates().is_some() { lines.push(overall::headline(card)); }
-lines
+    if card.unmet_gates().is_some() {
+        lines.push(overall::headline(card));
+    }
+    lines
 }
 
 /// Makes a message that may quote a submission safe to print to a terminal or a CI log.

@@ -12,117 +12,157 @@ const MAX_DETAIL_BYTES: usize = 600 << 10;
 
 /// Renders the scorecard as a Markdown document.
 pub fn render(card: &Scorecard) -> String {
-let mut text = format!("# {}\n\n", markdown(&overall::headline(card)));
-for notice in gates::texts(card).into_iter().chain(overall::notices(card)) { text += &format!("> {}\n\n", markdown_prose(&notice)); }
+    let mut text = format!("# {}\n\n", markdown(&overall::headline(card)));
+    for notice in gates::texts(card).into_iter().chain(overall::notices(card)) {
+        text += &format!("> {}\n\n", markdown_prose(&notice));
+    }
 
-text += &exercise_table(card);
-if let Some(missing) = overall::missing(card) { text += &format!("\n{missing}\n"); }
-if let Some(trust) = overall::trust(card) { text += &format!("\n{trust}\n"); }
+    text += &exercise_table(card);
+    if let Some(missing) = overall::missing(card) {
+        text += &format!("\n{missing}\n");
+    }
+    if let Some(trust) = overall::trust(card) {
+        text += &format!("\n{trust}\n");
+    }
 
-for exercise in view::submitted(card) {
-if view::has_details(exercise) {
-let name = markdown(&view::name(exercise));
-text += &format!("\n## {name}\n\n{}", details(card, exercise));
-}
-}
+    for exercise in view::submitted(card) {
+        if view::has_details(exercise) {
+            let name = markdown(&view::name(exercise));
+            text += &format!("\n## {name}\n\n{}", details(card, exercise));
+        }
+    }
 
-text + &concept_section(card)
+    text + &concept_section(card)
 }
 
 /// Renders a table with the mark and the passed checks of each submitted exercise.
 fn exercise_table(card: &Scorecard) -> String {
-let mut table = format!("| {} | {} | {} |\n| --- | ---: | ---: |\n", tr!("column-exercise"), tr!("column-mark"), tr!("column-checks"));
+    let mut table = format!(
+        "| {} | {} | {} |\n| --- | ---: | ---: |\n",
+        tr!("column-exercise"),
+        tr!("column-mark"),
+        tr!("column-checks")
+    );
 
-for exercise in view::submitted(card) {
-let name = markdown(&view::name(exercise));
-let mut mark = view::mark(card, exercise);
-if exercise.cap.is_some() && !exercise.is_cap_undecided() { mark += &format!(" ({})", tr!("is-capped")); }
-if exercise.provisional { mark += &format!(" ({})", tr!("provisional")); }
-table += &format!("| {name} | {mark} | {} |\n", view::state(exercise));
-}
-table
+    for exercise in view::submitted(card) {
+        let name = markdown(&view::name(exercise));
+        let mut mark = view::mark(card, exercise);
+        if exercise.cap.is_some() && !exercise.is_cap_undecided() {
+            mark += &format!(" ({})", tr!("is-capped"));
+        }
+        if exercise.provisional {
+            mark += &format!(" ({})", tr!("provisional"));
+        }
+        table += &format!("| {name} | {mark} | {} |\n", view::state(exercise));
+    }
+    table
 }
 
 /// Renders the table of concepts to review under its heading, or nothing if there are none.
 fn concept_section(card: &Scorecard) -> String {
-let weak = view::weak_concepts(card);
-if weak.is_empty() { return String::new(); }
+    let weak = view::weak_concepts(card);
+    if weak.is_empty() {
+        return String::new();
+    }
 
-let mut text = format!("\n## {}\n\n| {} | {} |\n| --- | ---: |\n", tr!("concepts-to-review"), tr!("column-concept"), tr!("column-checks"));
-for (name, score) in weak {
-let passed = tr!("part-of", part = score.passed, total = score.total);
-text += &format!("| {} | {passed} |\n", markdown(&name));
-}
-text
+    let mut text = format!(
+        "\n## {}\n\n| {} | {} |\n| --- | ---: |\n",
+        tr!("concepts-to-review"),
+        tr!("column-concept"),
+        tr!("column-checks")
+    );
+    for (name, score) in weak {
+        let passed = tr!("part-of", part = score.passed, total = score.total);
+        text += &format!("| {} | {passed} |\n", markdown(&name));
+    }
+    text
 }
 
 /// Renders each line as an escaped paragraph.
 pub fn paragraphs(lines: &[String]) -> String {
-let escaped: Vec<String> = lines.iter().map(|line| markdown_prose(line)).collect();
-escaped.join("\n\n")
+    let escaped: Vec<String> = lines.iter().map(|line| markdown_prose(line)).collect();
+    escaped.join("\n\n")
 }
 
 /// Renders the headline and the details of an exercise, as the output of a platform's test.
 pub fn exercise_output(card: &Scorecard, exercise: &ExerciseScore) -> String {
-let headline = markdown_prose(&view::exercise_headline(card, exercise));
-let text = format!("{headline}\n\n{}", details(card, exercise));
-text.trim_end().to_owned()
+    let headline = markdown_prose(&view::exercise_headline(card, exercise));
+    let text = format!("{headline}\n\n{}", details(card, exercise));
+    text.trim_end().to_owned()
 }
 
 /// Renders the lost points, errors, failures and findings of an exercise, within its size limit.
 fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
-let mut blocks: Vec<String> = Vec::new();
-blocks.push(view::lost_points(exercise).into_iter().map(item).collect());
-for error in &exercise.errors { blocks.push(fenced("text", &view::compile_error(error))); }
-for section in failures::sections(exercise) { blocks.extend(section_blocks(card, exercise, &section)); }
-let findings = view::findings(exercise).into_iter().map(view::finding);
-blocks.push(findings.map(item).collect());
-blocks.retain(|block| !block.is_empty());
+    let mut blocks: Vec<String> = Vec::new();
+    blocks.push(view::lost_points(exercise).into_iter().map(item).collect());
+    for error in &exercise.errors {
+        blocks.push(fenced("text", &view::compile_error(error)));
+    }
+    for section in failures::sections(exercise) {
+        blocks.extend(section_blocks(card, exercise, &section));
+    }
+    let findings = view::findings(exercise).into_iter().map(view::finding);
+    blocks.push(findings.map(item).collect());
+    blocks.retain(|block| !block.is_empty());
 
-// A block that does not fit is left out whole, so that no code fence stays open.
-let mut remaining_bytes = MAX_DETAIL_BYTES / view::submitted(card).count().max(1);
-let mut shown = Vec::new();
-let mut is_shortened = false;
-for block in blocks {
-if block.len() <= remaining_bytes {
-remaining_bytes -= block.len();
-shown.push(block);
-} else { is_shortened = true; }
-}
+    // A block that does not fit is left out whole, so that no code fence stays open.
+    let mut remaining_bytes = MAX_DETAIL_BYTES / view::submitted(card).count().max(1);
+    let mut shown = Vec::new();
+    let mut is_shortened = false;
+    for block in blocks {
+        if block.len() <= remaining_bytes {
+            remaining_bytes -= block.len();
+            shown.push(block);
+        } else {
+            is_shortened = true;
+        }
+    }
 
-if is_shortened { shown.push(tr!("details-too-long", exercise = exercise.id) + "\n"); }
-shown.join("\n")
+    if is_shortened {
+        shown.push(tr!("details-too-long", exercise = exercise.id) + "\n");
+    }
+    shown.join("\n")
 }
 
 /// Returns the blocks for a requirement, its failures with their counterexamples, and its hint.
-fn section_blocks(card: &Scorecard, exercise: &ExerciseScore, section: &Section<'_>) -> Vec<String> {
-let mut blocks = Vec::new();
-if let Some(requirement) = section.requirement {
-let id = markdown(&requirement.id);
-blocks.push(format!("**{id}** {}\n", markdown_prose(&requirement.text)));
-}
+fn section_blocks(
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    section: &Section<'_>,
+) -> Vec<String> {
+    let mut blocks = Vec::new();
+    if let Some(requirement) = section.requirement {
+        let id = markdown(&requirement.id);
+        blocks.push(format!("**{id}** {}\n", markdown_prose(&requirement.text)));
+    }
 
-for failure in &section.failures {
-blocks.push(item(describe(card, exercise, failure)));
+    for failure in &section.failures {
+        blocks.push(item(describe(card, exercise, failure)));
 
-// Expected and actual values keep their lines.
-let reason = failure.reason_lines();
-if reason.len() > 1 { blocks.push(fenced("text", &reason)); }
-if let Some(example) = &failure.first().counterexample {
-let steps: Vec<String> = view::steps(example).collect();
-blocks.push(fenced("rust", &steps));
-}
-}
+        // Expected and actual values keep their lines.
+        let reason = failure.reason_lines();
+        if reason.len() > 1 {
+            blocks.push(fenced("text", &reason));
+        }
+        if let Some(example) = &failure.first().counterexample {
+            let steps: Vec<String> = view::steps(example).collect();
+            blocks.push(fenced("rust", &steps));
+        }
+    }
 
-if let Some(requirement) = section.requirement && !requirement.hint.is_empty() {
-let hint = view::hint(card, exercise, requirement).join(" ");
-blocks.push(markdown_prose(&hint) + "\n");
-}
-blocks
+    if let Some(requirement) = section.requirement
+        && !requirement.hint.is_empty()
+    {
+        let hint = view::hint(card, exercise, requirement).join(" ");
+        blocks.push(markdown_prose(&hint) + "\n");
+    }
+    blocks
 }
 
 /// Renders a list item.
-fn item(line: String) -> String { format!("- {}\n", markdown_prose(&line)) }
+fn item(line: String) -> String {
+    format!("- {}\n", markdown_prose(&line))
+}
 
 /// Names the checks of a failure and their outcome, with a one-line reason and any measurement.
 fn describe(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> String {

@@ -16,45 +16,70 @@ const MAX_NOTE_CHARS: usize = 400;
 
 /// States the overall mark, or that there is none. Unmet gates take the place of "passed".
 pub fn headline(card: &Scorecard) -> String {
-let Some(mark) = card.mark else {
-return if card.incomplete { tr!("no-mark") } else { tr!("no-mark-preview") };
-};
+    let Some(mark) = card.mark else {
+        return if card.incomplete {
+            tr!("no-mark")
+        } else {
+            tr!("no-mark-preview")
+        };
+    };
 
-let label = if card.automatic_only { "mark-automatic" } else { "mark" };
-let range = view::range((mark, card.mark_at_most));
-let mut parts = vec![tr!(label, mark = range, scale = card.scale)];
-if let Some(letter) = &card.letter { parts.push(tr!("mark-letter", letter = letter)); }
+    let label = if card.automatic_only {
+        "mark-automatic"
+    } else {
+        "mark"
+    };
+    let range = view::range((mark, card.mark_at_most));
+    let mut parts = vec![tr!(label, mark = range, scale = card.scale)];
+    if let Some(letter) = &card.letter {
+        parts.push(tr!("mark-letter", letter = letter));
+    }
 
-let unmet_gates = gates::verdict(card);
-if card.withheld_until.is_some() {
-parts.push(tr!("without-hidden"));
-} else if unmet_gates.is_none() && !card.automatic_only {
-let outcome = if card.passed { "mark-passed" } else if card.is_pass_undecided() { "mark-undecided" } else { "mark-not-passed" };
-parts.push(tr!(outcome, threshold = card.pass_mark));
-}
+    let unmet_gates = gates::verdict(card);
+    if card.withheld_until.is_some() {
+        parts.push(tr!("without-hidden"));
+    } else if unmet_gates.is_none() && !card.automatic_only {
+        let outcome = if card.passed {
+            "mark-passed"
+        } else if card.is_pass_undecided() {
+            "mark-undecided"
+        } else {
+            "mark-not-passed"
+        };
+        parts.push(tr!(outcome, threshold = card.pass_mark));
+    }
 
-if card.provisional { parts.push(tr!("provisional")); }
-if let Some(verdict) = unmet_gates { parts.push(verdict); }
-parts.join(", ")
+    if card.provisional {
+        parts.push(tr!("provisional"));
+    }
+    if let Some(verdict) = unmet_gates {
+        parts.push(verdict);
+    }
+    parts.join(", ")
 }
 
 /// Lists the exercises that were not submitted, with long runs written as ranges.
 pub fn missing(card: &Scorecard) -> Option<String> {
-let runs = card.exercises.chunk_by(|previous, next| {
-let is_consecutive = previous.id.number().is_some_and(|number| next.id.number() == Some(number + 1));
-is_consecutive && previous.state == next.state
-});
+    let runs = card.exercises.chunk_by(|previous, next| {
+        let is_consecutive = previous
+            .id
+            .number()
+            .is_some_and(|number| next.id.number() == Some(number + 1));
+        is_consecutive && previous.state == next.state
+    });
 
-let mut names = Vec::new();
-for run in runs.filter(|run| run[0].state == State::Missing) {
-match run {
-[first, _, _, .., last] => names.push(tr!("range", first = first.id, last = last.id)),
-_ => names.extend(run.iter().map(|exercise| exercise.id.to_string())),
-}
-}
+    let mut names = Vec::new();
+    for run in runs.filter(|run| run[0].state == State::Missing) {
+        match run {
+            [first, _, _, .., last] => names.push(tr!("range", first = first.id, last = last.id)),
+            _ => names.extend(run.iter().map(|exercise| exercise.id.to_string())),
+        }
+    }
 
-if names.is_empty() { return None; }
-Some(tr!("not-submitted", names = names.join(", ")))
+    if names.is_empty() {
+        return None;
+    }
+    Some(tr!("not-submitted", names = names.join(", ")))
 }
 
 /// Names the exercises that could not be graded, with one line per reason.
@@ -78,67 +103,105 @@ pub fn ungraded(card: &Scorecard) -> Vec<String> {
 
 /// Returns the messages about the grading as a whole, which every format must show.
 pub fn notices(card: &Scorecard) -> Vec<String> {
-let mut lines = ungraded(card);
-if let Some(warning) = &card.sandbox.warning { lines.push(tr!("warning", text = translate_stored(warning))); }
-for note in &card.notes {
-let text = escape::truncate(&translate_stored(note), MAX_NOTE_CHARS);
-lines.push(tr!("note", text = text));
-}
-if !card.ignored.is_empty() { lines.push(ignored_folders(&card.ignored)); }
+    let mut lines = ungraded(card);
+    if let Some(warning) = &card.sandbox.warning {
+        lines.push(tr!("warning", text = translate_stored(warning)));
+    }
+    for note in &card.notes {
+        let text = escape::truncate(&translate_stored(note), MAX_NOTE_CHARS);
+        lines.push(tr!("note", text = text));
+    }
+    if !card.ignored.is_empty() {
+        lines.push(ignored_folders(&card.ignored));
+    }
 
-for exercise in &card.exercises {
-for voided in &exercise.voided {
-lines.push(tr!("voided", exercise = exercise.id, check = voided.check.id, reason = voided.reason));
-}
-}
-lines.extend(hand_marks::lines(card));
-lines.extend(adjustments(card));
+    for exercise in &card.exercises {
+        for voided in &exercise.voided {
+            lines.push(tr!(
+                "voided",
+                exercise = exercise.id,
+                check = voided.check.id,
+                reason = voided.reason
+            ));
+        }
+    }
+    lines.extend(hand_marks::lines(card));
+    lines.extend(adjustments(card));
 
-if let Some(time) = &card.withheld_until { lines.push(tr!("withheld", time = time)); }
-if card.scale != Scale::default() && card.exercises.iter().any(view::has_details) { lines.push(tr!("scale-notice", scale = card.scale)); }
-if card.provisional { lines.push(tr!("provisional-notice")); }
-lines
+    if let Some(time) = &card.withheld_until {
+        lines.push(tr!("withheld", time = time));
+    }
+    if card.scale != Scale::default() && card.exercises.iter().any(view::has_details) {
+        lines.push(tr!("scale-notice", scale = card.scale));
+    }
+    if card.provisional {
+        lines.push(tr!("provisional-notice"));
+    }
+    lines
 }
 
 /// Names the first few folders that were ignored.
 fn ignored_folders(folders: &[String]) -> String {
-let mut names = Vec::new();
-for folder in folders.iter().take(MAX_IGNORED) { names.push(escape::truncate(folder, view::MAX_INLINE_CHARS)); }
-if folders.len() > MAX_IGNORED { names.push("...".to_owned()); }
-tr!("ignored", names = names.join(", "))
+    let mut names = Vec::new();
+    for folder in folders.iter().take(MAX_IGNORED) {
+        names.push(escape::truncate(folder, view::MAX_INLINE_CHARS));
+    }
+    if folders.len() > MAX_IGNORED {
+        names.push("...".to_owned());
+    }
+    tr!("ignored", names = names.join(", "))
 }
 
 /// Describes each manual adjustment.
 pub fn adjustments(card: &Scorecard) -> Vec<String> {
-let mut lines = Vec::new();
-for applied in &card.adjustments {
-let line = match &applied.exercise {
-Some(id) => tr!("adjusted-exercise", exercise = id, before = applied.before, after = applied.after, reason = applied.reason),
-None => tr!("adjusted-mark", before = applied.before, after = applied.after, reason = applied.reason),
-};
-lines.push(line);
-}
-lines
+    let mut lines = Vec::new();
+    for applied in &card.adjustments {
+        let line = match &applied.exercise {
+            Some(id) => tr!(
+                "adjusted-exercise",
+                exercise = id,
+                before = applied.before,
+                after = applied.after,
+                reason = applied.reason
+            ),
+            None => tr!(
+                "adjusted-mark",
+                before = applied.before,
+                after = applied.after,
+                reason = applied.reason
+            ),
+        };
+        lines.push(line);
+    }
+    lines
 }
 
 /// Totals the points by who measured them. Only scorecards for instructors have this data.
 pub fn trust(card: &Scorecard) -> Option<String> {
-let mut inside = Vec::new();
-let mut outside = Vec::new();
-for exercise in &card.exercises {
-if exercise.state == State::Graded && let Some(trust) = exercise.trust {
-inside.push(trust.inside);
-outside.push(trust.outside);
-}
-}
+    let mut inside = Vec::new();
+    let mut outside = Vec::new();
+    for exercise in &card.exercises {
+        if exercise.state == State::Graded
+            && let Some(trust) = exercise.trust
+        {
+            inside.push(trust.inside);
+            outside.push(trust.outside);
+        }
+    }
 
-if inside.is_empty() { return None; }
-Some(tr!("trust", inside = total(&inside), outside = total(&outside)))
+    if inside.is_empty() {
+        return None;
+    }
+    Some(tr!(
+        "trust",
+        inside = total(&inside),
+        outside = total(&outside)
+    ))
 }
 
 /// Formats the sum of `scores` as `12 of 20`.
 fn total(scores: &[Score]) -> String {
-let earned: Points = scores.iter().map(|score| score.earned).sum();
-let possible: Points = scores.iter().map(|score| score.possible).sum();
-tr!("part-of", part = earned, total = possible)
+    let earned: Points = scores.iter().map(|score| score.earned).sum();
+    let possible: Points = scores.iter().map(|score| score.possible).sum();
+    tr!("part-of", part = earned, total = possible)
 }

@@ -16,19 +16,30 @@ const MAX_OUTPUT_LINES: usize = 200;
 const MAX_OUTPUT_CHARS: usize = 2000;
 
 /// Returns a label and the command that replays a check, if the check ran and failed.
-pub(super) fn suggestion(exercise: &ExerciseScore, check: &CheckScore, card_file: Option<&str>) -> Option<(String, String)> {
-let has_no_result = matches!(check.verdict, Verdict::NotRun | Verdict::NotCompiled | Verdict::Inconclusive);
-if check.verdict.earns() || has_no_result { return None; }
+pub(super) fn suggestion(
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+    card_file: Option<&str>,
+) -> Option<(String, String)> {
+    let has_no_result = matches!(
+        check.verdict,
+        Verdict::NotRun | Verdict::NotCompiled | Verdict::Inconclusive
+    );
+    if check.verdict.earns() || has_no_result {
+        return None;
+    }
 
-let label = match &check.counterexample {
-Some(example) if example.test.is_some() => tr!("replay-offer-test"),
-_ => tr!("replay-offer"),
-};
+    let label = match &check.counterexample {
+        Some(example) if example.test.is_some() => tr!("replay-offer-test"),
+        _ => tr!("replay-offer"),
+    };
 
-let mut command = "moulinette replay".to_owned();
-if let Some(file) = card_file { command += &format!(" {file}"); }
-command += &format!(" -e {} --check {}", exercise.id, check.id);
-Some((label, command))
+    let mut command = "moulinette replay".to_owned();
+    if let Some(file) = card_file {
+        command += &format!(" {file}");
+    }
+    command += &format!(" -e {} --check {}", exercise.id, check.id);
+    Some((label, command))
 }
 
 /// The facts about a check that a replay takes from a scorecard. They include no text.
@@ -41,61 +52,85 @@ pub struct Before {
 }
 
 /// Renders each call with its output and result, then the new verdict of `check`.
-pub fn render(exercise: &ExerciseId, check: &CheckInfo, before: Before, replayed: &Replayed, options: &Options) -> String {
-let Replayed { record, calls } = replayed;
-let mut page = Page::new(options);
-page.text(0, BOLD, &format!("{exercise} {}", check.id));
-page.text(0, PLAIN, &check.summary);
-page.blank();
+pub fn render(
+    exercise: &ExerciseId,
+    check: &CheckInfo,
+    before: Before,
+    replayed: &Replayed,
+    options: &Options,
+) -> String {
+    let Replayed { record, calls } = replayed;
+    let mut page = Page::new(options);
+    page.text(0, BOLD, &format!("{exercise} {}", check.id));
+    page.text(0, PLAIN, &check.summary);
+    page.blank();
 
-let ran_whole_check = calls.is_empty() && !before.has_script;
-if ran_whole_check {
-page.text(0, DIM, &tr!("replay-whole-check"));
-if let Some(example) = &record.counterexample {
-for line in view::steps(example) { page.code(5, PLAIN, &line); }
-}
-}
+    let ran_whole_check = calls.is_empty() && !before.has_script;
+    if ran_whole_check {
+        page.text(0, DIM, &tr!("replay-whole-check"));
+        if let Some(example) = &record.counterexample {
+            for line in view::steps(example) {
+                page.code(5, PLAIN, &line);
+            }
+        }
+    }
 
-for (number, call) in (1..).zip(calls) {
-page.row(&[(DIM, &format!("{number:3}  ")), (PLAIN, &call.call)]);
-write_output(&mut page, &call.output);
-if !call.result.is_empty() { page.text(5, DIM, &format!("-> {}", call.result)); }
-}
-page.blank();
+    for (number, call) in (1..).zip(calls) {
+        page.row(&[(DIM, &format!("{number:3}  ")), (PLAIN, &call.call)]);
+        write_output(&mut page, &call.output);
+        if !call.result.is_empty() {
+            page.text(5, DIM, &format!("-> {}", call.result));
+        }
+    }
+    page.blank();
 
-write_verdict(&mut page, check, before, record);
-page.finish()
+    write_verdict(&mut page, check, before, record);
+    page.finish()
 }
 
 /// Writes the last lines that a call printed.
 fn write_output(page: &mut Page, output: &str) {
-let lines: Vec<String> = escape::lines(output.trim_matches('\n')).collect();
-let omitted = lines.len().saturating_sub(MAX_OUTPUT_LINES);
-if omitted > 0 { page.code(5, DIM, &tr!("replay-omitted", count = omitted)); }
+    let lines: Vec<String> = escape::lines(output.trim_matches('\n')).collect();
+    let omitted = lines.len().saturating_sub(MAX_OUTPUT_LINES);
+    if omitted > 0 {
+        page.code(5, DIM, &tr!("replay-omitted", count = omitted));
+    }
 
-for line in &lines[omitted..] {
-let shown = escape::truncate(line, MAX_OUTPUT_CHARS);
-page.row(&[(DIM, "     | "), (WARNING, &shown)]);
-}
+    for line in &lines[omitted..] {
+        let shown = escape::truncate(line, MAX_OUTPUT_CHARS);
+        page.row(&[(DIM, "     | "), (WARNING, &shown)]);
+    }
 }
 
 /// Writes how the verdict in `record` compares with the one `before`, and the reason for it.
 fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &CheckRecord) {
-let (style, verdict) = match record.verdict {
-Verdict::Passed if before.has_script => (PASSED, tr!("replay-case-passes")),
-Verdict::Passed => (PASSED, tr!("replay-passes")),
-Verdict::Inconclusive => (WARNING, tr!("replay-inconclusive")),
-_ if before.passed => (FAILED, tr!("replay-now-fails")),
-_ => (FAILED, tr!("replay-still-fails")),
-};
-page.text(0, style, &verdict);
+    let (style, verdict) = match record.verdict {
+        Verdict::Passed if before.has_script => (PASSED, tr!("replay-case-passes")),
+        Verdict::Passed => (PASSED, tr!("replay-passes")),
+        Verdict::Inconclusive => (WARNING, tr!("replay-inconclusive")),
+        _ if before.passed => (FAILED, tr!("replay-now-fails")),
+        _ => (FAILED, tr!("replay-still-fails")),
+    };
+    page.text(0, style, &verdict);
 
-// A replay is not scored. This only lets the reason be worded as in the other reports.
-let score = CheckScore {
-id: check.id.clone(), requirements: check.requirements.clone(), summary: check.summary.clone(), critical: false, trust: Trust::default(),
-verdict: record.verdict, detail: record.detail.clone(), command: None, counterexample: record.counterexample.clone(), resource: record.resource, criterion: None, points: None,
-};
-for line in Failure::of(&score).reason_lines() { page.text(2, style, &line); }
+    // A replay is not scored. This only lets the reason be worded as in the other reports.
+    let score = CheckScore {
+        id: check.id.clone(),
+        requirements: check.requirements.clone(),
+        summary: check.summary.clone(),
+        critical: false,
+        trust: Trust::default(),
+        verdict: record.verdict,
+        detail: record.detail.clone(),
+        command: None,
+        counterexample: record.counterexample.clone(),
+        resource: record.resource,
+        criterion: None,
+        points: None,
+    };
+    for line in Failure::of(&score).reason_lines() {
+        page.text(2, style, &line);
+    }
 }
 
 /// Renders the reason why the sources could not be run.
@@ -109,6 +144,8 @@ pub fn rejected(results: &RunResults, options: &Options) -> String {
         RunResults::Refused { findings } => findings.iter().map(view::finding).collect(),
         _ => Vec::new(),
     };
-    for line in &lines { page.code(2, PLAIN, line); }
+    for line in &lines {
+        page.code(2, PLAIN, line);
+    }
     page.finish()
 }

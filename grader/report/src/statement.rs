@@ -88,8 +88,14 @@ fn headline(statement: &Statement, rules: &CourseRules) -> String {
 
 /// Renders the table row of one assignment.
 fn row(entry: &TermEntry, rules: &CourseRules) -> Markup {
-let days_late = match entry.work { Work::Marked { days_late, .. } => days_late, _ => 0 };
-let mark = match entry.work.mark() { Some(mark) => decimal(mark), None => "–".to_owned() };
+    let days_late = match entry.work {
+        Work::Marked { days_late, .. } => days_late,
+        _ => 0,
+    };
+    let mark = match entry.work.mark() {
+        Some(mark) => decimal(mark),
+        None => "–".to_owned(),
+    };
 
     html! {
         tr.faint[entry.is_dropped] {
@@ -111,20 +117,32 @@ fn days_cell(days: u32) -> Markup {
 
 /// Returns the phrases that explain an assignment's mark, or why it has none or does not count.
 fn remarks(entry: &TermEntry) -> Vec<String> {
-let mut remarks = Vec::new();
-match &entry.work {
-Work::Marked { before, mark, kept_percent, adjustments, .. } => {
-if *kept_percent < Points::FULL { remarks.push(tr!("term-kept", percent = *kept_percent)); }
-if before != mark { remarks.push(tr!("term-without-free-days", mark = decimal(*before))); }
-remarks.extend(adjustments.iter().map(describe));
-}
-Work::Missing => remarks.push(tr!("state-missing")),
-Work::Excused(reason) => remarks.push(tr!("term-excused", reason = escape::line(reason))),
-Work::Pending => remarks.push(tr!("term-pending")),
-}
+    let mut remarks = Vec::new();
+    match &entry.work {
+        Work::Marked {
+            before,
+            mark,
+            kept_percent,
+            adjustments,
+            ..
+        } => {
+            if *kept_percent < Points::FULL {
+                remarks.push(tr!("term-kept", percent = *kept_percent));
+            }
+            if before != mark {
+                remarks.push(tr!("term-without-free-days", mark = decimal(*before)));
+            }
+            remarks.extend(adjustments.iter().map(describe));
+        }
+        Work::Missing => remarks.push(tr!("state-missing")),
+        Work::Excused(reason) => remarks.push(tr!("term-excused", reason = escape::line(reason))),
+        Work::Pending => remarks.push(tr!("term-pending")),
+    }
 
-if entry.is_dropped { remarks.push(tr!("term-dropped")); }
-remarks
+    if entry.is_dropped {
+        remarks.push(tr!("term-dropped"));
+    }
+    remarks
 }
 
 fn describe(adjustment: &Adjustment) -> String {
@@ -141,18 +159,18 @@ fn describe(adjustment: &Adjustment) -> String {
 
 /// Returns a line such as `(2 × 15.00 + 1 × 12.00) ÷ (2 + 1) = 14.00`.
 fn formula(entries: &[&TermEntry], total: Points) -> String {
-let mut products = Vec::new();
-let mut weights = Vec::new();
-for entry in entries {
-if let Some((mark, factor)) = entry.counted() {
-products.push(format!("{} × {}", weight(factor), decimal(mark)));
-weights.push(weight(factor));
-}
-}
+    let mut products = Vec::new();
+    let mut weights = Vec::new();
+    for entry in entries {
+        if let Some((mark, factor)) = entry.counted() {
+            products.push(format!("{} × {}", weight(factor), decimal(mark)));
+            weights.push(weight(factor));
+        }
+    }
 
-let numerator = products.join(" + ");
-let denominator = weights.join(" + ");
-format!("({numerator}) ÷ ({denominator}) = {}", decimal(total))
+    let numerator = products.join(" + ");
+    let denominator = weights.join(" + ");
+    format!("({numerator}) ÷ ({denominator}) = {}", decimal(total))
 }
 
 fn decimal(mark: Points) -> String {

@@ -1,10 +1,10 @@
 //! The default report: a table of exercises, the first thing to fix in each, and the mark.
 
+use anstyle::Style;
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
-use anstyle::Style;
 
 use super::failures;
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
@@ -25,106 +25,143 @@ const STATE_COLUMNS: usize = 19;
 /// With more exercises to fix than this, each gets only a heading.
 const MAX_DETAILED: usize = 6;
 
-
 /// Renders the summary.
 pub fn render(card: &Scorecard, options: &Options) -> String {
-let mut page = Page::new(options);
-let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
+    let mut page = Page::new(options);
+    let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
 
-write_table(&mut page, card, &submitted);
-if let Some(missing) = overall::missing(card) { page.text(0, FAILED, &missing); }
-page.blank();
+    write_table(&mut page, card, &submitted);
+    if let Some(missing) = overall::missing(card) {
+        page.text(0, FAILED, &missing);
+    }
+    page.blank();
 
-let to_fix: Vec<_> = submitted.into_iter().filter(|exercise| view::has_details(exercise)).collect();
-write_fixes(&mut page, card, &to_fix);
-page.blank();
+    let to_fix: Vec<_> = submitted
+        .into_iter()
+        .filter(|exercise| view::has_details(exercise))
+        .collect();
+    write_fixes(&mut page, card, &to_fix);
+    page.blank();
 
-for notice in overall::notices(card) { page.text(0, WARNING, &notice); }
-if let Some(trust) = overall::trust(card) { page.text(0, DIM, &trust); }
-if let Some(exercise) = to_fix.first() {
-let command = view::explain_command(exercise, options);
-page.text(0, DIM, &tr!("details-and-hints", command = command));
-}
+    for notice in overall::notices(card) {
+        page.text(0, WARNING, &notice);
+    }
+    if let Some(trust) = overall::trust(card) {
+        page.text(0, DIM, &trust);
+    }
+    if let Some(exercise) = to_fix.first() {
+        let command = view::explain_command(exercise, options);
+        page.text(0, DIM, &tr!("details-and-hints", command = command));
+    }
 
-write_result(&mut page, card);
-page.finish()
+    write_result(&mut page, card);
+    page.finish()
 }
 
 /// Names the first thing to fix in each exercise, with details if there are few exercises.
 fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) {
-for exercise in exercises {
-let failures = failures::by_priority(exercise);
-let problem = heading(exercise, &failures);
-let title = tr!("labelled", label = exercise.id, text = problem);
-page.excerpt(0, BOLD, &title, 2);
-if let Some(cap) = view::cap(exercise) { page.text(2, WARNING, &cap); }
+    for exercise in exercises {
+        let failures = failures::by_priority(exercise);
+        let problem = heading(exercise, &failures);
+        let title = tr!("labelled", label = exercise.id, text = problem);
+        page.excerpt(0, BOLD, &title, 2);
+        if let Some(cap) = view::cap(exercise) {
+            page.text(2, WARNING, &cap);
+        }
 
-if exercises.len() <= MAX_DETAILED {
-write_first_fix(page, card, exercise, &failures);
-page.blank();
-}
-}
+        if exercises.len() <= MAX_DETAILED {
+            write_first_fix(page, card, exercise, &failures);
+            page.blank();
+        }
+    }
 }
 
 /// Writes the gates and the overall mark, each coloured by its outcome.
 fn write_result(page: &mut Page, card: &Scorecard) {
-for (outcome, line) in gates::lines(card) {
-let style = match outcome { GateOutcome::Met => DIM, GateOutcome::Failed => FAILED, GateOutcome::NotApplicable | GateOutcome::Undecided => WARNING };
-page.text(0, style, &line);
-}
+    for (outcome, line) in gates::lines(card) {
+        let style = match outcome {
+            GateOutcome::Met => DIM,
+            GateOutcome::Failed => FAILED,
+            GateOutcome::NotApplicable | GateOutcome::Undecided => WARNING,
+        };
+        page.text(0, style, &line);
+    }
 
-let style = match card.unmet_gates() {
-Some(GateOutcome::Failed) => FAILED,
-Some(_) => WARNING,
-None if card.provisional => WARNING,
-None if !card.passed => FAILED,
-None if card.exercises.iter().any(ExerciseScore::failed_critical) => WARNING,
-None => PASSED,
-};
-match card.unmet_gates() {
-// Not wrapped, so that the last line of a log names the gates.
-Some(_) => page.code(0, style.bold(), &overall::headline(card)),
-None => page.text(0, style.bold(), &overall::headline(card)),
-}
+    let style = match card.unmet_gates() {
+        Some(GateOutcome::Failed) => FAILED,
+        Some(_) => WARNING,
+        None if card.provisional => WARNING,
+        None if !card.passed => FAILED,
+        None if card.exercises.iter().any(ExerciseScore::failed_critical) => WARNING,
+        None => PASSED,
+    };
+    match card.unmet_gates() {
+        // Not wrapped, so that the last line of a log names the gates.
+        Some(_) => page.code(0, style.bold(), &overall::headline(card)),
+        None => page.text(0, style.bold(), &overall::headline(card)),
+    }
 }
 
 /// Writes one row per exercise: its name, a bar if there is room, its mark and its state.
 fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) {
-if exercises.is_empty() { return; }
+    if exercises.is_empty() {
+        return;
+    }
 
-let mut longest_name = 0;
-let mut mark_width = MARK_COLUMNS;
-for exercise in exercises {
-longest_name = longest_name.max(view::name(exercise).chars().count());
-mark_width = mark_width.max(view::short_mark(card, exercise).chars().count() + 1);
-}
+    let mut longest_name = 0;
+    let mut mark_width = MARK_COLUMNS;
+    for exercise in exercises {
+        longest_name = longest_name.max(view::name(exercise).chars().count());
+        mark_width = mark_width.max(view::short_mark(card, exercise).chars().count() + 1);
+    }
 
-// The marks and states get their columns first, then the names, then the bars.
-let name_title = tr!("column-exercise");
-let results_width = mark_width + STATE_COLUMNS;
-let room_for_names = page.width.saturating_sub(results_width);
-let name_width = longest_name.min(room_for_names).max(name_title.len());
-let has_bars = name_width + BAR_COLUMNS + results_width <= page.width;
+    // The marks and states get their columns first, then the names, then the bars.
+    let name_title = tr!("column-exercise");
+    let results_width = mark_width + STATE_COLUMNS;
+    let room_for_names = page.width.saturating_sub(results_width);
+    let name_width = longest_name.min(room_for_names).max(name_title.len());
+    let has_bars = name_width + BAR_COLUMNS + results_width <= page.width;
 
-let left_width = name_width + if has_bars { BAR_COLUMNS } else { 0 };
-let header = format!("{name_title:left_width$}{:>mark_width$}  {}", tr!("column-mark"), tr!("column-checks"));
-page.code(0, DIM, &header);
+    let left_width = name_width + if has_bars { BAR_COLUMNS } else { 0 };
+    let header = format!(
+        "{name_title:left_width$}{:>mark_width$}  {}",
+        tr!("column-mark"),
+        tr!("column-checks")
+    );
+    page.code(0, DIM, &header);
 
-for exercise in exercises {
-let name = page::clip(&view::name(exercise), name_width);
-let mut mark = format!("{:>mark_width$}  ", view::short_mark(card, exercise));
-if has_bars { mark.insert_str(0, &bar(exercise.percentage)); }
-let is_late = exercise.late.is_some() && exercise.state == State::Graded;
-let late = if is_late { format!(", {}", tr!("late")) } else { String::new() };
+    for exercise in exercises {
+        let name = page::clip(&view::name(exercise), name_width);
+        let mut mark = format!("{:>mark_width$}  ", view::short_mark(card, exercise));
+        if has_bars {
+            mark.insert_str(0, &bar(exercise.percentage));
+        }
+        let is_late = exercise.late.is_some() && exercise.state == State::Graded;
+        let late = if is_late {
+            format!(", {}", tr!("late"))
+        } else {
+            String::new()
+        };
 
-page.row(&[(BOLD, &format!("{name:name_width$}")), (mark_style(card, exercise), &mark), (PLAIN, &view::state(exercise)), (WARNING, &late)]);
-}
+        page.row(&[
+            (BOLD, &format!("{name:name_width$}")),
+            (mark_style(card, exercise), &mark),
+            (PLAIN, &view::state(exercise)),
+            (WARNING, &late),
+        ]);
+    }
 }
 
 fn mark_style(card: &Scorecard, exercise: &ExerciseScore) -> Style {
-if exercise.state == State::Unfinished || exercise.provisional { WARNING }
-else if card.scale.mark(&exercise.exact) < card.pass_mark { FAILED }
-else if exercise.failed_critical() { WARNING } else { PASSED }
+    if exercise.state == State::Unfinished || exercise.provisional {
+        WARNING
+    } else if card.scale.mark(&exercise.exact) < card.pass_mark {
+        FAILED
+    } else if exercise.failed_critical() {
+        WARNING
+    } else {
+        PASSED
+    }
 }
 
 fn bar(mark: Points) -> String {
@@ -132,6 +169,3 @@ fn bar(mark: Points) -> String {
         as usize;
     format!("  {}{}", "█".repeat(full), "░".repeat(BAR_CELLS - full))
 }
-
-
-

@@ -14,7 +14,10 @@ mod check;
 mod deductions;
 
 pub use check::{failure, hint, measurement, requirement, requirements_of, step, steps};
-pub use deductions::{cap, compile_error, costs_points, deductions, finding, findings, lateness, lost_points, penalty_cause};
+pub use deductions::{
+    cap, compile_error, costs_points, deductions, finding, findings, lateness, lost_points,
+    penalty_cause,
+};
 
 /// Maximum number of checks that are named in a sentence.
 const MAX_NAMED: usize = 3;
@@ -132,13 +135,6 @@ pub fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) ->
         .join("/")
 }
 
-if let Some(cap) = cap(exercise) { lines.push(cap); }
-lines.extend(deductions(exercise));
-lines
-}
-
-
-
 /// Names the first few checks, and counts the others.
 pub fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> String {
     let names: Vec<String> = ids
@@ -151,20 +147,6 @@ pub fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> String {
         others => tr!("and-more", names = names.join(", "), count = others),
     }
 }
-
-
-
-if let Some(late) = &exercise.late { lines.push(lateness(late)); }
-lines
-}
-
-
-
-
-
-
-
-
 
 /// Formats a concept as `title (code)`, or as its code if it has no title.
 pub fn concept(card: &Scorecard, code: &str) -> String {
@@ -180,22 +162,30 @@ pub fn concept(card: &Scorecard, code: &str) -> String {
 
 /// Returns the concepts of failed requirements in submitted exercises, lowest pass rate first.
 pub fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
-let mut codes: BTreeSet<&String> = BTreeSet::new();
-for exercise in submitted(card) {
-if exercise.state == State::Unfinished { continue; }
-for requirement in &exercise.requirements {
-if requirement.passed < requirement.total { codes.extend(&requirement.concepts); }
-}
-}
+    let mut codes: BTreeSet<&String> = BTreeSet::new();
+    for exercise in submitted(card) {
+        if exercise.state == State::Unfinished {
+            continue;
+        }
+        for requirement in &exercise.requirements {
+            if requirement.passed < requirement.total {
+                codes.extend(&requirement.concepts);
+            }
+        }
+    }
 
-let mut weak = Vec::new();
-for code in codes {
-if let Some(score) = card.concepts.get(code) { weak.push((concept(card, code), score)); }
-}
+    let mut weak = Vec::new();
+    for code in codes {
+        if let Some(score) = card.concepts.get(code) {
+            weak.push((concept(card, code), score));
+        }
+    }
 
-// The pass rate in millionths, since a float cannot be a key.
-weak.sort_by_key(|(_, score)| u64::from(score.passed) * 1_000_000 / u64::from(score.total.max(1)));
-weak
+    // The pass rate in millionths, since a float cannot be a key.
+    weak.sort_by_key(|(_, score)| {
+        u64::from(score.passed) * 1_000_000 / u64::from(score.total.max(1))
+    });
+    weak
 }
 
 /// Formats a number with an English noun that has a regular plural, for instructors.
@@ -214,20 +204,12 @@ pub fn mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
 /// Like [`mark`], but writes a range with a dash, to fit a narrow column.
 pub fn short_mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
     match card.marks_of(exercise) {
-        (low, Some(high)) if high > low => [low, high].map(|mark| decimal(mark.number())).join("–"),
+        (low, Some(high)) if high > low => {
+            format!("{}–{}", decimal(low.number()), decimal(high.number()))
+        }
         _ => mark(card, exercise),
     }
 }
-
-
-lines
-}
-
-
-lines
-}
-
-
 
 /// Formats points with their unit.
 pub fn points(points: Points) -> String {
@@ -235,29 +217,45 @@ pub fn points(points: Points) -> String {
 }
 
 /// Returns whether an exercise was graded and has no open checks.
-pub fn is_solved(exercise: &ExerciseScore) -> bool { exercise.state == State::Graded && exercise.open().next().is_none() }
+pub fn is_solved(exercise: &ExerciseScore) -> bool {
+    exercise.state == State::Graded && exercise.open().next().is_none()
+}
 
 /// Returns the sum of the weights of all exercises.
-pub fn total_weight(card: &Scorecard) -> Exact { card.exercises.iter().map(|exercise| Exact::from(exercise.weight)).sum() }
+pub fn total_weight(card: &Scorecard) -> Exact {
+    card.exercises
+        .iter()
+        .map(|exercise| Exact::from(exercise.weight))
+        .sum()
+}
 
 /// Returns the rounded mean of `marks`, unless there are none.
 pub fn mean(marks: impl Iterator<Item = Points>) -> Option<Points> {
-let weighted: Vec<_> = marks.map(|mark| (Exact::from(mark), Weight::ONE)).collect();
-if weighted.is_empty() { return None; }
-Some(Exact::mean(weighted).round())
+    let weighted: Vec<_> = marks.map(|mark| (Exact::from(mark), Weight::ONE)).collect();
+    if weighted.is_empty() {
+        return None;
+    }
+    Some(Exact::mean(weighted).round())
 }
 
 /// Replaces each run of white space with one space, and trims the ends.
-pub fn on_one_line(text: &str) -> String { text.split_whitespace().collect::<Vec<_>>().join(" ") }
+pub fn on_one_line(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
 
 /// Joins phrases with the separator of the current language.
 pub fn join_phrases(phrases: Vec<String>) -> String {
-phrases.into_iter().reduce(|first, second| tr!("joined", first = first, second = second)).unwrap_or_default()
+    phrases
+        .into_iter()
+        .reduce(|first, second| tr!("joined", first = first, second = second))
+        .unwrap_or_default()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{CompileError, compile_error};
+    use moulinette_model::run_results::CompileError;
+
+    use super::compile_error;
 
     #[test]
     fn compile_error_gives_only_the_known_part_of_its_location() {

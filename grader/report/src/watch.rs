@@ -30,35 +30,50 @@ pub struct Log {
 impl Log {
     /// Returns the lines to print for `update`, which may be none. They are safe for a terminal.
     pub fn render(&mut self, update: Update<'_>, options: &Options) -> String {
-let mut page = Page::new(options);
-match update {
-Update::Started(id, total) => {
-*self = Self { total: Some(total), ..Self::default() };
-write_title(&mut page, &tr!("watch-started", exercise = id));
-}
-Update::Errors(errors) => write_errors(&mut page, errors),
-Update::Checked(record, change) => self.write_check(&mut page, record, change),
-Update::FirstResults { public, replayed, elapsed } => {
-self.phase_start = self.checked.len();
-write_first_results(&mut page, public, replayed, elapsed);
-}
-Update::Finished(id, card) => {
-let card = card.in_language(locale::current());
-if let Some(exercise) = card.exercise(id) { self.write_summary(&mut page, &card, exercise, options); }
-}
-Update::Cancelled => page.text(0, WARNING, &tr!("watch-cancelled")),
-// Errors go to standard error.
-Update::Failed(_) => {}
-Update::Waiting => {
-self.total = None;
-page.text(0, DIM, &tr!("watch-waiting"));
-}
-}
+        let mut page = Page::new(options);
+        match update {
+            Update::Started(id, total) => {
+                *self = Self {
+                    total: Some(total),
+                    ..Self::default()
+                };
+                write_title(&mut page, &tr!("watch-started", exercise = id));
+            }
+            Update::Errors(errors) => write_errors(&mut page, errors),
+            Update::Checked(record, change) => self.write_check(&mut page, record, change),
+            Update::FirstResults {
+                public,
+                replayed,
+                elapsed,
+            } => {
+                self.phase_start = self.checked.len();
+                write_first_results(&mut page, public, replayed, elapsed);
+            }
+            Update::Finished(id, card) => {
+                let card = card.in_language(locale::current());
+                if let Some(exercise) = card.exercise(id) {
+                    self.write_summary(&mut page, &card, exercise, options);
+                }
+            }
+            Update::Cancelled => page.text(0, WARNING, &tr!("watch-cancelled")),
+            // Errors go to standard error.
+            Update::Failed(_) => {}
+            Update::Waiting => {
+                self.total = None;
+                page.text(0, DIM, &tr!("watch-waiting"));
+            }
+        }
 
-let text = page.finish();
-let is_empty = text == "\n";
-let starts_paragraph = matches!(update, Update::Started(..) | Update::Finished(..));
-if is_empty { String::new() } else if starts_paragraph { format!("\n{text}") } else { text }
+        let text = page.finish();
+        let is_empty = text == "\n";
+        let starts_paragraph = matches!(update, Update::Started(..) | Update::Finished(..));
+        if is_empty {
+            String::new()
+        } else if starts_paragraph {
+            format!("\n{text}")
+        } else {
+            text
+        }
     }
 
     /// Describes the progress of the current run, if there is one.
@@ -67,61 +82,79 @@ if is_empty { String::new() } else if starts_paragraph { format!("\n{text}") } e
             .map(|total| tr!("watch-progress", done = self.checked.len(), total = total))
     }
 
-/// Records a result, and lists it if the check was fixed, broke or still fails. After a few of
-/// one kind, an ellipsis stands for the rest.
+    /// Records a result, and lists it if the check was fixed, broke or still fails. After a few of
+    /// one kind, an ellipsis stands for the rest.
     fn write_check(&mut self, page: &mut Page, record: &CheckRecord, change: Change) {
-let phase = &self.checked[self.phase_start..];
-let earlier_alike = phase.iter().filter(|(_, other)| *other == change).count();
-self.checked.push((record.id.to_string(), change));
+        let phase = &self.checked[self.phase_start..];
+        let earlier_alike = phase.iter().filter(|(_, other)| *other == change).count();
+        self.checked.push((record.id.to_string(), change));
 
-let (style, label) = match change {
-Change::Fixed => (PASSED, tr!("watch-fixed")),
-Change::Broke => (FAILED.bold(), tr!("watch-broke")),
-Change::Failing => (FAILED, tr!("watch-failing")),
-Change::None => return,
-};
-let column = format!("  {label:8}");
-if earlier_alike < MAX_LISTED { page.row(&[(style, &column), (PLAIN, &record.id.to_string())]); }
-else if earlier_alike == MAX_LISTED { page.row(&[(style, &column), (DIM, "...")]); }
+        let (style, label) = match change {
+            Change::Fixed => (PASSED, tr!("watch-fixed")),
+            Change::Broke => (FAILED.bold(), tr!("watch-broke")),
+            Change::Failing => (FAILED, tr!("watch-failing")),
+            Change::None => return,
+        };
+        let column = format!("  {label:8}");
+        if earlier_alike < MAX_LISTED {
+            page.row(&[(style, &column), (PLAIN, &record.id.to_string())]);
+        } else if earlier_alike == MAX_LISTED {
+            page.row(&[(style, &column), (DIM, "...")]);
+        }
 
-let is_first_failure = change != Change::Fixed && earlier_alike == 0;
-if is_first_failure {
-let reason = failures::reason_lines(&record.detail);
-for line in reason.iter().take(MAX_REASON_LINES) { page.clipped(10, DIM, line); }
-}
+        let is_first_failure = change != Change::Fixed && earlier_alike == 0;
+        if is_first_failure {
+            let reason = failures::reason_lines(&record.detail);
+            for line in reason.iter().take(MAX_REASON_LINES) {
+                page.clipped(10, DIM, line);
+            }
+        }
     }
 
-/// Writes the end of a run: the first thing to fix, the checks that changed, and the mark.
-    fn write_summary(&self, page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
-// Compiler errors have an update of their own.
-if view::has_details(exercise) && exercise.state != State::BuildFailed {
-let failures = failures::by_priority(exercise);
-page.excerpt(0, BOLD, &terminal::heading(exercise, &failures), 2);
-terminal::write_first_fix(page, card, exercise, &failures);
+    /// Writes the end of a run: the first thing to fix, the checks that changed, and the mark.
+    fn write_summary(
+        &self,
+        page: &mut Page,
+        card: &Scorecard,
+        exercise: &ExerciseScore,
+        options: &Options,
+    ) {
+        // Compiler errors have an update of their own.
+        if view::has_details(exercise) && exercise.state != State::BuildFailed {
+            let failures = failures::by_priority(exercise);
+            page.excerpt(0, BOLD, &terminal::heading(exercise, &failures), 2);
+            terminal::write_first_fix(page, card, exercise, &failures);
 
-let command = view::explain_command(exercise, options);
-page.text(2, DIM, &tr!("details-and-hints", command = command));
-page.blank();
-}
+            let command = view::explain_command(exercise, options);
+            page.text(2, DIM, &tr!("details-and-hints", command = command));
+            page.blank();
+        }
 
-self.write_changed(page, Change::Fixed, PASSED, "watch-all-fixed");
-self.write_changed(page, Change::Broke, FAILED, "watch-all-broke");
-if let Some(cap) = view::cap(exercise) { page.text(0, WARNING, &cap); }
+        self.write_changed(page, Change::Fixed, PASSED, "watch-all-fixed");
+        self.write_changed(page, Change::Broke, FAILED, "watch-all-broke");
+        if let Some(cap) = view::cap(exercise) {
+            page.text(0, WARNING, &cap);
+        }
 
-let all_pass = exercise.state == State::Graded && exercise.passed() == exercise.checks.len();
-let headline = view::exercise_headline(card, exercise);
-page.text(0, style(all_pass).bold(), &headline);
+        let all_pass =
+            exercise.state == State::Graded && exercise.passed() == exercise.checks.len();
+        let headline = view::exercise_headline(card, exercise);
+        page.text(0, style(all_pass).bold(), &headline);
     }
 
-/// Names the checks with the `wanted` change in `message`, if there are any.
+    /// Names the checks with the `wanted` change in `message`, if there are any.
     fn write_changed(&self, page: &mut Page, wanted: Change, style: Style, message: &'static str) {
-let mut ids = Vec::new();
-for (id, change) in &self.checked { if *change == wanted { ids.push(id.as_str()); } }
+        let mut ids = Vec::new();
+        for (id, change) in &self.checked {
+            if *change == wanted {
+                ids.push(id.as_str());
+            }
+        }
 
-if !ids.is_empty() {
-let text = tr!(message, count = ids.len(), checks = ids.join(", "));
-page.excerpt(0, style, &text, 2);
-}
+        if !ids.is_empty() {
+            let text = tr!(message, count = ids.len(), checks = ids.join(", "));
+            page.excerpt(0, style, &text, 2);
+        }
     }
 }
 
@@ -147,23 +180,43 @@ fn style(passed: bool) -> Style {
 
 /// Writes `title`, the time of day, and a rule up to the right margin.
 fn write_title(page: &mut Page, title: &str) {
-let time = jiff::Zoned::now().strftime(" %T ").to_string();
-let used_columns = title.chars().count() + time.len() + 1;
-let rule = "─".repeat(page.width.saturating_sub(used_columns));
-page.row(&[(BOLD, title), (DIM, &(time + &rule))]);
+    let time = jiff::Zoned::now().strftime(" %T ").to_string();
+    let used_columns = title.chars().count() + time.len() + 1;
+    let rule = "─".repeat(page.width.saturating_sub(used_columns));
+    page.row(&[(BOLD, title), (DIM, &(time + &rule))]);
 }
 
 /// Writes one line that counts the public checks and the replayed ones that pass.
-fn write_first_results(page: &mut Page, public: &[CheckRecord], replayed: &[CheckRecord], elapsed: Duration) {
-let public_passed = count_passed(public);
-let replayed_passed = count_passed(replayed);
+fn write_first_results(
+    page: &mut Page,
+    public: &[CheckRecord],
+    replayed: &[CheckRecord],
+    elapsed: Duration,
+) {
+    let public_passed = count_passed(public);
+    let replayed_passed = count_passed(replayed);
 
-let mut parts = vec![tr!("watch-public", passed = public_passed, total = public.len())];
-if !replayed.is_empty() { parts.push(tr!("watch-replayed", passed = replayed_passed, total = replayed.len())); }
-parts.push(format!("({} ms)", elapsed.as_millis()));
+    let mut parts = vec![tr!(
+        "watch-public",
+        passed = public_passed,
+        total = public.len()
+    )];
+    if !replayed.is_empty() {
+        parts.push(tr!(
+            "watch-replayed",
+            passed = replayed_passed,
+            total = replayed.len()
+        ));
+    }
+    parts.push(format!("({} ms)", elapsed.as_millis()));
 
-let all_pass = public_passed == public.len() && replayed_passed == replayed.len();
-page.text(0, style(all_pass), &parts.join(" "));
+    let all_pass = public_passed == public.len() && replayed_passed == replayed.len();
+    page.text(0, style(all_pass), &parts.join(" "));
 }
 
-fn count_passed(records: &[CheckRecord]) -> usize { records.iter().filter(|record| record.verdict.earns()).count() }
+fn count_passed(records: &[CheckRecord]) -> usize {
+    records
+        .iter()
+        .filter(|record| record.verdict.earns())
+        .count()
+}

@@ -32,20 +32,27 @@ pub(super) struct ExerciseStats {
 pub(super) struct CheckStats {
     pub id: CheckId,
     pub summary: String,
-    attempts: Vec<Attempt>, }
+    attempts: Vec<Attempt>,
+}
 
 /// One student's result in a check.
 #[derive(Debug, Clone, Copy)]
-struct Attempt { row: usize, passed: bool }
+struct Attempt {
+    row: usize,
+    passed: bool,
+}
 
 impl Attempt {
-/// Returns the share of their other checks that the student passes. This check is left out, or
-/// the strong students would be those who pass it.
-fn strength(self, rows: &[Row]) -> f64 {
-let all = rows[self.row].checks;
-let others = Ratio { count: all.count - usize::from(self.passed), total: all.total - 1 };
-others.value()
-}
+    /// Returns the share of their other checks that the student passes. This check is left out, or
+    /// the strong students would be those who pass it.
+    fn strength(self, rows: &[Row]) -> f64 {
+        let all = rows[self.row].checks;
+        let others = Ratio {
+            count: all.count - usize::from(self.passed),
+            total: all.total - 1,
+        };
+        others.value()
+    }
 }
 
 /// Students who fail exactly the same checks.
@@ -73,7 +80,7 @@ pub(super) fn decided(exercise: &ExerciseScore) -> impl Iterator<Item = &CheckSc
 }
 
 impl ExerciseStats {
-/// Records the result of the student in `row`, and groups them with others who fail alike.
+    /// Records the result of the student in `row`, and groups them with others who fail alike.
     pub fn add(&mut self, row: usize, card: &Scorecard, exercise: &ExerciseScore) {
         self.title.clone_from(&exercise.title);
         let failed = match exercise.state {
@@ -92,32 +99,45 @@ impl ExerciseStats {
 
     /// Records the verdicts, and returns the sorted positions of the checks that did not pass.
     fn record_checks(&mut self, row: usize, exercise: &ExerciseScore) -> Vec<usize> {
-// `verify` lets a starter pass up to a tenth of the checks.
-let is_started = exercise.passed() * 10 > exercise.checks.len();
+        // `verify` lets a starter pass up to a tenth of the checks.
+        let is_started = exercise.passed() * 10 > exercise.checks.len();
 
-let mut failed = Vec::new();
-for check in decided(exercise) {
-let position = self.find_or_add(check);
-let passed = check.verdict.earns();
-if !passed { failed.push(position); }
+        let mut failed = Vec::new();
+        for check in decided(exercise) {
+            let position = self.find_or_add(check);
+            let passed = check.verdict.earns();
+            if !passed {
+                failed.push(position);
+            }
 
-// Unwritten code says nothing about the fairness of a check.
-let is_attempt = passed || (is_started && check.verdict != Verdict::NotRun && !Failure::of(check).is_todo());
-if is_attempt { self.checks[position].attempts.push(Attempt { row, passed }); }
-}
+            // Unwritten code says nothing about the fairness of a check.
+            let is_attempt = passed
+                || (is_started
+                    && check.verdict != Verdict::NotRun
+                    && !Failure::of(check).is_todo());
+            if is_attempt {
+                self.checks[position].attempts.push(Attempt { row, passed });
+            }
+        }
 
-failed.sort_unstable();
-failed
+        failed.sort_unstable();
+        failed
     }
 
-/// Returns the position of `check` in `checks`, to which a new one is added.
+    /// Returns the position of `check` in `checks`, to which a new one is added.
     fn find_or_add(&mut self, check: &CheckScore) -> usize {
-if let Some(&position) = self.positions.get(&check.id) { return position; }
+        if let Some(&position) = self.positions.get(&check.id) {
+            return position;
+        }
 
-let position = self.checks.len();
-self.positions.insert(check.id.clone(), position);
-self.checks.push(CheckStats { id: check.id.clone(), summary: check.summary.clone(), attempts: Vec::new() });
-position
+        let position = self.checks.len();
+        self.positions.insert(check.id.clone(), position);
+        self.checks.push(CheckStats {
+            id: check.id.clone(),
+            summary: check.summary.clone(),
+            attempts: Vec::new(),
+        });
+        position
     }
 
     /// Returns the checks that strong students fail often, and at least twice as often as the
@@ -145,40 +165,56 @@ position
 impl CheckStats {
     /// Splits the attempts by strength. Returns `None` if there are none.
     fn split(&self, rows: &[Row]) -> Option<Suspect<'_>> {
-let mut strengths: Vec<f64> = self.attempts.iter().map(|attempt| attempt.strength(rows)).collect();
-strengths.sort_by(f64::total_cmp);
-let upper_quartile = strengths.get(strengths.len() * 3 / 4)?;
-let threshold = upper_quartile.min(STRONG_SHARE);
+        let mut strengths: Vec<f64> = self
+            .attempts
+            .iter()
+            .map(|attempt| attempt.strength(rows))
+            .collect();
+        strengths.sort_by(f64::total_cmp);
+        let upper_quartile = strengths.get(strengths.len() * 3 / 4)?;
+        let threshold = upper_quartile.min(STRONG_SHARE);
 
-let mut split = Suspect { check: self, strong: Ratio::default(), others: Ratio::default(), rows: Vec::new() };
-for attempt in &self.attempts {
-let failed = !attempt.passed;
-if attempt.strength(rows) >= threshold {
-split.strong.record(failed);
-if failed { split.rows.push(attempt.row); }
-} else { split.others.record(failed); }
-}
-Some(split)
+        let mut split = Suspect {
+            check: self,
+            strong: Ratio::default(),
+            others: Ratio::default(),
+            rows: Vec::new(),
+        };
+        for attempt in &self.attempts {
+            let failed = !attempt.passed;
+            if attempt.strength(rows) >= threshold {
+                split.strong.record(failed);
+                if failed {
+                    split.rows.push(attempt.row);
+                }
+            } else {
+                split.others.record(failed);
+            }
+        }
+        Some(split)
     }
 }
 
 /// Describes one failure of an exercise, with a counterexample if there is any.
 fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
-match exercise.state {
-State::BuildFailed => exercise.errors.first().map(view::compile_error),
-State::Refused => {
-let finding = view::finding(view::findings(exercise).first()?);
-Some(vec![escape::line(&finding)])
-}
-_ => {
-let failed = decided(exercise).filter(|check| !check.verdict.earns());
-let shortest = failed.min_by_key(|check| {
-let steps = match &check.counterexample { Some(example) => example.steps.len(), None => usize::MAX };
-(steps, check.verdict == Verdict::NotRun)
-})?;
-Some(view::failure(card, exercise, &Failure::of(shortest)))
-}
-}
+    match exercise.state {
+        State::BuildFailed => exercise.errors.first().map(view::compile_error),
+        State::Refused => {
+            let finding = view::finding(view::findings(exercise).first()?);
+            Some(vec![escape::line(&finding)])
+        }
+        _ => {
+            let failed = decided(exercise).filter(|check| !check.verdict.earns());
+            let shortest = failed.min_by_key(|check| {
+                let steps = match &check.counterexample {
+                    Some(example) => example.steps.len(),
+                    None => usize::MAX,
+                };
+                (steps, check.verdict == Verdict::NotRun)
+            })?;
+            Some(view::failure(card, exercise, &Failure::of(shortest)))
+        }
+    }
 }
 
 /// Cuts long examples in the middle: the first lines name the failure, and the last expose it.

@@ -57,15 +57,15 @@ pub(super) fn render(page: &ClassPage) -> Markup {
 fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<dyn Error>> {
     let width = maximum / BINS as f64;
     let mut all = [0u32; BINS];
-let mut failed = [0u32; BINS];
+    let mut failed = [0u32; BINS];
     for &mark in marks {
         let bin = ((mark * BINS as f64 / maximum) as usize).min(BINS - 1);
         all[bin] += 1;
         failed[bin] += u32::from(mark < pass_mark);
     }
     let top = all.into_iter().max().unwrap_or_default() + 1;
-    
-let mut svg = String::new();
+
+    let mut svg = String::new();
     {
         let area = SVGBackend::with_string(&mut svg, (860, 280)).into_drawing_area();
         let mut chart = ChartBuilder::on(&area)
@@ -86,10 +86,11 @@ let mut svg = String::new();
             .x_desc("Mark")
             .y_desc("Students")
             .draw()?;
-        
-// Failures are drawn over the totals, which splits a bin that contains the pass mark.
+
+        // Failures are drawn over the totals, which splits a bin that contains the pass mark.
         for (counts, color) in [(all, PASSED), (failed, FAILED)] {
-            chart.draw_series(bars(counts, width, color))?; }
+            chart.draw_series(bars(counts, width, color))?;
+        }
 
         chart.draw_series([PathElement::new(
             [(pass_mark, 0), (pass_mark, top)],
@@ -102,13 +103,13 @@ let mut svg = String::new();
 
 /// Returns a bar for each bin that is not empty, a little narrower than the bin's `width`.
 fn bars(counts: [u32; BINS], width: f64, color: RGBColor) -> Vec<Rectangle<(f64, u32)>> {
-let mut bars = Vec::new();
-for (bin, count) in counts.into_iter().enumerate() {
-if count > 0 {
-let left = bin as f64 * width;
-let corners = [(left + 0.04 * width, 0), (left + 0.96 * width, count)];
-bars.push(Rectangle::new(corners, color.filled()));
-}
-}
-bars
+    let mut bars = Vec::new();
+    for (bin, count) in counts.into_iter().enumerate() {
+        if count > 0 {
+            let left = bin as f64 * width;
+            let corners = [(left + 0.04 * width, 0), (left + 0.96 * width, count)];
+            bars.push(Rectangle::new(corners, color.filled()));
+        }
+    }
+    bars
 }

@@ -43,8 +43,11 @@ pub(super) fn render(page: &ClassPage) -> Markup {
 /// Renders a student's row: their name, their mark or the reason for none, and a cell per exercise.
 fn student(page: &ClassPage, row: &Row) -> Markup {
     let name = escape::line(&row.student.name);
-let same_name = page.rows.iter().filter(|other| other.student.name == row.student.name);
-let has_namesake = same_name.count() > 1;
+    let same_name = page
+        .rows
+        .iter()
+        .filter(|other| other.student.name == row.student.name);
+    let has_namesake = same_name.count() > 1;
 
     html! {
         tr data-id=(row.student.id) {

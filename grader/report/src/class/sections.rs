@@ -35,7 +35,9 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
 fn suspects(page: &ClassPage) -> Markup {
     let mut suspects = Vec::new();
     for (id, stats) in &page.exercises {
-        for suspect in stats.suspects(&page.rows) { suspects.push((id, suspect)); }
+        for suspect in stats.suspects(&page.rows) {
+            suspects.push((id, suspect));
+        }
     }
     suspects.sort_by(|(_, a), (_, b)| b.strong.value().total_cmp(&a.strong.value()));
     if suspects.is_empty() {

@@ -48,9 +48,9 @@ impl TermPage<'_> {
             passed: statement.total >= Some(pass_mark),
             ..Row::default()
         });
-        
-// The first two sections are those of a class page whose marks are the totals.
-let overview = ClassPage {
+
+        // The first two sections are those of a class page whose marks are the totals.
+        let overview = ClassPage {
             attention: self.attention.clone(),
             pass_mark,
             scale: self.rules.scale,
@@ -89,27 +89,36 @@ let overview = ClassPage {
         }
     }
 
-/// Renders the row of the assignment whose entries are at index `at` of each statement.
+    /// Renders the row of the assignment whose entries are at index `at` of each statement.
     fn assignment(&self, at: usize, assignment: &TermAssignment) -> Markup {
         let mut marks = Vec::new();
-let mut missing = 0;
-let mut excused = 0;
-let mut pending = 0;
-let mut dropped = 0;
-for (_, statement) in &self.students {
-let entry = &statement.entries[at];
-match entry.work {
-Work::Marked { mark, .. } => marks.push(mark),
-Work::Missing => missing += 1,
-Work::Excused(_) => excused += 1,
-Work::Pending => pending += 1,
-}
-if entry.is_dropped { dropped += 1; }
-}
+        let mut missing = 0;
+        let mut excused = 0;
+        let mut pending = 0;
+        let mut dropped = 0;
+        for (_, statement) in &self.students {
+            let entry = &statement.entries[at];
+            match entry.work {
+                Work::Marked { mark, .. } => marks.push(mark),
+                Work::Missing => missing += 1,
+                Work::Excused(_) => excused += 1,
+                Work::Pending => pending += 1,
+            }
+            if entry.is_dropped {
+                dropped += 1;
+            }
+        }
 
-let weight = self.rules.assignment_weight(&assignment.name);
-let mean = view::mean(marks.into_iter());
-let figures = [weight.number().to_string(), mean.map(decimal).unwrap_or_default(), missing.to_string(), excused.to_string(), pending.to_string(), dropped.to_string()];
+        let weight = self.rules.assignment_weight(&assignment.name);
+        let mean = view::mean(marks.into_iter());
+        let figures = [
+            weight.number().to_string(),
+            mean.map(decimal).unwrap_or_default(),
+            missing.to_string(),
+            excused.to_string(),
+            pending.to_string(),
+            dropped.to_string(),
+        ];
 
         html! {
             tr {
@@ -121,7 +130,7 @@ let figures = [weight.number().to_string(), mean.map(decimal).unwrap_or_default(
         }
     }
 
-/// Renders the table of each student's total and marks. `rows` is in the order of the students.
+    /// Renders the table of each student's total and marks. `rows` is in the order of the students.
     fn students(&self, rows: &[Row]) -> Markup {
         let mut namesakes = BTreeMap::<&str, usize>::new();
         for row in rows {

@@ -62,7 +62,7 @@ pub(super) fn table(page: &ClassPage) -> Markup {
 /// Renders a student's row: their team, attempts, days late and adjustments.
 fn line(row: &Row) -> Markup {
     let student = &row.student;
-    
+
     html! {
         tr id={ "student-" (student.id) } {
             th scope="row" {

@@ -62,8 +62,11 @@ pub fn render(run: &Run<'_>) -> Markup {
 
 /// Consecutive rows that are drawn alike, from `top` to `bottom` in pixels.
 struct Stretch<'r> {
-/// The first of the rows.
-row: &'r Row<'r>, top: usize, bottom: usize }
+    /// The first of the rows.
+    row: &'r Row<'r>,
+    top: usize,
+    bottom: usize,
+}
 
 struct Lanes<'r> {
     run: &'r Run<'r>,
@@ -76,7 +79,7 @@ impl Lanes<'_> {
         self.between(node, node, 0.0)
     }
 
-/// Returns the horizontal position that is `share` of the way from one node's line to another's.
+    /// Returns the horizontal position that is `share` of the way from one node's line to another's.
     fn between(&self, from: usize, to: usize, share: f64) -> String {
         let lane = from as f64 + (to as f64 - from as f64) * share;
         format!(
@@ -94,19 +97,23 @@ impl Lanes<'_> {
             % COLORS
     }
 
-/// Splits the rows wherever two neighbours are not `alike`.
+    /// Splits the rows wherever two neighbours are not `alike`.
     fn stretches(&self, alike: impl Fn(&Row<'_>, &Row<'_>) -> bool) -> Vec<Stretch<'_>> {
-let height = self.run.rows.len() * ROW_HEIGHT;
-let mut stretches = Vec::new();
-let mut top = 0;
-let mut next_row = 0;
-for rows in self.run.rows.chunk_by(|a, b| alike(a, b)) {
-next_row += rows.len();
-let bottom = y(next_row).min(height);
-stretches.push(Stretch { row: &rows[0], top, bottom });
-top = bottom;
-}
-stretches
+        let height = self.run.rows.len() * ROW_HEIGHT;
+        let mut stretches = Vec::new();
+        let mut top = 0;
+        let mut next_row = 0;
+        for rows in self.run.rows.chunk_by(|a, b| alike(a, b)) {
+            next_row += rows.len();
+            let bottom = y(next_row).min(height);
+            stretches.push(Stretch {
+                row: &rows[0],
+                top,
+                bottom,
+            });
+            top = bottom;
+        }
+        stretches
     }
 
     fn node_line(&self, node: usize) -> Markup {
@@ -141,8 +148,8 @@ stretches
         }
     }
 
-/// Draws row `at`: stubs for its messages that never arrive, its event, a marker on the line of
-/// the node where that happens, and the states that changed.
+    /// Draws row `at`: stubs for its messages that never arrive, its event, a marker on the line of
+    /// the node where that happens, and the states that changed.
     fn row(&self, at: usize, row: &Row<'_>) -> Markup {
         let sent = row.sent.iter().map(|id| &self.run.messages[id]);
         html! {
@@ -180,7 +187,7 @@ stretches
 
     fn arrow(&self, at: usize, message: &Message<'_>) -> Markup {
         let color = format!("c{}", self.color(message));
-let top = departure(at, message);
+        let top = departure(at, message);
         html! {
             @if message.from == message.to {
                 // Paths cannot use percentages, but a nested picture can.
@@ -197,7 +204,7 @@ let top = departure(at, message);
     fn lost(&self, at: usize, message: &Message<'_>) -> Markup {
         let share = 1.0 - LOST_GAP / message.from.abs_diff(message.to).max(1) as f64;
         let color = self.color(message);
-let x = self.between(message.from, message.to, share);
+        let x = self.between(message.from, message.to, share);
         html! {
             line class={ "lost c" (color) } x1=(self.x(message.from)) y1=(departure(at, message)) x2=(x) y2=(y(at)) {}
             text.cross x=(x) y=(y(at) + 7) { "×" }

@@ -21,19 +21,23 @@ const AXIS_MARGIN: f64 = 1.4;
 
 /// Renders bars for one input size, or curves and a table for several.
 pub fn render(measurement: &Measurement) -> Markup {
-match measurement.points.as_slice() {
-[] => html! {},
-[point] => one_size(measurement, point),
-_ => growth(measurement),
-}
+    match measurement.points.as_slice() {
+        [] => html! {},
+        [point] => one_size(measurement, point),
+        _ => growth(measurement),
+    }
 }
 
 /// Renders a bar for each of the [`costs`] at `point`, in proportion to the largest.
 fn one_size(measurement: &Measurement, point: &MeasuredPoint) -> Markup {
-let names = series_names();
-let costs = costs(measurement, point);
-let largest = costs.into_iter().fold(MIN_COST, f64::max);
-let unit = if is_time(measurement) { tr!("plot-time") } else { escape::line(&measurement.unit) };
+    let names = series_names();
+    let costs = costs(measurement, point);
+    let largest = costs.into_iter().fold(MIN_COST, f64::max);
+    let unit = if is_time(measurement) {
+        tr!("plot-time")
+    } else {
+        escape::line(&measurement.unit)
+    };
 
     html! {
         figure.plot {
@@ -81,19 +85,31 @@ fn growth(measurement: &Measurement) -> Markup {
 }
 
 /// Returns the names of the series, in the order of [`COLORS`].
-fn series_names() -> [String; 3] { [tr!("plot-submission"), tr!("plot-limit"), tr!("plot-reference")] }
+fn series_names() -> [String; 3] {
+    [
+        tr!("plot-submission"),
+        tr!("plot-limit"),
+        tr!("plot-reference"),
+    ]
+}
 
 /// Returns the CSS that gives an element the colour of a series.
 fn fill(series: usize) -> String {
-let RGBColor(red, green, blue) = COLORS[series];
-format!("background:rgb({red},{green},{blue})")
+    let RGBColor(red, green, blue) = COLORS[series];
+    format!("background:rgb({red},{green},{blue})")
 }
 
 /// Returns whether the costs are times in nanoseconds, rather than counts.
-fn is_time(measurement: &Measurement) -> bool { matches!(measurement.unit.as_str(), "ratio" | "exponent") }
+fn is_time(measurement: &Measurement) -> bool {
+    matches!(measurement.unit.as_str(), "ratio" | "exponent")
+}
 
 fn format_cost(measurement: &Measurement, cost: f64) -> String {
-if is_time(measurement) { duration(cost) } else { tr!("number", value = cost) }
+    if is_time(measurement) {
+        duration(cost)
+    } else {
+        tr!("number", value = cost)
+    }
 }
 
 /// Returns the submission's cost, the limit and the reference's cost at `point`.
@@ -113,16 +129,16 @@ fn costs(measurement: &Measurement, point: &MeasuredPoint) -> [f64; 3] {
 /// Draws the [`costs`] against the input size as SVG, with logarithmic axes.
 fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
     let mut curves: [Vec<(f64, f64)>; 3] = Default::default();
-for point in &measurement.points {
-let size = point.size.max(1) as f64;
-for (curve, cost) in curves.iter_mut().zip(costs(measurement, point)) {
-// Unlike `clamp`, `max` also replaces NaN.
-let positive = cost.max(MIN_COST);
-curve.push((size, positive.min(MAX_COST)));
-}
-}
-let size_axis = axis_range(curves.iter().flatten().map(|&(size, _)| size));
-let cost_axis = axis_range(curves.iter().flatten().map(|&(_, cost)| cost));
+    for point in &measurement.points {
+        let size = point.size.max(1) as f64;
+        for (curve, cost) in curves.iter_mut().zip(costs(measurement, point)) {
+            // Unlike `clamp`, `max` also replaces NaN.
+            let positive = cost.max(MIN_COST);
+            curve.push((size, positive.min(MAX_COST)));
+        }
+    }
+    let size_axis = axis_range(curves.iter().flatten().map(|&(size, _)| size));
+    let cost_axis = axis_range(curves.iter().flatten().map(|&(_, cost)| cost));
 
     let mut svg = String::new();
     {
@@ -131,9 +147,7 @@ let cost_axis = axis_range(curves.iter().flatten().map(|&(_, cost)| cost));
             .margin(12)
             .x_label_area_size(40)
             .y_label_area_size(56)
-            .build_cartesian_2d(
-                size_axis.log_scale(), cost_axis.log_scale()
-            )?;
+            .build_cartesian_2d(size_axis.log_scale(), cost_axis.log_scale())?;
         chart
             .configure_mesh()
             .max_light_lines(0)
@@ -147,8 +161,8 @@ let cost_axis = axis_range(curves.iter().flatten().map(|&(_, cost)| cost));
             .y_label_formatter(&|nanos| duration(*nanos))
             .x_desc(tr!("plot-size"))
             .draw()?;
-        
-for (curve, color) in curves.iter().zip(COLORS) {
+
+        for (curve, color) in curves.iter().zip(COLORS) {
             chart.draw_series([PathElement::new(curve.clone(), color.stroke_width(2))])?;
             // `report.css` dashes the limit. The dashes of plotters call `hypotf`, which needs glibc 2.35.
             if color != GREY {
@@ -178,8 +192,11 @@ fn duration(nanos: f64) -> String {
 
 /// Returns a range that holds all `values`, with a margin.
 fn axis_range(values: impl Iterator<Item = f64>) -> Range<f64> {
-let mut lowest = MAX_COST;
-let mut highest = MIN_COST;
-for value in values { lowest = lowest.min(value); highest = highest.max(value); }
-lowest / AXIS_MARGIN..highest * AXIS_MARGIN
+    let mut lowest = MAX_COST;
+    let mut highest = MIN_COST;
+    for value in values {
+        lowest = lowest.min(value);
+        highest = highest.max(value);
+    }
+    lowest / AXIS_MARGIN..highest * AXIS_MARGIN
 }

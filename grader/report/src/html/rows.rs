@@ -68,23 +68,32 @@ pub struct Run<'d> {
 impl<'d> Run<'d> {
     /// Arranges `diagram` and keeps its last `max_rows` rows.
     pub fn new(diagram: &'d SpaceTime, max_rows: usize) -> Self {
-let mut run = Self { nodes: &diagram.nodes, rows: vec![Row::default()], messages: BTreeMap::new(), truncated: diagram.truncated };
+        let mut run = Self {
+            nodes: &diagram.nodes,
+            rows: vec![Row::default()],
+            messages: BTreeMap::new(),
+            truncated: diagram.truncated,
+        };
 
-// The earlier events are never shown, but they determine the states and messages in flight.
-for event in &diagram.earlier { run.add(event); }
-let last_earlier_row = run.rows.len() - 1;
+        // The earlier events are never shown, but they determine the states and messages in flight.
+        for event in &diagram.earlier {
+            run.add(event);
+        }
+        let last_earlier_row = run.rows.len() - 1;
 
-for (index, step) in diagram.steps.iter().enumerate() {
-run.push_row();
-run.last().step = Some(step);
-run.last().violates = index + 1 == diagram.steps.len();
-for event in &step.events { run.add(event); }
-}
+        for (index, step) in diagram.steps.iter().enumerate() {
+            run.push_row();
+            run.last().step = Some(step);
+            run.last().violates = index + 1 == diagram.steps.len();
+            for event in &step.events {
+                run.add(event);
+            }
+        }
 
-let last_excess_row = (run.rows.len() - 1).saturating_sub(max_rows);
-run.truncated |= last_excess_row > last_earlier_row;
-run.start_at(last_excess_row.max(last_earlier_row));
-run
+        let last_excess_row = (run.rows.len() - 1).saturating_sub(max_rows);
+        run.truncated |= last_excess_row > last_earlier_row;
+        run.start_at(last_excess_row.max(last_earlier_row));
+        run
     }
 
     /// Returns the name of a node.
@@ -98,7 +107,7 @@ run
 
     fn push_row(&mut self) {
         let violates = self.last().violates;
-let after = self.last().after.clone();
+        let after = self.last().after.clone();
         self.rows.push(Row {
             violates,
             after,
@@ -112,57 +121,86 @@ let after = self.last().after.clone();
             self.push_row();
         }
         let row = self.last();
-        row.event = Some(event); row.node = node;
+        row.event = Some(event);
+        row.node = node;
         &mut row.after
     }
 
-/// Records `event` in the last row or in a new one, and applies it to that row's snapshot.
+    /// Records `event` in the last row or in a new one, and applies it to that row's snapshot.
     fn add(&mut self, event: &'d Event) {
-match *event {
-Event::Send { id, from, to, ref label } => {
-// A response shares the row of the event that caused it.
-let is_response = self.last().node == Some(from);
-if !is_response { self.place(event, Some(from)); }
-self.last().sent.push(id);
+        match *event {
+            Event::Send {
+                id,
+                from,
+                to,
+                ref label,
+            } => {
+                // A response shares the row of the event that caused it.
+                let is_response = self.last().node == Some(from);
+                if !is_response {
+                    self.place(event, Some(from));
+                }
+                self.last().sent.push(id);
 
-let message = Message { row: self.rows.len() - 1, from, to, label, in_flight: true };
-self.messages.insert(id, message);
-}
-Event::Deliver { id } | Event::Lose { id } => self.end_flight(event, id),
-Event::State { node, ref text } => self.set_state(node, text),
-Event::Local { node, .. } => { self.place(event, Some(node)); }
-Event::Crash { node } => { self.place(event, Some(node)).crashed.insert(node); }
-Event::Restart { node } => { self.place(event, Some(node)).crashed.remove(&node); }
-Event::Partition { ref groups } => self.place(event, None).groups = groups,
-Event::Heal => self.place(event, None).groups = &[],
-Event::Note { .. } => { self.place(event, None); }
-}
+                let message = Message {
+                    row: self.rows.len() - 1,
+                    from,
+                    to,
+                    label,
+                    in_flight: true,
+                };
+                self.messages.insert(id, message);
+            }
+            Event::Deliver { id } | Event::Lose { id } => self.end_flight(event, id),
+            Event::State { node, ref text } => self.set_state(node, text),
+            Event::Local { node, .. } => {
+                self.place(event, Some(node));
+            }
+            Event::Crash { node } => {
+                self.place(event, Some(node)).crashed.insert(node);
+            }
+            Event::Restart { node } => {
+                self.place(event, Some(node)).crashed.remove(&node);
+            }
+            Event::Partition { ref groups } => self.place(event, None).groups = groups,
+            Event::Heal => self.place(event, None).groups = &[],
+            Event::Note { .. } => {
+                self.place(event, None);
+            }
+        }
     }
 
-/// Records the delivery or loss of the message `id`, unless it was never sent.
+    /// Records the delivery or loss of the message `id`, unless it was never sent.
     fn end_flight(&mut self, event: &'d Event, id: u32) {
-let Some(message) = self.messages.get_mut(&id) else { return; };
-message.in_flight = false;
-let receiver = match event { Event::Deliver { .. } => Some(message.to), _ => None };
+        let Some(message) = self.messages.get_mut(&id) else {
+            return;
+        };
+        message.in_flight = false;
+        let receiver = match event {
+            Event::Deliver { .. } => Some(message.to),
+            _ => None,
+        };
 
-// A message without delay takes only one row.
-let row = self.last();
-if matches!(row.event, Some(Event::Send { .. })) && row.sent == [id] {
-row.event = None;
-row.sent.clear();
-}
-self.place(event, receiver);
+        // A message without delay takes only one row.
+        let row = self.last();
+        if matches!(row.event, Some(Event::Send { .. })) && row.sent == [id] {
+            row.event = None;
+            row.sent.clear();
+        }
+        self.place(event, receiver);
     }
 
-/// Records the state of `node` in the last row, with a badge if its short form changed. A first
-/// state gets a badge only if the row's event happens at that node.
+    /// Records the state of `node` in the last row, with a badge if its short form changed. A first
+    /// state gets a badge only if the row's event happens at that node.
     fn set_state(&mut self, node: usize, state: &'d str) {
-let row = self.last();
-let needs_badge = match row.after.states.insert(node, state) {
-Some(previous) => badge(previous) != badge(state),
-None => row.node == Some(node),
-};
-if needs_badge && let Some(badge) = badge(state) { row.badges.insert(node, badge); }
+        let row = self.last();
+        let needs_badge = match row.after.states.insert(node, state) {
+            Some(previous) => badge(previous) != badge(state),
+            None => row.node == Some(node),
+        };
+        if needs_badge && let Some(badge) = badge(state) {
+            row.badges.insert(node, badge);
+        }
     }
 
     /// Merges the rows up to and including `first` into one.
@@ -187,12 +225,22 @@ if needs_badge && let Some(badge) = badge(state) { row.badges.insert(node, badge
 
 /// Returns a short state in full, or else the role before its first comma or bracket, if short.
 fn badge(state: &str) -> Option<&str> {
-if fits_badge(state) { return Some(state); }
+    if fits_badge(state) {
+        return Some(state);
+    }
 
-let (start, _) = state.split_once([',', '[', '(', '{'])?;
-let role = start.trim();
-let is_plain = role.chars().all(|c| c.is_alphanumeric() || " -".contains(c));
-if is_plain && fits_badge(role) { Some(role) } else { None }
+    let (start, _) = state.split_once([',', '[', '(', '{'])?;
+    let role = start.trim();
+    let is_plain = role
+        .chars()
+        .all(|c| c.is_alphanumeric() || " -".contains(c));
+    if is_plain && fits_badge(role) {
+        Some(role)
+    } else {
+        None
+    }
 }
 
-fn fits_badge(text: &str) -> bool { (1..=MAX_BADGE_CHARS).contains(&text.chars().count()) }
+fn fits_badge(text: &str) -> bool {
+    (1..=MAX_BADGE_CHARS).contains(&text.chars().count())
+}

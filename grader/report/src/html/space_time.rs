@@ -47,11 +47,16 @@ pub fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
 fn entry(run: &Run<'_>, at: usize) -> Markup {
     let row = &run.rows[at];
     let mut changed_states = Vec::new();
-for node in 0..run.nodes.len() {
-let before = match at { 0 => String::new(), _ => state(&run.rows[at - 1].after, node) };
-let after = state(&row.after, node);
-if after != before { changed_states.push((node, after)); }
-}
+    for node in 0..run.nodes.len() {
+        let before = match at {
+            0 => String::new(),
+            _ => state(&run.rows[at - 1].after, node),
+        };
+        let after = state(&row.after, node);
+        if after != before {
+            changed_states.push((node, after));
+        }
+    }
 
     let description = match at {
         0 if run.truncated => tr!("diagram-truncated"),
@@ -86,40 +91,50 @@ fn state(snapshot: &Snapshot<'_>, node: usize) -> String {
 
 /// Describes the event of a row and the messages sent in it. A broadcast is named only once.
 fn describe(run: &Run<'_>, row: &Row<'_>) -> String {
-let mut parts = Vec::new();
-if let Some(description) = describe_event(run, row) { parts.push(description); }
+    let mut parts = Vec::new();
+    if let Some(description) = describe_event(run, row) {
+        parts.push(description);
+    }
 
-let sent: Vec<_> = row.sent.iter().map(|id| &run.messages[id]).collect();
-for broadcast in sent.chunk_by(|a, b| a.label == b.label) {
-let receivers: Vec<&str> = broadcast.iter().map(|message| run.name(message.to)).collect();
-parts.push(tr!("diagram-sends", from = run.name(broadcast[0].from), label = broadcast[0].label, to = receivers.join(", ")));
-}
-parts.join(" · ")
+    let sent: Vec<_> = row.sent.iter().map(|id| &run.messages[id]).collect();
+    for broadcast in sent.chunk_by(|a, b| a.label == b.label) {
+        let receivers: Vec<&str> = broadcast
+            .iter()
+            .map(|message| run.name(message.to))
+            .collect();
+        parts.push(tr!(
+            "diagram-sends",
+            from = run.name(broadcast[0].from),
+            label = broadcast[0].label,
+            to = receivers.join(", ")
+        ));
+    }
+    parts.join(" · ")
 }
 
 /// Describes the event of a row, unless it only sends a message or changes a state.
 fn describe_event(run: &Run<'_>, row: &Row<'_>) -> Option<String> {
-let at_node = |node: &usize, text: &str| tr!("labelled", label = run.name(*node), text = text);
-let description = match row.event? {
-Event::Deliver { id } => route(run, *id),
-Event::Lose { id } => tr!("diagram-lost", message = route(run, *id)),
-Event::Local { node, label } => at_node(node, label),
-Event::Crash { node } => at_node(node, &tr!("diagram-crashed")),
-Event::Restart { node } => at_node(node, &tr!("diagram-restarted")),
-Event::Partition { .. } => tr!("diagram-partition", groups = groups(run, &row.after)),
-Event::Heal => tr!("diagram-healed"),
-Event::Note { label } => label.clone(),
-Event::Send { .. } | Event::State { .. } => return None,
-};
-Some(description)
+    let at_node = |node: &usize, text: &str| tr!("labelled", label = run.name(*node), text = text);
+    let description = match row.event? {
+        Event::Deliver { id } => route(run, *id),
+        Event::Lose { id } => tr!("diagram-lost", message = route(run, *id)),
+        Event::Local { node, label } => at_node(node, label),
+        Event::Crash { node } => at_node(node, &tr!("diagram-crashed")),
+        Event::Restart { node } => at_node(node, &tr!("diagram-restarted")),
+        Event::Partition { .. } => tr!("diagram-partition", groups = groups(run, &row.after)),
+        Event::Heal => tr!("diagram-healed"),
+        Event::Note { label } => label.clone(),
+        Event::Send { .. } | Event::State { .. } => return None,
+    };
+    Some(description)
 }
 
 /// Formats the message `id` as `n1 → n2 Vote`.
 fn route(run: &Run<'_>, id: u32) -> String {
-let message = &run.messages[&id];
-let sender = run.name(message.from);
-let receiver = run.name(message.to);
-format!("{sender} → {receiver} {}", message.label)
+    let message = &run.messages[&id];
+    let sender = run.name(message.from);
+    let receiver = run.name(message.to);
+    format!("{sender} → {receiver} {}", message.label)
 }
 
 /// Formats a partition as `n1 n2 | n3`.

@@ -12,14 +12,16 @@ use moulinette_model::locale::tr;
 pub fn render(operations: &[Operation]) -> Markup {
     let mut operations: Vec<&Operation> = operations.iter().collect();
     operations.sort_by_key(|operation| operation.called_at);
-    
-let mut clients = BTreeSet::new();
-let mut times = BTreeSet::new();
-for operation in &operations {
-clients.insert(operation.client);
-times.insert(operation.called_at);
-if let Some(time) = operation.returned_at { times.insert(time); }
-}
+
+    let mut clients = BTreeSet::new();
+    let mut times = BTreeSet::new();
+    for operation in &operations {
+        clients.insert(operation.client);
+        times.insert(operation.called_at);
+        if let Some(time) = operation.returned_at {
+            times.insert(time);
+        }
+    }
 
     // Grid lines count from 1, and the first row holds the names.
     let row = |time: u64| times.range(..time).count() + 2;

@@ -15,93 +15,140 @@ const MAX_REASON_LINES: usize = 6;
 
 /// Names the first thing to fix: a compiler error, a failure, or else the penalties.
 pub fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
-if let Some(error) = exercise.errors.first() {
-let label = tr!("state-build-failed");
-return tr!("labelled", label = label, text = error.message);
-}
-if let Some(failure) = failures.first() {
-return match failure.location() { Some((file, line)) => format!("{} ({file}:{line})", failure.title()), None => failure.title() };
-}
-if exercise.penalties.is_empty() { return view::summary(exercise); }
+    if let Some(error) = exercise.errors.first() {
+        let label = tr!("state-build-failed");
+        return tr!("labelled", label = label, text = error.message);
+    }
+    if let Some(failure) = failures.first() {
+        return match failure.location() {
+            Some((file, line)) => format!("{} ({file}:{line})", failure.title()),
+            None => failure.title(),
+        };
+    }
+    if exercise.penalties.is_empty() {
+        return view::summary(exercise);
+    }
 
-let causes: Vec<String> = exercise.penalties.iter().map(view::penalty_cause).collect();
-let lost = exercise.penalties.iter().map(|penalty| penalty.lost).sum();
-tr!("summary-penalised", summary = view::summary(exercise), points = view::points(lost), causes = causes.join(", "))
+    let causes: Vec<String> = exercise.penalties.iter().map(view::penalty_cause).collect();
+    let lost = exercise.penalties.iter().map(|penalty| penalty.lost).sum();
+    tr!(
+        "summary-penalised",
+        summary = view::summary(exercise),
+        points = view::points(lost),
+        causes = causes.join(", ")
+    )
 }
 
 /// Writes the text under the [`heading`]: the first compiler error, failure or finding, then one
 /// line that counts the others of its kind and lists the deductions.
-pub fn write_first_fix(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, failures: &[Failure<'_>]) {
-// The errors and failures may be those of the wrong file.
-let has_problems = !exercise.errors.is_empty() || !failures.is_empty();
-let misplaced = exercise.findings.iter().find(|finding| finding.rule == MISPLACED_ENTRY);
-if has_problems && let Some(finding) = misplaced { page.excerpt(2, PLAIN, &view::finding(finding), MAX_CODE_LINES); }
+pub fn write_first_fix(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failures: &[Failure<'_>],
+) {
+    // The errors and failures may be those of the wrong file.
+    let has_problems = !exercise.errors.is_empty() || !failures.is_empty();
+    let misplaced = exercise
+        .findings
+        .iter()
+        .find(|finding| finding.rule == MISPLACED_ENTRY);
+    if has_problems && let Some(finding) = misplaced {
+        page.excerpt(2, PLAIN, &view::finding(finding), MAX_CODE_LINES);
+    }
 
-if let Some(error) = exercise.errors.first() {
-// The heading already has the first line.
-let lines = view::compile_error(error);
-for line in lines.iter().skip(1).take(MAX_CODE_LINES) { page.clipped(2, PLAIN, line); }
-} else if let Some(failure) = failures.first() {
-write_failure(page, card, exercise, failure);
-} else if let Some(finding) = view::findings(exercise).first() {
-page.excerpt(2, PLAIN, &view::finding(finding), MAX_CODE_LINES);
-}
+    if let Some(error) = exercise.errors.first() {
+        // The heading already has the first line.
+        let lines = view::compile_error(error);
+        for line in lines.iter().skip(1).take(MAX_CODE_LINES) {
+            page.clipped(2, PLAIN, line);
+        }
+    } else if let Some(failure) = failures.first() {
+        write_failure(page, card, exercise, failure);
+    } else if let Some(finding) = view::findings(exercise).first() {
+        page.excerpt(2, PLAIN, &view::finding(finding), MAX_CODE_LINES);
+    }
 
-let remarks = further_problems(exercise, failures);
-if !remarks.is_empty() { page.text(2, DIM, &tr!("also", text = view::join_phrases(remarks))); }
+    let remarks = further_problems(exercise, failures);
+    if !remarks.is_empty() {
+        page.text(2, DIM, &tr!("also", text = view::join_phrases(remarks)));
+    }
 }
 
 /// Counts the problems of the same kind as the one that is shown, and lists the deductions.
 fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<String> {
-let (message, total) = if !exercise.errors.is_empty() {
-("other-errors", exercise.errors.len())
-} else if !failures.is_empty() {
-let decided = failures.iter().filter(|failure| !failure.is_inconclusive());
-("other-failures", decided.count())
-} else {
-("other-findings", exercise.findings.len())
-};
+    let (message, total) = if !exercise.errors.is_empty() {
+        ("other-errors", exercise.errors.len())
+    } else if !failures.is_empty() {
+        let decided = failures.iter().filter(|failure| !failure.is_inconclusive());
+        ("other-failures", decided.count())
+    } else {
+        ("other-findings", exercise.findings.len())
+    };
 
-let mut remarks = Vec::new();
-if total > 1 { remarks.push(tr!(message, count = total - 1)); }
+    let mut remarks = Vec::new();
+    if total > 1 {
+        remarks.push(tr!(message, count = total - 1));
+    }
 
-// Without a failure, the heading already states the penalties.
-if !failures.is_empty() {
-remarks.extend(view::deductions(exercise));
-} else if let Some(late) = &exercise.late {
-remarks.push(view::lateness(late));
-}
-remarks
+    // Without a failure, the heading already states the penalties.
+    if !failures.is_empty() {
+        remarks.extend(view::deductions(exercise));
+    } else if let Some(late) = &exercise.late {
+        remarks.push(view::lateness(late));
+    }
+    remarks
 }
 
 /// Writes the start of a failure's message, any measurement, and its calls if they add to that.
-fn write_failure(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) {
-let check = failure.first();
-let reason = failure.reason_lines();
-if failure.is_todo() {
-page.clipped(2, FAILED, &reason.join(" "));
-return;
-}
+fn write_failure(
+    page: &mut Page,
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    failure: &Failure<'_>,
+) {
+    let check = failure.first();
+    let reason = failure.reason_lines();
+    if failure.is_todo() {
+        page.clipped(2, FAILED, &reason.join(" "));
+        return;
+    }
 
-// A labelled reason already states the rule.
-if !failure.is_labelled() { page.excerpt(2, PLAIN, &check.summary, 2); }
+    // A labelled reason already states the rule.
+    if !failure.is_labelled() {
+        page.excerpt(2, PLAIN, &check.summary, 2);
+    }
 
-let style = if failure.is_inconclusive() { WARNING } else { FAILED };
-let max_wrapped_lines = if reason.len() == 1 { 3 } else { 2 };
-for (index, line) in reason.iter().enumerate() {
-if index < MAX_REASON_LINES || is_turn_of_race(line) { page.excerpt(2, style, line, max_wrapped_lines); }
-}
-if let Some(measurement) = view::measurement(card, exercise, check) { page.text(2, PLAIN, &measurement); }
+    let style = if failure.is_inconclusive() {
+        WARNING
+    } else {
+        FAILED
+    };
+    let max_wrapped_lines = if reason.len() == 1 { 3 } else { 2 };
+    for (index, line) in reason.iter().enumerate() {
+        if index < MAX_REASON_LINES || is_turn_of_race(line) {
+            page.excerpt(2, style, line, max_wrapped_lines);
+        }
+    }
+    if let Some(measurement) = view::measurement(card, exercise, check) {
+        page.text(2, PLAIN, &measurement);
+    }
 
-// The message has the failing call and its values, so only a short script adds to it. The turns
-// of a race need the step that starts its threads.
-let Some(example) = &check.counterexample else { return; };
-let is_short_script = (2..=MAX_CODE_LINES + 1).contains(&example.steps.len());
-let is_race = reason.iter().any(|line| is_turn_of_race(line));
-if is_short_script || is_race {
-for step in &example.steps { page.text(4, PLAIN, &step.call); }
-}
+    // The message has the failing call and its values, so only a short script adds to it. The turns
+    // of a race need the step that starts its threads.
+    let Some(example) = &check.counterexample else {
+        return;
+    };
+    let is_short_script = (2..=MAX_CODE_LINES + 1).contains(&example.steps.len());
+    let is_race = reason.iter().any(|line| is_turn_of_race(line));
+    if is_short_script || is_race {
+        for step in &example.steps {
+            page.text(4, PLAIN, &step.call);
+        }
+    }
 }
 
 /// Returns whether `line` is one of the threads' turns, which follow the message of a race.
-fn is_turn_of_race(line: &str) -> bool { line.starts_with("thread ") }
+fn is_turn_of_race(line: &str) -> bool {
+    line.starts_with("thread ")
+}

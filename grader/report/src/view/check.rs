@@ -33,8 +33,8 @@ pub fn requirements_of<'c>(
 
 /// Formats a requirement with its ID.
 pub fn requirement(requirement: &RequirementScore) -> String {
-let text = on_one_line(&requirement.text);
-tr!("labelled", label = requirement.id, text = text)
+    let text = on_one_line(&requirement.text);
+    tr!("labelled", label = requirement.id, text = text)
 }
 
 /// Returns the lines that point to the reading and the concepts to review, never to a solution.
@@ -64,15 +64,36 @@ pub fn hint(
 }
 
 /// Describes the measured value and the limit of a performance budget.
-pub fn measurement(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Option<String> {
-if check.id.kind() != CheckKind::Budget { return None; }
-let timing = card.timing.exercises.get(&exercise.id)?;
-let measured = timing.checks.get(&check.id)?.measurement.as_ref()?;
+pub fn measurement(
+    card: &Scorecard,
+    exercise: &ExerciseScore,
+    check: &CheckScore,
+) -> Option<String> {
+    if check.id.kind() != CheckKind::Budget {
+        return None;
+    }
+    let timing = card.timing.exercises.get(&exercise.id)?;
+    let measured = timing.checks.get(&check.id)?.measurement.as_ref()?;
 
-let unit = match measured.unit.as_str() { "ratio" => tr!("unit-ratio"), "exponent" => tr!("unit-exponent"), other => other.to_owned() };
-let is_exact = measured.low == measured.high;
-let message = if is_exact { "measured" } else { "measured-between" };
-Some(tr!(message, value = decimal(measured.value), unit = unit, low = decimal(measured.low), high = decimal(measured.high), limit = measured.limit))
+    let unit = match measured.unit.as_str() {
+        "ratio" => tr!("unit-ratio"),
+        "exponent" => tr!("unit-exponent"),
+        other => other.to_owned(),
+    };
+    let is_exact = measured.low == measured.high;
+    let message = if is_exact {
+        "measured"
+    } else {
+        "measured-between"
+    };
+    Some(tr!(
+        message,
+        value = decimal(measured.value),
+        unit = unit,
+        low = decimal(measured.low),
+        high = decimal(measured.high),
+        limit = measured.limit
+    ))
 }
 
 /// Returns the escaped lines of a counterexample.
@@ -82,35 +103,42 @@ pub fn steps(example: &Counterexample) -> impl Iterator<Item = String> {
 
 /// Returns the escaped lines of one step: the call, then the expected and actual values.
 pub fn step(step: &CounterexampleStep) -> Vec<String> {
-let call = escape::line(&step.call);
-let actual = escape::line(&step.actual);
-let expected = match &step.expected {
-Some(expected) => escape::line(expected),
-None if actual.is_empty() => return vec![call],
-None => return vec![format!("{call}  // {actual}")],
-};
+    let call = escape::line(&step.call);
+    let actual = escape::line(&step.actual);
+    let expected = match &step.expected {
+        Some(expected) => escape::line(expected),
+        None if actual.is_empty() => return vec![call],
+        None => return vec![format!("{call}  // {actual}")],
+    };
 
-let mut lines = vec![call];
-let longest = expected.chars().count().max(actual.chars().count());
-if longest <= MAX_INLINE_CHARS {
-lines.push(value_comment(&tr!("label-expected"), &expected));
-lines.push(value_comment(&tr!("label-actual"), &actual));
-} else {
-lines.push(format!("// {}", tr!("diff-legend")));
-lines.extend(diff(&expected, &actual));
+    let mut lines = vec![call];
+    let longest = expected.chars().count().max(actual.chars().count());
+    if longest <= MAX_INLINE_CHARS {
+        lines.push(value_comment(&tr!("label-expected"), &expected));
+        lines.push(value_comment(&tr!("label-actual"), &actual));
+    } else {
+        lines.push(format!("// {}", tr!("diff-legend")));
+        lines.extend(diff(&expected, &actual));
+    }
+
+    lines
 }
 
 /// Formats a comment such as `// expected: 3`, with a placeholder for a call that returns no value.
 fn value_comment(label: &str, value: &str) -> String {
-if value.is_empty() { format!("// {label:9} {}", tr!("returns-normally")) } else { format!("// {label:9} {value}") }
+    if value.is_empty() {
+        format!("// {label:9} {}", tr!("returns-normally"))
+    } else {
+        format!("// {label:9} {value}")
+    }
 }
 
 /// Returns a unified diff of two values, with one comma-separated element per line.
 fn diff(expected: &str, actual: &str) -> Vec<String> {
     let expected_lines = expected.replace(", ", ",\n") + "\n";
-let actual_lines = actual.replace(", ", ",\n") + "\n";
+    let actual_lines = actual.replace(", ", ",\n") + "\n";
 
-let diff = similar::TextDiff::from_lines(expected_lines.as_str(), actual_lines.as_str());
+    let diff = similar::TextDiff::from_lines(expected_lines.as_str(), actual_lines.as_str());
     let text = diff.unified_diff().context_radius(2).to_string();
     text.lines().map(|line| format!("// {line}")).collect()
 }

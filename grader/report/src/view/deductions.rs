@@ -2,7 +2,9 @@
 
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::run_results::CompileError;
-use moulinette_model::scorecard::{CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, State};
+use moulinette_model::scorecard::{
+    CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, State,
+};
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 
 use super::{first_checks, points};
@@ -10,23 +12,38 @@ use crate::escape;
 
 /// Lists the criteria that did not earn full points, then the [`cap`] and the [`deductions`].
 pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
-if exercise.state != State::Graded { return Vec::new(); }
+    if exercise.state != State::Graded {
+        return Vec::new();
+    }
 
-let mut lines = Vec::new();
-for criterion in &exercise.criteria {
-if !criterion.manual && criterion.points.earned < criterion.points.possible { lines.push(criterion_points(exercise, criterion)); }
+    let mut lines = Vec::new();
+    for criterion in &exercise.criteria {
+        if !criterion.manual && criterion.points.earned < criterion.points.possible {
+            lines.push(criterion_points(exercise, criterion));
+        }
+    }
+
+    if let Some(cap) = cap(exercise) {
+        lines.push(cap);
+    }
+    lines.extend(deductions(exercise));
+    lines
 }
 
 /// States the points of a criterion, as a lower bound if one of its checks was inconclusive.
 fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> String {
-let Score { earned, possible } = criterion.points;
-let mut share = tr!("part-of", part = earned, total = points(possible));
-let is_lower_bound = exercise.open().any(|check| check.criterion.as_ref() == Some(&criterion.id) && check.verdict == Verdict::Inconclusive);
-if is_lower_bound { share = tr!("at-least", text = share); }
+    let Score { earned, possible } = criterion.points;
+    let mut share = tr!("part-of", part = earned, total = points(possible));
+    let is_lower_bound = exercise.open().any(|check| {
+        check.criterion.as_ref() == Some(&criterion.id) && check.verdict == Verdict::Inconclusive
+    });
+    if is_lower_bound {
+        share = tr!("at-least", text = share);
+    }
 
-let bonus = if criterion.bonus { " (bonus)" } else { "" };
-let label = format!("{}{bonus}", criterion.title);
-tr!("labelled", label = label, text = share)
+    let bonus = if criterion.bonus { " (bonus)" } else { "" };
+    let label = format!("{}{bonus}", criterion.title);
+    tr!("labelled", label = label, text = share)
 }
 
 /// States the cap, the uncapped points and the critical checks that caused it.
@@ -58,11 +75,21 @@ pub fn penalty_cause(penalty: &PenaltyScore) -> String {
 
 /// Lists the penalties for findings and for lateness.
 pub fn deductions(exercise: &ExerciseScore) -> Vec<String> {
-let mut lines = Vec::new();
-for penalty in &exercise.penalties {
-let message = if penalty.capped { "penalty-capped" } else { "penalty" };
-let cause = penalty_cause(penalty);
-lines.push(tr!(message, cause = cause, points = points(penalty.lost)));
+    let mut lines = Vec::new();
+    for penalty in &exercise.penalties {
+        let message = if penalty.capped {
+            "penalty-capped"
+        } else {
+            "penalty"
+        };
+        let cause = penalty_cause(penalty);
+        lines.push(tr!(message, cause = cause, points = points(penalty.lost)));
+    }
+
+    if let Some(late) = &exercise.late {
+        lines.push(lateness(late));
+    }
+    lines
 }
 
 /// Describes a late penalty.
@@ -94,8 +121,12 @@ pub fn costs_points(exercise: &ExerciseScore, finding: &Finding) -> bool {
         .findings
         .iter()
         .any(|finding| finding.kind == FindingKind::Policy);
-    let refused_for = if by_policy { FindingKind::Policy } else { FindingKind::Files };
-finding.kind == refused_for
+    let refused_for = if by_policy {
+        FindingKind::Policy
+    } else {
+        FindingKind::Files
+    };
+    finding.kind == refused_for
 }
 
 /// Returns the findings of an exercise, with those that cost points first.
@@ -122,12 +153,19 @@ pub fn finding(finding: &Finding) -> String {
 
 /// Returns the escaped lines of the compiler's message.
 pub fn compile_error(error: &CompileError) -> Vec<String> {
-if !error.rendered.trim().is_empty() { return escape::lines(error.rendered.trim_end()).collect(); }
+    if !error.rendered.trim().is_empty() {
+        return escape::lines(error.rendered.trim_end()).collect();
+    }
 
-let heading = match error.code.as_str() { "" => format!("error: {}", error.message), code => format!("error[{code}]: {}", error.message) };
-let mut lines = vec![escape::line(&heading)];
-match (error.file.as_str(), error.line) {
-("", _) => {}
-(file, 0) => lines.push(escape::line(&format!("at {file}"))),
-(file, line) => lines.push(escape::line(&format!("at {file}:{line}"))),
+    let heading = match error.code.as_str() {
+        "" => format!("error: {}", error.message),
+        code => format!("error[{code}]: {}", error.message),
+    };
+    let mut lines = vec![escape::line(&heading)];
+    match (error.file.as_str(), error.line) {
+        ("", _) => {}
+        (file, 0) => lines.push(escape::line(&format!("at {file}"))),
+        (file, line) => lines.push(escape::line(&format!("at {file}:{line}"))),
+    }
+    lines
 }
