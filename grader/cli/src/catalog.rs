@@ -2,10 +2,10 @@
 
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_course::catalog::Package;
-use moulinette_course::{Course, portable_manifest as manifest, statement};
+use moulinette_course::{Course, portable_manifest, statement};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
-use moulinette_model::exercise::{Exercise, Module};
+use moulinette_model::exercise::{Exercise, Module, Requirement};
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::{self, tr};
 use moulinette_model::rules::CourseRules;
@@ -17,64 +17,81 @@ pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
     let wrapping = textwrap::Options::new(output::width().unwrap_or(100).max(40))
         .initial_indent("      ")
         .subsequent_indent("        ");
+
     let mut text = String::new();
     for (id, package) in &catalog.packages {
         let exercise = &package.exercise;
-        let count = |kind| {
-            package
-                .checks
-                .iter()
-                .filter(|check| check.id.kind() == kind)
-                .count()
-        };
-        let tests = package
-            .checks
-            .iter()
-            .filter_map(|check| package.suite.test(&check.id));
-        let secret = tests.filter(|test| test.is_secret).count();
-        let counts = tr!(
-            "list-counts",
-            requirements = tr!("requirements", count = exercise.requirements.len()),
-            public = count(CheckKind::Spec) - secret,
-            hidden = count(CheckKind::Hidden) + secret,
-            budgets = tr!("budgets", count = count(CheckKind::Budget))
-        );
+
         // An adopted exercise may have its ID as a title.
-        text += &match exercise.title.get(locale::current()) {
-            title if title == id.as_str() => format!("{id}\n"),
-            title => format!("{id}  {title}\n"),
-        };
+        let title = exercise.title.get(locale::current());
+        if title == id.as_str() {
+            text += &format!("{id}\n");
+        } else {
+            text += &format!("{id}  {title}\n");
+        }
+
         let summary = exercise.summary.get(locale::current()).to_owned();
-        for line in [summary, counts]
-            .into_iter()
-            .chain(topics(exercise, &catalog.rules.concepts))
-        {
-            text += &(textwrap::fill(&line, &wrapping) + "\n");
+        let mut details = vec![summary, count_checks(package)];
+        if let Some(topics) = topics(exercise, &catalog.rules.concepts) {
+            details.push(topics);
+        }
+        for line in details {
+            text += &textwrap::fill(&line, &wrapping);
+            text.push('\n');
         }
     }
-    output::print(&(text + &describe_assignments(&course, &catalog.rules)))?;
+    text += &describe_assignments(&course, &catalog.rules);
+
+    output::print(&text)?;
     Ok(Exit::Done)
+}
+
+/// Counts the requirements and the checks of each kind, as one line. Secret tests count as hidden.
+fn count_checks(package: &Package) -> String {
+    let count = |kind| {
+        package
+            .checks
+            .iter()
+            .filter(|check| check.id.kind() == kind)
+            .count()
+    };
+    let tests = package
+        .checks
+        .iter()
+        .filter_map(|check| package.suite.test(&check.id));
+    let secret = tests.filter(|test| test.is_secret).count();
+
+    tr!(
+        "list-counts",
+        requirements = tr!("requirements", count = package.exercise.requirements.len()),
+        public = count(CheckKind::Spec) - secret,
+        hidden = count(CheckKind::Hidden) + secret,
+        budgets = tr!("budgets", count = count(CheckKind::Budget))
+    )
 }
 
 /// Names the topics of an exercise, in the order of its requirements. `show` names each concept.
 fn topics(exercise: &Exercise, known: &Concepts) -> Option<String> {
     let mut names = Vec::new();
-    for code in exercise
-        .requirements
-        .iter()
-        .flat_map(|requirement| &requirement.concepts)
-    {
-        let name = match known.get(code).zip(code.rsplit_once('.')) {
-            Some((concept, (topic, _))) => {
-                format!("{} ({topic})", concept.topic.get(locale::current()))
+    for requirement in &exercise.requirements {
+        for code in &requirement.concepts {
+            // The code of a concept is that of its topic, a dot and one more part.
+            let name = match (known.get(code), code.rsplit_once('.')) {
+                (Some(concept), Some((topic_code, _))) => {
+                    format!("{} ({topic_code})", concept.topic.get(locale::current()))
+                }
+                _ => code.clone(),
+            };
+            if !names.contains(&name) {
+                names.push(name);
             }
-            None => code.clone(),
-        };
-        if !names.contains(&name) {
-            names.push(name);
         }
     }
-    (!names.is_empty()).then(|| tr!("list-topics", names = names.join(", ")))
+
+    if names.is_empty() {
+        return None;
+    }
+    Some(tr!("list-topics", names = names.join(", ")))
 }
 
 /// Describes the selected assignment, or all of them, one per line.
@@ -82,37 +99,34 @@ fn describe_assignments(course: &Course, rules: &CourseRules) -> String {
     let known = course.entries("exercises");
     let mut text = String::new();
     for assignment in &rules.assignments {
-        if rules
-            .selected_assignment
-            .as_ref()
-            .is_some_and(|name| *name != assignment.name)
+        if let Some(selected) = &rules.selected_assignment
+            && *selected != assignment.name
         {
             continue;
         }
+
         let ids: Vec<&str> = assignment
             .exercises
             .iter()
             .map(ExerciseId::as_str)
             .collect();
-        text += &format!(
-            "\n{}",
-            tr!(
-                "assignment",
-                name = assignment.name,
-                exercises = ids.join(" ")
-            )
-        );
-        for (label, date) in [
+        let exercises = ids.join(" ");
+        text.push('\n');
+        text += &tr!("assignment", name = assignment.name, exercises = exercises);
+
+        let dates = [
             ("assignment-release", assignment.release),
             ("assignment-due", assignment.due),
-        ] {
+        ];
+        for (label, date) in dates {
             if let Some(date) = date {
-                let date = date.to_zoned(rules.time_zone.clone());
-                text += &format!(", {}", tr!(label, date = date.strftime("%F %R %Z")));
+                let local = date.to_zoned(rules.time_zone.clone());
+                text += &format!(", {}", tr!(label, date = local.strftime("%F %R %Z")));
             }
         }
-        let is_complete = ids.iter().all(|id| known.iter().any(|name| name == *id));
-        if course.handout().is_some() && !is_complete {
+
+        let has_all_exercises = ids.iter().all(|id| known.iter().any(|name| name == *id));
+        if course.handout().is_some() && !has_all_exercises {
             text += &format!(" ({})", tr!("needs-another-handout"));
         }
     }
@@ -121,21 +135,29 @@ fn describe_assignments(course: &Course, rules: &CourseRules) -> String {
 
 /// Describes the allowed crates and modules in one line.
 fn permissions(course: &Course, exercise: &Exercise) -> String {
-    let listed = |names: Vec<&str>| match names.as_slice() {
-        [] => tr!("none"),
-        names => names.join(", "),
-    };
-    let crates = manifest::allowed(course, exercise);
-    let crates = crates.keys().map(String::as_str).collect();
-    let modules = Module::NAMED
-        .iter()
-        .filter(|(_, module)| exercise.may_use(*module));
-    let modules = modules.map(|(name, _)| *name).collect();
+    let allowed_crates = portable_manifest::allowed(course, exercise);
+    let crates: Vec<&str> = allowed_crates.keys().map(String::as_str).collect();
+
+    let mut modules = Vec::new();
+    for &(name, module) in Module::NAMED.iter() {
+        if exercise.may_use(module) {
+            modules.push(name);
+        }
+    }
+
     tr!(
         "permissions",
-        crates = listed(crates),
-        modules = listed(modules)
+        crates = join_or_none(&crates),
+        modules = join_or_none(&modules)
     )
+}
+
+fn join_or_none(names: &[&str]) -> String {
+    if names.is_empty() {
+        tr!("none")
+    } else {
+        names.join(", ")
+    }
 }
 
 /// Shows the named exercises, or those of the selected assignment.
@@ -160,49 +182,60 @@ fn describe(course: &Course, package: &Package, known: &Concepts) -> String {
     let statement = statement::render(course, package, locale::current());
     let mut text = format!("{}\n\n", statement.trim_end());
     text += &format!("{}\n\n", permissions(course, &package.exercise));
-    let line = |check: &CheckInfo| {
-        let is_critical = package.rubric.critical().checks.contains(&check.id);
-        let name = if is_critical {
-            tr!("critical", text = check.id)
-        } else {
-            check.id.to_string()
-        };
-        format!("  {name}  {}", check.summary).trim_end().to_owned() + "\n"
-    };
+
     let has_requirements = !package.exercise.requirements.is_empty();
-    text += &(if has_requirements {
+    let heading = if has_requirements {
         tr!("checks-by-requirement")
     } else {
         tr!("checks-heading")
-    } + "\n");
+    };
+    text += &format!("{heading}\n");
+
     for requirement in &package.exercise.requirements {
-        let concepts = requirement
-            .concepts
-            .iter()
-            .map(|code| match known.get(code) {
-                Some(concept) => format!("{} {code}", concept.title.get(locale::current())),
-                None => code.clone(),
-            });
-        text += &match concepts.collect::<Vec<_>>().join(", ").as_str() {
-            "" => format!("\n{}\n", requirement.id),
-            concepts => format!("\n{} ({concepts})\n", requirement.id),
-        };
-        let checks = package.checks.iter();
-        text.extend(
-            checks
-                .filter(|check| check.requirements.contains(&requirement.id))
-                .map(line),
-        );
+        text += &format!("\n{}\n", requirement_heading(requirement, known));
+        for check in &package.checks {
+            if check.requirements.contains(&requirement.id) {
+                text += &check_line(package, check);
+            }
+        }
     }
-    let others: String = package
-        .checks
-        .iter()
-        .filter(|check| check.requirements.is_empty())
-        .map(line)
-        .collect();
+
+    let mut others = String::new();
+    for check in &package.checks {
+        if check.requirements.is_empty() {
+            others += &check_line(package, check);
+        }
+    }
     if has_requirements && !others.is_empty() {
         text += &format!("\n{}\n", tr!("checks-without-requirement"));
     }
-    text += &others;
-    text
+    text + &others
+}
+
+/// Returns the ID of a requirement, followed by its concepts in brackets.
+fn requirement_heading(requirement: &Requirement, known: &Concepts) -> String {
+    let mut concepts = Vec::new();
+    for code in &requirement.concepts {
+        concepts.push(match known.get(code) {
+            Some(concept) => format!("{} {code}", concept.title.get(locale::current())),
+            None => code.clone(),
+        });
+    }
+
+    match concepts.join(", ").as_str() {
+        "" => requirement.id.to_string(),
+        names => format!("{} ({names})", requirement.id),
+    }
+}
+
+/// Returns an indented line with the ID and summary of a check, and whether it is critical.
+fn check_line(package: &Package, check: &CheckInfo) -> String {
+    let is_critical = package.rubric.critical().checks.contains(&check.id);
+    let name = if is_critical {
+        tr!("critical", text = check.id)
+    } else {
+        check.id.to_string()
+    };
+    let line = format!("  {name}  {}", check.summary);
+    format!("{}\n", line.trim_end())
 }

@@ -4,17 +4,17 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
-use jiff::Timestamp;
 
 use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_cohort::{
     self as cohort, Class, CohortError, Completion, Concern, Input, Partition, Platform,
-    RosterFiles, Settings, Upload,
+    RosterFiles, Settings, Update, Upload,
 };
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
+use moulinette_engine::grade::Grader;
 use moulinette_host::signals;
 use moulinette_model::ids::ExerciseId;
 
@@ -77,7 +77,8 @@ pub struct MergeArgs {
     exports: ExportArgs,
 }
 
-/// Runs `moulinette cohort`.
+/// Runs `moulinette cohort`: adds the uploads to the class, grades those that have no final
+/// results, and writes the grades.
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
     args.engine.validate()?;
     let exports = args.exports.open()?;
@@ -87,118 +88,140 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
             args.output.display()
         )));
     }
+
     let mut update = args.update.begin(&args.output, common)?;
     let course = update.apply_rubrics(session::course(common)?, &[])?;
     let catalog = Arc::new(select(args, update.existing(), &course, common)?);
+    let mut grader = prepare_class(args, &mut update, &course, &catalog, common)?;
+
+    if let Some(part) = args.partition {
+        // Parts may share the directory: from here on they write only their own results.
+        let class = update.into_class();
+        return grade_part(args, &class, part, &mut grader, &catalog, common);
+    }
+
+    let uploads = unfinished(&update.class, None, common);
+    let graded = args
+        .engine
+        .grade(&update.class, &uploads, &mut grader, &catalog, common);
+    stop_if_interrupted(common)?;
+
+    // The marks that exist are written even if the engine failed.
+    let finished = update::finish(&mut update, &catalog, "cohort", &exports, common);
+    graded?;
+    let gaps = finished?;
+
+    let remedy = "fix the cause and run the same command again";
+    update::require_no_gaps(gaps, &update.class, remedy)
+}
+
+/// Saves this run's settings, uploads and roster in the class, and returns the grader for it.
+fn prepare_class(
+    args: &CohortArgs,
+    update: &mut Update,
+    course: &Course,
+    catalog: &Arc<Catalog>,
+    common: &Common,
+) -> Result<Grader, CliError> {
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
     let seed = choose_seed(args, update.existing())?;
-    let input = args
-        .input
-        .as_ref()
-        .map(|path| Input::open(path, args.from, &exercises, &args.output));
-    let input = input.transpose()?;
-    let files = roster_files(args, input.as_ref(), &update.class);
-    let roster = files.read(
-        update.class.manifest.latest_roster().as_ref(),
-        &catalog.rules,
-        &exercises,
-    )?;
-    let roster = match &input {
-        Some(input) if roster.is_none() && update.class.manifest.roster.is_none() => {
-            input.roster()?
-        }
-        _ => roster,
+    let input = match &args.input {
+        Some(path) => Some(Input::open(path, args.from, &exercises, &args.output)?),
+        None => None,
     };
-    let mut grader = args.engine.grader(course.clone(), seed, common)?;
 
-    let settings = Settings::of(&grader, &catalog);
-    let difference = update
+    // The download's own roster is used only if no other one was ever given.
+    let files = roster_files(args, input.as_ref(), &update.class);
+    let earlier_roster = update.class.manifest.latest_roster();
+    let mut roster = files.read(earlier_roster.as_ref(), &catalog.rules, &exercises)?;
+    if roster.is_none()
+        && update.class.manifest.roster.is_none()
+        && let Some(input) = &input
+    {
+        roster = input.roster()?;
+    }
+
+    let grader = args.engine.grader(course.clone(), seed, common)?;
+    let settings = Settings::of(&grader, catalog);
+    let changed_setting = update
         .existing()
         .and_then(|class| class.manifest.settings.difference(&settings));
     update.set_settings(settings)?;
     if update.existing().is_none() {
         update.class.manifest.language = common.language();
     }
-    let download = input
-        .map(|input| update.class.copy_in(&input, &catalog))
-        .transpose();
-    update
-        .class
-        .manifest
-        .take_in(download.map_err(CohortError::Host)?, roster);
-    update.class.discard_results(&args.regrade)?;
-    args.update
-        .prepare(&mut update, &course, &catalog, common)?;
-    update.save()?;
-    if let Some(path) = cohort::write_suggestions(&mut update, files).map_err(CohortError::Host)? {
-        let path = path.display();
-        update.note(
-            Concern::Doubtful,
-            format!("to confirm doubtful uploads, check `{path}` and give it as `--roster`"),
-        );
-    }
-    if let Some(difference) = difference {
-        output::warn(
-            &format!("{difference} changed, so the class is graded again"),
-            common,
-        );
-    }
 
-    if let Some(part) = args.partition {
-        // Parts may share the directory: from here on they write only their own results.
-        let class = update.into_class();
-        let uploads = unfinished(&class, Some(part), common);
-        let graded = args
-            .engine
-            .grade(&class, &uploads, &mut grader, &catalog, common);
-        stop_if_interrupted(common)?;
-        graded.and_then(|()| engine::require_marks(&class, &uploads))?;
-        output::print(&format!(
-            "part {part} is graded; `moulinette merge` writes the grades"
-        ))?;
-        return Ok(Exit::Done);
+    let download = match input {
+        Some(input) => Some(
+            update
+                .class
+                .copy_in(&input, catalog)
+                .map_err(CohortError::Host)?,
+        ),
+        None => None,
+    };
+    update.class.manifest.take_in(download, roster);
+    update.class.discard_results(&args.regrade)?;
+    args.update.prepare(update, course, catalog, common)?;
+    update.save()?;
+
+    if let Some(path) = cohort::write_suggestions(update, files).map_err(CohortError::Host)? {
+        let path = path.display();
+        let advice =
+            format!("to confirm doubtful uploads, check `{path}` and give it as `--roster`");
+        update.note(Concern::Doubtful, advice);
     }
-    let uploads = unfinished(&update.class, None, common);
-    let graded = args
-        .engine
-        .grade(&update.class, &uploads, &mut grader, &catalog, common);
+    if let Some(setting) = changed_setting {
+        let warning = format!("{setting} changed, so the class is graded again");
+        output::warn(&warning, common);
+    }
+    Ok(grader)
+}
+
+/// Grades the unfinished uploads of one part, without writing any grades.
+fn grade_part(
+    args: &CohortArgs,
+    class: &Class,
+    part: Partition,
+    grader: &mut Grader,
+    catalog: &Arc<Catalog>,
+    common: &Common,
+) -> Result<Exit, CliError> {
+    let uploads = unfinished(class, Some(part), common);
+    let graded = args.engine.grade(class, &uploads, grader, catalog, common);
     stop_if_interrupted(common)?;
-    // The marks that exist are written even if the engine failed.
-    let gaps = graded.and(update::finish(
-        &mut update,
-        &catalog,
-        "cohort",
-        &exports,
-        common,
+    graded?;
+    engine::require_marks(class, &uploads)?;
+
+    output::print(&format!(
+        "part {part} is graded; `moulinette merge` writes the grades"
     ))?;
-    update::require_no_gaps(
-        gaps,
-        &update.class,
-        "fix the cause and run the same command again",
-    )
+    Ok(Exit::Done)
 }
 
 /// Runs `moulinette merge`.
 pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError> {
-    let parts = args.parts.iter().map(|dir| Class::open(dir));
-    let parts = parts.collect::<Result<Vec<_>, _>>()?;
+    let mut parts = Vec::new();
+    for dir in &args.parts {
+        parts.push(Class::open(dir)?);
+    }
     let exports = args.exports.open()?;
     let mut update = args.update.begin(&args.output, common)?;
+
     // Parts that name no assignment leave the class its own.
-    let assignment = parts
+    let named_by_parts = parts
         .iter()
         .find_map(|part| part.manifest.assignment.clone());
-    let assignment = assignment.or_else(|| update.class.manifest.assignment.clone());
+    let assignment = named_by_parts.or_else(|| update.class.manifest.assignment.clone());
+
     update.merge(&parts)?;
     let (course, catalog) = update::catalog(&update, &parts, assignment, common)?;
     args.update
         .prepare(&mut update, &course, &catalog, common)?;
     let gaps = update::finish(&mut update, &catalog, "merge", &exports, common)?;
-    update::require_no_gaps(
-        gaps,
-        &update.class,
-        "grade the missing parts and merge again",
-    )
+
+    let remedy = "grade the missing parts and merge again";
+    update::require_no_gaps(gaps, &update.class, remedy)
 }
 
 /// Returns the uploads that have no final results.
@@ -230,59 +253,67 @@ fn stop_if_interrupted(common: &Common) -> Result<(), CliError> {
     Ok(())
 }
 
-/// A class keeps its assignment and its exercises, even if more have been released since.
+/// Reads the exercises to grade. A class keeps its assignment and its exercises, even if more have
+/// been released since, unless the arguments name others.
 fn select(
     args: &CohortArgs,
     earlier: Option<&Class>,
     course: &Course,
     common: &Common,
 ) -> Result<Catalog, CliError> {
-    if let Some(earlier) = earlier.filter(|class| {
-        common.assignment.is_none() || common.assignment == class.manifest.assignment
-    }) {
-        let common = Common {
-            assignment: earlier.manifest.assignment.clone(),
-            ..common.clone()
-        };
-        let named = Some(args.exercises.clone()).filter(|named| !named.is_empty());
-        return selection::catalog(
-            course,
-            &named.unwrap_or_else(|| earlier.exercises()),
-            &common,
-        );
+    let Some(earlier) = earlier else {
+        return selection::named_or_released(course, &args.exercises, common);
+    };
+    let changes_assignment =
+        common.assignment.is_some() && common.assignment != earlier.manifest.assignment;
+    if changes_assignment {
+        return selection::named_or_released(course, &args.exercises, common);
     }
-    let mut catalog = selection::catalog(course, &args.exercises, common)?;
-    if args.exercises.is_empty() {
-        selection::retain_released(&mut catalog, Timestamp::now(), common)?;
-    }
-    Ok(catalog)
+
+    let as_before = Common {
+        assignment: earlier.manifest.assignment.clone(),
+        ..common.clone()
+    };
+    let exercises = if args.exercises.is_empty() {
+        earlier.exercises()
+    } else {
+        args.exercises.clone()
+    };
+    selection::catalog(course, &exercises, &as_before)
 }
 
+/// Returns `--seed`, or else the seed of the existing class, or else a random one.
 fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CohortError> {
-    match args
-        .seed
-        .or(earlier.map(|class| class.manifest.settings.seed))
-    {
-        Some(seed) => Ok(seed),
-        None if args.partition.is_some() => Err(CohortError::Input(
+    if let Some(seed) = args.seed {
+        return Ok(seed);
+    }
+    if let Some(class) = earlier {
+        return Ok(class.manifest.settings.seed);
+    }
+    if args.partition.is_some() {
+        return Err(CohortError::Input(
             "all parts need the same seed; give each the same private number with `--seed`"
                 .to_owned(),
-        )),
-        None => Ok(cohort::random_seed()?),
+        ));
     }
+    Ok(cohort::random_seed()?)
 }
 
 /// A Moodle worksheet completes the roster if it describes the uploads, and is not only filled in.
 fn roster_files<'a>(args: &'a CohortArgs, input: Option<&Input>, class: &Class) -> RosterFiles<'a> {
-    let described = input
-        .map(Input::platform)
-        .or(args.roster.as_ref().map(|_| class.manifest.platform));
+    let describes_moodle_uploads = match input {
+        Some(input) => input.platform() == Platform::Moodle,
+        None => args.roster.is_some() && class.manifest.platform == Platform::Moodle,
+    };
+    let worksheet = if describes_moodle_uploads {
+        args.exports.worksheet()
+    } else {
+        None
+    };
+
     RosterFiles {
         roster: args.roster.as_deref(),
-        worksheet: args
-            .exports
-            .worksheet()
-            .filter(|_| described == Some(Platform::Moodle)),
+        worksheet,
         time_zone: args.time_zone.as_deref(),
     }
 }

@@ -1,12 +1,14 @@
 //! `moulinette doctor`: checks that this host can grade, and suggests remedies.
 
+use std::fmt::Display;
 use std::path::Path;
 
 use nix::unistd::{AccessFlags, access};
 use sandbox::{LayerState, Network, Sandbox, SandboxMode};
 
-use super::{CliError, Common, Exit, Program, output, session};
-use moulinette_compile::kit;
+use super::session::{self, Machine};
+use super::{CliError, Common, Exit, Program, output};
+use moulinette_compile::kit::{self, Kit};
 use moulinette_compile::rustc::self_test;
 use moulinette_course::Course;
 use moulinette_host::cache::closed_to_others;
@@ -18,116 +20,175 @@ const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
 /// Prints the state of the host. Returns [`Exit::Failed`] if no submission could be graded.
 pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     // The host can be checked before there is a course.
-    let course = session::has_course(common).then(|| session::course(common));
-    let course = course
-        .transpose()?
-        .unwrap_or_else(|| Course::embedded(Program::current().embedded));
-    let machine = session::Machine::new(common, SandboxMode::Auto)?;
+    let course = if session::has_course(common) {
+        session::course(common)?
+    } else {
+        Course::embedded(Program::current().embedded)
+    };
+    let machine = Machine::new(common, SandboxMode::Auto)?;
     let kit = machine.kit(&course);
-    let version = machine
-        .toolchain
-        .version()
-        .lines()
-        .next()
-        .unwrap_or_default()
-        .to_owned();
-    let is_old = release(&version) < release(OLDEST);
-    let mut text = format!(
-        "toolchain   {version} at {}\n",
-        machine.toolchain.trusted_rustc().display()
-    );
-    if is_old {
-        text += &format!("            too old: the course needs {OLDEST}; run `rustup update`\n");
-    }
-    if machine.toolchain.rustc() != machine.toolchain.trusted_rustc() {
-        text += &format!(
-            "            for jobs: {}\n",
-            machine.toolchain.rustc().display()
-        );
-    }
-    let cargo = match course.handout() {
-        Some(_) => Ok("not needed for grading".to_owned()),
-        None => kit::cargo_version(),
+
+    let mut diagnosis = Diagnosis {
+        text: String::new(),
+        can_grade: true,
     };
-    text += &match &cargo {
-        Ok(version) => format!("cargo       {version}\n"),
-        Err(error) => format!("cargo       missing: {error}\n"),
-    };
-    let linker = machine.toolchain.linker();
-    text += &match linker {
-        Some(path) => format!("linker      {}\n", path.display()),
-        None => {
-            "linker      missing: install a C compiler (on Debian: apt-get install gcc libc6-dev)\n"
-                .to_owned()
+    diagnosis.check_toolchain(&machine);
+    diagnosis.check_build_tools(&machine, &course);
+    diagnosis.check_cache(&machine, &course, &kit);
+    diagnosis.describe_installation(&machine, &course, &kit);
+    diagnosis.check_glibc(&course);
+    diagnosis.check_sandbox(&machine);
+
+    output::print(&diagnosis.text)?;
+    Ok(if diagnosis.can_grade {
+        Exit::Done
+    } else {
+        Exit::Failed
+    })
+}
+
+/// The report so far, and whether it is free of faults that prevent grading.
+struct Diagnosis {
+    text: String,
+    can_grade: bool,
+}
+
+impl Diagnosis {
+    /// Adds a line. An empty `label` continues the previous one.
+    fn line(&mut self, label: &str, text: impl Display) {
+        self.text += &format!("{label:12}{text}\n");
+    }
+
+    /// Adds a line about something that prevents grading.
+    fn fault(&mut self, label: &str, text: impl Display) {
+        self.line(label, text);
+        self.can_grade = false;
+    }
+
+    fn check_toolchain(&mut self, machine: &Machine) {
+        let toolchain = &machine.toolchain;
+        let version = toolchain.version().lines().next().unwrap_or_default();
+        let rustc = toolchain.trusted_rustc();
+        self.line("toolchain", format!("{version} at {}", rustc.display()));
+
+        if release(version) < release(OLDEST) {
+            self.fault(
+                "",
+                format!("too old: the course needs {OLDEST}; run `rustup update`"),
+            );
         }
-    };
-    text += &format!("cache       {}\n", machine.cache.display());
-    let cache_fault = find_cache_fault(&machine.cache, kit.directory().is_dir());
-    if let Some(fault) = &cache_fault {
-        text += &format!("            {fault}\n");
-    }
-    // A handout is used in place, unless root's jobs cannot reach it there.
-    let needs_cache = course
-        .handout()
-        .is_none_or(|handout| sandbox::is_root() && closed_to_others(&handout.root).is_some());
-    text += &format!("scratch     {}\n", machine.scratch.display());
-    text += &format!(
-        "cores       {}\n",
-        moulinette_host::scheduler::available_cpus()
-    );
-    text += &match course.entries("exercises").len() {
-        0 => "course      none; pass `--course DIR`\n".to_owned(),
-        1 => format!("course      1 exercise, kit {}\n", kit.key()),
-        count => format!("course      {count} exercises, kit {}\n", kit.key()),
-    };
-    text += &format!("program     {}\n", super::handout::version());
-    if let Some(handout) = course.handout() {
-        text += &format!("handout     intact at {}\n", handout.root.display());
-    }
-    // The judges may need a newer one than this program does.
-    let versions = course
-        .handout()
-        .and_then(|handout| Some((glibc::installed()?, handout.manifest.glibc)));
-    let old_glibc = versions.filter(|(installed, required)| installed < required);
-    if let Some((installed, required)) = old_glibc {
-        text += &format!(
-            "glibc       {installed} is too old: this handout needs {required}; use a newer system or a container\n"
-        );
-    }
-    let test = self_test(&machine.toolchain, &machine.sandbox, &machine.scratch);
-    text += &describe_sandbox(&machine.sandbox, test.is_ok());
-    text += &match &test {
-        Ok(()) => "self-test   compiled, linked and ran a program in the sandbox\n".to_owned(),
-        Err(error) => {
-            let remedy =
-                advice::remedy(&error.to_string(), Some(&machine.cache)).unwrap_or_default();
-            format!("self-test   failed: {error}\n{remedy}")
+        if toolchain.rustc() != rustc {
+            self.line("", format!("for jobs: {}", toolchain.rustc().display()));
         }
-    };
-    output::print(&text)?;
-    let has_cache = cache_fault.is_none() || !needs_cache;
-    Ok(
-        if has_cache && cargo.is_ok() && !is_old && old_glibc.is_none() && test.is_ok() {
-            Exit::Done
+    }
+
+    fn check_build_tools(&mut self, machine: &Machine, course: &Course) {
+        if course.handout().is_some() {
+            self.line("cargo", "not needed for grading");
         } else {
-            Exit::Failed
-        },
-    )
+            match kit::cargo_version() {
+                Ok(version) => self.line("cargo", version),
+                Err(error) => self.fault("cargo", format!("missing: {error}")),
+            }
+        }
+
+        // The self-test decides whether programs can be linked.
+        match machine.toolchain.linker() {
+            Some(path) => self.line("linker", path.display()),
+            None => self.line(
+                "linker",
+                "missing: install a C compiler (on Debian: apt-get install gcc libc6-dev)",
+            ),
+        }
+    }
+
+    fn check_cache(&mut self, machine: &Machine, course: &Course, kit: &Kit) {
+        self.line("cache", machine.cache.display());
+        let Some(problem) = find_cache_fault(&machine.cache, kit.directory().is_dir()) else {
+            return;
+        };
+
+        // A handout is used in place, unless root's jobs cannot reach it there.
+        let needs_cache = match course.handout() {
+            Some(handout) => sandbox::is_root() && closed_to_others(&handout.root).is_some(),
+            None => true,
+        };
+        if needs_cache {
+            self.fault("", problem);
+        } else {
+            self.line("", problem);
+        }
+    }
+
+    fn describe_installation(&mut self, machine: &Machine, course: &Course, kit: &Kit) {
+        self.line("scratch", machine.scratch.display());
+        self.line("cores", moulinette_host::scheduler::available_cpus());
+        match course.entries("exercises").len() {
+            0 => self.line("course", "none; pass `--course DIR`"),
+            1 => self.line("course", format!("1 exercise, kit {}", kit.key())),
+            count => self.line("course", format!("{count} exercises, kit {}", kit.key())),
+        }
+        self.line("program", super::handout::version());
+        if let Some(handout) = course.handout() {
+            self.line("handout", format!("intact at {}", handout.root.display()));
+        }
+    }
+
+    /// Checks the C library, of which a handout's judges may need a newer one than this program.
+    fn check_glibc(&mut self, course: &Course) {
+        let Some(handout) = course.handout() else {
+            return;
+        };
+
+        let required = handout.manifest.glibc;
+        if let Some(installed) = glibc::installed()
+            && installed < required
+        {
+            let problem = format!(
+                "{installed} is too old: this handout needs {required}; use a newer system or a container"
+            );
+            self.fault("glibc", problem);
+        }
+    }
+
+    /// Builds and runs a program in the sandbox, and lists the sandbox's layers.
+    fn check_sandbox(&mut self, machine: &Machine) {
+        let outcome = self_test(&machine.toolchain, &machine.sandbox, &machine.scratch);
+        self.text += &describe_sandbox(&machine.sandbox, outcome.is_ok());
+
+        match outcome {
+            Ok(()) => self.line(
+                "self-test",
+                "compiled, linked and ran a program in the sandbox",
+            ),
+            Err(error) => {
+                self.fault("self-test", format!("failed: {error}"));
+                if let Some(remedy) = advice::remedy(&error.to_string(), Some(&machine.cache)) {
+                    self.text += &remedy;
+                }
+            }
+        }
+    }
 }
 
 /// Returns why no kit can be built in the cache, with the remedy. A read-only cache that already
 /// holds the kit is fine.
 fn find_cache_fault(cache: &Path, has_kit: bool) -> Option<String> {
-    let path = cache.display();
     if advice::is_noexec(cache) {
-        Some(advice::noexec_cache(cache))
-    } else if access(cache, AccessFlags::W_OK).is_err() {
-        (!has_kit).then(|| {
-            format!("the cache `{path}` is read-only and holds no kit; choose another directory with --cache-dir")
-        })
-    } else {
-        advice::is_full(cache).then(|| advice::full_cache(cache))
+        return Some(advice::noexec_cache(cache));
     }
+
+    let is_read_only = access(cache, AccessFlags::W_OK).is_err();
+    if is_read_only && !has_kit {
+        return Some(format!(
+            "the cache `{}` is read-only and holds no kit; choose another directory with --cache-dir",
+            cache.display()
+        ));
+    }
+    if !is_read_only && advice::is_full(cache) {
+        return Some(advice::full_cache(cache));
+    }
+    None
 }
 
 /// Lists the layers. None is called active if the self-test failed.

@@ -8,7 +8,7 @@ use jiff::tz::TimeZone;
 
 use super::{CliError, Common, output};
 use moulinette_cohort::Row;
-pub use moulinette_cohort::export::{self, Gradebook, Report, Withheld, Worksheet};
+use moulinette_cohort::export::{self, Filled, Gradebook, Report, Withheld, Worksheet};
 use moulinette_report as report;
 
 const WORKSHEET: &str = "moodle-worksheet.csv";
@@ -69,15 +69,23 @@ impl ExportArgs {
     }
 }
 
+/// Reads and parses the sheet at `path`, if one was given.
 fn read<T, E: std::fmt::Display>(
     path: Option<&Path>,
     parse: impl Fn(&[u8]) -> Result<T, E>,
 ) -> Result<Option<T>, CliError> {
-    let parsed = path.map(|path| {
-        let bytes = fs_err::read(path).map_err(|error| error.to_string())?;
-        parse(&bytes).map_err(|problem| format!("cannot fill in `{}`: {problem}", path.display()))
-    });
-    parsed.transpose().map_err(CliError::Usage)
+    let Some(path) = path else {
+        return Ok(None);
+    };
+
+    let bytes = fs_err::read(path).map_err(CliError::usage)?;
+    match parse(&bytes) {
+        Ok(sheet) => Ok(Some(sheet)),
+        Err(problem) => Err(CliError::Usage(format!(
+            "cannot fill in `{}`: {problem}",
+            path.display()
+        ))),
+    }
 }
 
 impl Exports {
@@ -90,71 +98,94 @@ impl Exports {
         report: &Report<'_>,
         common: &Common,
     ) -> Result<(), CliError> {
-        let warn = |file: &str, message: &str| output::warn(&format!("{file}: {message}"), common);
-        let failed = |file: &str, error: io::Error| {
-            CliError::Failed(format!("cannot export {file}: {error}"))
-        };
-        let write = |file: &str, bytes: &[u8]| {
-            let kept = export::write(dir, file, bytes).map_err(|error| failed(file, error))?;
-            kept.iter()
-                .for_each(|message| output::warn(message, common));
-            Ok::<_, CliError>(())
-        };
-        let skip = |file: &str| {
-            if dir.join(file).exists() {
-                warn(
-                    file,
-                    "left from an earlier run; repeat its option to update it",
-                );
+        let folder = Folder { dir, common };
+
+        match &self.worksheet {
+            Some(worksheet) => {
+                folder.write_sheet(WORKSHEET, worksheet.fill(rows, &self.allowed))?
             }
-        };
-        for (file, filled) in [
-            (
-                WORKSHEET,
-                self.worksheet
-                    .as_ref()
-                    .map(|sheet| sheet.fill(rows, &self.allowed)),
-            ),
-            (
-                GRADEBOOK,
-                self.gradebook
-                    .as_ref()
-                    .map(|sheet| sheet.fill(rows, &self.allowed)),
-            ),
-        ] {
-            let Some(filled) = filled.transpose().map_err(|error| failed(file, error))? else {
-                skip(file);
-                continue;
-            };
-            write(file, &filled.csv)?;
-            filled
-                .warnings
-                .iter()
-                .for_each(|warning| warn(file, warning));
-            let grades = report::count(filled.grades, "grade");
-            output::print(&format!(
-                "Wrote {} with {grades}.",
-                dir.join(file).display()
-            ))?;
-            filled.advice.into_iter().try_for_each(output::print)?;
+            None => folder.warn_if_stale(WORKSHEET),
+        }
+        match &self.gradebook {
+            Some(gradebook) => {
+                folder.write_sheet(GRADEBOOK, gradebook.fill(rows, &self.allowed))?
+            }
+            None => folder.warn_if_stale(GRADEBOOK),
         }
         if let Some(worksheet) = &self.worksheet {
-            let warnings = worksheet.check_times(rows, &self.allowed, zone);
-            warnings.iter().for_each(|warning| warn(WORKSHEET, warning));
+            folder.warn(WORKSHEET, &worksheet.check_times(rows, &self.allowed, zone));
         }
-        let Some(worksheet) = self.worksheet.as_ref().filter(|_| self.feedback) else {
-            skip(FEEDBACK);
-            return Ok(());
-        };
-        let path = dir.join(FEEDBACK);
-        let mut zip = Cursor::new(Vec::new());
-        let warnings = export::write_feedback(rows, report, worksheet, &self.allowed, &mut zip)
-            .map_err(|error| failed(FEEDBACK, error))?;
-        write(FEEDBACK, zip.get_ref())?;
-        warnings.iter().for_each(|warning| warn(FEEDBACK, warning));
+
+        match &self.worksheet {
+            Some(worksheet) if self.feedback => {
+                let mut zip = Cursor::new(Vec::new());
+                let warnings =
+                    export::write_feedback(rows, report, worksheet, &self.allowed, &mut zip)
+                        .map_err(|error| failed(FEEDBACK, &error))?;
+                folder.write_feedback(zip.get_ref(), &warnings)?;
+            }
+            _ => folder.warn_if_stale(FEEDBACK),
+        }
+        Ok(())
+    }
+}
+
+/// The directory into which files are exported.
+struct Folder<'a> {
+    dir: &'a Path,
+    common: &'a Common,
+}
+
+impl Folder<'_> {
+    /// Writes a sheet that was filled in, and prints its warnings and how to import it.
+    fn write_sheet(&self, file: &str, filled: io::Result<Filled>) -> Result<(), CliError> {
+        let filled = filled.map_err(|error| failed(file, &error))?;
+        self.write(file, &filled.csv)?;
+        self.warn(file, &filled.warnings);
+
+        let path = self.dir.join(file);
+        let grades = report::count(filled.grades, "grade");
+        output::print(&format!("Wrote {} with {grades}.", path.display()))?;
+        for advice in filled.advice {
+            output::print(advice)?;
+        }
+        Ok(())
+    }
+
+    /// Writes the zip of feedback files, and prints its warnings and how to import it.
+    fn write_feedback(&self, zip: &[u8], warnings: &[String]) -> Result<(), CliError> {
+        self.write(FEEDBACK, zip)?;
+        self.warn(FEEDBACK, warnings);
         output::print(&format!(
             "Wrote {}.\nUpload the worksheet first, then the zip; in the other order, Moodle skips the grades.",
-            path.display()
+            self.dir.join(FEEDBACK).display()
         ))
     }
+
+    fn write(&self, file: &str, bytes: &[u8]) -> Result<(), CliError> {
+        let warning = export::write(self.dir, file, bytes).map_err(|error| failed(file, &error))?;
+        if let Some(warning) = warning {
+            output::warn(&warning, self.common);
+        }
+        Ok(())
+    }
+
+    /// Warns if `file`, which this run does not write, exists from an earlier one.
+    fn warn_if_stale(&self, file: &str) {
+        if self.dir.join(file).exists() {
+            let warning =
+                format!("{file}: left from an earlier run; repeat its option to update it");
+            output::warn(&warning, self.common);
+        }
+    }
+
+    fn warn(&self, file: &str, warnings: &[String]) {
+        for warning in warnings {
+            output::warn(&format!("{file}: {warning}"), self.common);
+        }
+    }
+}
+
+fn failed(file: &str, error: &io::Error) -> CliError {
+    CliError::Failed(format!("cannot export {file}: {error}"))
 }

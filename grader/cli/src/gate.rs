@@ -1,6 +1,6 @@
 //! The options that make `grade` exit with status 1: thresholds, critical checks and a baseline.
 
-use std::io::Read;
+use std::io::{self, Read};
 use std::path::PathBuf;
 
 use clap::Args;
@@ -50,23 +50,28 @@ fn parse_threshold(text: &str) -> Result<Threshold, &'static str> {
     if text == "pass-mark" {
         return Ok(Threshold::PassMark);
     }
-    let number = text
-        .parse()
-        .ok()
-        .filter(|number| (0.0..=100.0).contains(number));
-    number
-        .map(Threshold::Percentage)
-        .ok_or("give a number from 0 to 100, or `pass-mark`")
+    match text.parse() {
+        Ok(number) if (0.0..=100.0).contains(&number) => Ok(Threshold::Percentage(number)),
+        _ => Err("give a number from 0 to 100, or `pass-mark`"),
+    }
 }
 
-fn read_baseline(path: PathBuf) -> Result<Baseline, String> {
-    let remedy = "give a file written by `moulinette grade --output`";
+/// The file given as `--baseline` cannot be used.
+#[derive(Debug, thiserror::Error)]
+enum BaselineError {
+    #[error("{0}; give a file written by `moulinette grade --output`")]
+    Unreadable(#[from] io::Error),
+    #[error("not a scorecard ({0}); give a file written by `moulinette grade --output`")]
+    Malformed(#[from] serde_json::Error),
+}
+
+fn read_baseline(path: PathBuf) -> Result<Baseline, BaselineError> {
+    let mut opened = fs_err::File::open(&path)?;
     let mut bytes = Vec::new();
-    let metadata = fs_err::File::open(&path)
-        .and_then(|mut file| file.read_to_end(&mut bytes).and(file.metadata()));
-    let file = FileId::from(metadata.map_err(|error| format!("{error}; {remedy}"))?);
-    let card = serde_json::from_slice(&bytes)
-        .map_err(|error| format!("not a scorecard ({error}); {remedy}"))?;
+    opened.read_to_end(&mut bytes)?;
+
+    let file = FileId::from(opened.metadata()?);
+    let card = serde_json::from_slice(&bytes)?;
     Ok(Baseline { path, file, card })
 }
 
@@ -81,30 +86,35 @@ impl GateArgs {
         if card.incomplete {
             return Vec::new();
         }
-        let baseline = self.baseline.as_ref().map(|baseline| &*baseline.card);
-        if let Some(seed) = baseline
-            .map(|baseline| baseline.seed)
-            .filter(|seed| *seed != card.seed)
-        {
-            output::warn(
-                &format!("the baseline ran other test cases; pass `--seed {seed}` to repeat them"),
-                common,
-            );
-        }
+
         let percentage = |threshold| match threshold {
             Threshold::Percentage(number) => number,
             Threshold::PassMark => catalog.rules.pass_mark.number(),
         };
-        let results = [
-            self.fail_under
-                .map(|least| gates::fail_under(card, percentage(least))),
-            self.fail_under_each
-                .map(|least| gates::fail_under_each(card, percentage(least))),
-            self.fail_on_critical
-                .then(|| gates::fail_on_critical(card, |id| &catalog.packages[id].rubric)),
-            baseline.map(|baseline| gates::baseline(card, baseline)),
-        ];
-        results.into_iter().flatten().collect()
+        let mut results = Vec::new();
+        if let Some(threshold) = self.fail_under {
+            results.push(gates::fail_under(card, percentage(threshold)));
+        }
+        if let Some(threshold) = self.fail_under_each {
+            results.push(gates::fail_under_each(card, percentage(threshold)));
+        }
+        if self.fail_on_critical {
+            results.push(gates::fail_on_critical(card, |id| {
+                &catalog.packages[id].rubric
+            }));
+        }
+
+        if let Some(baseline) = &self.baseline {
+            let seed = baseline.card.seed;
+            if seed != card.seed {
+                let warning = format!(
+                    "the baseline ran other test cases; pass `--seed {seed}` to repeat them"
+                );
+                output::warn(&warning, common);
+            }
+            results.push(gates::baseline(card, &baseline.card));
+        }
+        results
     }
 }
 
@@ -114,21 +124,21 @@ impl Baseline {
         if card.incomplete || card.unmet_gates().is_some() {
             return Some("this grading did not succeed".to_owned());
         }
-        let known = self
-            .card
-            .exercises
-            .iter()
-            .filter(|exercise| exercise.passed() > 0);
-        let left_out: Vec<&str> = known
-            .filter(|exercise| card.exercise(&exercise.id).is_none())
-            .map(|exercise| exercise.id.as_str())
-            .collect();
-        (!left_out.is_empty()).then(|| {
-            format!(
-                "this grading leaves out {}; grade once without `--baseline` to start a new one",
-                left_out.join(", ")
-            )
-        })
+
+        let mut left_out = Vec::new();
+        for exercise in &self.card.exercises {
+            if exercise.passed() > 0 && card.exercise(&exercise.id).is_none() {
+                left_out.push(exercise.id.as_str());
+            }
+        }
+        if left_out.is_empty() {
+            return None;
+        }
+
+        Some(format!(
+            "this grading leaves out {}; grade once without `--baseline` to start a new one",
+            left_out.join(", ")
+        ))
     }
 }
 

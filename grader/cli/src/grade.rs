@@ -7,14 +7,17 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use jiff::{SignedDuration, Timestamp};
 
-use super::gate::{self, GateArgs};
+use super::destination::Destination;
+use super::gate::{self, Baseline, GateArgs};
 use super::report::OutputArgs;
 use super::{CliError, Common, Exit, SandboxArg, last_card, output, selection, session};
+use moulinette_course::Course;
+use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Request;
 use moulinette_engine::run::RunOptions;
 use moulinette_host::signals;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::scorecard::State;
+use moulinette_model::scorecard::{Scorecard, State};
 use moulinette_report::{Format, Options, render, unmet_gates};
 
 /// The arguments of `moulinette grade`.
@@ -49,45 +52,87 @@ pub struct GradeArgs {
     submitted_at: Option<Timestamp>,
 }
 
-fn duration(text: &str) -> Result<Duration, String> {
-    let parsed = text
-        .parse()
-        .map(SignedDuration::from_secs)
-        .or_else(|_| text.parse());
-    let positive = parsed.ok().filter(SignedDuration::is_positive);
-    positive
-        .map(SignedDuration::unsigned_abs)
-        .ok_or_else(|| "give a positive duration, such as `540`, `90s` or `9m`".to_owned())
+/// Parses a number of seconds, or a duration with units.
+fn duration(text: &str) -> Result<Duration, &'static str> {
+    let parsed = match text.parse() {
+        Ok(seconds) => Ok(SignedDuration::from_secs(seconds)),
+        Err(_) => text.parse::<SignedDuration>(),
+    };
+    match parsed {
+        Ok(duration) if duration.is_positive() => Ok(duration.unsigned_abs()),
+        _ => Err("give a positive duration, such as `540`, `90s` or `9m`"),
+    }
 }
 
-fn timestamp(text: &str) -> Result<Timestamp, String> {
-    text.parse().map_err(|_| {
-        "give a date, a time and an offset from UTC, as in `2027-01-31T23:59:00+01:00`".to_owned()
-    })
+fn timestamp(text: &str) -> Result<Timestamp, &'static str> {
+    text.parse().or(Err(
+        "give a date, a time and an offset from UTC, as in `2027-01-31T23:59:00+01:00`",
+    ))
 }
 
 /// Grades a submission, prints the report, and returns the exit status.
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     super::sample::reject_patch(&args.dir)?;
-    let request = Request {
-        path: args.dir.clone(),
-        loaded: None,
-        exercises: args.exercises.clone(),
-        submitted_at: args.submitted_at,
-        // At a terminal this is probably a wrong path. A platform needs a report with 0 and the
-        // reason.
-        reject_empty: args.output.is_terminal_only(),
-        cancel: signals::token(),
-        deadline: args
-            .deadline
-            .and_then(|limit| Instant::now().checked_add(limit)),
-    };
+    let request = args.request();
     let course = session::course(common)?;
     let catalog = Arc::new(selection::catalog(&course, &args.exercises, common)?);
+
+    // Files that would replace the baseline are set aside until the result is known.
     let mut reports = args.output.open(Some(&args.dir), common)?;
     let baseline = args.gate.baseline.as_ref();
-    let mut new_baselines =
-        baseline.map_or(Ok(Vec::new()), |baseline| reports.withhold(baseline))?;
+    let mut new_baselines = match baseline {
+        Some(baseline) => reports.withhold(baseline)?,
+        None => Vec::new(),
+    };
+
+    let card = grade(args, course, &catalog, &request, common)?;
+    let has_mark = require_mark(&card);
+    let redacted = args.output.redact(card.clone());
+
+    save_last_card(&redacted, baseline, &mut new_baselines, common);
+    let is_report_on_stderr = reports.reach_standard_error();
+    reports.write(card, common)?;
+    for file in new_baselines {
+        file.save(&render(&redacted, Format::Json, &Options::default()))?;
+    }
+
+    // The reports are written even without a mark, since they say why there is none.
+    has_mark?;
+    if !is_report_on_stderr {
+        for line in unmet_gates(&redacted) {
+            output::complain(&line);
+        }
+    }
+    Ok(gate::exit(&redacted))
+}
+
+impl GradeArgs {
+    /// Returns the request for the grader. Its deadline counts from now.
+    fn request(&self) -> Request {
+        Request {
+            path: self.dir.clone(),
+            loaded: None,
+            exercises: self.exercises.clone(),
+            submitted_at: self.submitted_at,
+            // At a terminal this is probably a wrong path. A platform needs a report with 0 and the
+            // reason.
+            reject_empty: self.output.is_terminal_only(),
+            cancel: signals::token(),
+            deadline: self
+                .deadline
+                .and_then(|limit| Instant::now().checked_add(limit)),
+        }
+    }
+}
+
+/// Grades the submission on this machine, and applies the gates to its scorecard.
+fn grade(
+    args: &GradeArgs,
+    course: Course,
+    catalog: &Arc<Catalog>,
+    request: &Request,
+    common: &Common,
+) -> Result<Scorecard, CliError> {
     let machine = session::Machine::new(common, args.sandbox.into())?;
     if args.sandbox == SandboxArg::Off {
         output::warn(
@@ -95,66 +140,69 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
             common,
         );
     }
-    if args.submitted_at.is_some()
-        && catalog
-            .packages
-            .keys()
-            .all(|id| catalog.rules.due(id).is_none())
-    {
+    let mut ids = catalog.packages.keys();
+    if args.submitted_at.is_some() && ids.all(|id| catalog.rules.due(id).is_none()) {
         output::warn(
             "`--submitted-at` has no effect, because `rubrics/course.toml` sets no due date",
             common,
         );
     }
+
     let options = RunOptions {
         seed: args.seed,
         shrink: true,
         ..RunOptions::default()
     };
     let grader = machine.into_grader(course, common, args.jobs, options, args.no_cache);
-    let mut card = session::run(&grader, grader.grade(&catalog, &request))?;
-    card.gates = args.gate.apply(&card, &catalog, common);
-    if let Some(shown) = &mut card.before_due {
-        shown.gates = args.gate.apply(shown, &catalog, common);
+    let mut card = session::run(&grader, grader.grade(catalog, request))?;
+
+    card.gates = args.gate.apply(&card, catalog, common);
+    if let Some(before_due) = &mut card.before_due {
+        before_due.gates = args.gate.apply(before_due, catalog, common);
     }
-    let mark = card.mark;
-    let left = card
-        .exercises
-        .iter()
-        .filter(|exercise| exercise.state == State::Unfinished);
-    let unfinished: Vec<ExerciseId> = left.map(|exercise| exercise.id.clone()).collect();
-    let (card, unredacted) = (args.output.redact(card.clone()), card);
-    let last_is_baseline = baseline.is_some_and(|baseline| {
-        last_card::path(common).is_ok_and(|path| baseline.file.is_at(&path))
-    });
-    let kept = baseline
-        .and_then(|baseline| Some((baseline.path.display(), baseline.reason_to_keep(&card)?)));
-    if let Some((path, reason)) = kept
-        .as_ref()
-        .filter(|_| last_is_baseline || !new_baselines.is_empty())
+    Ok(card)
+}
+
+/// Fails with the names of the unfinished exercises if `card` has no mark.
+fn require_mark(card: &Scorecard) -> Result<(), CliError> {
+    if card.mark.is_some() {
+        return Ok(());
+    }
+
+    let mut unfinished = Vec::new();
+    for exercise in &card.exercises {
+        if exercise.state == State::Unfinished {
+            unfinished.push(exercise.id.as_str());
+        }
+    }
+    Err(CliError::Failed(format!(
+        "no mark is given: {} could not be graded; the report says why, and what to do",
+        unfinished.join(", ")
+    )))
+}
+
+/// Stores `card` as the last scorecard. If the baseline must be kept, nothing replaces it: neither
+/// this, nor the files in `new_baselines`, which is then emptied.
+fn save_last_card(
+    card: &Scorecard,
+    baseline: Option<&Baseline>,
+    new_baselines: &mut Vec<Destination>,
+    common: &Common,
+) {
+    if let Some(baseline) = baseline
+        && let Some(reason) = baseline.reason_to_keep(card)
     {
-        output::note(&format!("kept the baseline `{path}` unchanged: {reason}"));
-        new_baselines.clear();
+        let last_card_is_baseline =
+            last_card::path(common).is_ok_and(|path| baseline.file.is_at(&path));
+        if last_card_is_baseline || !new_baselines.is_empty() {
+            let path = baseline.path.display();
+            output::note(&format!("kept the baseline `{path}` unchanged: {reason}"));
+            new_baselines.clear();
+        }
+        if last_card_is_baseline {
+            return;
+        }
     }
-    if !last_is_baseline || kept.is_none() {
-        last_card::save(&card, common);
-    }
-    let is_shown_twice = reports.reach_standard_error();
-    reports.write(unredacted, common)?;
-    for file in new_baselines {
-        file.save(&render(&card, Format::Json, &Options::default()))?;
-    }
-    if mark.is_none() {
-        let left: Vec<String> = unfinished.iter().map(ToString::to_string).collect();
-        return Err(CliError::Failed(format!(
-            "no mark is given: {} could not be graded; the report says why, and what to do",
-            left.join(", ")
-        )));
-    }
-    if !is_shown_twice {
-        unmet_gates(&card)
-            .iter()
-            .for_each(|line| output::complain(line));
-    }
-    Ok(gate::exit(&card))
+
+    last_card::save(card, common);
 }

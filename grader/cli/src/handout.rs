@@ -2,7 +2,7 @@
 
 use std::env::consts::ARCH;
 use std::hash::{BuildHasher, RandomState};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 
@@ -10,7 +10,7 @@ use super::{CliError, Common, Exit, Program, init, kit, output, report, selectio
 use moulinette_authoring::handout::{self, archive, classroom50, gradescope};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
-use moulinette_course::handout::Options;
+use moulinette_course::handout::{Handout, Options};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 
@@ -57,10 +57,10 @@ pub struct HandoutArgs {
 }
 
 fn archive_path(text: &str) -> Result<PathBuf, &'static str> {
-    let is_valid = text.ends_with(".tar.gz") || text.ends_with(".tgz");
-    is_valid
-        .then(|| text.replace(ARCHITECTURE, ARCH).into())
-        .ok_or("the name must end in .tar.gz or .tgz")
+    if !text.ends_with(".tar.gz") && !text.ends_with(".tgz") {
+        return Err("the name must end in .tar.gz or .tgz");
+    }
+    Ok(text.replace(ARCHITECTURE, ARCH).into())
 }
 
 fn failed(error: impl Into<handout::HandoutError>) -> CliError {
@@ -76,101 +76,134 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
     if args.classroom50.is_some() {
         report::require_whole(args.max_score)?;
     }
-    let dir = args.dir.display();
-    if args.dir.exists()
-        && !args
-            .dir
-            .read_dir()
-            .is_ok_and(|mut entries| entries.next().is_none())
-    {
-        return Err(CliError::Usage(format!(
-            "`{dir}` is not an empty directory; choose a new one, so that no other files are published"
-        )));
-    }
+    require_empty(&args.dir)?;
     let catalog = select(args, &course, common)?;
+
     // Report an unusable destination before the build, which can take minutes.
     moulinette_host::permissions::create_dir_all(&args.dir).map_err(failed)?;
     let (env, exercises) = kit::build(course, &catalog, common)?;
+
+    // For Gradescope only a zip is kept, so the handout itself goes into a temporary folder.
+    let staging = if args.gradescope {
+        Some(tempfile::tempdir_in(&args.dir).map_err(failed)?)
+    } else {
+        None
+    };
+    let root = match &staging {
+        Some(staging) => staging.path(),
+        None => args.dir.as_path(),
+    };
     let options = Options {
         public_only: args.public_only,
         full_rubrics: args.full_rubrics || args.gradescope,
         secret_tests: args.gradescope,
     };
-    let staging = args.gradescope.then(|| tempfile::tempdir_in(&args.dir));
-    let staging = staging.transpose().map_err(failed)?;
-    let root = staging
-        .as_ref()
-        .map_or(args.dir.as_path(), |staging| staging.path());
-    let erased = Program::current().embedded.erased_program();
-    let program = erased.map_err(|error| CliError::Failed(error.to_string()))?;
+    let embedded = Program::current().embedded;
+    let program = embedded.erased_program().map_err(CliError::failed)?;
     let handout = handout::write(root, &program, &env, &exercises, options).map_err(failed)?;
+
     // Load the result as a student would, so that the instructor sees any error first.
     Catalog::read(&Course::from_handout(handout.clone().into())?, &[])?;
+
     let ids: Vec<_> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     if args.gradescope {
-        // 32 bits, so that any JSON reader gets the exact seed from a scorecard.
-        let seed = args
-            .seed
-            .unwrap_or_else(|| RandomState::new().hash_one(0) >> 32);
-        let settings = gradescope::Settings {
-            assignment: common.assignment.as_deref(),
-            seed,
-            language: common.language(),
-            max_score: args.max_score,
-        };
-        let path = args.dir.join("autograder.zip");
-        gradescope::write(&handout, settings, &path).map_err(failed)?;
-        output::print(&format!(
-            "wrote the autograder of {} to `{}`; keep it private\npass `--seed {seed}` to rebuild it or to reproduce its marks",
-            ids.join(", "),
-            path.display()
-        ))?;
+        write_gradescope(args, &handout, &ids, common)?;
         return Ok(Exit::Done);
     }
+
     output::print(&format!(
-        "wrote the handout of {} to `{dir}`\nit needs Linux on {ARCH} with glibc {} or newer",
+        "wrote the handout of {} to `{}`\nit needs Linux on {ARCH} with glibc {} or newer",
         ids.join(", "),
+        args.dir.display(),
         handout.manifest.glibc
     ))?;
     if let Some(path) = &args.archive {
-        let checksum = archive::write(&handout, path).map_err(failed)?;
-        output::print(&format!(
-            "wrote `{}` and `{}`",
-            path.display(),
-            checksum.display()
-        ))?;
-        if let Some(url) = args
-            .classroom50
-            .as_ref()
-            .map(|url| url.replace(ARCHITECTURE, ARCH))
-        {
-            let mut options = vec![format!("--lang={}", common.language())];
-            options.extend(
-                common
-                    .assignment
-                    .iter()
-                    .map(|name| format!("--assignment={name}")),
-            );
-            options.extend(args.max_score.map(|points| format!("--max-score={points}")));
-            let script = classroom50::write(&handout, path, &url, options).map_err(failed)?;
-            output::print(&format!(
-                "wrote `{}`; commit it as CLASSROOM/autograders/ASSIGNMENT/autograder.py, and publish the archive \
-                 at {url}",
-                script.display()
-            ))?;
-        }
+        write_archive(args, &handout, path, common)?;
     }
     Ok(Exit::Done)
 }
 
-/// Reads the exercises to publish.
+/// Fails unless `dir` is an empty directory or does not exist.
+fn require_empty(dir: &Path) -> Result<(), CliError> {
+    let is_empty = dir
+        .read_dir()
+        .is_ok_and(|mut entries| entries.next().is_none());
+    if dir.exists() && !is_empty {
+        return Err(CliError::Usage(format!(
+            "`{}` is not an empty directory; choose a new one, so that no other files are published",
+            dir.display()
+        )));
+    }
+    Ok(())
+}
+
+/// Packs `handout`, which has the exercises `ids`, as `autograder.zip`, and prints its seed.
+fn write_gradescope(
+    args: &HandoutArgs,
+    handout: &Handout,
+    ids: &[&str],
+    common: &Common,
+) -> Result<(), CliError> {
+    let seed = match args.seed {
+        Some(seed) => seed,
+        // 32 random bits, so that any JSON reader gets the exact seed from a scorecard.
+        None => RandomState::new().hash_one(0) >> 32,
+    };
+    let settings = gradescope::Settings {
+        assignment: common.assignment.as_deref(),
+        seed,
+        language: common.language(),
+        max_score: args.max_score,
+    };
+
+    let path = args.dir.join("autograder.zip");
+    gradescope::write(handout, settings, &path).map_err(failed)?;
+    output::print(&format!(
+        "wrote the autograder of {} to `{}`; keep it private\npass `--seed {seed}` to rebuild it or to reproduce its marks",
+        ids.join(", "),
+        path.display()
+    ))
+}
+
+/// Writes `handout` as an archive at `path`, with its checksum and, if one is asked for, the
+/// autograder script for Classroom 50.
+fn write_archive(
+    args: &HandoutArgs,
+    handout: &Handout,
+    path: &Path,
+    common: &Common,
+) -> Result<(), CliError> {
+    let checksum = archive::write(handout, path).map_err(failed)?;
+    output::print(&format!(
+        "wrote `{}` and `{}`",
+        path.display(),
+        checksum.display()
+    ))?;
+
+    let Some(url_pattern) = &args.classroom50 else {
+        return Ok(());
+    };
+    let url = url_pattern.replace(ARCHITECTURE, ARCH);
+    let mut options = vec![format!("--lang={}", common.language())];
+    if let Some(name) = &common.assignment {
+        options.push(format!("--assignment={name}"));
+    }
+    if let Some(points) = args.max_score {
+        options.push(format!("--max-score={points}"));
+    }
+
+    let script = classroom50::write(handout, path, &url, options).map_err(failed)?;
+    output::print(&format!(
+        "wrote `{}`; commit it as CLASSROOM/autograders/ASSIGNMENT/autograder.py, and publish the archive \
+         at {url}",
+        script.display()
+    ))
+}
+
+/// Reads the exercises to publish. With several assignments, these are the exercises of all of them.
 fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalog, CliError> {
     if args.assignments.len() < 2 {
-        let mut catalog = selection::catalog(course, &args.exercises, common)?;
-        if args.exercises.is_empty() {
-            selection::retain_released(&mut catalog, jiff::Timestamp::now(), common)?;
-        }
-        return Ok(catalog);
+        return selection::named_or_released(course, &args.exercises, common);
     }
     if !args.exercises.is_empty() || args.gradescope || args.classroom50.is_some() {
         return Err(CliError::Usage(
@@ -178,21 +211,18 @@ fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalo
                 .to_owned(),
         ));
     }
-    let with = |assignment| Common {
-        assignment,
-        ..common.clone()
-    };
+
+    let mut options = common.clone();
     let mut exercises = Vec::new();
     for name in &args.assignments {
-        exercises.extend(selection::exercises(
-            course,
-            &[],
-            &with(Some(name.clone())),
-        )?);
+        options.assignment = Some(name.clone());
+        exercises.extend(selection::exercises(course, &[], &options)?);
     }
     exercises.sort();
     exercises.dedup();
-    selection::catalog(course, &exercises, &with(None))
+
+    options.assignment = None;
+    selection::catalog(course, &exercises, &options)
 }
 
 /// Returns the error for a command that cannot run from a handout.

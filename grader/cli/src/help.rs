@@ -1,7 +1,5 @@
 //! The top-level help, which groups the commands by role. clap can only print a single list.
 
-use std::fmt::Write as _;
-
 use clap::Command;
 
 /// The commands of each role, in order of first use. A handout lists only those of the first role.
@@ -47,33 +45,40 @@ const INDENT: usize = 15;
 /// commands of other roles are hidden, but can still be run.
 pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usize) -> Command {
     let (shown, hidden) = ROLES.split_at(if is_handout { 1 } else { ROLES.len() });
-    let styles = program.get_styles();
-    let (header, literal) = (*styles.get_header(), *styles.get_literal());
+    let header = *program.get_styles().get_header();
+
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for (role, names) in shown {
-        let role = if is_handout {
-            String::new()
+        let title = if is_handout {
+            "Commands".to_owned()
         } else {
-            format!(" for {role}")
+            format!("Commands for {role}")
         };
-        let _ = writeln!(template, "\n{header}Commands{role}:{header:#}");
+        template += &format!("\n{header}{title}:{header:#}\n");
         for name in *names {
-            let about = program.find_subcommand(name).and_then(Command::get_about);
-            let about = about.map(ToString::to_string).unwrap_or_default();
-            let lines = textwrap::wrap(&about, width.saturating_sub(INDENT).max(20));
-            let about = lines.join(&format!("\n{:INDENT$}", ""));
-            let _ = writeln!(
-                template,
-                "  {literal}{name:0$}{literal:#}{about}",
-                INDENT - 2
-            );
+            template += &describe_command(&program, name, width);
         }
     }
-    let _ = write!(template, "\n{header}Options:{header:#}\n{{options}}");
-    for name in hidden.iter().flat_map(|(_, names)| *names) {
-        program = program.mut_subcommand(name, |command| command.hide(true));
+    template += &format!("\n{header}Options:{header:#}\n{{options}}");
+
+    for (_, names) in hidden {
+        for name in *names {
+            program = program.mut_subcommand(name, |command| command.hide(true));
+        }
     }
     program.help_template(template)
+}
+
+/// Returns the entry of the command `name`: its name, and its wrapped description beside that.
+fn describe_command(program: &Command, name: &str, width: usize) -> String {
+    let styled_about = program.find_subcommand(name).and_then(Command::get_about);
+    let about = styled_about.map(ToString::to_string).unwrap_or_default();
+    let lines = textwrap::wrap(&about, width.saturating_sub(INDENT).max(20));
+    let description = lines.join(&format!("\n{:INDENT$}", ""));
+
+    let literal = program.get_styles().get_literal();
+    let name_width = INDENT - 2;
+    format!("  {literal}{name:name_width$}{literal:#}{description}\n")
 }
 
 #[cfg(test)]

@@ -40,29 +40,34 @@ pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError>
     output::print(&sanitize(&text)).map(|()| Exit::Done)
 }
 
+/// Lists the recorded states, one per line, and marks the current one.
 fn list(args: &HistoryArgs) -> Result<String, CliError> {
-    let numbers = state_numbers(&args.dir).map_err(|error| CliError::Failed(error.to_string()))?;
-    let current = Class::open(&args.dir).map(|class| class.manifest.revision.number);
+    let numbers = state_numbers(&args.dir).map_err(CliError::failed)?;
+    let class = Class::open(&args.dir);
     if numbers.is_empty() {
-        return Ok(current.map(|_| "No marks have been recorded yet.".to_owned())?);
+        class?;
+        return Ok("No marks have been recorded yet.".to_owned());
     }
+
+    // The states are listed even if the class cannot be opened.
+    let current = class.ok().map(|class| class.manifest.revision.number);
     let mut text = String::new();
     for number in numbers {
         text += &match history::read(&args.dir, number) {
             Ok(state) => heading(&state.revision),
             Err(error) => format!("{number:>3}  {error}"),
         };
-        text += if current.as_ref().ok() == Some(&number) {
-            "  (current)\n"
-        } else {
-            "\n"
-        };
+        if current == Some(number) {
+            text += "  (current)";
+        }
+        text.push('\n');
     }
+
     let dir = args.dir.display();
-    Ok(text
-        + &format!(
-            "`moulinette history {dir} N` shows a state's changes, and `--restore N` returns to it."
-        ))
+    text += &format!(
+        "`moulinette history {dir} N` shows a state's changes, and `--restore N` returns to it."
+    );
+    Ok(text)
 }
 
 fn heading(revision: &Revision) -> String {
@@ -89,7 +94,9 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
     let assignment = update.class.manifest.assignment.clone();
     let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
     update.prepare(&course, &catalog)?;
-    let (exports, command) = (ExportArgs::default().open()?, format!("restore {number}"));
+
+    let exports = ExportArgs::default().open()?;
+    let command = format!("restore {number}");
     let gaps = update::finish(&mut update, &catalog, &command, &exports, common)?;
     update::require_graded(gaps, &update.class)
 }

@@ -1,6 +1,6 @@
 //! `moulinette init`: creates a course repository, or adds exercises to one.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, io};
 
@@ -36,85 +36,91 @@ pub struct InitArgs {
 }
 
 pub(super) fn parse_url(text: &str) -> Result<String, &'static str> {
-    let is_valid = matches!(text.split_once("://"), Some(("https" | "http", rest)) if !rest.is_empty())
-        && !text.contains(char::is_whitespace);
-    is_valid
-        .then(|| text.to_owned())
-        .ok_or("expected an https:// or http:// address without spaces")
+    let is_web_address =
+        matches!(text.split_once("://"), Some(("https" | "http", rest)) if !rest.is_empty());
+    if !is_web_address || text.contains(char::is_whitespace) {
+        return Err("expected an https:// or http:// address without spaces");
+    }
+    Ok(text.to_owned())
 }
 
 fn parse_checksum(text: &str) -> Result<String, &'static str> {
     let is_valid = text.len() == 64 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-    is_valid
-        .then(|| text.to_lowercase())
-        .ok_or("expected the 64 hexadecimal digits of the .sha256 file")
+    if !is_valid {
+        return Err("expected the 64 hexadecimal digits of the .sha256 file");
+    }
+    Ok(text.to_lowercase())
 }
 
 /// Writes the files that the repository lacks, and updates its settings and lockfile.
 pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let named = args.exercises.ids();
-    let mut catalog = selection::catalog(&course, &named, common)?;
-    if named.is_empty() {
-        selection::retain_released(&mut catalog, jiff::Timestamp::now(), common)?;
+    let catalog = selection::named_or_released(&course, &named, common)?;
+    require_url_for_ci(args)?;
+
+    let release = rust_release(&course);
+    let summary =
+        repository::write(&args.dir, &course, &catalog, &release, args.ci).map_err(failed)?;
+    update_settings(args, common).map_err(failed)?;
+    for warning in &summary.warnings {
+        output::warn(warning, common);
     }
+
+    for (folder, exercises) in &summary.workspaces {
+        // Collecting the components drops a trailing slash.
+        let root: PathBuf = args.dir.join(folder).components().collect();
+        if let Err(error) = lockfile::update(&root, &course, exercises) {
+            let remedy = format!("run `cargo update --workspace` in `{}`", root.display());
+            let warning = format!("Cargo.lock is not ready for `--locked` ({error}); {remedy}");
+            output::warn(&warning, common);
+        }
+    }
+
+    let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
+    let mut text = tr!(
+        "init-wrote",
+        count = summary.written,
+        exercises = ids.join(", "),
+        dir = args.dir.display()
+    );
+    if summary.kept > 0 {
+        text += &format!(", {}", tr!("init-kept", count = summary.kept));
+    }
+    let command = grade_command(&args.dir, &named, common);
+    output::print(&format!("{text}\n{}", tr!("init-next", command = command)))?;
+    Ok(Exit::Done)
+}
+
+fn failed(error: impl Into<repository::RepositoryError>) -> CliError {
+    CliError::Failed(format!("cannot write the repository: {}", error.into()))
+}
+
+/// Fails if `--ci` is given, but the handout's address is neither given nor in the settings.
+fn require_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
     let stored = fs::read_to_string(args.dir.join(settings::PATH)).unwrap_or_default();
-    if args.ci.is_some() && args.handout_url.is_none() && !settings::is_set(&stored, "HANDOUT_URL")
-    {
+    let has_url = args.handout_url.is_some() || settings::is_set(&stored, "HANDOUT_URL");
+    if args.ci.is_some() && !has_url {
         return Err(CliError::Usage(
             "`--ci` needs `--handout-url URL`, the address where the instructor publishes the handout archive"
                 .to_owned(),
         ));
     }
-    let dir = args.dir.display();
-    let failed = |error: repository::RepositoryError| {
-        CliError::Failed(format!("cannot write the repository: {error}"))
-    };
-    let summary = repository::write(
-        &args.dir,
-        &course,
-        &catalog,
-        &rust_release(&course),
-        args.ci,
-    )
-    .map_err(failed)?;
-    update_settings(args, common).map_err(|error| failed(error.into()))?;
-    for warning in &summary.warnings {
-        output::warn(warning, common);
+    Ok(())
+}
+
+/// Returns the command that grades the same exercises as were selected for `dir`.
+fn grade_command(dir: &Path, named: &[ExerciseId], common: &Common) -> String {
+    let mut command = format!("moulinette grade {}", dir.display());
+    if named.is_empty()
+        && let Some(name) = &common.assignment
+    {
+        command += &format!(" --assignment {name}");
     }
-    for (folder, exercises) in &summary.workspaces {
-        let root: PathBuf = args.dir.join(folder).components().collect();
-        if let Err(error) = lockfile::update(&root, &course, exercises) {
-            let remedy = format!("run `cargo update --workspace` in `{}`", root.display());
-            output::warn(
-                &format!("Cargo.lock is not ready for `--locked` ({error}); {remedy}"),
-                common,
-            );
-        }
+    for id in named {
+        command += &format!(" -e {id}");
     }
-    let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
-    let kept = match summary.kept {
-        0 => String::new(),
-        count => format!(", {}", tr!("init-kept", count = count)),
-    };
-    let selection: String = match &common.assignment {
-        Some(name) if named.is_empty() => format!(" --assignment {name}"),
-        _ => named.iter().flat_map(|id| [" -e ", id.as_str()]).collect(),
-    };
-    output::print(&format!(
-        "{}{kept}\n{}",
-        tr!(
-            "init-wrote",
-            count = summary.written,
-            exercises = ids.join(", "),
-            dir = dir
-        ),
-        tr!(
-            "init-next",
-            command = format!("moulinette grade {dir}{selection}")
-        ),
-    ))?;
-    Ok(Exit::Done)
+    command
 }
 
 /// Stores the options that were given. Other settings keep their values.
@@ -142,22 +148,28 @@ fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
 /// Returns the Rust release to pin: the handout's, the installed stable one, or the oldest
 /// supported.
 fn rust_release(course: &Course) -> String {
-    let version = course
-        .handout()
-        .map(|handout| handout.manifest.toolchain.clone())
-        .or_else(|| {
-            let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
-            String::from_utf8(
-                rustc
-                    .arg("-vV")
-                    .env("RUSTUP_AUTO_INSTALL", "0")
-                    .output()
-                    .ok()?
-                    .stdout,
-            )
-            .ok()
-        });
-    let release = version.as_deref().map(pinned::release);
-    let stable = release.filter(|release| !release.is_empty() && !release.contains('-'));
-    stable.unwrap_or(env!("CARGO_PKG_RUST_VERSION")).to_owned()
+    let version = match course.handout() {
+        Some(handout) => Some(handout.manifest.toolchain.clone()),
+        None => installed_version(),
+    };
+
+    if let Some(version) = version {
+        let release = pinned::release(&version);
+        let is_stable = !release.is_empty() && !release.contains('-');
+        if is_stable {
+            return release.to_owned();
+        }
+    }
+    env!("CARGO_PKG_RUST_VERSION").to_owned()
+}
+
+/// Returns the output of `rustc -vV`, without letting rustup download a toolchain.
+fn installed_version() -> Option<String> {
+    let rustc = env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
+    let output = Command::new(rustc)
+        .arg("-vV")
+        .env("RUSTUP_AUTO_INSTALL", "0")
+        .output()
+        .ok()?;
+    String::from_utf8(output.stdout).ok()
 }

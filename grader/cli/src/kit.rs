@@ -1,6 +1,7 @@
 //! `moulinette kit`: builds, lists and removes the precompiled parts of the course.
 
 use std::io;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,11 +14,12 @@ use walkdir::WalkDir;
 use super::session::{self, Machine};
 use super::{CliError, Common, Exit, output, selection};
 use moulinette_compile::context::{Context, Environment};
+use moulinette_compile::kit::Kit;
 use moulinette_compile::prebuilt;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, exercise_key};
+use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::ResultCache;
-use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::cache;
 
 /// The subcommands of `moulinette kit`.
@@ -47,50 +49,59 @@ pub struct PruneArgs {
 /// Runs `moulinette kit`.
 pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
-    let machine = || Machine::new(common, SandboxMode::Auto);
-    let failed = |error: io::Error| CliError::Failed(error.to_string());
     let text = match action {
         KitAction::Build(named) => {
             let catalog = selection::catalog(&course, &named.ids(), common)?;
             let (env, built) = build(course, &catalog, common)?;
-            let directory = env
-                .course
-                .handout()
-                .map_or(env.kit.directory(), |handout| &handout.root);
+            let directory = directory(&env.course, &env.kit).display();
             format!(
-                "the kit of {} exercises is complete: {}",
-                built.len(),
-                directory.display()
+                "the kit of {} exercises is complete: {directory}",
+                built.len()
             )
         }
-        KitAction::Status => {
-            let kit = machine()?.kit(&course);
-            let directory = course
-                .handout()
-                .map_or(kit.directory(), |handout| &handout.root);
-            let mut text = format!("kit {}\ndirectory {}\n", kit.key(), directory.display());
-            for id in selection::catalog(&course, &[], common)?.packages.keys() {
-                text += &format!(
-                    "{id}  {}\n",
-                    kit.find(&course, id).map_or("not built", |_| "complete")
-                );
-            }
-            text
-        }
+        KitAction::Status => status(&course, common)?,
         KitAction::Prune(args) => {
-            let catalog = Catalog::read(&selection::with_listings(&course, &[], common)?.0, &[])?;
-            prune(args, &machine()?, &course, &catalog).map_err(failed)?
+            let (listed_course, _) = selection::with_listings(&course, &[], common)?;
+            let catalog = Catalog::read(&listed_course, &[])?;
+            let machine = Machine::new(common, SandboxMode::Auto)?;
+            prune(args, &machine, &course, &catalog).map_err(CliError::failed)?
         }
-        KitAction::Clean => {
-            let all = machine()?.cache.join("kit");
-            if all.exists() {
-                fs::remove_dir_all(&all).map_err(failed)?;
-            }
-            format!("removed `{}`", all.display())
-        }
+        KitAction::Clean => clean(common)?,
     };
+
     output::print(&text)?;
     Ok(Exit::Done)
+}
+
+/// Returns the directory to name as the kit's. A handout brings its own.
+fn directory<'a>(course: &'a Course, kit: &'a Kit) -> &'a Path {
+    match course.handout() {
+        Some(handout) => &handout.root,
+        None => kit.directory(),
+    }
+}
+
+/// Names the kit, and says for each exercise whether it is built.
+fn status(course: &Course, common: &Common) -> Result<String, CliError> {
+    let kit = Machine::new(common, SandboxMode::Auto)?.kit(course);
+    let catalog = selection::catalog(course, &[], common)?;
+
+    let directory = directory(course, &kit).display();
+    let mut text = format!("kit {}\ndirectory {directory}\n", kit.key());
+    for id in catalog.packages.keys() {
+        let state = kit.find(course, id).map_or("not built", |_| "complete");
+        text += &format!("{id}  {state}\n");
+    }
+    Ok(text)
+}
+
+/// Removes all kits, and returns the text to print.
+fn clean(common: &Common) -> Result<String, CliError> {
+    let kits = Machine::new(common, SandboxMode::Auto)?.cache.join("kit");
+    if kits.exists() {
+        fs::remove_dir_all(&kits).map_err(CliError::failed)?;
+    }
+    Ok(format!("removed `{}`", kits.display()))
 }
 
 /// Builds everything for the exercises of `catalog` that does not depend on a submission, and
@@ -100,25 +111,18 @@ pub(super) fn build(
     catalog: &Catalog,
     common: &Common,
 ) -> Result<(Arc<Environment>, Vec<Context>), CliError> {
-    let grader = Machine::new(common, SandboxMode::Auto)?.into_grader(
-        course,
-        common,
-        None,
-        RunOptions::default(),
-        false,
-    );
-    for (id, package) in catalog
-        .packages
-        .iter()
-        .filter(|_| grader.env.course.handout().is_none())
-    {
-        if let Some(reason) = grader.unsupported(package) {
-            output::warn(
-                &format!("the reference of {id} is compiled but not tested: {reason}"),
-                common,
-            );
+    let grader = session::default_grader(course, common)?;
+
+    // A handout has no references.
+    if grader.env.course.handout().is_none() {
+        for (id, package) in &catalog.packages {
+            if let Some(reason) = grader.unsupported(package) {
+                let warning = format!("the reference of {id} is compiled but not tested: {reason}");
+                output::warn(&warning, common);
+            }
         }
     }
+
     let builds = catalog.packages.values().map(|package| async {
         grader.check_reference(package).await?;
         Ok::<_, RunError>(prebuilt::prebuild(&grader.env, package).await?)
@@ -135,31 +139,29 @@ fn prune(
     catalog: &Catalog,
 ) -> io::Result<String> {
     let kit = machine.kit(course);
+
     // Wait for running builds, whose intermediate files would count as unused.
-    let directories = kit.directories().into_iter().filter(|_| !args.dry_run);
-    let _locks = directories
-        .map(|directory| cache::lock(&directory.join("lock")))
-        .collect::<io::Result<Vec<_>>>()?;
-    // Kits are named after the first key, and baselines after the second.
-    let keys = catalog
-        .packages
-        .iter()
-        .flat_map(|(id, package)| [exercise_key(course, id), package.key.clone()]);
-    let mut unused = kit.unused(&keys.collect::<Vec<_>>());
-    let mirrors = WalkDir::new(machine.cache.join("toolchain"))
-        .min_depth(1)
-        .max_depth(1);
-    let mirrors = mirrors
-        .into_iter()
-        .flatten()
-        .map(walkdir::DirEntry::into_path);
-    unused.extend(
-        mirrors.filter(|path| path.is_dir() && !machine.toolchain.rustc().starts_with(path)),
-    );
-    let results = ResultCache::new(&machine.cache, false)
-        .older_than(Duration::from_hours(24 * u64::from(args.keep_days)));
+    let mut locks = Vec::new();
+    if !args.dry_run {
+        for directory in kit.directories() {
+            locks.push(cache::lock(&directory.join("lock"))?);
+        }
+    }
+
+    let mut keys_in_use = Vec::new();
+    for (id, package) in &catalog.packages {
+        // Kits are named after the first key, and baselines after the second.
+        keys_in_use.push(exercise_key(course, id));
+        keys_in_use.push(package.key.clone());
+    }
+    let mut unused = kit.unused(&keys_in_use);
+    unused.extend(unused_toolchains(machine));
+
+    let max_age = Duration::from_hours(24 * u64::from(args.keep_days));
+    let old_results = ResultCache::new(&machine.cache, false).older_than(max_age);
+
     let mut text = String::new();
-    for path in unused.iter().chain(&results) {
+    for path in unused.iter().chain(&old_results) {
         if args.dry_run {
             text += &format!("{}\n", path.display());
         } else if path.is_dir() {
@@ -168,6 +170,8 @@ fn prune(
             fs::remove_file(path)?;
         }
     }
+    drop(locks);
+
     let verb = if args.dry_run {
         "would remove"
     } else {
@@ -176,6 +180,22 @@ fn prune(
     Ok(format!(
         "{text}{verb} {} unused kit entries and {} cached results",
         unused.len(),
-        results.len()
+        old_results.len()
     ))
+}
+
+/// Returns the toolchains that are mirrored in the cache, except for the one in use.
+fn unused_toolchains(machine: &Machine) -> Vec<PathBuf> {
+    let mirrors = WalkDir::new(machine.cache.join("toolchain"))
+        .min_depth(1)
+        .max_depth(1);
+
+    let mut unused = Vec::new();
+    for entry in mirrors.into_iter().flatten() {
+        let path = entry.into_path();
+        if path.is_dir() && !machine.toolchain.rustc().starts_with(&path) {
+            unused.push(path);
+        }
+    }
+    unused
 }

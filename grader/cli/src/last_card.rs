@@ -11,18 +11,21 @@ use nix::unistd::geteuid;
 use super::{CliError, Common, output};
 use moulinette_host::cache;
 use moulinette_model::scorecard::Scorecard;
-use moulinette_report::{self as report, Format, Options};
+use moulinette_report::{Format, Options, render};
 
 /// Stores `card` in place of the previous one. A failure does not affect grading.
 pub(super) fn save(card: &Scorecard, common: &Common) {
-    let Ok([usual, spare]) = places(common) else {
+    let Ok(Places { usual, spare }) = places(common) else {
         return;
     };
-    let json = report::render(card, Format::Json, &Options::default());
+    let json = render(card, Format::Json, &Options::default());
+
+    // `find` prefers the spare file, so an old one must not remain.
     let _ = fs::remove_file(&spare);
     let Err(error) = cache::write_atomically(&usual, json.as_bytes()) else {
         return;
     };
+
     // The previous card must not pass for this one. An empty file fits on a full disk.
     let _ = fs::File::create(&usual);
     let reason = error.kind();
@@ -41,7 +44,7 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
 
 /// Returns the file of the last scorecard.
 pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
-    let [usual, spare] = places(common)?;
+    let Places { usual, spare } = places(common)?;
     // Any user can create a file with that name.
     if fs::symlink_metadata(&spare)
         .is_ok_and(|file| file.is_file() && file.uid() == geteuid().as_raw())
@@ -60,21 +63,26 @@ pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
 
 /// Returns the file in the cache that [`save`] replaces.
 pub(super) fn path(common: &Common) -> Result<PathBuf, CliError> {
-    places(common).map(|[usual, _]| usual)
+    Ok(places(common)?.usual)
 }
 
-/// Returns the usual place and the spare one. Users who share a cache each have their own.
-fn places(common: &Common) -> Result<[PathBuf; 2], CliError> {
-    let root = cache::root(common.cache_dir.as_deref())
-        .map_err(|error| CliError::Failed(error.to_string()))?;
-    let (user, digest) = (
-        geteuid(),
-        blake3::hash(root.as_os_str().as_encoded_bytes()).to_hex(),
-    );
-    Ok([
-        root.join(format!("last-scorecard-{user}.json")),
-        env::temp_dir().join(format!(
-            "moulinette.last-scorecard-{user}-{digest:.16}.json"
-        )),
-    ])
+/// The files that may hold the last scorecard.
+struct Places {
+    /// In the cache.
+    usual: PathBuf,
+    /// In the temporary directory.
+    spare: PathBuf,
+}
+
+/// Returns this user's places. Users who share a cache each have their own.
+fn places(common: &Common) -> Result<Places, CliError> {
+    let root = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
+    let user = geteuid();
+    let root_digest = blake3::hash(root.as_os_str().as_encoded_bytes()).to_hex();
+
+    let spare_name = format!("moulinette.last-scorecard-{user}-{root_digest:.16}.json");
+    Ok(Places {
+        usual: root.join(format!("last-scorecard-{user}.json")),
+        spare: env::temp_dir().join(spare_name),
+    })
 }

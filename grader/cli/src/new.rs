@@ -3,12 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use sandbox::SandboxMode;
 
 use super::{CliError, Common, Exit, Program, output, session};
-use moulinette_authoring::adopt::{self, AdoptError, Adoption, Files, Inputs};
+use moulinette_authoring::adopt::{self, Adoption, Files, Inputs};
 use moulinette_course::skeleton;
-use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::ExerciseId;
 
 /// The subcommands of `moulinette new`.
@@ -55,19 +53,9 @@ pub struct AdoptArgs {
     include_ignored: bool,
 }
 
-impl From<AdoptError> for CliError {
-    fn from(error: AdoptError) -> Self {
-        match error {
-            AdoptError::Input(message) => Self::Usage(message),
-            AdoptError::Run(error) => error.into(),
-            AdoptError::Host(_) | AdoptError::Io(_) => Self::Failed(error.to_string()),
-        }
-    }
-}
-
 /// Writes the new files. Writes nothing if any of them exists.
 pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError> {
-    let (root, id, settings) = match action {
+    match action {
         NewAction::Course {
             dir,
             exercise,
@@ -84,25 +72,32 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
                 };
                 return adopt(dir, &inputs, common);
             }
-            (dir.clone(), exercise, Some(skeleton::COURSE))
+
+            let (path, text) = skeleton::COURSE;
+            let settings = Files::from([(path.to_owned(), text.as_bytes().to_vec())]);
+            write_example(dir, exercise, settings)
         }
-        NewAction::Exercise { id } => {
-            let root = common.course.clone().or_else(enclosing_course);
-            let message = "no course was found; pass `--course DIR`, or start one with `moulinette new course DIR`";
-            let root = root.filter(|root| is_course(root));
-            (
-                root.ok_or_else(|| CliError::Usage(message.to_owned()))?,
-                id,
-                None,
-            )
-        }
-    };
-    let settings = settings.map(|(path, text)| (path.to_owned(), text.to_owned()));
-    let files = settings.into_iter().chain(skeleton::exercise(id));
-    let files: Files = files
-        .map(|(path, text)| (path, text.into_bytes()))
-        .collect();
-    write(&root, &files)?;
+        NewAction::Exercise { id } => write_example(&find_course(common)?, id, Files::new()),
+    }
+}
+
+/// Returns the root of `--course`, or else of the course around the current directory.
+fn find_course(common: &Common) -> Result<PathBuf, CliError> {
+    match common.course.clone().or_else(enclosing_course) {
+        Some(root) if is_course(&root) => Ok(root),
+        _ => Err(CliError::usage(
+            "no course was found; pass `--course DIR`, or start one with `moulinette new course DIR`",
+        )),
+    }
+}
+
+/// Writes `files` and the example exercise `id` into `root`, and lists them.
+fn write_example(root: &Path, id: &ExerciseId, mut files: Files) -> Result<Exit, CliError> {
+    for (path, text) in skeleton::exercise(id) {
+        files.insert(path, text.into_bytes());
+    }
+    write(root, &files)?;
+
     let report: String = files.keys().map(|name| format!("wrote {name}\n")).collect();
     output::print(&format!(
         "{report}next: edit these files, then run `moulinette verify {id} --course {}`",
@@ -131,12 +126,13 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
             root.display()
         )));
     }
+
     let mut adoption = Adoption::start(inputs)?;
     while let Some((course, _folder)) = adoption.pending_course()? {
-        let machine = session::Machine::new(common, SandboxMode::Auto)?;
-        let grader = machine.into_grader(course, common, None, RunOptions::default(), false);
+        let grader = session::default_grader(course, common)?;
         session::run_interruptible(&grader, adoption.try_pending(&grader))??;
     }
+
     let (mut files, summary) = adoption.finish();
     if summary.is_empty() {
         output::print(&summary.to_string())?;
@@ -144,6 +140,7 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
             "no exercise could be adopted, so nothing was written".to_owned(),
         ));
     }
+
     // Earlier exercises may use the same helpers.
     files.retain(|path, bytes| !adopt::has_file(root, path, bytes));
     write(root, &files)?;
@@ -154,24 +151,26 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     Ok(Exit::Done)
 }
 
+/// Fails if `root` has an entry with one of these `names`, even a broken link.
 fn refuse_existing<'a>(
     root: &Path,
     names: impl IntoIterator<Item = &'a str>,
 ) -> Result<(), CliError> {
-    let mut paths = names.into_iter().map(|name| root.join(name));
-    paths
-        .find(|path| path.symlink_metadata().is_ok())
-        .map_or(Ok(()), |path| {
-            Err(CliError::Usage(format!(
+    for name in names {
+        let path = root.join(name);
+        if path.symlink_metadata().is_ok() {
+            return Err(CliError::Usage(format!(
                 "`{}` already exists, so nothing was written; choose another name",
                 path.display()
-            )))
-        })
+            )));
+        }
+    }
+    Ok(())
 }
 
 fn write(root: &Path, files: &Files) -> Result<(), CliError> {
     refuse_existing(root, files.keys().map(String::as_str))?;
-    adopt::write(root, files).map_err(|error| CliError::Failed(error.to_string()))
+    adopt::write(root, files).map_err(CliError::failed)
 }
 
 /// Returns the course that contains the current directory. Commands that grade must not use this,

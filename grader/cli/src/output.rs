@@ -1,12 +1,10 @@
-//! Writes to standard output, standard error and report files.
+//! Writes to standard output and standard error.
 
 use std::fs::{self, File};
 use std::io::{self, IsTerminal, Write};
 use std::os::fd::{AsFd, BorrowedFd};
-use std::os::unix::fs::{MetadataExt, PermissionsExt};
-use std::path::{Path, PathBuf};
-
-use tempfile::NamedTempFile;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
 
 use super::{CliError, Color, Common};
 use moulinette_report::sanitize;
@@ -101,109 +99,4 @@ impl FileId {
     pub(super) fn is_at(self, path: &Path) -> bool {
         fs::metadata(path).is_ok_and(|metadata| Self::from(metadata) == self)
     }
-}
-
-/// An output file that was checked to be writable.
-#[derive(Debug)]
-pub(super) struct Destination {
-    path: PathBuf,
-    sink: Sink,
-}
-
-#[derive(Debug)]
-enum Sink {
-    /// A regular file, replaced atomically. The path is canonical.
-    File(PathBuf),
-    /// A pipe, terminal or other special file.
-    Stream(File),
-}
-
-impl Destination {
-    /// Checks that `path` is writable without changing it. `option` is named in the error.
-    pub(super) fn open(path: &Path, option: &str) -> Result<Self, CliError> {
-        let refused = |error: io::Error| {
-            let (path, reason) = (path.display(), error.kind().to_string());
-            let reason = match error.kind() {
-                io::ErrorKind::NotFound => "its folder does not exist",
-                _ => &reason,
-            };
-            CliError::Usage(format!(
-                "cannot write `{path}`: {reason}; give another `{option}`"
-            ))
-        };
-        let sink = match fs::metadata(path) {
-            Ok(known) if known.is_dir() => return Err(refused(io::ErrorKind::IsADirectory.into())),
-            Ok(known) if !known.is_file() => {
-                Sink::Stream(File::options().write(true).open(path).map_err(refused)?)
-            }
-            Ok(_) => {
-                File::options().append(true).open(path).map_err(refused)?;
-                Sink::File(path.canonicalize().map_err(refused)?)
-            }
-            Err(_) => Sink::File(resolve(path).map_err(refused)?),
-        };
-        if let Sink::File(target) = &sink {
-            drop(temporary_beside(target).map_err(refused)?);
-        }
-        Ok(Self {
-            path: path.to_owned(),
-            sink,
-        })
-    }
-
-    /// Returns whether saving would replace the file at `path`.
-    pub(super) fn replaces(&self, path: &Path) -> bool {
-        matches!(&self.sink, Sink::File(target) if resolve(path).is_ok_and(|path| path == *target))
-    }
-
-    /// Returns whether saving would replace `file`.
-    pub(super) fn holds(&self, file: FileId) -> bool {
-        matches!(&self.sink, Sink::File(target) if file.is_at(target))
-    }
-
-    /// Writes `text`. A regular file keeps its old contents if writing fails.
-    pub(super) fn save(self, text: &str) -> Result<(), CliError> {
-        let path = self.path;
-        let failed = |error: io::Error| {
-            let path = path.display();
-            CliError::Failed(format!(
-                "cannot write `{path}`: {error}; `moulinette report` can write it again without grading"
-            ))
-        };
-        match self.sink {
-            Sink::Stream(mut file) => file.write_all(text.as_bytes()).map_err(failed),
-            Sink::File(target) => {
-                let mut file = temporary_beside(&target).map_err(failed)?;
-                file.write_all(text.as_bytes()).map_err(failed)?;
-                match file.persist(&target) {
-                    // A file that is bind-mounted into a container can be written but not replaced.
-                    Err(error) if error.error.kind() == io::ErrorKind::ResourceBusy => {
-                        fs::write(&target, text).map_err(failed)
-                    }
-                    moved => moved.map(drop).map_err(|error| failed(error.error)),
-                }
-            }
-        }
-    }
-}
-
-/// Returns the canonical path of a file that need not exist yet.
-fn resolve(path: &Path) -> io::Result<PathBuf> {
-    path.canonicalize().or_else(|error| {
-        let path = std::path::absolute(path)?;
-        let (folder, name) = path.parent().zip(path.file_name()).ok_or(error)?;
-        Ok(folder.canonicalize()?.join(name))
-    })
-}
-
-/// Creates a temporary file next to `path`, with the default permissions of a new file.
-fn temporary_beside(path: &Path) -> io::Result<NamedTempFile> {
-    let folder = path
-        .parent()
-        .filter(|folder| !folder.as_os_str().is_empty());
-    let readable = fs::Permissions::from_mode(0o666);
-    tempfile::Builder::new()
-        .prefix(".moulinette-")
-        .permissions(readable)
-        .tempfile_in(folder.unwrap_or(Path::new(".")))
 }

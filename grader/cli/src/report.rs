@@ -1,18 +1,17 @@
-//! Report options shared with `grade`, and the `report` and `explain` commands.
+//! Report options shared with `grade`, and the `report` command.
 
 use std::path::{Path, PathBuf};
 use std::{env, io};
 
 use clap::{Args, ValueEnum};
 
+use super::destination::Destination;
 use super::gate::Baseline;
-use super::output::{self, Destination};
-use super::{CliError, Common, Exit};
-use moulinette_model::ids::ExerciseId;
+use super::{CliError, Common, Exit, output};
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::{Audience, Scorecard};
 use moulinette_report::classroom50::Submission;
-use moulinette_report::{self as report, Format, Options};
+use moulinette_report::{Format, Options, render};
 
 /// Options that select the reports to write.
 #[derive(Debug, Args)]
@@ -55,44 +54,43 @@ pub struct ReportArgs {
     hide_seed: bool,
 }
 
-/// The arguments of `moulinette explain`.
-#[derive(Debug, Args)]
-pub struct ExplainArgs {
-    /// An exercise, a check or both, as in `ex00 spec/test_merge` [default: everything]
-    #[arg(value_name = "EXERCISE|CHECK")]
-    subjects: Vec<String>,
-    /// Another way to name the exercise
-    #[arg(long, short, value_name = "ID")]
-    exercise: Option<ExerciseId>,
-    /// A scorecard written by `grade --output` [default: the last grading]
-    #[arg(long, value_name = "FILE")]
-    scorecard: Option<PathBuf>,
+/// The value of `--report` is not `FORMAT=FILE`.
+#[derive(Debug, thiserror::Error)]
+enum ReportArgError {
+    #[error("expected a format and a file, as in `junit=report.xml`")]
+    NoFile,
+    #[error("unknown format `{0}`; expected one of {names}", names = format_names())]
+    UnknownFormat(String),
 }
 
-fn parse_report(text: &str) -> Result<(Format, PathBuf), String> {
-    let parts = text.split_once('=').filter(|(_, file)| !file.is_empty());
-    let (format, file) = parts.ok_or("expected a format and a file, as in `junit=report.xml`")?;
-    let format = Format::from_str(format, false).map_err(|_| {
-        let values = Format::value_variants()
-            .iter()
-            .filter_map(Format::to_possible_value);
-        let names: Vec<String> = values.map(|value| value.get_name().to_owned()).collect();
-        format!(
-            "unknown format `{format}`; expected one of {}",
-            names.join(", ")
-        )
-    })?;
-    Ok((format, file.into()))
+fn parse_report(text: &str) -> Result<(Format, PathBuf), ReportArgError> {
+    let (name, file) = text.split_once('=').ok_or(ReportArgError::NoFile)?;
+    if file.is_empty() {
+        return Err(ReportArgError::NoFile);
+    }
+
+    match Format::from_str(name, false) {
+        Ok(format) => Ok((format, file.into())),
+        Err(_) => Err(ReportArgError::UnknownFormat(name.to_owned())),
+    }
+}
+
+fn format_names() -> String {
+    let values = Format::value_variants()
+        .iter()
+        .filter_map(Format::to_possible_value);
+    let names: Vec<String> = values.map(|value| value.get_name().to_owned()).collect();
+    names.join(", ")
 }
 
 pub(super) fn parse_max_score(text: &str) -> Result<Points, &'static str> {
-    let points = text
-        .parse()
-        .ok()
-        .and_then(|number| Points::new(number).ok());
-    points
-        .filter(|points| *points > Points::ZERO)
-        .ok_or("expected a positive number with at most two decimals")
+    if let Ok(number) = text.parse()
+        && let Ok(points) = Points::new(number)
+        && points > Points::ZERO
+    {
+        return Ok(points);
+    }
+    Err("expected a positive number with at most two decimals")
 }
 
 /// Fails unless `--max-score` suits Classroom 50.
@@ -110,7 +108,9 @@ fn classroom50_submission(common: &Common) -> Submission {
     let mut missing = Vec::new();
     let submission = Submission::new(|name| {
         let value = env::var(name).ok().filter(|value| !value.is_empty());
-        missing.extend(value.is_none().then_some(name));
+        if value.is_none() {
+            missing.push(name);
+        }
         value
     });
     if !missing.is_empty() {
@@ -147,44 +147,29 @@ impl OutputArgs {
         submission: Option<&Path>,
         common: &Common,
     ) -> Result<Reports, CliError> {
-        let scorecard = self
-            .output
-            .iter()
-            .map(|path| (Format::Json, path, "--output"));
-        let reports = self
-            .reports
-            .iter()
-            .map(|(format, path)| (*format, path, "--report"));
-        let mut files: Vec<(Format, Destination)> = Vec::new();
-        for (format, path, option) in scorecard.chain(reports) {
-            let destination = Destination::open(path, option)?;
-            if files.iter().any(|(_, other)| other.replaces(path)) {
-                return Err(CliError::Usage(format!(
-                    "`{}` is given twice; each report needs its own file",
-                    path.display()
-                )));
-            }
-            files.push((format, destination));
-        }
-        let mut options = Options {
-            directory: submission.and_then(path_in_repository).unwrap_or_default(),
-            max_score: self.max_score,
-            ..Options::default()
-        };
-        if self.format == Format::Classroom50
-            || files
-                .iter()
-                .any(|(format, _)| *format == Format::Classroom50)
-        {
-            require_whole(self.max_score)?;
-            options.submission = classroom50_submission(common);
-        }
-        Ok(Reports {
+        let mut reports = Reports {
             format: self.format,
             audience: self.audience(),
-            files,
-            options,
-        })
+            files: Vec::new(),
+            options: Options {
+                directory: submission.and_then(path_in_repository).unwrap_or_default(),
+                max_score: self.max_score,
+                ..Options::default()
+            },
+        };
+
+        if let Some(path) = &self.output {
+            reports.add_file(Format::Json, path, "--output")?;
+        }
+        for (format, path) in &self.reports {
+            reports.add_file(*format, path, "--report")?;
+        }
+
+        if reports.includes(Format::Classroom50) {
+            require_whole(self.max_score)?;
+            reports.options.submission = classroom50_submission(common);
+        }
+        Ok(reports)
     }
 }
 
@@ -197,19 +182,40 @@ pub(super) struct Reports {
 }
 
 impl Reports {
+    /// Adds a report file, which was given with `option`. Fails if another report has the same one.
+    fn add_file(&mut self, format: Format, path: &Path, option: &str) -> Result<(), CliError> {
+        let destination = Destination::open(path, option)?;
+        if self.files.iter().any(|(_, other)| other.replaces(path)) {
+            return Err(CliError::Usage(format!(
+                "`{}` is given twice; each report needs its own file",
+                path.display()
+            )));
+        }
+
+        self.files.push((format, destination));
+        Ok(())
+    }
+
+    fn includes(&self, wanted: Format) -> bool {
+        self.format == wanted || self.files.iter().any(|(format, _)| *format == wanted)
+    }
+
     /// Takes out the destinations that would replace `baseline`, for the caller to write or drop.
     pub(super) fn withhold(&mut self, baseline: &Baseline) -> Result<Vec<Destination>, CliError> {
-        let same = self
+        let mut withheld = Vec::new();
+        for (format, file) in self
             .files
-            .extract_if(.., |(_, file)| file.holds(baseline.file));
-        same.map(|(format, file)| match format {
-            Format::Json => Ok(file),
-            _ => Err(CliError::Usage(format!(
-                "a report would overwrite the baseline `{}`; give another file",
-                baseline.path.display()
-            ))),
-        })
-        .collect()
+            .extract_if(.., |(_, file)| file.holds(baseline.file))
+        {
+            if format != Format::Json {
+                return Err(CliError::Usage(format!(
+                    "a report would overwrite the baseline `{}`; give another file",
+                    baseline.path.display()
+                )));
+            }
+            withheld.push(file);
+        }
+        Ok(withheld)
     }
 
     /// Returns whether standard error would show the terminal report too.
@@ -219,25 +225,20 @@ impl Reports {
 
     /// Redacts `card` and writes every report, even if an earlier one fails. Returns the first error.
     pub(super) fn write(self, card: Scorecard, common: &Common) -> Result<(), CliError> {
-        let (official, shown) = (
-            card.clone().for_platform(self.audience),
-            card.for_audience(self.audience),
-        );
-        // Gradescope records the real mark, and withholds it by itself.
-        let render = |format, options: &Options| {
-            let card = if format == Format::Gradescope {
-                &official
-            } else {
-                &shown
-            };
-            report::render(card, format, options)
+        let official = card.clone().for_platform(self.audience);
+        let shown = card.for_audience(self.audience);
+        let card_for = |format| match format {
+            // Gradescope records the real mark, and withholds it by itself.
+            Format::Gradescope => &official,
+            _ => &shown,
         };
-        let mut result = output::print(&render(
-            self.format,
-            &for_stdout(self.options.clone(), common),
-        ));
+
+        let stdout_options = for_stdout(self.options.clone(), common);
+        let mut result =
+            output::print(&render(card_for(self.format), self.format, &stdout_options));
         for (format, destination) in self.files {
-            result = result.and(destination.save(&render(format, &self.options)));
+            let saved = destination.save(&render(card_for(format), format, &self.options));
+            result = result.and(saved);
         }
         result
     }
@@ -248,21 +249,27 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
     let mut card = read_scorecard(args.scorecard.as_deref(), common)?;
     if args.hide_seed {
         card.seed = 0;
-        card.before_due.iter_mut().for_each(|card| card.seed = 0);
+        if let Some(before_due) = &mut card.before_due {
+            before_due.seed = 0;
+        }
     }
-    card.before_due.take_if(|card| {
-        let until = card
-            .withheld_until
-            .as_ref()
-            .and_then(|time| time.parse().ok());
-        until.is_some_and(|until: jiff::Timestamp| until < jiff::Timestamp::now())
-    });
+
+    // Results that were withheld at the time of grading are shown once their date has passed.
+    if let Some(before_due) = &card.before_due
+        && let Some(until) = &before_due.withheld_until
+        && let Ok(time) = until.parse::<jiff::Timestamp>()
+        && time < jiff::Timestamp::now()
+    {
+        card.before_due = None;
+    }
+
     if args.output.audience == AudienceArg::Instructor && card.audience == Audience::Student {
         output::warn(
             "this scorecard has no instructor data; grade again with `--audience instructor`",
             common,
         );
     }
+
     let mut reports = args.output.open(args.submission.as_deref(), common)?;
     if let Some(path) = &args.scorecard {
         if reports.files.iter().any(|(_, file)| file.replaces(path)) {
@@ -277,62 +284,22 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
     Ok(Exit::Done)
 }
 
-/// Runs `moulinette explain`.
-pub(super) fn explain(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError> {
-    let mut subjects: Vec<&String> = args.subjects.iter().collect();
-    let file = args.scorecard.as_deref().or_else(|| {
-        let at = subjects
-            .iter()
-            .position(|subject| subject.ends_with(".json"))?;
-        Some(Path::new(subjects.remove(at)))
-    });
-    let card = read_scorecard(file, common)?;
-    let (mut exercise, mut check) = (args.exercise.clone(), None);
-    for subject in subjects {
-        // Most check names are valid exercise IDs too.
-        let is_repeated = match subject.trim_end_matches('/').parse::<ExerciseId>() {
-            Ok(id)
-                if id.number().is_some()
-                    || (exercise.is_none() && card.exercise(&id).is_some()) =>
-            {
-                exercise.replace(id).is_some()
-            }
-            _ => subject.ends_with(".json") || check.replace(subject.as_str()).is_some(),
-        };
-        if is_repeated {
-            return Err(CliError::Usage(format!(
-                "unexpected argument `{subject}`; give at most one exercise, one check and one scorecard"
-            )));
-        }
-    }
-    let options = Options {
-        card_file: file.map(|path| path.display().to_string()),
-        ..Options::default()
-    };
-    let text = report::explain(
-        &card,
-        exercise.as_ref(),
-        check,
-        &for_stdout(options, common),
-    );
-    output::print(&text.map_err(|error| CliError::Usage(error.to_string()))?)?;
-    Ok(Exit::Done)
-}
-
+/// Reads the scorecard at the `given` path, or else that of the last grading.
 pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
-    let path = given.map_or_else(
-        || super::last_card::find(common),
-        |path| Ok(path.to_owned()),
-    )?;
-    let bytes = fs_err::read(&path).map_err(|error| {
-        CliError::Usage(
-            if given.is_none() && error.kind() == io::ErrorKind::NotFound {
-                "nothing has been graded yet; run `moulinette grade DIR` first".to_owned()
-            } else {
-                error.to_string()
-            },
-        )
-    })?;
+    let path = match given {
+        Some(path) => path.to_owned(),
+        None => super::last_card::find(common)?,
+    };
+    let bytes = match fs_err::read(&path) {
+        Ok(bytes) => bytes,
+        Err(error) if given.is_none() && error.kind() == io::ErrorKind::NotFound => {
+            return Err(CliError::usage(
+                "nothing has been graded yet; run `moulinette grade DIR` first",
+            ));
+        }
+        Err(error) => return Err(CliError::usage(error)),
+    };
+
     serde_json::from_slice(&bytes).map_err(|error| {
         CliError::Usage(format!(
             "`{}` is not a valid scorecard: {error}; write one with `moulinette grade --output FILE`",
@@ -351,20 +318,20 @@ pub(super) fn for_stdout(options: Options, common: &Common) -> Options {
 
 /// Returns `directory` relative to the CI checkout or, outside CI, to the working directory.
 fn path_in_repository(directory: &Path) -> Option<String> {
-    let mut roots = ["GITHUB_WORKSPACE", "CI_PROJECT_DIR"]
-        .into_iter()
-        .filter_map(env::var_os);
-    let root = PathBuf::from(
-        roots
-            .find(|root| !root.is_empty())
-            .unwrap_or_else(|| ".".into()),
-    );
-    let directory = directory.canonicalize().ok()?;
-    Some(
-        directory
-            .strip_prefix(root.canonicalize().ok()?)
-            .ok()?
-            .to_str()?
-            .to_owned(),
-    )
+    let absolute = directory.canonicalize().ok()?;
+    let root = checkout_root().canonicalize().ok()?;
+    let relative = absolute.strip_prefix(root).ok()?;
+    Some(relative.to_str()?.to_owned())
+}
+
+/// Returns the checkout of GitHub Actions or GitLab CI, or else the working directory.
+fn checkout_root() -> PathBuf {
+    for variable in ["GITHUB_WORKSPACE", "CI_PROJECT_DIR"] {
+        if let Some(root) = env::var_os(variable)
+            && !root.is_empty()
+        {
+            return root.into();
+        }
+    }
+    ".".into()
 }

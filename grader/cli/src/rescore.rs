@@ -26,18 +26,22 @@ pub(super) struct RescoreArgs {
     exports: ExportArgs,
 }
 
+/// Scores the stored results of a class again, and previews or applies the new marks.
 pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
     // Locking creates the directory, so a mistyped path is refused first.
     let class = Class::open(&args.dir)?;
     let exports = args.exports.open()?;
-    let mut update = match args.apply {
-        true => args.update.begin(&args.dir, common)?,
-        false => args.update.begin_preview(class),
+    let mut update = if args.apply {
+        args.update.begin(&args.dir, common)?
+    } else {
+        args.update.begin_preview(class)
     };
+
     let assignment = update.class.manifest.assignment.clone();
     let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
     args.update
         .prepare(&mut update, &course, &catalog, common)?;
+
     let gaps = if args.apply {
         update::finish(&mut update, &catalog, "rescore", &exports, common)?
     } else {
@@ -66,13 +70,13 @@ pub(super) fn compare(old: &Path, new: &Path, common: &Common) -> Result<Exit, C
             "`{other}` is not a directory; give two scorecards or two class directories"
         )));
     } else {
-        let (old, new) = (
-            read_scorecard(Some(old), common)?,
-            read_scorecard(Some(new), common)?,
-        );
+        let old_card = read_scorecard(Some(old), common)?;
+        let new_card = read_scorecard(Some(new), common)?;
+
         // If only one is redacted, its hidden criteria must not show up as differences.
-        let old = old.for_audience(new.audience);
-        diff::scorecards(&old, &new.for_audience(old.audience))
+        let old_redacted = old_card.for_audience(new_card.audience);
+        let new_redacted = new_card.for_audience(old_redacted.audience);
+        diff::scorecards(&old_redacted, &new_redacted)
     };
     output::print(&text).map(|()| Exit::Done)
 }

@@ -1,6 +1,5 @@
 //! `moulinette rubric`: exports, validates and describes rubrics.
 
-use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
@@ -9,7 +8,7 @@ use super::{CliError, Common, Exit, output, selection, session};
 use crate::schema::{self, Kind};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::rubric::{Rubric, Rule, Visibility};
+use moulinette_model::rubric::{Criterion, Rubric, Rule, Visibility};
 use moulinette_model::rules::CourseRules;
 use moulinette_report as report;
 use moulinette_score as score;
@@ -44,105 +43,101 @@ pub(super) fn run(action: &RubricAction, common: &Common) -> Result<Exit, CliErr
                 ..common.clone()
             })?
         }
-        RubricAction::Show(named) => {
-            let Catalog { packages, rules } =
-                selection::catalog(&session::course(common)?, &named.ids(), common)?;
-            let tables = packages.iter().map(|(id, package)| {
-                let (title, weight) = (package.exercise.title.base(), rules.weight(id).number());
-                format!(
-                    "{id} {title} (weight {weight})\n{}",
-                    describe(&package.rubric)
-                )
-            });
-            format!(
-                "{}\n{}",
-                tables.collect::<Vec<_>>().join("\n"),
-                describe_pass_mark(&rules)
-            )
-        }
+        RubricAction::Show(named) => show(&named.ids(), common)?,
     };
-    output::print(&text).map(|()| Exit::Done)
+    output::print(&text)?;
+    Ok(Exit::Done)
 }
 
-fn describe_pass_mark(rules: &CourseRules) -> String {
-    let (mark, scale) = (rules.scale.threshold(rules.pass_mark), rules.scale);
-    format!("Pass mark: {mark} / {scale}")
-}
-
-fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<String, CliError> {
-    let failed = |error: io::Error| CliError::Failed(error.to_string());
+/// Describes the rubric of each selected exercise, then the pass mark.
+fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
-    let catalog = selection::catalog(&course, exercises, common)?;
-    fs_err::create_dir_all(dir).map_err(failed)?;
-    let ids = catalog.packages.keys().map(ExerciseId::as_str).collect();
-    let mut written = 0;
-    for (kind, schema_file, names) in [
-        (Kind::Course, "course.schema.json", vec!["course"]),
-        (Kind::Rubric, "rubric.schema.json", ids),
-    ] {
-        fs_err::write(dir.join(schema_file), schema::schema(kind)).map_err(failed)?;
-        let hint = format!("#:schema ./{schema_file}\n\n");
-        for name in names {
-            let path = dir.join(format!("{name}.toml"));
-            if path.exists() {
-                output::warn(
-                    &format!("kept `{}`, which already exists", path.display()),
-                    common,
-                );
-                continue;
-            }
-            let text = course
-                .text(&format!("rubrics/{name}.toml"))
-                .unwrap_or_default();
-            fs_err::write(path, format!("{hint}{}", text.trim_start_matches(&hint)))
-                .map_err(failed)?;
-            written += 1;
-        }
+    let Catalog { packages, rules } = selection::catalog(&course, named, common)?;
+
+    let mut tables = Vec::new();
+    for (id, package) in &packages {
+        let title = package.exercise.title.base();
+        let weight = rules.weight(id).number();
+        let rubric = describe(&package.rubric);
+        tables.push(format!("{id} {title} (weight {weight})\n{rubric}"));
     }
-    let (files, dir) = (report::count(written, "TOML file"), dir.display());
     Ok(format!(
-        "Wrote {files}. After editing, run `moulinette rubric check {dir}`."
+        "{}\n{}",
+        tables.join("\n"),
+        describe_pass_mark(&rules)
     ))
 }
 
+fn describe_pass_mark(rules: &CourseRules) -> String {
+    let mark = rules.scale.threshold(rules.pass_mark);
+    format!("Pass mark: {mark} / {}", rules.scale)
+}
+
+/// Copies `course.toml` and the rubrics into `dir`, each with a comment that points editors to its
+/// schema. Returns the text to print.
+fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<String, CliError> {
+    let course = session::course(common)?;
+    let catalog = selection::catalog(&course, exercises, common)?;
+    fs_err::create_dir_all(dir).map_err(CliError::failed)?;
+
+    let ids = catalog.packages.keys().map(ExerciseId::as_str).collect();
+    let files_by_schema = [
+        (Kind::Course, "course.schema.json", vec!["course"]),
+        (Kind::Rubric, "rubric.schema.json", ids),
+    ];
+    let mut written = 0;
+    for (kind, schema_file, names) in files_by_schema {
+        fs_err::write(dir.join(schema_file), schema::schema(kind)).map_err(CliError::failed)?;
+        let hint = format!("#:schema ./{schema_file}\n\n");
+
+        for name in names {
+            let path = dir.join(format!("{name}.toml"));
+            if path.exists() {
+                let warning = format!("kept `{}`, which already exists", path.display());
+                output::warn(&warning, common);
+                continue;
+            }
+
+            // A file that was exported before already has the hint.
+            let source = course
+                .text(&format!("rubrics/{name}.toml"))
+                .unwrap_or_default();
+            let body = source.trim_start_matches(&hint);
+            fs_err::write(path, format!("{hint}{body}")).map_err(CliError::failed)?;
+            written += 1;
+        }
+    }
+
+    let files = report::count(written, "TOML file");
+    Ok(format!(
+        "Wrote {files}. After editing, run `moulinette rubric check {}`.",
+        dir.display()
+    ))
+}
+
+/// Lists the points of each criterion and its checks, then the cap, voided checks and penalties.
 fn describe(rubric: &Rubric) -> String {
     let critical = rubric.critical();
     let mut text = String::new();
     for criterion in rubric.criteria() {
-        let tags = [
-            Some(criterion.id.to_string()),
-            criterion.bonus.then(|| "bonus".to_owned()),
-            criterion.manual.then(|| "marked by hand".to_owned()),
-            (criterion.rule == Rule::AllOrNothing).then(|| "all or nothing".to_owned()),
-            (criterion.visibility == Visibility::Hidden).then(|| "hidden".to_owned()),
-            criterion.cap.map(|_| {
-                format!(
-                    "capped from {}",
-                    criterion.factor.times(&criterion.points.into()).round()
-                )
-            }),
-        ];
-        let tags = tags.into_iter().flatten().collect::<Vec<_>>().join(", ");
-        text += &format!(
-            "{:7.2}  {} ({tags})\n",
-            criterion.possible().number(),
-            criterion.title.base()
-        );
+        let points = criterion.possible().number();
+        let title = criterion.title.base();
+        text += &format!("{points:7.2}  {title} ({})\n", tags(criterion).join(", "));
+
         for ((id, _), share) in criterion.checks.iter().zip(score::shares(criterion)) {
-            let tag = if critical.checks.contains(id) {
-                " (critical)"
-            } else {
-                ""
-            };
+            let is_critical = critical.checks.contains(id);
+            let tag = if is_critical { " (critical)" } else { "" };
             text += &format!("{:14.2}  {id}{tag}\n", share.number());
         }
     }
+
     if !critical.checks.is_empty() {
         text += &format!("  Cap if a critical check fails: {}\n", critical.cap);
     }
     for (id, reason) in rubric.voided() {
         text += &format!("  Voided: {id}: {}\n", reason.base());
     }
+
     let penalties = rubric.penalties();
     for (name, penalty) in [
         ("warning", penalties.warning),
@@ -155,4 +150,26 @@ fn describe(rubric: &Rubric) -> String {
         );
     }
     text
+}
+
+/// Returns the ID of a criterion, followed by the ways in which it differs from a plain one.
+fn tags(criterion: &Criterion) -> Vec<String> {
+    let mut tags = vec![criterion.id.to_string()];
+    if criterion.bonus {
+        tags.push("bonus".to_owned());
+    }
+    if criterion.manual {
+        tags.push("marked by hand".to_owned());
+    }
+    if criterion.rule == Rule::AllOrNothing {
+        tags.push("all or nothing".to_owned());
+    }
+    if criterion.visibility == Visibility::Hidden {
+        tags.push("hidden".to_owned());
+    }
+    if criterion.cap.is_some() {
+        let uncapped = criterion.factor.times(&criterion.points.into()).round();
+        tags.push(format!("capped from {uncapped}"));
+    }
+    tags
 }

@@ -37,9 +37,9 @@ pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliErr
         }
         SampleAction::Diff { base, edited } => {
             reject_patch(edited)?;
-            let original =
-                samples::base_files(&course_with_samples(common)?, base).map_err(usage)?;
-            let edited = samples::read_crate(edited).map_err(usage)?;
+            let original = samples::base_files(&course_with_samples(common)?, base)
+                .map_err(CliError::usage)?;
+            let edited = samples::read_crate(edited).map_err(CliError::usage)?;
             let name = base.split_once('/').unwrap_or_default().1;
             output::print(&samples::diff(name, &original, &edited))?;
         }
@@ -59,7 +59,7 @@ pub(super) fn course_with_samples(common: &Common) -> Result<Course, CliError> {
         .as_deref()
         .or_else(|| current.ancestors().find(is_checkout))
     {
-        Some(root) => course.with_samples(root).map_err(usage),
+        Some(root) => course.with_samples(root).map_err(CliError::usage),
         None => Ok(course),
     }
 }
@@ -69,51 +69,56 @@ pub(super) fn reject_patch(folder: &Path) -> Result<(), CliError> {
     if !(folder.join(samples::PATCH).is_file() && folder.join(samples::EXPECTED).is_file()) {
         return Ok(());
     }
-    Err(usage(format!(
+    Err(CliError::usage(format!(
         "`{}` is a sample stored as a patch; write it out with `moulinette sample export DIR` and use the copy in DIR",
         folder.display()
     )))
 }
 
+/// Writes the `wanted` samples as crates into `directory`; all of them if none is named. An
+/// exercise's ID selects all of its samples. Nothing is written if one of the folders exists.
 fn export(course: &Course, directory: &Path, wanted: &[String]) -> Result<(), CliError> {
     if !course.has_samples() {
-        return Err(usage(NO_SAMPLES));
+        return Err(CliError::usage(NO_SAMPLES));
     }
+
     let mut names = Vec::new();
     for exercise in course.entries(samples::FOLDER) {
-        let samples = course.entries(&format!("{}/{exercise}", samples::FOLDER));
-        names.extend(samples.iter().map(|name| format!("{exercise}/{name}")));
+        for sample in course.entries(&format!("{}/{exercise}", samples::FOLDER)) {
+            names.push(format!("{exercise}/{sample}"));
+        }
     }
-    let selects = |wanted: &String, name: &String| Path::new(name).starts_with(wanted);
-    if let Some(unknown) = wanted
-        .iter()
-        .find(|one| !names.iter().any(|name| selects(one, name)))
-    {
-        return Err(usage(format!(
-            "there is no sample `{unknown}` in `{}`",
-            samples::FOLDER
-        )));
+
+    for prefix in wanted {
+        if !names.iter().any(|name| Path::new(name).starts_with(prefix)) {
+            return Err(CliError::usage(format!(
+                "there is no sample `{prefix}` in `{}`",
+                samples::FOLDER
+            )));
+        }
     }
-    names.retain(|name| wanted.is_empty() || wanted.iter().any(|one| selects(one, name)));
-    if let Some(taken) = names
-        .iter()
-        .map(|name| directory.join(name))
-        .find(|path| path.exists())
-    {
-        return Err(usage(format!(
-            "`{}` already exists; remove it or choose another directory",
-            taken.display()
-        )));
+    if !wanted.is_empty() {
+        names.retain(|name| {
+            wanted
+                .iter()
+                .any(|prefix| Path::new(name).starts_with(prefix))
+        });
     }
+
     for name in &names {
         let folder = directory.join(name);
-        samples::export(course, name, &folder)
-            .map_err(|error| CliError::Failed(error.to_string()))?;
+        if folder.exists() {
+            return Err(CliError::usage(format!(
+                "`{}` already exists; remove it or choose another directory",
+                folder.display()
+            )));
+        }
+    }
+
+    for name in &names {
+        let folder = directory.join(name);
+        samples::export(course, name, &folder).map_err(CliError::failed)?;
         output::print(&folder.display().to_string())?;
     }
     Ok(())
-}
-
-fn usage(error: impl ToString) -> CliError {
-    CliError::Usage(error.to_string())
 }

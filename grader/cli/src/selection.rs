@@ -2,22 +2,14 @@
 
 use clap::Args;
 use jiff::Timestamp;
-use sandbox::SandboxMode;
 
 use super::{CliError, Common, Program, output, session};
 use moulinette_compile::kit::Kit;
 use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, Invalid, read_rules};
+use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_course::listing::Listing;
 use moulinette_engine::grade::listing;
-use moulinette_engine::run::RunOptions;
 use moulinette_model::ids::ExerciseId;
-
-impl From<Invalid> for CliError {
-    fn from(error: Invalid) -> Self {
-        Self::Invalid(error.to_string())
-    }
-}
 
 /// The exercises of a command that takes them as arguments. `-e` works too, as in other commands.
 #[derive(Debug, Args)]
@@ -44,12 +36,7 @@ pub(super) fn exercises(
     common: &Common,
 ) -> Result<Vec<ExerciseId>, CliError> {
     let known = course.entries("exercises");
-    let is_unknown = |id: &&ExerciseId| !known.iter().any(|name| name == id.as_str());
-    let unknown: Vec<&str> = named
-        .iter()
-        .filter(is_unknown)
-        .map(ExerciseId::as_str)
-        .collect();
+    let unknown = unknown_ids(named, &known);
     if !unknown.is_empty() {
         let source = if course.handout().is_some() {
             "this handout"
@@ -62,50 +49,64 @@ pub(super) fn exercises(
             known.join(", ")
         )));
     }
+
     let Some(name) = &common.assignment else {
         return Ok(named.to_vec());
     };
+    let assigned = assigned_exercises(course, name, &known)?;
+    if named.is_empty() {
+        return Ok(assigned);
+    }
+
+    if let Some(id) = named.iter().find(|id| !assigned.contains(id)) {
+        return Err(CliError::Usage(format!(
+            "{id} is not part of assignment `{name}`; see `moulinette list`"
+        )));
+    }
+    Ok(named.to_vec())
+}
+
+/// Returns the exercises of the assignment `name`. Fails unless all of them are `known`.
+fn assigned_exercises(
+    course: &Course,
+    name: &str,
+    known: &[String],
+) -> Result<Vec<ExerciseId>, CliError> {
     let rules = read_rules(course)?;
     let file = course.label("rubrics/course.toml");
-    let Some(assignment) = rules
-        .assignments
-        .iter()
-        .find(|assignment| assignment.name == *name)
-    else {
+
+    let Some(assignment) = rules.assignment(name) else {
         let names: Vec<&str> = rules
             .assignments
             .iter()
             .map(|assignment| assignment.name.as_str())
             .collect();
-        let names = if names.is_empty() {
+        let defined = if names.is_empty() {
             "none".to_owned()
         } else {
             names.join(", ")
         };
         return Err(CliError::Usage(format!(
-            "unknown assignment `{name}`; `{file}` defines {names}"
+            "unknown assignment `{name}`; `{file}` defines {defined}"
         )));
     };
-    if let Some(id) = assignment.exercises.iter().find(is_unknown) {
-        if course.handout().is_some() {
-            return Err(CliError::Usage(format!(
-                "this handout lacks {id} of assignment `{name}`; download that assignment's handout"
-            )));
-        }
-        return Err(CliError::Invalid(format!(
+
+    match unknown_ids(&assignment.exercises, known).first() {
+        None => Ok(assignment.exercises.clone()),
+        Some(id) if course.handout().is_some() => Err(CliError::Usage(format!(
+            "this handout lacks {id} of assignment `{name}`; download that assignment's handout"
+        ))),
+        Some(id) => Err(CliError::Invalid(format!(
             "assignment `{name}` lists the unknown exercise {id}; correct `{file}`"
-        )));
+        ))),
     }
-    if let Some(id) = named.iter().find(|id| !assignment.exercises.contains(id)) {
-        return Err(CliError::Usage(format!(
-            "{id} is not part of assignment `{name}`; see `moulinette list`"
-        )));
-    }
-    Ok(if named.is_empty() {
-        assignment.exercises.clone()
-    } else {
-        named.to_vec()
-    })
+}
+
+fn unknown_ids<'a>(ids: &'a [ExerciseId], known: &[String]) -> Vec<&'a str> {
+    ids.iter()
+        .map(ExerciseId::as_str)
+        .filter(|id| !known.iter().any(|name| name == id))
+        .collect()
 }
 
 /// Reads the selected exercises as they are graded.
@@ -117,7 +118,11 @@ pub(super) fn catalog(
     let wanted = exercises(course, named, common)?;
     let mut catalog = match Catalog::read(course, &wanted) {
         Ok(catalog) => catalog,
-        Err(_) => Catalog::read(&with_listings(course, &wanted, common)?.0, &wanted)?,
+        Err(_) => {
+            // The cause may be a list of tests that is out of date.
+            let (listed_course, _) = with_listings(course, &wanted, common)?;
+            Catalog::read(&listed_course, &wanted)?
+        }
     };
     catalog
         .rules
@@ -133,42 +138,50 @@ pub(super) fn with_listings(
     wanted: &[ExerciseId],
     common: &Common,
 ) -> Result<(Course, Vec<ExerciseId>), CliError> {
-    let (mut course, mut stale) = (course.clone(), listing::stale(course, wanted));
-    let ids = stale
+    let stale = listing::stale(course, wanted);
+    let stale_ids = stale
         .iter()
         .map(|package| package.exercise.id.clone())
         .collect();
-    if !stale.is_empty() {
-        // Kept lists need no sandbox, which takes time to probe.
-        let (cache, toolchain) = session::cache_and_toolchain(common)?;
-        let kit = Kit::locate(&cache, &course, &toolchain);
-        stale.retain(|package| {
-            let kept = listing::read_kept(&kit, &course, package, Program::current().engine_digest);
-            kept.map(|text| course.insert(Listing::path(&package.exercise.id), text))
-                .is_none()
-        });
+    let mut course = course.clone();
+    if stale.is_empty() {
+        return Ok((course, stale_ids));
     }
-    if !stale.is_empty() {
-        let machine = session::Machine::new(common, SandboxMode::Auto)?;
-        let grader =
-            machine.into_grader(course.clone(), common, None, RunOptions::default(), false);
-        session::run_interruptible(&grader, listing::complete(&grader, &mut course, &stale))??;
+
+    // Kept lists need no sandbox, which takes time to probe.
+    let (cache, toolchain) = session::cache_and_toolchain(common)?;
+    let kit = Kit::locate(&cache, &course, &toolchain);
+    let mut to_compile = Vec::new();
+    for package in stale {
+        match listing::read_kept(&kit, &course, &package, Program::current().engine_digest) {
+            Some(text) => course.insert(Listing::path(&package.exercise.id), text),
+            None => to_compile.push(package),
+        }
     }
-    Ok((course, ids))
+
+    if !to_compile.is_empty() {
+        let grader = session::default_grader(course.clone(), common)?;
+        let work = listing::complete(&grader, &mut course, &to_compile);
+        session::run_interruptible(&grader, work)??;
+    }
+    Ok((course, stale_ids))
 }
 
-/// Removes the exercises that are not released at `time`, unless an assignment was selected.
-pub(super) fn retain_released(
-    catalog: &mut Catalog,
-    time: Timestamp,
+/// Like [`catalog`], but if neither exercises nor an assignment are named, only the exercises that
+/// are released by now are selected.
+pub(super) fn named_or_released(
+    course: &Course,
+    named: &[ExerciseId],
     common: &Common,
-) -> Result<(), CliError> {
-    if common.assignment.is_none()
-        && let Some(note) = catalog
-            .retain_released(time)
-            .map_err(|error| CliError::Usage(error.to_string()))?
-    {
-        output::warn(&note.text, common);
+) -> Result<Catalog, CliError> {
+    let mut catalog = catalog(course, named, common)?;
+    if named.is_empty() && common.assignment.is_none() {
+        let note = catalog
+            .retain_released(Timestamp::now())
+            .map_err(CliError::usage)?;
+        if let Some(note) = note {
+            output::warn(&note.text, common);
+        }
     }
-    Ok(())
+    Ok(catalog)
 }

@@ -4,7 +4,7 @@ use std::env;
 use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
 
-use super::{CliError, Common, Program, progress};
+use super::{CliError, Common, Program, output, progress};
 use moulinette_compile::context::Environment;
 use moulinette_compile::harness;
 use moulinette_compile::kit::Kit;
@@ -16,38 +16,30 @@ use moulinette_engine::run::result_cache::ResultCache;
 use moulinette_host::scheduler::{self, HostSlots, ScheduledSandbox, Scheduler};
 use moulinette_host::signals;
 use moulinette_host::toolchain::{Toolchain, pinned};
-use moulinette_host::{advice, cache};
+use moulinette_host::{advice, cache, isolation};
 use sandbox::{ProcessSandbox, SandboxMode};
-
-impl From<Damaged> for CliError {
-    fn from(error: Damaged) -> Self {
-        Self::Failed(error.to_string())
-    }
-}
 
 /// Returns the root of the handout that this program is part of. The handout may be damaged.
 pub(super) fn handout_root() -> Option<PathBuf> {
+    // In a handout, the program is in `bin/`.
     let program = env::current_exe().unwrap_or_default();
     let root = program.ancestors().nth(2).unwrap_or(&program);
-    let has_manifest = || {
-        [MANIFEST, MANIFEST_DIGEST]
-            .iter()
-            .any(|name| root.join(name).exists())
-    };
+
     let embedded = Program::current().embedded;
-    (embedded.is_erased() || (!embedded.has_course() && has_manifest())).then(|| root.to_owned())
+    let has_manifest = || root.join(MANIFEST).exists() || root.join(MANIFEST_DIGEST).exists();
+    let is_in_handout = embedded.is_erased() || (!embedded.has_course() && has_manifest());
+    is_in_handout.then(|| root.to_owned())
 }
 
 /// Returns the handout that this program is part of, unless `--course` overrides it.
 fn handout(common: &Common) -> Result<Option<Arc<Handout>>, Damaged> {
     static HANDOUT: LazyLock<Option<Result<Arc<Handout>, Damaged>>> =
         LazyLock::new(|| handout_root().map(|root| Handout::open(&root).map(Arc::new)));
-    common
-        .course
-        .is_none()
-        .then(|| HANDOUT.clone())
-        .flatten()
-        .transpose()
+
+    if common.course.is_some() {
+        return Ok(None);
+    }
+    HANDOUT.clone().transpose()
 }
 
 /// Returns whether there is a course: `--course`, the built-in one or that of a handout.
@@ -64,30 +56,29 @@ pub(super) fn course(common: &Common) -> Result<Course, CliError> {
                 .to_owned(),
         ));
     }
+
     let embedded = Program::current().embedded;
-    let course = match &common.course {
-        Some(directory) => Course::read(directory, embedded.runtimes)
-            .map_err(|error| CliError::Usage(error.to_string()))?,
-        None => {
-            handout(common)?.map_or_else(|| Ok(Course::embedded(embedded)), Course::from_handout)?
-        }
+    let course = if let Some(directory) = &common.course {
+        Course::read(directory, embedded.runtimes).map_err(CliError::usage)?
+    } else if let Some(handout) = handout(common)? {
+        Course::from_handout(handout)?
+    } else {
+        Course::embedded(embedded)
     };
+
     match &common.rubrics {
         Some(directory) if !directory.is_dir() => Err(CliError::Usage(format!(
             "`{}` is not a directory; --rubrics needs a directory with ex00.toml, ...",
             directory.display()
         ))),
-        Some(directory) => course
-            .with_rubrics(directory)
-            .map_err(|error| CliError::Usage(error.to_string())),
+        Some(directory) => course.with_rubrics(directory).map_err(CliError::usage),
         None => Ok(course),
     }
 }
 
 /// Locates the cache, and the toolchain as it is installed.
 pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain), CliError> {
-    let failed = |error: &dyn std::error::Error| CliError::Failed(error.to_string());
-    let cache = cache::root(common.cache_dir.as_deref()).map_err(|error| failed(&error))?;
+    let cache = cache::root(common.cache_dir.as_deref()).map_err(CliError::failed)?;
     let rustc = env::var_os("RUSTC");
     let toolchain = match handout(common)? {
         Some(handout) => {
@@ -102,7 +93,7 @@ pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain
         }
         None => Toolchain::locate(rustc.as_deref().unwrap_or("rustc".as_ref()), &cache),
     };
-    Ok((cache, toolchain.map_err(|error| failed(&error))?))
+    Ok((cache, toolchain.map_err(CliError::failed)?))
 }
 
 /// The host's resources for compiling and running.
@@ -117,7 +108,6 @@ pub(super) struct Machine {
 impl Machine {
     /// Locates the cache and the toolchain, and probes the sandbox.
     pub fn new(common: &Common, mode: SandboxMode) -> Result<Self, CliError> {
-        let failed = |error: &dyn std::error::Error| CliError::Failed(error.to_string());
         let scratch = env::temp_dir();
         if advice::is_noexec(&scratch) {
             return Err(CliError::Failed(format!(
@@ -126,21 +116,21 @@ impl Machine {
                 scratch.display()
             )));
         }
-        let (cache, toolchain) = cache_and_toolchain(common)?;
+        let (cache, installed_toolchain) = cache_and_toolchain(common)?;
+
         let executable = env::current_exe().map_err(|error| {
             CliError::Failed(format!("cannot find this program's own file: {error}"))
         })?;
         let without = common.sandbox_without.iter().copied().collect();
         let mut sandbox =
-            ProcessSandbox::without(executable, mode, &without).map_err(|error| failed(&error))?;
+            ProcessSandbox::without(executable, mode, &without).map_err(CliError::failed)?;
         if common.allow_host_loopback {
-            sandbox
-                .allow_host_loopback()
-                .map_err(|error| failed(&error))?;
+            sandbox.allow_host_loopback().map_err(CliError::failed)?;
         }
-        let toolchain = toolchain
+
+        let toolchain = installed_toolchain
             .for_jobs(&sandbox, &cache)
-            .map_err(|error| failed(&error))?;
+            .map_err(CliError::failed)?;
         Ok(Self {
             mode,
             cache,
@@ -184,6 +174,20 @@ impl Machine {
             options,
             cache: Some(ResultCache::new(&self.cache, no_cache)),
         }
+    }
+}
+
+/// Creates a grader with the default sandbox and options, for work on the course itself.
+pub(super) fn default_grader(course: Course, common: &Common) -> Result<Grader, CliError> {
+    let machine = Machine::new(common, SandboxMode::Auto)?;
+    Ok(machine.into_grader(course, common, None, RunOptions::default(), false))
+}
+
+/// Prints the warning that a report would have about the grader's sandbox, if there is one.
+pub(super) fn warn_of_weak_isolation(grader: &Grader, common: &Common) {
+    let report = isolation::report(&grader.env.sandbox, grader.env.sandbox_mode);
+    if let Some(warning) = report.warning {
+        output::warn(&warning.text, common);
     }
 }
 

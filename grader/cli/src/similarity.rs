@@ -27,11 +27,12 @@ pub struct SimilarityArgs {
 
 /// Compares the stored sources and writes the report.
 pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliError> {
-    let class = Class::open(&args.dir).map_err(|error| CliError::Usage(error.to_string()))?;
+    let class = Class::open(&args.dir).map_err(CliError::usage)?;
     let course = session::course(common)?;
     if course.handout().is_some() {
         return Err(handout::needs_solutions("similarity"));
     }
+
     let mut exercises = class.exercises();
     let wanted = selection::exercises(&course, &args.exercises, common)?;
     if let Some(id) = wanted.iter().find(|id| !exercises.contains(id)) {
@@ -41,6 +42,7 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
         )));
     }
     exercises.retain(|id| wanted.is_empty() || wanted.contains(id));
+
     let options = Options {
         // Fails if the class was graded with a course that has other exercises.
         exercises: &selection::exercises(&course, &exercises, common)?,
@@ -52,8 +54,8 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
             let _ = output::print(line);
         }
     };
-    similarity::write_report(&class, &course, &options, progress)
-        .map_err(|error| CliError::Failed(error.to_string()))?;
+    similarity::write_report(&class, &course, &options, progress).map_err(CliError::failed)?;
+
     let index = args.dir.join(SIMILARITY_FOLDER).join("index.html");
     output::print(&format!("wrote `{}`", index.display())).map(|()| Exit::Done)
 }

@@ -27,24 +27,31 @@ pub(super) struct TermArgs {
     exports: ExportArgs,
 }
 
+/// Combines the classes into term totals, and writes the grades, statements and exports. Nothing is
+/// written while marks are pending, unless that is allowed.
 pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     if common.assignment.is_some() {
         let message = "each class names its own assignment; leave out `--assignment`";
         return Err(CliError::Usage(message.to_owned()));
     }
     let exports = args.exports.open()?;
+
+    // `course` has its own rubrics, and `edited` has those of `--rubrics`.
     let without_rubrics = Common {
         rubrics: None,
         ..common.clone()
     };
-    let (course, edited) = (session::course(&without_rubrics)?, session::course(common)?);
+    let course = session::course(&without_rubrics)?;
+    let edited = session::course(common)?;
     read_rules(&edited)?;
-    let read = |course: &Course, exercises: &[ExerciseId]| {
+
+    let read_catalog = |course: &Course, exercises: &[ExerciseId]| {
         selection::catalog(course, exercises, common).map_err(|error| error.message().into())
     };
-    let mut term = Term::open(&args.classes, &course, &edited, &read)?;
+    let mut term = Term::open(&args.classes, &course, &edited, &read_catalog)?;
     term.language = common.lang.unwrap_or(term.language);
     let mut totals = term.totals()?;
+
     let mut pending = totals.attention.clone();
     pending.retain(|item, _| item.concern == Concern::Pending);
     if !pending.is_empty() && !args.allow_pending {
@@ -54,6 +61,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
             update::list(&pending)
         )));
     }
+
     term.publish(&mut totals, &args.output)?;
     output::print(&sanitize(&format!(
         "{}\n{}\nWrote grades.csv, index.html and statements/ in `{}`.",
@@ -61,6 +69,8 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         update::count_grades(&totals.rows),
         args.output.display()
     )))?;
+
+    // The list of what needs attention is printed even if an export fails.
     let statement = |student: &Student, _: &[&Student]| {
         fs_err::read_to_string(args.output.join(student.statement_path()))
     };

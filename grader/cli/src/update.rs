@@ -96,15 +96,21 @@ pub(super) fn finish(
     };
     let published = update.finish(catalog, command, announce)?;
     output::print(&sanitize(&summary(published.class, &published.rows)))?;
-    let (class, rules) = (published.class, &catalog.rules);
-    let zone = class.manifest.roster.as_ref().and_then(Roster::time_zone);
-    let zone = zone.as_ref().unwrap_or(&rules.time_zone);
+
+    let class = published.class;
+    let rules = &catalog.rules;
+    let roster_zone = class.manifest.roster.as_ref().and_then(Roster::time_zone);
+    let zone = roster_zone.as_ref().unwrap_or(&rules.time_zone);
     let report = |student: &Student, readers: &[&Student]| {
         class.render_stored_report(student, readers, rules)
     };
+
+    // The list of what needs attention is printed even if an export fails.
     let exported = exports.write(&class.dir, &published.rows, zone, &report, common);
     output::print(&attention(&published.attention))?;
-    exported.map(|()| published.rows.iter().filter(|row| row.has_gap()).count())
+    exported?;
+
+    Ok(published.rows.iter().filter(|row| row.has_gap()).count())
 }
 
 /// Fails if the work of `gaps` students has no mark, through no fault of theirs.
@@ -153,28 +159,32 @@ pub(super) fn count_grades(rows: &[Row<'_>]) -> String {
 
 /// Describes what needs attention, after an empty line.
 pub(super) fn attention(attention: &AttentionList<'_>) -> String {
-    match attention.is_empty() {
-        true => "\nNothing needs attention.".to_owned(),
-        false => format!("\nNeeds attention:{}", list(attention)),
+    if attention.is_empty() {
+        "\nNothing needs attention.".to_owned()
+    } else {
+        format!("\nNeeds attention:{}", list(attention))
     }
 }
 
 /// Lists the entries, each after a line break.
 pub(super) fn list(attention: &AttentionList<'_>) -> String {
-    let label =
-        |student: &&Student| match student.name.is_empty() || student.name == student.id.as_str() {
-            true => student.id.to_string(),
-            false => format!("{} ({})", student.id, student.name),
-        };
     let mut text = String::new();
     for (item, students) in attention {
-        let names = escape::line(&Vec::from_iter(students.iter().map(label)).join(", "));
-        let separator = if students.is_empty() { "" } else { "\n    " };
-        text += &format!(
-            "\n  {}: {names}{separator}{}",
-            item.concern,
-            escape::line(&item.text)
-        );
+        text += &format!("\n  {}: ", item.concern);
+        if !students.is_empty() {
+            let labels: Vec<String> = students.iter().map(|student| label(student)).collect();
+            text += &format!("{}\n    ", escape::line(&labels.join(", ")));
+        }
+        text += &escape::line(&item.text);
     }
     text
+}
+
+/// Returns a student's ID, followed by their name if that adds to it.
+fn label(student: &Student) -> String {
+    if student.name.is_empty() || student.name == student.id.as_str() {
+        student.id.to_string()
+    } else {
+        format!("{} ({})", student.id, student.name)
+    }
 }

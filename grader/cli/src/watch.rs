@@ -2,7 +2,7 @@
 
 use std::cell::{OnceCell, RefCell};
 use std::io::{self, IsTerminal, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use super::{CliError, Common, Exit, SandboxArg, output, progress, report, select
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::run::RunOptions;
 use moulinette_engine::watch::{Watch, WatchError};
-use moulinette_host::{isolation, signals};
+use moulinette_host::signals;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::progress::{Event, Observer};
@@ -48,20 +48,11 @@ pub struct WatchArgs {
 
 /// Watches until a signal arrives or standard output is closed.
 pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
-    let path = args
-        .dir
-        .canonicalize()
-        .ok()
-        .filter(|path| path.is_dir())
-        .ok_or_else(|| {
-            CliError::Usage(format!(
-                "`{}` is not a folder; give the folder in which you edit the exercises",
-                args.dir.display()
-            ))
-        })?;
+    let path = canonical_folder(&args.dir)?;
     let course = session::course(common)?;
     let mut catalog = selection::catalog(&course, &args.exercises, common)?;
     drop_withheld_checks(&mut catalog, common);
+
     let options = RunOptions {
         seed: args.seed,
         shrink: true,
@@ -69,35 +60,20 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     };
     let machine = session::Machine::new(common, args.sandbox.into())?;
     let mut grader = machine.into_grader(course, common, args.jobs, options, false);
-    if let Some(warning) = isolation::report(&grader.env.sandbox, grader.env.sandbox_mode).warning {
-        output::warn(&warning.text, common);
-    }
+    session::warn_of_weak_isolation(&grader, common);
+
     let status = Status::new(common);
     if !common.quiet {
-        Arc::get_mut(&mut grader.env)
-            .expect("no job has started")
-            .observer = Box::new(status.clone());
+        let env = Arc::get_mut(&mut grader.env).expect("no job has started");
+        env.observer = Box::new(status.clone());
     }
 
-    let (log, stop, write_error) = (
-        RefCell::new(Log::default()),
-        signals::token(),
-        OnceCell::new(),
-    );
+    // A signal ends the watch, and so does the first failure to print.
+    let log = RefCell::new(Log::default());
+    let stop = signals::token();
+    let write_error = OnceCell::new();
     let show = |update: Update<'_>| {
-        match update {
-            Update::Finished(_, card) => {
-                super::last_card::save(&card.clone().for_audience(Audience::Student), common)
-            }
-            Update::Failed(error) => status.0.suspend(|| output::complain(error)),
-            _ => {}
-        }
-        let mut log = log.borrow_mut();
-        let text = log.render(update, &report::for_stdout(Options::default(), common));
-        status.set(log.status());
-        if !text.is_empty()
-            && let Err(error) = status.0.suspend(|| io::stdout().write_all(text.as_bytes()))
-        {
+        if let Err(error) = show_update(update, &mut log.borrow_mut(), &status, common) {
             write_error.get_or_init(|| error);
             stop.cancel();
         }
@@ -111,6 +87,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         show: &show,
     };
     let ended = session::run(&grader, stop.run_until_cancelled(watch.run()));
+
     status.set(None);
     if signals::received().is_some() && io::stdout().is_terminal() {
         // Keeps the prompt off the line with the echoed `^C`.
@@ -118,12 +95,45 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     }
     match (ended, write_error.get()) {
         (Some(Err(WatchError::Grade(error))), _) => Err(error.into()),
-        (Some(Err(error)), _) => Err(CliError::Failed(error.to_string())),
+        (Some(Err(error)), _) => Err(CliError::failed(error)),
         (_, Some(error)) if error.kind() != io::ErrorKind::BrokenPipe => Err(CliError::Failed(
             format!("cannot write to standard output: {error}"),
         )),
         _ => Ok(Exit::Done),
     }
+}
+
+fn canonical_folder(dir: &Path) -> Result<PathBuf, CliError> {
+    match dir.canonicalize() {
+        Ok(path) if path.is_dir() => Ok(path),
+        _ => Err(CliError::Usage(format!(
+            "`{}` is not a folder; give the folder in which you edit the exercises",
+            dir.display()
+        ))),
+    }
+}
+
+/// Prints `update` above the spinner. The scorecard of a finished run is stored for `explain`.
+fn show_update(
+    update: Update<'_>,
+    log: &mut Log,
+    status: &Status,
+    common: &Common,
+) -> io::Result<()> {
+    match update {
+        Update::Finished(_, card) => {
+            super::last_card::save(&card.clone().for_audience(Audience::Student), common)
+        }
+        Update::Failed(error) => status.0.suspend(|| output::complain(error)),
+        _ => {}
+    }
+
+    let text = log.render(update, &report::for_stdout(Options::default(), common));
+    status.set(log.status());
+    if text.is_empty() {
+        return Ok(());
+    }
+    status.0.suspend(|| io::stdout().write_all(text.as_bytes()))
 }
 
 /// Removes the hidden checks whose results are withheld, and exercises that have no other points.
@@ -142,7 +152,8 @@ fn drop_withheld_checks(Catalog { packages, rules }: &mut Catalog, common: &Comm
         let (Some(rubric), checks) = score::without_hidden(&package.rubric, &package.checks) else {
             return false;
         };
-        (package.rubric, package.checks) = (rubric, checks);
+        package.rubric = rubric;
+        package.checks = checks;
         true
     });
 }

@@ -34,26 +34,26 @@ impl Progress {
         progress
     }
 
+    /// Shows that `done` uploads are finished, with the time left. The bar never moves back.
     pub fn set(&self, done: usize) {
         if done as u64 <= self.bar.position() {
             return;
         }
         // Uploads finish in bursts, so the mean over the whole run predicts better than a recent
         // rate.
-        let left = self
-            .bar
-            .elapsed()
-            .mul_f64((self.total - done) as f64 / done as f64);
-        let left = if left.is_zero() {
+        let left_per_done = (self.total - done) as f64 / done as f64;
+        let time_left = self.bar.elapsed().mul_f64(left_per_done);
+        let estimate = if time_left.is_zero() {
             String::new()
         } else {
-            format!(", about {} left", HumanDuration(left))
+            format!(", about {} left", HumanDuration(time_left))
         };
+
         if self.bar.is_hidden() {
-            self.print(&format!("{done}/{} uploads{left}", self.total));
+            self.print(&format!("{done}/{} uploads{estimate}", self.total));
         }
         self.bar.set_position(done as u64);
-        self.bar.set_message(left);
+        self.bar.set_message(estimate);
     }
 
     pub fn print(&self, line: &str) {

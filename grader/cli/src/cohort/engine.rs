@@ -9,14 +9,17 @@ use std::{env, io};
 use clap::{Args, ValueEnum, value_parser};
 
 use super::display::Progress;
-use crate::{CliError, Common, Exit, SandboxArg, kit, output, selection, session};
+use crate::{CliError, Common, Exit, SandboxArg, kit, selection, session};
 use moulinette_cohort::{Class, CohortError, Completion, Settings, Slurm, Upload};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
-use moulinette_engine::run::result_cache::ResultCache;
-use moulinette_host::{cache, isolation};
+use moulinette_host::cache;
+
+/// The defaults of `--tasks`, and of `--jobs` in a Slurm task.
+const DEFAULT_TASKS: u16 = 32;
+const DEFAULT_CPUS_PER_TASK: u16 = 2;
 
 #[derive(Debug, Args)]
 pub(super) struct EngineArgs {
@@ -98,13 +101,14 @@ impl EngineArgs {
         if uploads.is_empty() {
             return Ok(());
         }
+
         // Compute nodes may have no network, and a failed build should not be repeated per student.
-        let submissions = uploads
-            .iter()
-            .filter_map(|upload| class.submission(&upload.key).ok());
-        let submitted: BTreeSet<_> = submissions
-            .flat_map(|submission| submission.exercises.into_keys())
-            .collect();
+        let mut submitted = BTreeSet::new();
+        for upload in uploads {
+            if let Ok(submission) = class.submission(&upload.key) {
+                submitted.extend(submission.exercises.into_keys());
+            }
+        }
         let mut needed = Catalog::clone(catalog);
         needed.packages.retain(|id, _| submitted.contains(id));
         kit::build(grader.env.course.clone(), &needed, common)?;
@@ -117,8 +121,8 @@ impl EngineArgs {
             command: self
                 .task_command(class, common)
                 .map_err(CohortError::Host)?,
-            tasks: self.tasks.unwrap_or(32).into(),
-            cpus: self.host.jobs.unwrap_or(2),
+            tasks: self.tasks.unwrap_or(DEFAULT_TASKS).into(),
+            cpus: self.host.jobs.unwrap_or(DEFAULT_CPUS_PER_TASK),
             options: &self.sbatch,
             progress: &|done| progress.set(done),
             notify: &|message| progress.print(message),
@@ -126,26 +130,28 @@ impl EngineArgs {
         Ok(slurm.grade(class, uploads).map_err(CohortError::Host)?)
     }
 
+    /// Returns the command that each Slurm task runs, with absolute paths and this run's options.
     fn task_command(&self, class: &Class, common: &Common) -> io::Result<Vec<OsString>> {
         let mut command = vec![
             env::current_exe()?.into(),
             "cohort-task".into(),
             path::absolute(&class.dir)?.into(),
         ];
-        let cache = Some(cache::root(common.cache_dir.as_deref()).map_err(io::Error::other)?);
-        for (option, path) in [("--course", &common.course), ("--cache-dir", &cache)] {
-            if let Some(path) = path {
-                command.extend([option.into(), path::absolute(path)?.into()]);
-            }
+        let cache = cache::root(common.cache_dir.as_deref()).map_err(io::Error::other)?;
+
+        if let Some(course) = &common.course {
+            command.extend(["--course".into(), path::absolute(course)?.into()]);
         }
-        let sandbox = self.host.sandbox.to_possible_value();
-        command.extend(sandbox.map(|mode| format!("--sandbox={}", mode.get_name()).into()));
-        command.extend(
-            common
-                .allow_host_loopback
-                .then(|| "--allow-host-loopback".into()),
-        );
-        command.extend(common.verbose.then(|| "--verbose".into()));
+        command.extend(["--cache-dir".into(), path::absolute(cache)?.into()]);
+        if let Some(mode) = self.host.sandbox.to_possible_value() {
+            command.push(format!("--sandbox={}", mode.get_name()).into());
+        }
+        if common.allow_host_loopback {
+            command.push("--allow-host-loopback".into());
+        }
+        if common.verbose {
+            command.push("--verbose".into());
+        }
         Ok(command)
     }
 }
@@ -164,11 +170,7 @@ impl HostArgs {
             ..common.clone()
         };
         let grader = machine.into_grader(course, &quiet, self.jobs, options, false);
-        if let Some(warning) =
-            isolation::report(&grader.env.sandbox, grader.env.sandbox_mode).warning
-        {
-            output::warn(&warning.text, common);
-        }
+        session::warn_of_weak_isolation(&grader, common);
         Ok(grader)
     }
 }
@@ -179,24 +181,23 @@ pub fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
     let mut course = session::course(common)?;
     class.manifest.rubrics.apply_own(&mut course, &class.dir);
     let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
-    let mut grader = args
-        .host
-        .grader(course, class.manifest.settings.seed, common)?;
-    if let Some(difference) = class
-        .manifest
-        .settings
-        .difference(&Settings::of(&grader, &catalog))
-    {
+
+    let recorded = &class.manifest.settings;
+    let mut grader = args.host.grader(course, recorded.seed, common)?;
+    if let Some(difference) = recorded.difference(&Settings::of(&grader, &catalog)) {
         return Err(CliError::Failed(format!(
             "this node and the submitting one differ in {difference}; use one shared installation"
         )));
     }
+
     let mut uploads = class.task_uploads(args.task).map_err(CohortError::Host)?;
     uploads.retain(|upload| class.completion(upload) < Completion::Final);
     grade_here(&class, &uploads, &mut grader, &catalog, common)?;
-    require_marks(&class, &uploads).map(|()| Exit::Done)
+    require_marks(&class, &uploads)?;
+    Ok(Exit::Done)
 }
 
+/// Grades `uploads` on this machine: first the new ones, then those that are graded again.
 fn grade_here(
     class: &Class,
     uploads: &[&Upload],
@@ -211,21 +212,24 @@ fn grade_here(
         let work = class.grade(uploads, grader, catalog, |done| progress.set(before + done));
         session::run_interruptible(grader, work)?.map_err(CohortError::Host)?;
         // Uploads that are graded again must not get their earlier results back.
-        grader.cache.iter_mut().for_each(ResultCache::refresh);
+        if let Some(cache) = &mut grader.cache {
+            cache.refresh();
+        }
     }
     Ok(())
 }
 
 /// Fails with the reasons if some of `uploads` could not be graded.
 pub(super) fn require_marks(class: &Class, uploads: &[&Upload]) -> Result<(), CliError> {
-    let describe = |upload: &&Upload| {
-        Some(format!(
-            "cannot grade `{}`: {}",
-            upload.name,
-            class.record(upload).ok()??.failure()?
-        ))
-    };
-    let failures: Vec<_> = uploads.iter().filter_map(describe).collect();
+    let mut failures = Vec::new();
+    for upload in uploads {
+        if let Ok(Some(record)) = class.record(upload)
+            && let Some(reason) = record.failure()
+        {
+            failures.push(format!("cannot grade `{}`: {reason}", upload.name));
+        }
+    }
+
     if failures.is_empty() {
         Ok(())
     } else {

@@ -24,32 +24,29 @@ const MAX_CHECKS: usize = 5;
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
     let catalog = Catalog::read(&course, &[])?;
-    let (rules, path) = (&catalog.rules, "rubrics/course.toml");
+    let rules = &catalog.rules;
+
+    let path = "rubrics/course.toml";
+    let settings = course.text(path).unwrap_or_default();
     let known: Vec<String> = rules.exercises.iter().map(ToString::to_string).collect();
-    config::check_assignments(
-        &course.label(path),
-        &course.text(path).unwrap_or_default(),
-        &known,
-    )
-    .map_err(Invalid)?;
-    for warning in point_warnings(&catalog)
-        .into_iter()
-        .chain(date_warnings(rules))
-    {
-        output::warn(&warning, common);
+    config::check_assignments(&course.label(path), &settings, &known).map_err(Invalid)?;
+
+    let mut warnings = point_warnings(&catalog);
+    warnings.extend(date_warnings(rules));
+    for warning in &warnings {
+        output::warn(warning, common);
     }
+
     let mut lines = list_files(&course, &catalog, common.rubrics.as_deref());
     for assignment in &rules.assignments {
-        lines.push(format!("Assignment `{}`:", assignment.name));
-        lines.extend(list_dates(
-            rules,
-            Some(&assignment.name),
-            &assignment.exercises,
-        ));
+        let name = &assignment.name;
+        lines.push(format!("Assignment `{name}`:"));
+        lines.extend(list_dates(rules, Some(name), &assignment.exercises));
     }
     lines.push("Without `--assignment`:".to_owned());
     lines.extend(list_dates(rules, None, &rules.exercises));
     lines.push(super::describe_pass_mark(rules));
+
     let count = report::count(catalog.packages.len(), "rubric");
     lines.push(format!("course.toml and {count} are valid"));
     Ok(report::sanitize(&lines.join("\n")))
@@ -57,51 +54,72 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
 
 /// Lists the files that were read, and the others in the directories of rubrics.
 fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<String> {
-    let own = match course.origin() {
+    let course_rubrics = match course.origin() {
         Origin::Directory(root) => Some(root.join("rubrics")),
         Origin::Embedded | Origin::Handout(_) => None,
     };
-    let ids = catalog.packages.keys().map(ExerciseId::as_str);
-    let (mut read, mut built_in) = (Vec::new(), Vec::new());
-    for name in ["course", "concepts"].into_iter().chain(ids) {
-        let (file, path) = (format!("{name}.toml"), format!("rubrics/{name}.toml"));
-        match course.bytes(&path) {
-            Some(_) if own.is_some() || course.has_replaced_rubric(&file) => {
-                read.push(course.label(&path))
-            }
-            Some(_) => built_in.push(file),
-            None => {}
+
+    let mut names = vec!["course", "concepts"];
+    names.extend(catalog.packages.keys().map(ExerciseId::as_str));
+    let mut read = Vec::new();
+    let mut built_in = Vec::new();
+    for name in names {
+        let file = format!("{name}.toml");
+        let path = format!("rubrics/{file}");
+        if course.bytes(&path).is_none() {
+            continue;
+        }
+
+        let is_on_disk = course_rubrics.is_some() || course.has_replaced_rubric(&file);
+        if is_on_disk {
+            read.push(course.label(&path));
+        } else {
+            built_in.push(file);
         }
     }
-    let entries = edited
-        .into_iter()
-        .chain(own.as_deref())
-        .flat_map(list_entries);
-    let unread = entries.filter(|path| read.iter().all(|file| Path::new(file) != path));
-    let mut ignored: Vec<String> = unread.map(|path| path.display().to_string()).collect();
-    if ignored.len() > MAX_IGNORED {
-        let more = ignored.drain(MAX_IGNORED..).count();
-        ignored.push(format!("and {more} more"));
-    }
-    let groups = [
+
+    let directories = [edited, course_rubrics.as_deref()];
+    let ignored = list_ignored(directories.into_iter().flatten(), &read);
+
+    let mut lines = Vec::new();
+    for (label, files) in [
         ("Read", read),
         ("Read, built in", built_in),
         ("Ignored", ignored),
-    ];
-    let groups = groups.into_iter().filter(|(_, files)| !files.is_empty());
-    let lines = groups.map(|(label, files)| format!("{label}:\n{}", wrap(&files.join(", "))));
-    lines.collect()
+    ] {
+        if !files.is_empty() {
+            lines.push(format!("{label}:\n{}", wrap(&files.join(", "))));
+        }
+    }
+    lines
+}
+
+/// Names the first entries of `directories` that are not among `read`, and counts the others.
+fn list_ignored<'a>(directories: impl Iterator<Item = &'a Path>, read: &[String]) -> Vec<String> {
+    let mut ignored = Vec::new();
+    for path in directories.flat_map(list_entries) {
+        let is_read = read.iter().any(|file| Path::new(file) == path);
+        if !is_read {
+            ignored.push(path.display().to_string());
+        }
+    }
+
+    if ignored.len() > MAX_IGNORED {
+        let more = ignored.len() - MAX_IGNORED;
+        ignored.truncate(MAX_IGNORED);
+        ignored.push(format!("and {more} more"));
+    }
+    ignored
 }
 
 /// Returns the files below `directory`, and its hidden folders without their contents.
 fn list_entries(directory: &Path) -> Vec<PathBuf> {
-    let (mut walk, mut paths) = (
-        WalkDir::new(directory)
-            .min_depth(1)
-            .sort_by_file_name()
-            .into_iter(),
-        Vec::new(),
-    );
+    let mut walk = WalkDir::new(directory)
+        .min_depth(1)
+        .sort_by_file_name()
+        .into_iter();
+
+    let mut paths = Vec::new();
     while let Some(entry) = walk.next() {
         let Ok(entry) = entry else { continue };
         if entry.file_type().is_dir() {
@@ -121,54 +139,59 @@ fn list_dates(
     assignment: Option<&str>,
     exercises: &[ExerciseId],
 ) -> Vec<String> {
-    let show = |date: &Option<Dated>| match date {
-        Some(Dated { time, origin }) => format!("{}, from {origin}", show_time(rules, *time)),
-        None => "none".to_owned(),
-    };
-    let mut groups: Vec<(String, Vec<&str>)> = Vec::new();
+    let mut ids_by_text: Vec<(String, Vec<&str>)> = Vec::new();
     for id in exercises {
-        let dates = rules.dates(assignment, id);
-        let due = match rules.require_one_due_date(id) {
-            Err(ambiguous) if assignment.is_none() => {
-                format!("differs between `{}`", ambiguous.assignments.join("`, `"))
-            }
-            _ => show(&dates.due) + &list_sections(rules, &dates.due),
-        };
-        let text = if dates == Dates::default() {
-            " no dates".to_owned()
-        } else {
-            format!(
-                "\n    release: {}\n    due:     {due}",
-                show(&dates.release)
-            )
-        };
-        match groups.iter_mut().find(|(other, _)| *other == text) {
+        let text = describe_dates(rules, assignment, id);
+        match ids_by_text.iter_mut().find(|(other, _)| *other == text) {
             Some((_, ids)) => ids.push(id.as_str()),
-            None => groups.push((text, vec![id.as_str()])),
+            None => ids_by_text.push((text, vec![id.as_str()])),
         }
     }
-    let entries = groups
+
+    ids_by_text
         .iter()
-        .map(|(text, ids)| format!("{}:{text}", wrap(&ids.join(", "))));
-    entries.collect()
+        .map(|(text, ids)| format!("{}:{text}", wrap(&ids.join(", "))))
+        .collect()
+}
+
+/// Describes the release and due dates of an exercise, as the text that follows its ID.
+fn describe_dates(rules: &CourseRules, assignment: Option<&str>, id: &ExerciseId) -> String {
+    let dates = rules.dates(assignment, id);
+    if dates == Dates::default() {
+        return " no dates".to_owned();
+    }
+
+    let release = show_date(rules, &dates.release);
+    let due = match rules.require_one_due_date(id) {
+        Err(ambiguous) if assignment.is_none() => {
+            format!("differs between `{}`", ambiguous.assignments.join("`, `"))
+        }
+        _ => show_date(rules, &dates.due) + &list_sections(rules, &dates.due),
+    };
+    format!("\n    release: {release}\n    due:     {due}")
+}
+
+/// Formats a date with the setting that it comes from.
+fn show_date(rules: &CourseRules, date: &Option<Dated>) -> String {
+    match date {
+        Some(Dated { time, origin }) => format!("{}, from {origin}", show_time(rules, *time)),
+        None => "none".to_owned(),
+    }
 }
 
 /// Lists the dates that replace `due` for sections of the roster, each on a new line.
 fn list_sections(rules: &CourseRules, due: &Option<Dated>) -> String {
-    let assignment = match due.as_ref().map(|due| &due.origin) {
-        Some(dates::Origin::Assignment(name)) => rules.assignment(name),
-        _ => None,
-    };
-    let sections = assignment
-        .into_iter()
-        .flat_map(|assignment| &assignment.sections);
-    let lines = sections.map(|(name, time)| {
-        format!(
-            "\n    due:     {}, for section `{name}`",
-            show_time(rules, *time)
-        )
-    });
-    lines.collect::<Vec<_>>().concat()
+    let mut text = String::new();
+    if let Some(due) = due
+        && let dates::Origin::Assignment(name) = &due.origin
+        && let Some(assignment) = rules.assignment(name)
+    {
+        for (section, time) in &assignment.sections {
+            let date = show_time(rules, *time);
+            text += &format!("\n    due:     {date}, for section `{section}`");
+        }
+    }
+    text
 }
 
 fn show_time(rules: &CourseRules, time: Timestamp) -> String {
@@ -177,36 +200,46 @@ fn show_time(rules: &CourseRules, time: Timestamp) -> String {
         .to_string()
 }
 
+/// Warns of each criterion in which some checks are worth no points.
 fn point_warnings(catalog: &Catalog) -> Vec<String> {
     let mut warnings = Vec::new();
     for (id, package) in &catalog.packages {
         for criterion in package.rubric.criteria() {
-            let shares = criterion.checks.iter().zip(score::shares(criterion));
-            let worthless = shares.filter(|(_, share)| *share == Points::ZERO);
-            let checks: Vec<String> = worthless.map(|((check, _), _)| check.to_string()).collect();
-            if !checks.is_empty() {
-                warnings.push(format!(
-                    "criterion `{}` of {id} has {} worth 0.00 points: {}{}; raise its `points`, or change its `weights`",
-                    criterion.id,
-                    report::count(checks.len(), "check"),
-                    checks[..checks.len().min(MAX_CHECKS)].join(", "),
-                    if checks.len() > MAX_CHECKS { ", ..." } else { "" },
-                ));
+            let mut worthless = Vec::new();
+            for ((check, _), share) in criterion.checks.iter().zip(score::shares(criterion)) {
+                if share == Points::ZERO {
+                    worthless.push(check.to_string());
+                }
             }
+            if worthless.is_empty() {
+                continue;
+            }
+
+            let count = report::count(worthless.len(), "check");
+            if worthless.len() > MAX_CHECKS {
+                worthless.truncate(MAX_CHECKS);
+                worthless.push("...".to_owned());
+            }
+            warnings.push(format!("criterion `{}` of {id} has {count} worth 0.00 points: {}; raise its `points`, or change its `weights`", criterion.id, worthless.join(", ")));
         }
     }
     warnings
 }
 
+/// Warns where `[late.exercises]` overrides several due dates at once, and where hidden results
+/// cannot be withheld for lack of a due date.
 fn date_warnings(rules: &CourseRules) -> Vec<String> {
     let mut warnings = Vec::new();
     for id in rules.late.exercises.keys() {
-        let replaced = rules.assignments.iter();
-        let replaced = replaced
-            .filter(|assignment| assignment.due.is_some() && assignment.exercises.contains(id));
-        let names: Vec<&str> = replaced
-            .map(|assignment| assignment.name.as_str())
-            .collect();
+        let mut assignments = Vec::from_iter(&rules.assignments);
+        assignments.retain(|assignment| assignment.exercises.contains(id));
+
+        let mut names = Vec::new();
+        for assignment in &assignments {
+            if assignment.due.is_some() {
+                names.push(assignment.name.as_str());
+            }
+        }
         if names.len() > 1 {
             warnings.push(format!(
                 "`[late.exercises]` replaces the due date of {id} in all of `{}`; to move only one, give {id} an \
@@ -214,10 +247,11 @@ fn date_warnings(rules: &CourseRules) -> Vec<String> {
                 names.join("`, `")
             ));
         }
-        let assignments = rules.assignments.iter();
-        for assignment in
-            assignments.filter(|it| !it.sections.is_empty() && it.exercises.contains(id))
-        {
+
+        for assignment in assignments {
+            if assignment.sections.is_empty() {
+                continue;
+            }
             warnings.push(format!(
                 "`[late.exercises]` gives {id} one due date for all students, in place of the `sections` of `{}`; to \
                  keep dates by section, remove the entry, and give {id} an assignment of its own",
@@ -225,6 +259,7 @@ fn date_warnings(rules: &CourseRules) -> Vec<String> {
             ));
         }
     }
+
     if rules.hidden_results == HiddenResults::AfterDue {
         let undated = rules.exercises.iter().filter(|id| rules.due(id).is_none());
         let undated: Vec<&str> = undated.map(ExerciseId::as_str).collect();

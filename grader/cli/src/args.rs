@@ -1,0 +1,132 @@
+//! The list of commands. The arguments of each one are defined in its own module.
+
+use std::path::PathBuf;
+
+use clap::{CommandFactory, Parser, Subcommand};
+
+use crate::{
+    Common, cohort, explain, grade, handout, help, history, init, kit, new, output, replay, report,
+    rescore, rubric, sample, schema, selection, session, similarity, term, verify, watch,
+};
+
+/// Help is wrapped at this width on a wider terminal.
+const MAX_HELP_COLUMNS: usize = 110;
+
+/// Grades the submissions of any Rust course.
+///
+/// Exit status: 0 success, 1 a gate like --fail-under failed or `verify` found problems, 2 invalid
+/// arguments, 3 invalid course or rubric, 70 grading failed or was stopped and no mark was given.
+#[derive(Debug, Parser)]
+#[command(name = "moulinette", version = handout::version(), max_term_width = MAX_HELP_COLUMNS)]
+pub struct Cli {
+    #[command(subcommand)]
+    pub(crate) command: Command,
+    #[command(flatten)]
+    pub(crate) common: Common,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Command {
+    /// Grade a submission: a folder with one or more exercises
+    Grade(grade::GradeArgs),
+    /// Grade an exercise again whenever it is saved
+    Watch(watch::WatchArgs),
+    /// Grade a whole class: a folder of submissions, or the download of an LMS
+    Cohort(cohort::CohortArgs),
+    /// Combine the parts of a class graded with `cohort --partition`
+    Merge(cohort::MergeArgs),
+    /// Grade one task of a Slurm job array (used by `cohort`)
+    #[command(hide = true)]
+    CohortTask(cohort::TaskArgs),
+    /// Show the details of the last grading, with hints, for an exercise or a check
+    Explain(explain::ExplainArgs),
+    /// Run a failed check again on the current sources, or write it as a test
+    Replay(replay::ReplayArgs),
+    /// Render a stored scorecard in any format, without grading again
+    Report(report::ReportArgs),
+    /// Rank the similar submissions of a graded class (needs copydetect)
+    Similarity(similarity::SimilarityArgs),
+    /// Check that references, templates, mutants and samples get their expected results
+    Verify(verify::VerifyArgs),
+    /// List the exercises and their concepts
+    List,
+    /// Show an exercise: statement, requirements, checks
+    #[command(mut_arg("positional", |arg| arg.help("The exercises, such as ex07")))]
+    Show(selection::Named),
+    /// Recompute the marks of a class after editing rubrics or adjustments, without compiling
+    Rescore(rescore::RescoreArgs),
+    /// List the changes to the marks of a class, or return to an earlier state
+    History(history::HistoryArgs),
+    /// Combine graded classes into the marks of a term
+    Term(term::TermArgs),
+    /// Compare two scorecards or two classes
+    Diff {
+        /// A JSON scorecard or a class directory
+        old: PathBuf,
+        /// The scorecard or class to compare it with
+        new: PathBuf,
+    },
+    /// Export, validate or show rubrics
+    Rubric {
+        #[command(subcommand)]
+        action: rubric::RubricAction,
+    },
+    /// Print the rules that submissions must follow
+    Policy,
+    /// Create a course repository with starter crates, or add exercises to one
+    Init(init::InitArgs),
+    /// Start a course of your own, adopt one that uses `cargo test`, or add an exercise
+    New {
+        #[command(subcommand)]
+        action: new::NewAction,
+    },
+    /// Manage the kit: prebuilt crates, judges and baselines
+    Kit {
+        #[command(subcommand)]
+        action: kit::KitAction,
+    },
+    /// Write a copy of the grader and the course without solutions, for students and CI
+    Handout(handout::HandoutArgs),
+    /// Convert sample submissions between patches and crates
+    Sample {
+        #[command(subcommand)]
+        action: sample::SampleAction,
+    },
+    /// Print the JSON Schema of a file format
+    Schema {
+        /// The file format
+        kind: schema::Kind,
+    },
+    /// Check the toolchain, the sandbox and the cache on this host
+    Doctor,
+    /// Print a shell completion script
+    Completions {
+        /// The shell to generate it for
+        shell: clap_complete::Shell,
+    },
+}
+
+impl Command {
+    /// Returns whether the output is in English only, although it shares wording with reports.
+    pub(crate) fn is_untranslated(&self) -> bool {
+        matches!(
+            self,
+            Self::Cohort(_)
+                | Self::CohortTask(_)
+                | Self::Merge(_)
+                | Self::Rescore(_)
+                | Self::History(_)
+                | Self::Term(_)
+                | Self::Diff { .. }
+                | Self::Verify(_)
+                | Self::Kit { .. }
+                | Self::Handout(_)
+        )
+    }
+}
+
+/// Returns the definition of the command line.
+pub fn command() -> clap::Command {
+    let width = output::width().map_or(100, |width| width.min(MAX_HELP_COLUMNS));
+    help::group_commands(Cli::command(), session::handout_root().is_some(), width)
+}

@@ -1,0 +1,125 @@
+//! Sets up the process, runs the command that was given, and reports its error.
+
+use std::io::Write as _;
+use std::process::ExitCode;
+
+use clap::FromArgMatches;
+
+use crate::args::{self, Cli, Command};
+use crate::{
+    CliError, Common, Exit, Program, catalog, cohort, doctor, explain, grade, handout, history,
+    init, kit, new, output, replay, report, rescore, rubric, sample, schema, similarity, term,
+    verify, watch,
+};
+use moulinette_host::{advice, cache, signals, waiting};
+use moulinette_model::locale;
+
+/// Parses the arguments, runs the command, and returns the exit status.
+pub fn main(program: Program) -> ExitCode {
+    program.install();
+
+    let matches = args::command().get_matches();
+    let Cli { command, common } =
+        Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
+
+    if !command.is_untranslated() {
+        locale::set_default(common.language());
+    }
+    set_up_diagnostics(&common);
+    if let Err(error) = signals::listen() {
+        output::complain(&format!("cannot listen for signals: {error}"));
+        return ExitCode::from(Exit::Failed.code());
+    }
+
+    let exit = match run(command, &common) {
+        Ok(exit) => exit,
+        Err(error) => {
+            print_error(&error, &common);
+            error.exit()
+        }
+    };
+    ExitCode::from(exit.code())
+}
+
+/// Sets up the log, the message for a panic and the messages about waiting, on standard error.
+fn set_up_diagnostics(common: &Common) {
+    if common.verbose {
+        tracing_subscriber::fmt()
+            .with_max_level(tracing::Level::DEBUG)
+            .with_timer(tracing_subscriber::fmt::time::uptime())
+            .with_target(false)
+            .with_level(false)
+            .with_writer(std::io::stderr)
+            .init();
+    } else {
+        // The default hook can print a backtrace, which deadlocks if memory runs out meanwhile
+        // (Rust 1.95). This one does not allocate.
+        std::panic::set_hook(Box::new(|panic| {
+            drop(writeln!(std::io::stderr(), "error: {panic}"))
+        }));
+    }
+
+    if !common.quiet {
+        waiting::listen(output::progress);
+    }
+}
+
+fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
+    match command {
+        Command::Grade(args) => grade::run(&args, common),
+        Command::Watch(args) => watch::run(&args, common),
+        Command::Cohort(args) => cohort::run(&args, common),
+        Command::Merge(args) => cohort::merge(&args, common),
+        Command::CohortTask(args) => cohort::run_task(&args, common),
+        Command::Explain(args) => explain::run(&args, common),
+        Command::Replay(args) => replay::run(&args, common),
+        Command::Report(args) => report::run(&args, common),
+        Command::Similarity(args) => similarity::run(&args, common),
+        Command::Verify(args) => verify::run(&args, common),
+        Command::List => catalog::list(common),
+        Command::Show(named) => catalog::show(&named.ids(), common),
+        Command::History(args) => history::run(&args, common),
+        Command::Rescore(args) => rescore::run(&args, common),
+        Command::Term(args) => term::run(&args, common),
+        Command::Diff { old, new } => rescore::compare(&old, &new, common),
+        Command::Rubric { action } => rubric::run(&action, common),
+        Command::Policy => output::print(Program::current().policy()).map(|()| Exit::Done),
+        Command::Init(args) => init::run(&args, common),
+        Command::New { action } => new::run(&action, common),
+        Command::Kit { action } => kit::run(&action, common),
+        Command::Handout(args) => handout::run(&args, common),
+        Command::Sample { action } => sample::run(&action, common),
+        Command::Schema { kind } => output::print(&schema::schema(kind)).map(|()| Exit::Done),
+        Command::Doctor => doctor::run(common),
+        Command::Completions { shell } => print_completions(shell),
+    }
+}
+
+fn print_completions(shell: clap_complete::Shell) -> Result<Exit, CliError> {
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut args::command(), "moulinette", &mut script);
+    output::print(&String::from_utf8_lossy(&script)).map(|()| Exit::Done)
+}
+
+/// Prints why a command failed: a signal if one arrived, or else `error`.
+fn print_error(error: &CliError, common: &Common) {
+    match signals::received() {
+        Some(signal) => output::complain(&format!("interrupted by {signal}; no mark is given")),
+        None => output::complain(&with_remedy(error, common)),
+    }
+}
+
+/// Returns the message of an error, followed by a remedy if it shows a known fault of the host.
+fn with_remedy(error: &CliError, common: &Common) -> String {
+    let message = error.message().trim_end();
+    // An invalid course is not exempt: a linker that is missing while a kit is built looks like one.
+    if matches!(error, CliError::Usage(_)) {
+        return message.to_owned();
+    }
+
+    let cache = cache::locate(common.cache_dir.as_deref());
+    match advice::remedy(message, cache.as_deref()) {
+        Some(remedy) => format!("{message}\n{remedy}"),
+        None => message.to_owned(),
+    }
+}

@@ -1,0 +1,75 @@
+//! `moulinette explain`: shows the details of a stored scorecard.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+
+use super::report::{for_stdout, read_scorecard};
+use super::{CliError, Common, Exit, output};
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::scorecard::Scorecard;
+use moulinette_report::{Options, explain};
+
+/// The arguments of `moulinette explain`.
+#[derive(Debug, Args)]
+pub struct ExplainArgs {
+    /// An exercise, a check or both, as in `ex00 spec/test_merge` [default: everything]
+    #[arg(value_name = "EXERCISE|CHECK")]
+    subjects: Vec<String>,
+    /// Another way to name the exercise
+    #[arg(long, short, value_name = "ID")]
+    exercise: Option<ExerciseId>,
+    /// A scorecard written by `grade --output` [default: the last grading]
+    #[arg(long, value_name = "FILE")]
+    scorecard: Option<PathBuf>,
+}
+
+/// Runs `moulinette explain`.
+pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError> {
+    // Without `--scorecard`, the first argument that ends in `.json` names it.
+    let mut subjects: Vec<&str> = args.subjects.iter().map(String::as_str).collect();
+    let mut file = args.scorecard.as_deref();
+    if file.is_none()
+        && let Some(index) = subjects.iter().position(|text| text.ends_with(".json"))
+    {
+        file = Some(Path::new(subjects.remove(index)));
+    }
+    let card = read_scorecard(file, common)?;
+    let (exercise, check) = sort_subjects(&subjects, args.exercise.clone(), &card)?;
+
+    let mut options = for_stdout(Options::default(), common);
+    options.card_file = file.map(|path| path.display().to_string());
+    let text = explain(&card, exercise.as_ref(), check, &options).map_err(CliError::usage)?;
+    output::print(&text)?;
+    Ok(Exit::Done)
+}
+
+/// Returns the exercise and the check among `subjects`. `exercise` is the one that an option gave.
+/// Fails if there are two of a kind, or another scorecard.
+fn sort_subjects<'a>(
+    subjects: &[&'a str],
+    mut exercise: Option<ExerciseId>,
+    card: &Scorecard,
+) -> Result<(Option<ExerciseId>, Option<&'a str>), CliError> {
+    let mut check = None;
+    for &subject in subjects {
+        // Most check names are valid exercise IDs too, so an ID must be numbered, as in `ex07`, or
+        // be in the scorecard while the exercise is still unknown.
+        let as_exercise = match subject.trim_end_matches('/').parse::<ExerciseId>() {
+            Ok(id) if id.number().is_some() => Some(id),
+            Ok(id) if exercise.is_none() && card.exercise(&id).is_some() => Some(id),
+            _ => None,
+        };
+
+        match as_exercise {
+            Some(id) if exercise.is_none() => exercise = Some(id),
+            None if check.is_none() && !subject.ends_with(".json") => check = Some(subject),
+            _ => {
+                return Err(CliError::Usage(format!(
+                    "unexpected argument `{subject}`; give at most one exercise, one check and one scorecard"
+                )));
+            }
+        }
+    }
+    Ok((exercise, check))
+}

@@ -1,0 +1,98 @@
+//! The options that all or several commands take.
+
+use std::path::PathBuf;
+
+use clap::builder::{OsStringValueParser, TypedValueParser};
+use clap::{Args, ValueEnum};
+
+use moulinette_model::locale::{self, Language};
+use sandbox::{LayerName, SandboxMode};
+
+/// Global options.
+#[derive(Debug, Clone, Args)]
+#[command(next_help_heading = "Global options")]
+pub struct Common {
+    /// The folder of the course [default: the program's own course, if it has one]
+    #[arg(long, global = true, value_name = "DIR")]
+    pub(crate) course: Option<PathBuf>,
+    /// Read the rubrics from another directory
+    #[arg(long, global = true, value_name = "DIR")]
+    pub(crate) rubrics: Option<PathBuf>,
+    /// Work on the exercises of one assignment (see `moulinette list`)
+    #[arg(long, global = true, value_name = "NAME")]
+    pub(crate) assignment: Option<String>,
+    /// Directory for the kit and cached results [default: the user's cache directory]
+    #[arg(long, global = true, value_name = "DIR", env = "MOULINETTE_CACHE", value_parser = OsStringValueParser::new().map(PathBuf::from))]
+    pub(crate) cache_dir: Option<PathBuf>,
+    /// Disable sandbox layers, for testing; reports and `doctor` show them as off
+    #[arg(
+        long,
+        global = true,
+        hide = true,
+        value_name = "LAYER,...",
+        value_delimiter = ',',
+        env = "MOULINETTE_SANDBOX_WITHOUT",
+        hide_env = true
+    )]
+    pub(crate) sandbox_without: Vec<LayerName>,
+    /// Without namespaces, run network exercises on the host's network (disposable containers only)
+    #[arg(long, global = true)]
+    pub(crate) allow_host_loopback: bool,
+    /// Language of statements, starters and reports [default: from the locale, else en]
+    #[arg(
+        long,
+        global = true,
+        value_name = "en|fr",
+        hide_possible_values = true,
+        overrides_with = "lang"
+    )]
+    pub(crate) lang: Option<Language>,
+    /// When to use colours; `auto` uses them on a terminal unless NO_COLOR is set
+    #[arg(long, global = true, value_name = "WHEN", default_value = "auto")]
+    pub(crate) color: Color,
+    /// Do not print progress or warnings
+    #[arg(long, short, global = true)]
+    pub(crate) quiet: bool,
+    /// Log each command that is run to standard error
+    #[arg(long, short, global = true)]
+    pub(crate) verbose: bool,
+}
+
+impl Common {
+    /// Returns the language that the user asked for, directly or through the locale.
+    pub(crate) fn language(&self) -> Language {
+        self.lang.unwrap_or_else(locale::from_env)
+    }
+}
+
+/// When to use colours.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Color {
+    /// On a terminal, unless NO_COLOR is set.
+    Auto,
+    /// Always.
+    Always,
+    /// Never.
+    Never,
+}
+
+/// The requested level of isolation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum SandboxArg {
+    /// Use every layer that the host supports.
+    Auto,
+    /// Refuse to grade without memory, process, network and file isolation.
+    Strict,
+    /// No isolation; every report says so.
+    Off,
+}
+
+impl From<SandboxArg> for SandboxMode {
+    fn from(arg: SandboxArg) -> Self {
+        match arg {
+            SandboxArg::Auto => Self::Auto,
+            SandboxArg::Strict => Self::Strict,
+            SandboxArg::Off => Self::Off,
+        }
+    }
+}
