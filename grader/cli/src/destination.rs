@@ -63,9 +63,12 @@ impl Destination {
             Sink::File(target) => replace_file(&target, text),
         };
         written.map_err(|error| {
-CliError::Failed(format!(
-"cannot write `{}`: {error}; `moulinette report` can write it again without grading", self.path.display()))
-})
+            let path = self.path.display();
+            CliError::Failed(format!(
+                "cannot write `{path}`: {error}; \
+                 `moulinette report` can write it again without grading"
+            ))
+        })
     }
 }
 

@@ -34,6 +34,7 @@ const STRIDE: usize = 25;
 pub(super) struct Lines;
 
 impl Observer for Lines {
+    /// Prints one line for the event, unless it is a minor step.
     fn on(&self, event: Event) {
         let (exercise, text) = match event {
             Event::KitStarted { exercise, packages } => {
@@ -71,6 +72,7 @@ struct Bars {
 }
 
 impl Bars {
+    /// Returns the exercise's bar, which is created as a spinner if there is none.
     fn bar(&self, exercise: &ExerciseId) -> ProgressBar {
         let mut open = self
             .open
@@ -99,6 +101,7 @@ impl Bars {
 }
 
 impl Observer for Bars {
+    /// Updates the bar of the event's exercise, which is removed once the exercise is done.
     fn on(&self, event: Event) {
         match event {
             Event::KitStarted { exercise, packages } => {

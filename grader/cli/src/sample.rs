@@ -52,13 +52,12 @@ pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliErr
 pub(super) fn course_with_samples(common: &Common) -> Result<Course, CliError> {
     let course = session::course(common)?;
     let current = std::env::current_dir().unwrap_or_default();
-    let is_checkout =
-        |root: &&Path| root.join(samples::FOLDER).is_dir() && root.join("exercises").is_dir();
-    match common
-        .course
-        .as_deref()
-        .or_else(|| current.ancestors().find(is_checkout))
-    {
+    let root = match &common.course {
+        Some(root) => Some(root.as_path()),
+        None => current.ancestors().find(|folder| is_checkout(folder)),
+    };
+
+    match root {
         Some(root) => course.with_samples(root).map_err(CliError::usage),
         None => Ok(course),
     }
@@ -121,4 +120,8 @@ fn export(course: &Course, directory: &Path, wanted: &[String]) -> Result<(), Cl
         output::print(&folder.display().to_string())?;
     }
     Ok(())
+}
+
+fn is_checkout(root: &Path) -> bool {
+    root.join(samples::FOLDER).is_dir() && root.join("exercises").is_dir()
 }

@@ -32,7 +32,8 @@ const MIN_ROWS: usize = 20;
 /// A submitted exercise with its failures, by priority.
 type Section<'c> = (&'c ExerciseScore, Vec<Failure<'c>>);
 
-/// Renders the scorecard as an HTML document.
+/// Renders the scorecard as an HTML document: the mark, gates and notices, a table of the
+/// exercises, the details of each, and the concepts to review.
 pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     let headline = escape::line(&overall::headline(card));
     let sections: Vec<Section<'_>> = view::submitted(card)

@@ -74,8 +74,10 @@ impl Page {
             .subsequent_indent("  ")
             .word_splitter(textwrap::WordSplitter::NoHyphenation);
         let lines = textwrap::wrap(&text, options);
+
+        let is_cut_off = lines.len() > max_lines;
         for (index, line) in lines.iter().enumerate().take(max_lines) {
-            if index + 1 == max_lines && lines.len() > max_lines {
+            if is_cut_off && index + 1 == max_lines {
                 self.clipped(indent, style, &format!("{line} ..."));
             } else if !line.is_empty() {
                 self.code(indent, style, line);

@@ -15,7 +15,8 @@ const STYLE: &str = concat!(
     "td:not(:last-child) { white-space: nowrap; } td:last-child { min-width: 16rem; }\n"
 );
 
-/// Renders the statement of `student` in the current language.
+/// Renders the statement of `student` in the current language: the total, a table of the
+/// assignments by due date, and the calculation with the rules that it follows.
 pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> String {
     let mut entries = Vec::from_iter(&statement.entries);
     entries.sort_by_key(|entry| entry.due_order());

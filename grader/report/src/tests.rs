@@ -52,9 +52,13 @@ fn json_for_an_instructor() {
 #[test]
 fn an_incomplete_grading_shows_results_and_remedies_but_no_mark() {
     let mut card = student();
-    (card.mark, card.letter, card.passed, card.incomplete) = (None, None, false, true);
+    card.mark = None;
+    card.letter = None;
+    card.passed = false;
+    card.incomplete = true;
     card.exercises[0].state = State::Unfinished;
     card.exercises[0].reason = Some("no time left; raise the deadline".into());
+
     for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
         let shown = render(&card, format);
         for text in [
@@ -67,6 +71,7 @@ fn an_incomplete_grading_shows_results_and_remedies_but_no_mark() {
         }
         assert!(!shown.to_lowercase().contains("letter"), "{shown}");
     }
+
     assert!(render(&card, Format::Json).contains("\"mark\": null"));
 }
 
@@ -88,8 +93,10 @@ fn github() {
 #[test]
 fn html() {
     let page = render(&student(), Format::Html);
-    let body =
-        &page[page.find("<body>").expect("a body")..page.rfind("<script>").expect("a script")];
+    let start = page.find("<body>").expect("a body");
+    let end = page.rfind("<script>").expect("a script");
+    let body = &page[start..end];
+
     assert_snapshot!(body.replace('>', ">\n"));
 }
 
@@ -106,6 +113,7 @@ fn every_format_warns_of_a_missing_sandbox() {
     }
     card.sandbox.mode = "off".to_owned();
     card.sandbox.warning = Some(format!("graded without a sandbox {HOSTILE}").into());
+
     for format in FORMATS {
         let text = render(&card, format);
         assert!(text.contains("graded without a sandbox"), "{format:?}");
@@ -124,6 +132,7 @@ fn colours_only_add_escape_sequences() {
             ..Options::default()
         },
     );
+
     assert!(!plain.contains('\u{1b}'));
     assert!(colored.contains("\u{1b}[31m"));
     let codes = [
@@ -138,6 +147,7 @@ fn colours_only_add_escape_sequences() {
         .iter()
         .fold(colored, |text, code| text.replace(code, ""));
     let trimmed: Vec<&str> = stripped.lines().map(str::trim_end).collect();
+
     assert_eq!(trimmed.join("\n"), plain.trim_end());
 }
 
@@ -154,9 +164,11 @@ fn submitted_text_is_escaped_in_every_format() {
         }
     }
     let github = render(&student(), Format::Github);
+
     assert!(github.lines().all(|line| line.starts_with("::")));
     let markdown = render(&student(), Format::Markdown);
     let prose = markdown.split("```").step_by(2).collect::<String>();
+
     assert!(!prose.contains("<script>"));
 }
 
@@ -165,6 +177,7 @@ fn a_scorecard_round_trips_through_json() {
     let card = card();
     let text = render(&card, Format::Json);
     let read: Scorecard = serde_json::from_str(&text).expect("a card");
+
     assert_eq!(read, card);
     assert_eq!(render(&read, Format::Json), text);
 }
@@ -187,6 +200,7 @@ fn measurements_appear_only_in_the_timing_block() {
             .expect("a timing block");
         value.to_string()
     };
+
     assert_eq!(without(&card()), without(&later));
     assert!(
         !without(&card()).contains("5.215"),
@@ -200,21 +214,17 @@ fn student_reports_omit_hidden_points() {
     // A number that occurs nowhere else.
     let secret = Points::from_hundredths(7_777);
     for exercise in &mut card.exercises {
-        for check in exercise
-            .checks
-            .iter_mut()
-            .filter(|check| check.id.to_string().starts_with("hidden/"))
-        {
-            check.points = check
-                .points
-                .map(|points| moulinette_model::scorecard::Score {
-                    possible: secret,
-                    ..points
-                });
+        for check in &mut exercise.checks {
+            let is_hidden = check.id.to_string().starts_with("hidden/");
+            if is_hidden && let Some(points) = &mut check.points {
+                points.possible = secret;
+            }
         }
     }
+
     assert!(render(&card, Format::Json).contains("77.77"));
     let student = card.for_audience(Audience::Student);
+
     for format in FORMATS {
         let shown = render(&student, format);
         assert!(

@@ -22,6 +22,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
         .filter_map(|row| Some(row.mark?.number()))
         .collect();
     marks.sort_by(f64::total_cmp);
+
     let count = marks.len();
     let passed = page
         .rows
@@ -29,6 +30,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
         .filter(|row| row.mark.is_some() && row.passed)
         .count();
     let undecided = page.rows.iter().filter(|row| row.is_undecided).count();
+
     html! {
         dl.figures {
             div { dt { "Students" } dd { (page.rows.len()) } }
@@ -37,8 +39,10 @@ pub(super) fn render(page: &ClassPage) -> Markup {
             @if undecided > 0 { div { dt { "Undecided" } dd { (undecided) } } }
             div { dt { "No mark" } dd { (page.rows.len() - count) } }
             @if count > 0 {
-                div { dt { "Mean" } dd { (format!("{:.1}", marks.iter().sum::<f64>() / count as f64)) } }
-                div { dt { "Median" } dd { (format!("{:.1}", marks[(count - 1) / 2].midpoint(marks[count / 2]))) } }
+                @let mean = marks.iter().sum::<f64>() / count as f64;
+                @let median = marks[(count - 1) / 2].midpoint(marks[count / 2]);
+                div { dt { "Mean" } dd { (format!("{mean:.1}")) } }
+                div { dt { "Median" } dd { (format!("{median:.1}")) } }
             }
         }
         @if count > 0 {

@@ -7,14 +7,16 @@ use crate::failures::Failure;
 use crate::{escape, replay, view};
 use moulinette_model::diagram::Diagram;
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
+use moulinette_model::run_results::Counterexample;
+use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard};
 
 /// Returns the element ID of a failure.
 pub fn anchor(exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
     format!("{}/{}", exercise.id, failure.first().id)
 }
 
-/// Renders the content of a `details` element. `max_rows` limits a space-time diagram.
+/// Renders the content of a failure's `details` element: its title, reason, measurements,
+/// counterexample, hint and replay command. `max_rows` limits a space-time diagram.
 pub fn render(
     card: &Scorecard,
     exercise: &ExerciseScore,
@@ -22,29 +24,24 @@ pub fn render(
     max_rows: usize,
 ) -> Markup {
     let check = failure.first();
-    let timing = card.timing.exercises.get(&exercise.id);
-    let measurement = |id| timing?.checks.get(id)?.measurement.as_ref();
+    let title_class = if failure.is_inconclusive() {
+        "warning"
+    } else {
+        "bad"
+    };
     let others: Vec<String> = failure.checks[1..]
         .iter()
         .map(|check| format!("`{}`", check.id))
         .collect();
+
     html! {
-        summary.(if failure.is_inconclusive() { "warning" } else { "bad" }) { (escape::line(&failure.title())) }
+        summary.(title_class) { (escape::line(&failure.title())) }
         (reason(failure))
         @for check in &failure.checks {
-            @if let Some(text) = view::measurement(card, exercise, check) { p { code { (check.id) } " " (prose(&text)) } }
-            @if let Some(measurement) = measurement(&check.id) { (plot::render(measurement)) }
+            (measurement(card, exercise, check))
         }
-        @if let Some(example) = check.counterexample.as_ref().filter(|example| !example.steps.is_empty()) {
-            @match &example.diagram {
-                Some(Diagram::SpaceTime(diagram)) => (space_time::render(diagram, max_rows)),
-                Some(Diagram::History(operations)) => (timeline::render(operations)),
-                None => {},
-            }
-            details open[example.diagram.is_none()] {
-                summary { (tr!("html-calls")) }
-                pre { (view::steps(example).collect::<Vec<_>>().join("\n")) }
-            }
+        @if let Some(example) = &check.counterexample {
+            (counterexample(example, max_rows))
         }
         @if let Some(requirement) = failure.requirement(exercise) {
             p { (prose(&view::requirement(requirement))) }
@@ -72,6 +69,40 @@ fn reason(failure: &Failure<'_>) -> Markup {
                 }
             }
         } @else if !lines.is_empty() {
+            pre { (lines.join("\n")) }
+        }
+    }
+}
+
+/// Renders the measurement of a check in words and as a plot, if it has one.
+fn measurement(card: &Scorecard, exercise: &ExerciseScore, check: &CheckScore) -> Markup {
+    let exercise_timing = card.timing.exercises.get(&exercise.id);
+    let timing = exercise_timing.and_then(|timing| timing.checks.get(&check.id));
+    let measured = timing.and_then(|timing| timing.measurement.as_ref());
+
+    html! {
+        @if let Some(text) = view::measurement(card, exercise, check) {
+            p { code { (check.id) } " " (prose(&text)) }
+        }
+        @if let Some(measured) = measured { (plot::render(measured)) }
+    }
+}
+
+/// Renders a counterexample's diagram and its calls, which are folded if there is a diagram.
+fn counterexample(example: &Counterexample, max_rows: usize) -> Markup {
+    if example.steps.is_empty() {
+        return html! {};
+    }
+
+    let lines: Vec<String> = view::steps(example).collect();
+    html! {
+        @match &example.diagram {
+            Some(Diagram::SpaceTime(diagram)) => (space_time::render(diagram, max_rows)),
+            Some(Diagram::History(operations)) => (timeline::render(operations)),
+            None => {},
+        }
+        details open[example.diagram.is_none()] {
+            summary { (tr!("html-calls")) }
             pre { (lines.join("\n")) }
         }
     }

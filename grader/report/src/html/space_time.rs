@@ -11,7 +11,8 @@ use crate::escape;
 use moulinette_model::diagram::{Event, SpaceTime};
 use moulinette_model::locale::tr;
 
-/// Renders the last `max_rows` rows of `diagram`.
+/// Renders the last `max_rows` rows of `diagram` as a list and a picture, with the final state of
+/// each node. The controls for stepping through the rows are hidden until the script enables them.
 pub fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
     let run = Run::new(diagram, max_rows);
     let last = run.rows.len() - 1;

@@ -40,6 +40,7 @@ fn a_reply_leaves_in_the_row_of_its_request() {
         .iter()
         .map(|row| (row.node, row.violates))
         .collect();
+
     assert_eq!(rows, [(None, false), (Some(1), false), (None, true)]);
     assert_eq!(
         (run.messages[&2].row, run.messages[&2].in_flight),
@@ -55,6 +56,7 @@ fn omitted_rows_keep_their_effects() {
         Event::Deliver { id: 1 },
     ]]);
     let run = Run::new(&diagram, 1);
+
     assert!(run.truncated && run.rows[0].after.crashed.contains(&0));
     assert_eq!((run.rows.len(), run.messages[&1].row), (2, 0));
     assert_eq!(run.rows[1].step.map(|step| step.number), Some(1));
@@ -68,6 +70,7 @@ fn unknown_indices_are_tolerated_and_labels_escaped() {
         Event::Deliver { id: 1 },
     ];
     let html = space_time::render(&diagram(vec![events]), 10).into_string();
+
     assert!(
         html.contains("? → ? &lt;i&gt;") && !html.contains("<i>") && !html.contains('\u{202e}')
     );

@@ -38,7 +38,9 @@ fn failing(checks: &[usize]) -> Option<Scorecard> {
 fn section(id: &str, class: &[(usize, Option<Scorecard>)]) -> String {
     let mut page = ClassPage::default();
     for (count, card) in class {
-        (0..*count).for_each(|_| page.add(Student::default(), card.as_ref()));
+        for _ in 0..*count {
+            page.add(Student::default(), card.as_ref());
+        }
     }
     let html = page.render("");
     let (_, rest) = html
@@ -61,6 +63,7 @@ fn students_without_a_mark_do_not_lower_the_mean() {
     ] {
         assert!(html.contains(figure), "{figure}: {html}");
     }
+
     assert!(!section("marks", &[]).contains("Mean"));
 }
 
@@ -72,6 +75,7 @@ fn a_check_is_suspect_only_if_strong_students_fail_it() {
         (20, failing(&[1, 2, 3, 4, 5, 6])),
     ];
     let html = section("suspects", &class);
+
     assert!(
         html.contains("hidden/c0") && html.contains("8 of 20"),
         "{html}"
@@ -102,6 +106,7 @@ fn groups_share_all_failures_and_show_one_counterexample() {
         ],
     );
     let position = |text: &str| html.find(text).unwrap_or_else(|| panic!("{text}: {html}"));
+
     assert!(position("3 students") < position("2 students"));
     assert!(position("2 students") < position("In no group"));
     assert_eq!(html.matches("c0.merge(").count(), 2, "{html}");

@@ -10,7 +10,9 @@ use moulinette_model::verdict::Verdict;
 fn passing() -> Scorecard {
     let mut card = student();
     card.exercises = vec![card.exercises.remove(1)];
-    (card.mark, card.passed, card.provisional) = (Some(Points::FULL), true, false);
+    card.mark = Some(Points::FULL);
+    card.passed = true;
+    card.provisional = false;
     card
 }
 
@@ -73,16 +75,15 @@ fn last_line_names_the_unmet_gate_at_any_width() {
 #[test]
 fn ci_formats_flag_only_unmet_gates() {
     let flags = |outcome| {
-        let (github, junit) = (
-            render(&gated(outcome), Format::Github),
-            render(&gated(outcome), Format::Junit),
-        );
+        let github = render(&gated(outcome), Format::Github);
+        let junit = render(&gated(outcome), Format::Junit);
         [
             github.lines().any(|line| line.starts_with("::error")),
             junit.contains("<failure"),
             junit.contains("<error"),
         ]
     };
+
     assert_eq!(flags(GateOutcome::Met), [false, false, false]);
     assert_eq!(flags(GateOutcome::Failed), [true, true, false]);
     assert_eq!(flags(GateOutcome::Undecided), [true, false, true]);
@@ -103,14 +104,17 @@ fn capped_exercise_is_not_green() {
         ]
     };
     let mut card = passing();
+
     assert_eq!(green(&card), [true; 4]);
     let exercise = &mut card.exercises[0];
     exercise.set_percentage(60.into(), None);
-    (exercise.checks[0].critical, exercise.checks[0].verdict) = (true, Verdict::Failed);
+    exercise.checks[0].critical = true;
+    exercise.checks[0].verdict = Verdict::Failed;
     exercise.cap = Some(CapScore {
         limit: exercise.percentage,
         uncapped: Points::FULL,
         checks: vec![exercise.checks[0].id.clone()],
     });
+
     assert_eq!(green(&card), [false; 4]);
 }

@@ -23,6 +23,7 @@ fn the_french_summary_fits_a_narrow_terminal() {
     let text = locale::with(Language::French, || {
         crate::render(&student(), Format::Terminal, &options)
     });
+
     assert!(
         text.lines()
             .all(|line| line.chars().count() <= 40 || line.contains("# #[")),
@@ -35,9 +36,10 @@ fn every_format_but_json_is_translated() {
     let mut card = student();
     card.exercises[0].title_translations =
         [(Language::French, "Horloge traduite".to_owned())].into();
+
     for format in FORMATS {
-        let [english, french] =
-            Language::ALL.map(|language| locale::with(language, || render(&card, format)));
+        let english = locale::with(Language::English, || render(&card, format));
+        let french = locale::with(Language::French, || render(&card, format));
         if format == Format::Json {
             assert_eq!(english, french);
             continue;
@@ -79,6 +81,7 @@ fn explain_translates_hints_and_the_labels_of_a_violation() {
         explain(&card, None, None, &Options::default())
     })
     .unwrap();
+
     assert!(
         text.contains("Indice : Relisez Lamport.\n  Notions du cours à revoir"),
         "{text}"

@@ -83,6 +83,7 @@ fn junit_has_reasons_in_element_text() {
     ] {
         assert!(text.contains(reason), "{reason}");
     }
+
     assert!(!xml.contains(" message="));
 }
 
@@ -104,7 +105,9 @@ fn junit_names_do_not_depend_on_the_result_or_the_language() {
     let mut expected = None;
     for (mut exercise, language) in exercises.into_iter().zip(Language::ALL.into_iter().cycle()) {
         exercise.id = "ex00".parse().unwrap();
-        (card.exercises, card.incomplete) = (vec![exercise], language == Language::French);
+        card.exercises = vec![exercise];
+        card.incomplete = language == Language::French;
+
         let names = locale::with(language, || names(&card));
         assert!(names.contains(&"spec/test_tick".to_owned()));
         assert_eq!(expected.get_or_insert(names.clone()), &names);
@@ -127,14 +130,12 @@ fn classroom50_scores_are_whole_bounded_and_add_up() {
         for (exercise, percentage) in card.exercises.iter_mut().zip(percentages) {
             exercise.set_percentage(Exact::decimal(percentage), None);
         }
-        card.mark = Some(
-            Exact::mean(
-                card.exercises
-                    .iter()
-                    .map(|it| (it.exact.clone(), it.weight)),
-            )
-            .round(),
-        );
+        let weighted = card
+            .exercises
+            .iter()
+            .map(|exercise| (exercise.exact.clone(), exercise.weight));
+        card.mark = Some(Exact::mean(weighted).round());
+
         let options = Options {
             max_score: Some(Points::from_hundredths(maximum * 100)),
             ..Options::default()
@@ -155,8 +156,12 @@ fn classroom50_scores_are_whole_bounded_and_add_up() {
         );
         assert_eq!(column("max-score").iter().sum::<u64>(), maximum);
     }
-    (card.mark, card.incomplete, card.passed) = (None, true, false);
+
+    card.mark = None;
+    card.incomplete = true;
+    card.passed = false;
     let result: Value = serde_json::from_str(&render(&card, Format::Classroom50)).unwrap();
+
     assert!(result["max-score"] == 0 && result["tests"][3]["passed"] == false);
 }
 
@@ -164,8 +169,10 @@ fn classroom50_scores_are_whole_bounded_and_add_up() {
 fn every_format_labels_the_automatic_part_and_shows_comments() {
     let mut card = student();
     let criterion = &mut card.exercises[1].criteria[0];
-    (criterion.manual, criterion.comment) = (true, format!("Well\nargued {}", super::HOSTILE));
+    criterion.manual = true;
+    criterion.comment = format!("Well\nargued {}", super::HOSTILE);
     card.automatic_only = true;
+
     for format in super::FORMATS
         .into_iter()
         .filter(|format| *format != Format::Json)
@@ -221,8 +228,12 @@ fn gradescope_hides_the_total_of_an_incomplete_or_provisional_grading() {
             && render(&card, Format::Gradescope).contains("\"visibility\": \"hidden\"")
     );
     card.provisional = false;
+
     assert!(!render(&card, Format::Gradescope).contains("\"visibility\""));
-    (card.mark, card.incomplete, card.exercises[4].state) = (None, true, State::Unfinished);
+
+    card.mark = None;
+    card.incomplete = true;
+    card.exercises[4].state = State::Unfinished;
     assert!(render(&card, Format::Gradescope).contains("\"visibility\": \"hidden\""));
 }
 
@@ -233,5 +244,6 @@ fn markdown_fits_a_github_job_summary() {
         exercise.checks[1].detail = "x".repeat(40_000);
     }
     let text = render(&card, Format::Markdown);
+
     assert!(text.len() < 1 << 20 && text.contains("moulinette explain ex29"));
 }

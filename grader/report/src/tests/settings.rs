@@ -48,6 +48,7 @@ fn marks_are_shown_and_judged_on_the_scale() {
 
     rules.scale = 20.0.try_into().unwrap();
     let mut card = card(&rules, Verdict::Failed, "2027-01-01T00:00Z");
+
     assert_eq!((card.mark, card.passed), (Some(points(10.0)), true));
     for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
         let text = render(&card, format).replace('\\', "");
@@ -57,6 +58,7 @@ fn marks_are_shown_and_judged_on_the_scale() {
         );
         assert!(!text.contains("/ 100"), "{text}");
     }
+
     assert_eq!(gradescope(&card, None)["score"], 10.0);
     assert_eq!(
         gradescope(&card, Some(Points::FULL))["tests"][0]["score"],
@@ -74,6 +76,7 @@ fn marks_are_shown_and_judged_on_the_scale() {
         reason: "Oral exam".to_owned(),
     };
     score::adjust(&mut card, &[adjustment], &rules);
+
     assert!(render(&card, Format::Terminal).contains("Adjusted the mark from 10 to 11.5"));
 }
 
@@ -83,26 +86,36 @@ fn withheld_results_change_no_report_until_the_grace_period_ends() {
         hidden_results: HiddenResults::AfterDue,
         ..CourseRules::default()
     };
-    (rules.late.due, rules.late.grace_minutes) = ("2027-01-31T12:00Z".parse().ok(), 30);
-    let cards = |now| {
-        [Verdict::Passed, Verdict::Failed, Verdict::Inconclusive].map(|it| card(&rules, it, now))
-    };
-    let (before, after) = ("2027-01-31T12:30:00Z", "2027-01-31T12:30:01Z");
+    rules.late.due = "2027-01-31T12:00Z".parse().ok();
+    rules.late.grace_minutes = 30;
+    let before = "2027-01-31T12:30:00Z";
+    let after = "2027-01-31T12:30:01Z";
+
     for (now, is_withheld) in [(before, true), (after, false)] {
         for format in FORMATS {
-            let [passed, failed, open] =
-                cards(now).map(|card| render(&card.for_audience(Audience::Student), format));
+            let report = |hidden| {
+                let shown = card(&rules, hidden, now).for_audience(Audience::Student);
+                render(&shown, format)
+            };
+            let passed = report(Verdict::Passed);
+            let failed = report(Verdict::Failed);
+            let open = report(Verdict::Inconclusive);
+
             assert_eq!(passed == failed && failed == open, is_withheld, "{failed}");
             assert_eq!(failed.contains("withheld"), is_withheld, "{failed}");
             assert_eq!(failed.contains("secret"), !is_withheld, "{failed}");
         }
     }
-    let [passed, failed, _] = cards(before).map(|card| {
-        let mut results = gradescope(&card.for_platform(Audience::Student), None);
+
+    let score_and_visible_results = |hidden| {
+        let official = card(&rules, hidden, before).for_platform(Audience::Student);
+        let mut results = gradescope(&official, None);
         let tests = results["tests"].as_array_mut().unwrap();
         tests.retain(|test| test["visibility"] != "after_due_date");
         (results["score"].take(), results)
-    });
-    assert_eq!((passed.0, failed.0), (100.0.into(), 49.98.into()));
-    assert_eq!(passed.1, failed.1);
+    };
+    let (passed_score, passed_results) = score_and_visible_results(Verdict::Passed);
+    let (failed_score, failed_results) = score_and_visible_results(Verdict::Failed);
+    assert_eq!((passed_score, failed_score), (100.0.into(), 49.98.into()));
+    assert_eq!(passed_results, failed_results);
 }

@@ -32,17 +32,22 @@ fn the_summary_fits_the_terminal() {
 #[test]
 fn a_range_claims_no_pass_letter_or_cap_that_it_does_not_settle() {
     let mut card = student();
-    let [low, high] = [4000, 10_000].map(Points::from_hundredths);
-    (card.mark, card.mark_at_most, card.letter) = (Some(low), Some(high), None);
+    let low = Points::from_hundredths(4000);
+    let high = Points::from_hundredths(10_000);
+    card.mark = Some(low);
+    card.mark_at_most = Some(high);
+    card.letter = None;
     let exercise = &mut card.exercises[1];
     exercise.set_percentage(low.into(), Some(high.into()));
-    (exercise.checks[0].verdict, exercise.checks[0].critical) = (Verdict::Inconclusive, true);
+    exercise.checks[0].verdict = Verdict::Inconclusive;
+    exercise.checks[0].critical = true;
     exercise.cap = Some(CapScore {
         limit: low,
         uncapped: high,
         checks: vec![exercise.checks[0].id.clone()],
     });
     let text = crate::render(&card, Format::Terminal, &Options::default());
+
     assert!(
         text.ends_with("Mark 40.00 to 100.00 / 100, undecided (pass mark 50), provisional\n"),
         "{text}"
@@ -57,10 +62,12 @@ fn a_range_claims_no_pass_letter_or_cap_that_it_does_not_settle() {
 fn one_panic_is_one_failure_across_public_and_hidden_checks() {
     let mut card = student();
     for check in &mut card.exercises[1].checks {
-        (check.verdict, check.detail) = (Verdict::Failed, "panicked: empty ring".to_owned());
+        check.verdict = Verdict::Failed;
+        check.detail = "panicked: empty ring".to_owned();
     }
     card.exercises[1].checks[0].detail = "empty ring (src/ring.rs:7)".to_owned();
     let text = render(&card, Format::Terminal);
+
     assert!(
         text.contains("ex01: spec/test_tick and 8 more failed (src/ring.rs:7)"),
         "{text}"
@@ -71,8 +78,10 @@ fn one_panic_is_one_failure_across_public_and_hidden_checks() {
 fn a_wrong_result_comes_before_the_budgets_that_it_fails() {
     let mut card = student();
     for check in &mut card.exercises[1].checks[6..] {
-        (check.verdict, check.detail) = (Verdict::Failed, "wrong result".to_owned());
+        check.verdict = Verdict::Failed;
+        check.detail = "wrong result".to_owned();
     }
+
     assert!(render(&card, Format::Terminal).contains("ex01: hidden/threads failed"));
 }
 
@@ -91,6 +100,7 @@ fn explain_one_check() {
             &Options::default(),
         )
     };
+
     assert_snapshot!(check("merge_learns").unwrap());
     assert!(
         check("hidden/merge_lerns")
@@ -103,8 +113,12 @@ fn explain_one_check() {
 #[test]
 fn a_preview_is_not_called_incomplete() {
     let mut card = student();
-    (card.mark, card.letter, card.passed) = (None, None, false);
+    card.mark = None;
+    card.letter = None;
+    card.passed = false;
+
     let text = explain(&card, None, None, &Options::default()).unwrap();
+
     assert!(text.contains("These points are a preview"), "{text}");
     assert!(!text.contains("grading is incomplete"), "{text}");
 }
@@ -124,7 +138,8 @@ fn every_report_explains_a_cap() {
     let mut card = student();
     let exercise = &mut card.exercises[1];
     for check in &mut exercise.checks[..=6] {
-        (check.verdict, check.detail) = (Verdict::Failed, check.id.to_string());
+        check.verdict = Verdict::Failed;
+        check.detail = check.id.to_string();
     }
     exercise.checks[6].critical = true;
     exercise.cap = Some(CapScore {
@@ -141,6 +156,7 @@ fn every_report_explains_a_cap() {
         Format::Gradescope,
     ];
     let reports = formats.map(|format| render(&card, format));
+
     assert!(
         reports[0].contains("ex01: hidden/threads failed (critical)"),
         "{}",
@@ -165,7 +181,8 @@ fn explain_starts_with_the_critical_failure() {
     let mut card = student();
     let exercise = &mut card.exercises[1];
     for check in &mut exercise.checks[..=6] {
-        (check.verdict, check.detail) = (Verdict::Failed, check.id.to_string());
+        check.verdict = Verdict::Failed;
+        check.detail = check.id.to_string();
     }
     exercise.checks[6].critical = true;
     let text = explain(
@@ -176,6 +193,7 @@ fn explain_starts_with_the_critical_failure() {
     )
     .unwrap();
     let first = text.lines().find(|line| line.contains('✗')).unwrap();
+
     assert!(first.contains("hidden/threads failed (critical)"), "{text}");
 }
 
@@ -193,6 +211,7 @@ fn explain_counts_most_undocumented_items() {
         &Options::default(),
     )
     .unwrap();
+
     assert_eq!(text.matches("missing documentation").count(), 3, "{text}");
     assert!(
         text.contains("and 197 more without documentation"),
@@ -208,6 +227,7 @@ fn an_assertion_keeps_its_lines_and_precedes_the_checks_with_the_same_cause() {
         check.detail = "assertion failed\n  left: 1\n right: 2 (src/ring.rs:7)".to_owned();
     }
     let summary = render(&card, Format::Terminal);
+
     assert!(
         summary.contains("assertion failed (src/ring.rs:7)\n    left: 1\n   right: 2\n"),
         "{summary}"
@@ -221,6 +241,7 @@ fn an_assertion_keeps_its_lines_and_precedes_the_checks_with_the_same_cause() {
     )
     .unwrap();
     let (reason, others) = details.split_once("Same cause").unwrap();
+
     assert!(
         reason.contains("right: 2") && others.contains("and 5 more"),
         "{details}"
@@ -233,6 +254,7 @@ fn the_heading_explains_points_lost_without_a_failure() {
     card.exercises[1].findings = card.exercises[0].findings.clone();
     card.exercises[1].penalties = card.exercises[0].penalties[..1].to_vec();
     let text = render(&card, Format::Terminal);
+
     assert!(
         text.contains("ex01: 9 of 9 checks passed, but 1 point lost for 3 compiler warnings"),
         "{text}"
