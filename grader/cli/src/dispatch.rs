@@ -112,7 +112,7 @@ fn print_error(error: &CliError, common: &Common) {
 /// Returns the message of an error, followed by a remedy if it shows a known fault of the host.
 fn with_remedy(error: &CliError, common: &Common) -> String {
     let message = error.message().trim_end();
-    // An invalid course is not exempt: a linker that is missing while a kit is built looks like one.
+    // Other errors may all be the host's: without a linker, the course looks invalid.
     if matches!(error, CliError::Usage(_)) {
         return message.to_owned();
     }

@@ -220,7 +220,12 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
                 worthless.truncate(MAX_CHECKS);
                 worthless.push("...".to_owned());
             }
-            warnings.push(format!("criterion `{}` of {id} has {count} worth 0.00 points: {}; raise its `points`, or change its `weights`", criterion.id, worthless.join(", ")));
+            warnings.push(format!(
+                "criterion `{}` of {id} has {count} worth 0.00 points: {}; \
+                 raise its `points`, or change its `weights`",
+                criterion.id,
+                worthless.join(", ")
+            ));
         }
     }
     warnings
