@@ -106,7 +106,8 @@ impl<'a> Baseline<'a> {
     }
 
     fn copy(&self, to: &Path) -> Result<()> {
-        let (stage, id) = (self.stage, self.id);
+        let stage = self.stage;
+        let id = self.id;
         stage.copy(
             &format!("tests/submissions/{id}/perfect/src"),
             &to.join("src"),

@@ -56,7 +56,8 @@ pub fn describe_failure(command: &Command, output: &Output) -> String {
 
 /// Like [`run`], but accepts any exit status.
 pub fn measure(command: &mut Command) -> Result<(Usage, Output)> {
-    let (stdout, stderr) = (tempfile::tempfile()?, tempfile::tempfile()?);
+    let stdout = tempfile::tempfile()?;
+    let stderr = tempfile::tempfile()?;
     command
         .stdin(Stdio::null())
         .stdout(stdout.try_clone()?)
@@ -70,7 +71,8 @@ pub fn measure(command: &mut Command) -> Result<(Usage, Output)> {
     let over = AtomicBool::new(false);
     let (wall, own_cpu, (own_memory, memory)) = thread::scope(|scope| {
         let watch = scope.spawn(|| {
-            let (mut largest, mut together) = (0.0_f64, 0.0_f64);
+            let mut largest = 0.0_f64;
+            let mut together = 0.0_f64;
             for sample in 0_u32.. {
                 if over.load(Ordering::Relaxed) {
                     break;
@@ -104,7 +106,8 @@ pub fn measure(command: &mut Command) -> Result<(Usage, Output)> {
         memory,
         split: None,
     };
-    let (stdout, stderr) = (read(stdout)?, read(stderr)?);
+    let stdout = read(stdout)?;
+    let stderr = read(stderr)?;
     Ok((
         used,
         Output {

@@ -49,7 +49,8 @@ impl Cohort {
         if work.exists() {
             fs::remove_dir_all(&work)?;
         }
-        let (input, mut students) = (work.join("input"), Vec::new());
+        let input = work.join("input");
+        let mut students = Vec::new();
         for (folder, hangs) in class::generate(&stage, &input, self.students)? {
             if hangs && !self.with_hangs {
                 fs::remove_dir_all(folder)?;
@@ -62,7 +63,9 @@ impl Cohort {
         }
         // A new seed rules out the results that an earlier run has cached.
         let seed = random_seed()?.to_string();
-        let (count, exercises, cpus) = (students.len(), self.exercises.len(), available_cpus());
+        let count = students.len();
+        let exercises = self.exercises.len();
+        let cpus = available_cpus();
         print_table(&format!(
             "{count} students, {exercises} exercises, {cpus} CPUs, seed {seed}, in {}\n",
             work.display()
@@ -74,8 +77,8 @@ impl Cohort {
             let mut cohort = program.command(&["cohort", "--quiet", "--seed", &seed]);
             cohort.args(self.exercises.iter().flat_map(|id| ["--exercise", id]));
             let (used, _) = clock::run(cohort.arg(&input).arg("--output").arg(&output))?;
-            let [minutes, cpu_minutes] =
-                [used.wall, used.cpu].map(|seconds| seconds / 60.0 * 1000.0 / count as f64);
+            let minutes = used.wall / 60.0 * 1000.0 / count as f64;
+            let cpu_minutes = used.cpu / 60.0 * 1000.0 / count as f64;
             runs.push((used, read_results(&output, &students)?));
             comparison::print_last(program, &runs)?;
             print_table(&format!(
@@ -98,7 +101,9 @@ impl Cohort {
         students: &[PathBuf],
         ours: &Usage,
     ) -> Result<()> {
-        let (mut total, mut not_compiled, mut hung) = (Usage::default(), 0, 0);
+        let mut total = Usage::default();
+        let mut not_compiled = 0;
+        let mut hung = 0;
         for student in students {
             replace_sources(workspace, student, &self.exercises)?;
             let mut cargo = cargo_test(workspace, CARGO_TIMEOUT);
@@ -155,7 +160,8 @@ fn warm_up(stage: &Stage, program: &Program, workspace: &Path) -> Result<()> {
 /// Copies a student's `src` folders. The starters' manifests stay, so no dependency is rebuilt.
 fn replace_sources(workspace: &Path, student: &Path, exercises: &[String]) -> Result<()> {
     for id in exercises {
-        let [from, to] = [student, workspace].map(|root| root.join(id).join("src"));
+        let from = student.join(id).join("src");
+        let to = workspace.join(id).join("src");
         fs::remove_dir_all(&to)?;
         clock::run(Command::new("cp").arg("-R").arg(from).arg(to))?;
     }

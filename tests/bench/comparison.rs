@@ -83,13 +83,16 @@ pub fn times(used: &Usage) -> String {
 }
 
 pub fn ratios(ours: &Usage, other: &Usage) -> String {
-    let (wall, cpu) = (ours.wall / other.wall, ours.cpu / other.cpu);
+    let wall = ours.wall / other.wall;
+    let cpu = ours.cpu / other.cpu;
     format!("  the measured program takes {wall:.2} of this time and {cpu:.2} of this CPU time\n")
 }
 
 /// Counts the marks and verdicts that differ, and lists each such check.
 fn differences(ours: &[Results], others: &[Results]) -> String {
-    let (mut marks, mut shared, mut unshared) = (0, 0, 0);
+    let mut marks = 0;
+    let mut shared = 0;
+    let mut unshared = 0;
     let mut changes = BTreeMap::<String, usize>::new();
     for (ours, other) in ours.iter().zip(others) {
         marks += usize::from(ours.mark != other.mark);

@@ -78,10 +78,8 @@ impl Campaign {
             .map(|(sample, edit)| Subject::prepare(&program, sample, *edit));
         let subjects = subjects.collect::<Result<Vec<_>>>()?;
         let faults = Fault::all()?;
-        let (next, table) = (
-            AtomicU64::new(self.first),
-            Mutex::new(BTreeMap::<_, Counts>::new()),
-        );
+        let next = AtomicU64::new(self.first);
+        let table = Mutex::new(BTreeMap::<_, Counts>::new());
         let work = || -> Result<(), String> {
             loop {
                 let number = next.fetch_add(1, Ordering::Relaxed);

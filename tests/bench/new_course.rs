@@ -78,7 +78,8 @@ impl Subject {
             fs::remove_dir_all(&cache)?;
         }
         let used = self.grade()?;
-        let (mut inodes, mut bytes) = (HashSet::new(), 0);
+        let mut inodes = HashSet::new();
+        let mut bytes = 0;
         for entry in WalkDir::new(cache) {
             let file = entry?.metadata()?;
             if file.is_file() && inodes.insert(file.ino()) {
@@ -101,7 +102,8 @@ impl Subject {
             .map(|(used, _)| used)
         };
         cargo_test()?;
-        let (mut cargo, mut graded) = (Vec::new(), Vec::new());
+        let mut cargo = Vec::new();
+        let mut graded = Vec::new();
         for version in 1..=runs {
             self.submit(version)?;
             cargo.push(cargo_test()?);
@@ -148,11 +150,13 @@ impl NewCourse {
     pub fn run(&self) -> Result<()> {
         let program = self.program.clone().map_or_else(program::build, Ok)?;
         eprintln!("load {}", busy());
-        let (old, new) = (Subject::new(&self.other_program)?, Subject::new(&program)?);
+        let old = Subject::new(&self.other_program)?;
+        let new = Subject::new(&program)?;
         old.run("new course course")?;
         // Both grade the very same files.
         std::os::unix::fs::symlink(old.path("course"), new.path("course"))?;
-        let ((before, old_size), (after, new_size)) = (old.grade_first()?, new.grade_first()?);
+        let (before, old_size) = old.grade_first()?;
+        let (after, new_size) = new.grade_first()?;
         print_table(&format!(
             "first grading, against the other program\n{}{}{}",
             row("wall s", [before.wall, after.wall], None),

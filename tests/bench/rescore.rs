@@ -31,8 +31,9 @@ impl Rescore {
         let stage = Stage::write(&crate::work()?, &self.exercises)?;
         let ours = Ours::prepare(&stage, &self.measured)?;
         let scratch = tempfile::tempdir_in(&stage.work)?;
-        let [input, class, rubrics] =
-            ["input", "class", "rubrics"].map(|name| scratch.path().join(name));
+        let input = scratch.path().join("input");
+        let class = scratch.path().join("class");
+        let rubrics = scratch.path().join("rubrics");
 
         grade_originals(&ours, &input, &class)?;
         let graded = ours.graded(None)?.wall;
@@ -45,7 +46,8 @@ impl Rescore {
         fs::create_dir(&rubrics)?;
         fs::write(rubrics.join("course.toml"), rules.to_string())?;
 
-        let (students, exercises) = (self.students, stage.exercises.len());
+        let students = self.students;
+        let exercises = stage.exercises.len();
         let mut text = format!(
             "{students} students, {exercises} exercises; grading one takes {graded:.2} s\n"
         );
@@ -62,7 +64,9 @@ impl Rescore {
             {
                 return Err("the new pass mark did not affect every starter".into());
             }
-            let (wall, ratio, memory) = (used.wall, used.wall / graded, used.own_memory);
+            let wall = used.wall;
+            let ratio = used.wall / graded;
+            let memory = used.own_memory;
             let verdict = if ratio < 1.0 && memory < MAX_MEMORY_MIB {
                 "met"
             } else {
@@ -110,10 +114,8 @@ pub fn replicate(dir: &Path, count: usize) -> Result<()> {
     };
     let mut download = Download::default();
     for index in 0..count {
-        let (name, (submission, record)) = (
-            format!("example-{index:05}"),
-            if index % 4 == 0 { starter } else { perfect },
-        );
+        let name = format!("example-{index:05}");
+        let (submission, record) = if index % 4 == 0 { starter } else { perfect };
         // The name gives each upload a digest of its own.
         let mut submission = submission.clone();
         submission.ignored.push(name.clone());

@@ -62,7 +62,8 @@ impl Term {
             classes.push(path(&name));
         }
 
-        let (mut graded, mut combined) = (Vec::new(), Vec::new());
+        let mut graded = Vec::new();
+        let mut combined = Vec::new();
         for round in 0..self.runs {
             eprintln!(
                 "round {} of {}, load {}",
@@ -90,10 +91,10 @@ impl Term {
                 return Err("a statement is missing, or no free late day was spent".into());
             }
         }
-        let [graded, combined] = [graded, combined].map(|mut times| {
-            times.sort_by(f64::total_cmp);
-            times[times.len() / 2]
-        });
+        graded.sort_by(f64::total_cmp);
+        combined.sort_by(f64::total_cmp);
+        let graded = graded[graded.len() / 2];
+        let combined = combined[combined.len() / 2];
         Ok(print_table(&format!(
             "grading one submission of {} exercises  {graded:.2} s\n\
              term on {} students and {} assignments  {combined:.2} s, ratio {:.2} (< 1)  {}\n",
@@ -109,7 +110,8 @@ impl Term {
     fn write_rules(&self, stage: &Stage, dir: &Path) -> Result<()> {
         let mut rules = stage.manifest("rubrics/course.toml")?;
         let assignments = (1..=self.assignments).map(|month| {
-            let (exercises, weight) = (&stage.exercises, 1 + month % 3);
+            let exercises = &stage.exercises;
+            let weight = 1 + month % 3;
             format!("name = 'month-{month}'\nexercises = {exercises:?}\nweight = {weight}\ndue = 2027-{month:02}-10")
                 .parse::<Table>()
         });

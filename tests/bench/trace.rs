@@ -70,7 +70,8 @@ impl<S> Traced<S> {
         let record = self.record();
         let mut runs = record.runs.clone();
         runs.sort();
-        let (mut busy, mut until) = (Duration::ZERO, None);
+        let mut busy = Duration::ZERO;
+        let mut until = None;
         for (start, end) in runs {
             let start = until.map_or(start, |until| start.max(until));
             busy += end.saturating_duration_since(start);

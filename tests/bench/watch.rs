@@ -73,7 +73,8 @@ impl Watch {
         )?;
         // Each side has its own repository, so that they never work at the same time.
         let scratch = tempfile::tempdir_in(&stage.work)?;
-        let [tested, watched] = ["cargo", "watch"].map(|name| scratch.path().join(name));
+        let tested = scratch.path().join("cargo");
+        let watched = scratch.path().join("watch");
         for repository in [&tested, &watched] {
             clock::run(
                 program

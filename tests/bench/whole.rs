@@ -40,7 +40,8 @@ impl Whole {
                 let mut grade = program.command(&comparison::GRADE);
                 grade.args(stage.exercises.iter().flat_map(|id| ["--exercise", id]));
                 let (used, card) = clock::run(grade.arg(stage.submission()))?;
-                let (path, times) = (program.path.display(), comparison::times(&used));
+                let path = program.path.display();
+                let times = comparison::times(&used);
                 eprintln!("round {round}: {path}: {times}, load {}", busy());
                 all.push(used);
                 results.push(Results::parse(&card)?);

@@ -17,7 +17,8 @@ fn grade_with(statement: &str, items: &str) -> Value {
 
 fn edit_reference(statement: &str, items: &str) -> TempDir {
     let submission = fresh_submission(items);
-    let (sources, mut is_inserted) = (submission.path().join("ex26/src"), false);
+    let sources = submission.path().join("ex26/src");
+    let mut is_inserted = false;
     for name in names(&sources) {
         let mut text = fs::read_to_string(sources.join(&name)).expect("the file was just copied");
         let starts = Vec::from_iter(
@@ -102,7 +103,7 @@ fn the_order_of_a_hash_set_is_the_same_in_every_grading_but_differs_between_sets
         "let order = || Vec::from_iter(std::collections::HashSet::<u8>::from_iter(0..20));
         let first = order();
         assert!(first == order(), \"order {first:?}\");";
-    let [first, second] = [(); 2].map(|()| {
+    let grade_orders = || {
         let card = grade("true", &edit_reference(statement, ""), &[])
             .expect(0)
             .json();
@@ -121,7 +122,9 @@ fn the_order_of_a_hash_set_is_the_same_in_every_grading_but_differs_between_sets
             Some(format!("{} {order}", check["id"].as_str()?))
         });
         orders.collect::<Vec<_>>()
-    });
+    };
+    let first = grade_orders();
+    let second = grade_orders();
     for kind in ["spec/", "hidden/"] {
         assert!(first.iter().any(|line| line.starts_with(kind)), "{first:?}");
     }

@@ -91,14 +91,12 @@ fn four_cards() -> Option<[Outcome; 4]> {
 #[test]
 fn another_seed_is_on_the_card_and_changes_no_verdict() {
     let sample = Sample::named("ex00", "perfect");
-    let (usual, other) = (
-        sample.card(),
-        grade(
-            &sample.directory(),
-            ["--exercise", "ex00", "--seed", "99", "--no-cache"],
-        )
-        .json(),
-    );
+    let usual = sample.card();
+    let other = grade(
+        &sample.directory(),
+        ["--exercise", "ex00", "--seed", "99", "--no-cache"],
+    )
+    .json();
     assert_eq!(
         (usual["seed"].clone(), other["seed"].clone()),
         (0.into(), 99.into())
@@ -225,7 +223,8 @@ fn a_student_does_not_see_what_hidden_checks_are_worth() {
             })
             .collect()
     };
-    let (student, instructor) = (card("student"), card("instructor"));
+    let student = card("student");
+    let instructor = card("instructor");
     assert!(
         hidden(&instructor)
             .iter()

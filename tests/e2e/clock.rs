@@ -31,10 +31,8 @@ int clock_gettime(int clock, struct timespec *time) {
 fn a_clock_that_jumps_changes_no_verdict() {
     let right = right();
     let tools = scratch();
-    let (source, library) = (
-        tools.path().join("jumping.c"),
-        tools.path().join("jumping.so"),
-    );
+    let source = tools.path().join("jumping.c");
+    let library = tools.path().join("jumping.so");
     fs::write(&source, JUMPING).expect("written");
     let mut compiler = Command::new("cc");
     compiler

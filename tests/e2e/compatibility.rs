@@ -55,7 +55,8 @@ fn assert_extends(old: &Value, new: &Value, path: &str) {
         }
         // Reading and writing JSON may change the last digit of a measurement.
         (Value::Number(old), Value::Number(new)) if old.is_f64() && new.is_f64() => {
-            let [old, new] = [old, new].map(|number| number.as_f64().expect("it is a float"));
+            let old = old.as_f64().expect("it is a float");
+            let new = new.as_f64().expect("it is a float");
             assert!(
                 (old - new).abs() <= old.abs() * 1e-12,
                 "{path}: {old} became {new}"

@@ -9,7 +9,8 @@ use crate::support::{command, copy, finish, repository, scratch};
 
 /// Grades a reference after making the replacements `(file, from, to)`, and returns its result.
 fn grade(exercise: &str, edits: &[(&str, &str, &str)], extensions: bool) -> Value {
-    let (submission, rubrics) = (scratch(), scratch());
+    let submission = scratch();
+    let rubrics = scratch();
     copy(
         &repository().join("reference").join(exercise).join("src"),
         &submission.path().join("src"),

@@ -104,8 +104,9 @@ impl Graded {
             .flatten();
         checks
             .map(|check| {
-                let [id, verdict, detail] =
-                    ["id", "verdict", "detail"].map(|key| check[key].as_str().unwrap_or_default());
+                let id = check["id"].as_str().unwrap_or_default();
+                let verdict = check["verdict"].as_str().unwrap_or_default();
+                let detail = check["detail"].as_str().unwrap_or_default();
                 (id.trim_start_matches("spec/"), (verdict, detail))
             })
             .collect()

@@ -36,7 +36,8 @@ impl Student {
             .args(options)
             .current_dir(&home);
         finish(write).expect(0);
-        let (handout, cache) = (home.path().join("moved handout"), home.path().join("cache"));
+        let handout = home.path().join("moved handout");
+        let cache = home.path().join("cache");
         fs::rename(home.path().join("written"), &handout).expect("it can be moved");
         Self {
             home,

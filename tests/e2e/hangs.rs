@@ -41,10 +41,8 @@ fn failures([id, file, function]: [&str; 3], fault: &str) -> Vec<Value> {
 }
 
 fn assert_hangs(site: [&str; 3], fault: &str, cause: &str) {
-    let (hung, panicked) = (
-        failures(site, fault),
-        failures(site, "assert!(std::hint::black_box(false));"),
-    );
+    let hung = failures(site, fault);
+    let panicked = failures(site, "assert!(std::hint::black_box(false));");
     let ids = |checks: &[Value]| {
         checks
             .iter()

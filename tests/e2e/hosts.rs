@@ -30,7 +30,8 @@ fn with_mounts(script: &str) -> Option<Outcome> {
     if lacks("mount-namespace", can_unshare) {
         return None;
     }
-    let (mut command, place) = (unshare(script), accessible_dir());
+    let mut command = unshare(script);
+    let place = accessible_dir();
     command.env("M", PROGRAM).env("D", place.path());
     command.env("MOULINETTE_CACHE", cache()).env_remove("RUSTC");
     Some(finish(command))
@@ -90,11 +91,10 @@ fn a_missing_c_start_file_is_named() {
 
 #[test]
 fn explain_finds_the_last_grading_when_the_cache_is_full() {
-    let (passing, broken) = (
-        fresh_submission(""),
-        fresh_submission("const WRONG: u8 = ();"),
-    );
-    let (passing, broken) = (passing.path().display(), broken.path().display());
+    let passing = fresh_submission("");
+    let broken = fresh_submission("const WRONG: u8 = ();");
+    let passing = passing.path().display();
+    let broken = broken.path().display();
     // The kit stays where it is; everything else in this cache is on a small disk.
     let script = format!(
         "mkdir $D/cache $D/tmp; chmod 755 $D/tmp; mount -t tmpfs -o size=2m none $D/cache
@@ -213,7 +213,8 @@ fn grading(submission: &Path, slots: &Path) -> Command {
 
 #[test]
 fn the_slots_of_a_suspended_grader_are_used_without_waiting() {
-    let (submission, slots) = (fresh_submission(""), scratch());
+    let submission = fresh_submission("");
+    let slots = scratch();
     let _holders: Vec<_> = create_slots(slots.path())
         .iter()
         .map(|slot| suspended_holder(slot))
@@ -227,7 +228,8 @@ fn the_slots_of_a_suspended_grader_are_used_without_waiting() {
 #[test]
 #[ignore = "waits for several seconds"]
 fn a_long_wait_for_slots_is_announced() {
-    let (submission, slots) = (fresh_submission(""), scratch());
+    let submission = fresh_submission("");
+    let slots = scratch();
     let held: Vec<_> = create_slots(slots.path())
         .iter()
         .map(|slot| File::open(slot).unwrap())

@@ -49,7 +49,8 @@ fn an_interrupted_kit_is_completed_by_two_graders_at_once() {
         let other = scope.spawn(|| finish(build(cache.path())));
         (finish(build(cache.path())), other.join().expect("no panic"))
     });
-    let (one, other): (Outcome, Outcome) = (one.expect(0), other.expect(0));
+    let one: Outcome = one.expect(0);
+    let other: Outcome = other.expect(0);
     assert_eq!(one.stdout, other.stdout);
     let builders = [&one, &other]
         .iter()

@@ -8,7 +8,8 @@ use crate::support::{Sample, command, finish, moulinette, scratch};
 #[test]
 fn grading_works_without_cargo_once_the_kit_is_built() {
     moulinette(["kit", "build", "ex00"]).expect(0);
-    let (home, nothing) = (scratch(), scratch());
+    let home = scratch();
+    let nothing = scratch();
     let sample = Sample::named("ex00", "half-finished");
     let mut grade = command();
     grade

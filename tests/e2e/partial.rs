@@ -116,7 +116,8 @@ impl Bench {
             );
         }
         let work = package.workload.iter().map(String::as_str);
-        let (public, work) = (Mentions::of([public.as_str()]), Mentions::of(work));
+        let public = Mentions::of([public.as_str()]);
+        let work = Mentions::of(work);
         let hidden = Mentions::of(hidden.iter().map(String::as_str));
         let reach = |check: &moulinette_model::check::CheckInfo| match check.id.kind() {
             CheckKind::Spec => public.reach([check.id.name()]),

@@ -20,7 +20,8 @@ const LOCK: &str = "let mut users = self.users.write().await;";
 #[test]
 #[ignore = "builds the kit of ex16"]
 fn scheduler_separates_racy_and_correct_designs() {
-    let (course, id) = (checkout(), "ex16".parse::<ExerciseId>().unwrap());
+    let course = checkout();
+    let id = "ex16".parse::<ExerciseId>().unwrap();
     let catalog = Catalog::read(course, std::slice::from_ref(&id)).unwrap();
     let toolchain = Toolchain::locate("rustc".as_ref(), cache()).unwrap();
     let kit = Kit::locate(cache(), course, &toolchain)

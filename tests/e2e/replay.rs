@@ -13,7 +13,8 @@ struct Student(tempfile::TempDir);
 
 impl Student {
     fn new() -> Self {
-        let (home, sample) = (scratch(), Sample::named("ex00", "merge-forgets-local-tick"));
+        let home = scratch();
+        let sample = Sample::named("ex00", "merge-forgets-local-tick");
         copy(&sample.directory(), &home.path().join("ex00"));
         let mut card = serde_json::Value::clone(&sample.card());
         card["seed"] = 987_654_321.into();
@@ -138,7 +139,8 @@ fn a_replay_takes_its_texts_from_the_course() {
 #[test]
 #[ignore = "builds the kit of ex16"]
 fn the_reference_sees_no_more_files_than_the_submission() {
-    let (student, elsewhere) = (Student::new(), scratch());
+    let student = Student::new();
+    let elsewhere = scratch();
     copy(
         &Sample::named("ex16", "perfect").directory(),
         &student.0.path().join("ex16"),

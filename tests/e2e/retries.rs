@@ -126,7 +126,9 @@ fn grade_with(
     count: usize,
     only: Option<&'static str>,
 ) -> (Result<Option<Points>, String>, bool) {
-    let (real, left, results) = (in_process::sandbox(), AtomicUsize::new(count), scratch());
+    let real = in_process::sandbox();
+    let left = AtomicUsize::new(count);
+    let results = scratch();
     let sandbox = Arc::new(FaultySandbox {
         real,
         fault,

@@ -65,10 +65,8 @@ fn a_patch_must_be_exported_before_grading() {
     );
 
     let out = scratch();
-    let (to, course) = (
-        out.path().display().to_string(),
-        repository().display().to_string(),
-    );
+    let to = out.path().display().to_string();
+    let course = repository().display().to_string();
     let name = format!("{}/{}", sample.exercise, sample.name);
     let outside_checkout = moulinette(["sample", "export", &to, &name]).expect(2);
     assert!(outside_checkout.stderr.contains("not part of the program"));
@@ -170,7 +168,8 @@ fn differences(sample: &Sample) -> String {
         .expect("an exercise has a mark");
     let at_most = exercise["percentage_at_most"].as_f64().unwrap_or(points);
     if at_most < expected.points.min || points > expected.points.max {
-        let (min, max) = (expected.points.min, expected.points.max);
+        let min = expected.points.min;
+        let max = expected.points.max;
         let _ = writeln!(found, "  it gets {points} points instead of {min} to {max}");
     }
     found

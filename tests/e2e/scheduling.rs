@@ -14,7 +14,8 @@ use crate::support::{copy, moulinette, names, repository, scratch};
 
 #[test]
 fn the_deadline_reports_what_was_graded_while_another_grader_holds_all_slots() {
-    let (submission, slots) = (fresh_submission(""), scratch());
+    let submission = fresh_submission("");
+    let slots = scratch();
     let setup = format!("export MOULINETTE_SLOTS='{}'", slots.path().display());
     grade(&setup, &submission, &["--deadline", "1h"]).expect(0);
 
@@ -38,7 +39,8 @@ fn the_deadline_reports_what_was_graded_while_another_grader_holds_all_slots() {
 #[test]
 #[ignore = "waits for several seconds"]
 fn the_deadline_stops_a_running_check_and_leaves_no_files() {
-    let (submission, temporary) = (fresh_submission(""), crate::faults::accessible_dir());
+    let submission = fresh_submission("");
+    let temporary = crate::faults::accessible_dir();
     let template = std::fs::read_to_string(repository().join("templates/ex26/src/lib.rs")).unwrap();
     let sleeping = template.replace(
         "todo!(",

@@ -38,7 +38,8 @@ fn run_guide(pages: &[&str]) {
         }
     }
     assert!(expected.len() > 5);
-    let (place, mut shell) = (scratch(), Command::new("sh"));
+    let place = scratch();
+    let mut shell = Command::new("sh");
     shell.args(["-ec", &script]).current_dir(place.path());
     shell
         .env("PROGRAM", PROGRAM)

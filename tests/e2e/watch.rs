@@ -53,7 +53,8 @@ impl Watcher {
     /// Asserts that the current run prints `texts` in this order, and returns the lines read.
     #[track_caller]
     pub fn expect(&self, texts: &[&str]) -> String {
-        let (mut seen, mut at) = (String::new(), 0);
+        let mut seen = String::new();
+        let mut at = 0;
         for text in texts {
             while !seen[at..].contains(text) {
                 assert!(
@@ -88,7 +89,8 @@ fn save(file: &Path, text: &str) {
 #[test]
 #[ignore = "grades many times"]
 fn a_terminal_shows_what_each_save_fixed_and_broke() {
-    let (work, temporary) = (scratch(), scratch());
+    let work = scratch();
+    let temporary = scratch();
     fs::set_permissions(&temporary, Permissions::from_mode(0o755)).unwrap();
     copy(
         &Sample::named("ex02", "perfect").directory(),
@@ -114,7 +116,8 @@ fn a_terminal_shows_what_each_save_fixed_and_broke() {
         ws_ypixel: 0,
     };
     let pty = openpty(&size, None).unwrap();
-    let (mut keyboard, terminal) = (File::from(pty.master), pty.slave);
+    let mut keyboard = File::from(pty.master);
+    let terminal = pty.slave;
     // Only a controlling terminal turns Ctrl-C into a signal.
     let mut watch = Command::new("setsid");
     watch.args(["--ctty", PROGRAM, "watch"]).current_dir(&work);

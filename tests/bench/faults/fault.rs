@@ -166,7 +166,8 @@ fn wait_for(
     let delay = usual.choose(random).map_or(Duration::ZERO, |seen| {
         seen.1.mul_f64(random.gen_range(0.0..0.8))
     });
-    let (mut seen, mut chosen) = (BTreeSet::new(), None);
+    let mut seen = BTreeSet::new();
+    let mut chosen = None;
     while let Some(processes) = running.poll()? {
         let alive: Vec<Pid> = processes
             .iter()

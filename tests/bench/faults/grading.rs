@@ -123,7 +123,8 @@ impl Subject {
                 seen.entry(process).or_insert((now, now)).1 = now;
             }
         }
-        let (duration, [stdout, stderr]) = (running.started.elapsed(), running.output()?);
+        let duration = running.started.elapsed();
+        let [stdout, stderr] = running.output()?;
         let card: Value =
             serde_json::from_str(&stdout).map_err(|_| format!("{sample}: {stderr}"))?;
         if card["provisional"] == true {
@@ -233,10 +234,12 @@ impl Running<'_> {
             self.child.wait()?;
             return Ok(Ending::Wrong("the grader hangs".to_owned()));
         }
-        let (status, [stdout, stderr]) = (self.child.wait()?, self.output()?);
+        let status = self.child.wait()?;
+        let [stdout, stderr] = self.output()?;
         let message = format!("{status}: {:.300}", stderr.trim().replace('\n', " "));
         let card: Value = serde_json::from_str(&stdout).unwrap_or_default();
-        let (found, wanted) = (results(&card), &self.subject.results);
+        let found = results(&card);
+        let wanted = &self.subject.results;
         Ok(match status.code() {
             _ if found == *wanted => Ending::Same,
             Some(0)

@@ -52,7 +52,8 @@ impl Role {
 
 /// Returns `root` and those of its descendants that have a role.
 pub fn below(root: Pid) -> Vec<(Pid, Role)> {
-    let (mut pending, mut found) = (vec![root], Vec::new());
+    let mut pending = vec![root];
+    let mut found = Vec::new();
     while let Some(pid) = pending.pop() {
         // A child that has not executed its program yet still looks like the grader.
         let role = Role::of(pid).filter(|role| *role != Role::Grader || pid == root);

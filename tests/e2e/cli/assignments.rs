@@ -20,7 +20,8 @@ fn arg(path: &Path) -> &str {
 
 #[test]
 fn assignments_decide_which_exercises_count_and_when_they_are_due() {
-    let (work, rubrics) = (scratch(), scratch());
+    let work = scratch();
+    let rubrics = scratch();
     copy(
         &Sample::named("ex00", "perfect").directory(),
         &work.path().join("ex00"),
@@ -67,7 +68,8 @@ fn assignments_decide_which_exercises_count_and_when_they_are_due() {
 #[test]
 #[ignore = "builds another kit"]
 fn switching_extensions_off_changes_marks_statements_and_public_tests() {
-    let (course, work) = (small_course("ex00"), scratch());
+    let course = small_course("ex00");
+    let work = scratch();
     edit(
         &course.path().join("exercises/ex00/exercise.toml"),
         "id = \"R5\"",

@@ -83,9 +83,11 @@ fn on_a_terminal(change: impl Fn(&mut Command) -> &mut Command) -> String {
         .env("TERM", "xterm-256color");
     change(&mut grade);
     let pty = openpty(None, None).expect("there are terminals");
-    let (master, slave): (OwnedFd, OwnedFd) = (pty.master, pty.slave);
+    let master: OwnedFd = pty.master;
+    let slave: OwnedFd = pty.slave;
     let reader = std::thread::spawn(move || {
-        let (mut text, mut terminal) = (Vec::new(), File::from(master));
+        let mut text = Vec::new();
+        let mut terminal = File::from(master);
         // Reading a pseudo-terminal fails with EIO once its other end is closed.
         let _ = terminal.read_to_end(&mut text);
         String::from_utf8_lossy(&text).into_owned()

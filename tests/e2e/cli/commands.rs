@@ -122,7 +122,8 @@ fn schema_prints_json_schemas() {
 #[test]
 fn the_files_of_the_course_match_their_schemas() {
     let schema = |kind| moulinette(["schema", kind]).expect(0).json();
-    let (exercise, rubric) = (schema("exercise"), schema("rubric"));
+    let exercise = schema("exercise");
+    let rubric = schema("rubric");
     for id in exercises_below("exercises") {
         for (schema, path) in [
             (&exercise, format!("exercises/{id}/exercise.toml")),

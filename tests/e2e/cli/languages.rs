@@ -8,7 +8,8 @@ use crate::support::{checkout, command, finish, scratch};
 
 #[test]
 fn the_option_wins_over_the_locale_variables_in_their_order() {
-    let (english, french) = ("Checks by requirement", "Vérifications par exigence");
+    let english = "Checks by requirement";
+    let french = "Vérifications par exigence";
     for (values, option, expected) in [
         (["", "", ""], "", english),
         (["", "", "fr_CA.UTF-8"], "", french),
@@ -57,8 +58,8 @@ fn a_french_starter_gets_one_scorecard_that_renders_in_both_languages() {
         true
     );
     assert_eq!(french, english);
-    let [english, french] =
-        ["en", "fr"].map(|code| run(&format!("explain card.json test_merge --lang {code}")).stdout);
+    let english = run("explain card.json test_merge --lang en").stdout;
+    let french = run("explain card.json test_merge --lang fr").stdout;
     for (original, translation) in [
         ("Hint: ", "Indice : "),
         ("Lamport clock rules", "Règles de Lamport"),

@@ -28,11 +28,9 @@ fn invalid_arguments_exit_2() {
     fs::create_dir(empty.path().join("notes")).expect("a folder can be made");
     fs::write(&file, "").expect("a file can be written");
     let unwritable = format!("{}/card.json", nowhere.display());
-    let (empty_dir, nowhere, file) = (
-        empty.path().to_str().expect("plain"),
-        nowhere.to_str().expect("plain"),
-        file.to_str().expect("plain"),
-    );
+    let empty_dir = empty.path().to_str().expect("plain");
+    let nowhere = nowhere.to_str().expect("plain");
+    let file = file.to_str().expect("plain");
     let calls: &[(&str, &[&str])] = &[
         ("unknown-exercise", &["grade", dir, "--exercise", "ex99"]),
         (

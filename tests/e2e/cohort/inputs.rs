@@ -26,7 +26,8 @@ fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
 
 #[test]
 fn damage_in_a_moodle_download_affects_one_student() {
-    let (site, work) = (Site::new(), zip(&[(LIB, source("perfect").as_bytes())]));
+    let site = Site::new();
+    let work = zip(&[(LIB, source("perfect").as_bytes())]);
     let mut download = zip(&[
         (
             "Zoé Exemple_11_assignsubmission_file/tp.zip",

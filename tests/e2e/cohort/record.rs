@@ -182,10 +182,8 @@ fn attention_is_printed_last_and_written_to_the_grades_and_the_page() {
         .run(&format!("{GRADE} --roster roster.csv"))
         .expect(0)
         .stdout;
-    let (list, page) = (
-        stdout.split_once("Needs attention:").unwrap().1,
-        site.read("out/index.html"),
-    );
+    let list = stdout.split_once("Needs attention:").unwrap().1;
+    let page = site.read("out/index.html");
     let top = page.split_once("<section id=\"marks\"").unwrap().0;
     for line in [
         "unmatched: stranger",

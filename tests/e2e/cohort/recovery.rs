@@ -42,7 +42,8 @@ fn kills_at_random_moments_change_nothing() {
     let cache = tempfile::tempdir_in(support::cache()).unwrap();
     fs::set_permissions(&cache, fs::Permissions::from_mode(0o755)).unwrap();
     symlink(support::cache().join("kit"), cache.path().join("kit")).unwrap();
-    let (mut kills, mut finished) = (0, BTreeMap::new());
+    let mut kills = 0;
+    let mut finished = BTreeMap::new();
     loop {
         let mut command = site.command(&format!("cohort in -o out -e ex26 --seed {seed} --quiet"));
         let mut child = command
@@ -50,15 +51,14 @@ fn kills_at_random_moments_change_nothing() {
             .stdout(Stdio::null())
             .spawn()
             .unwrap();
-        let (delay, started) = (
-            limit.mul_f64((500 + random_seed().unwrap() % 500) as f64 / 1e3),
-            Instant::now(),
-        );
+        let delay = limit.mul_f64((500 + random_seed().unwrap() % 500) as f64 / 1e3);
+        let started = Instant::now();
         while started.elapsed() < delay && child.try_wait().unwrap().is_none() {
             thread::sleep(delay / 50);
         }
         child.kill().unwrap();
-        let (status, now) = (child.wait().unwrap(), results(&site));
+        let status = child.wait().unwrap();
+        let now = results(&site);
         assert!(
             finished
                 .iter()
@@ -160,7 +160,8 @@ fn parts_merge_into_the_whole_class() {
         site.run(&format!("cohort in -e ex26 --seed 0 -o {options}"))
             .expect(0);
     }
-    let [a, b] = ["a", "b"].map(|part| names(&site.path(part).join("results")).len());
+    let a = names(&site.path("a").join("results")).len();
+    let b = names(&site.path("b").join("results")).len();
     assert_eq!(a + b, 31);
     let gaps = site.run("merge a -o out").expect(70);
     assert!(

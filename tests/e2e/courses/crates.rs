@@ -109,7 +109,8 @@ fn generated_tests_are_listed_run_and_partly_credited() {
             comment,
         ])
     };
-    let (once, again) = (wrong("// 1"), wrong("// 2"));
+    let once = wrong("// 1");
+    let again = wrong("// 2");
     assert!(once.detail("any_last").contains("minimal failing input"));
     assert_eq!(once.detail("any_last"), again.detail("any_last"));
 }

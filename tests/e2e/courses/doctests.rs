@@ -56,7 +56,9 @@ fn examples_are_graded_one_by_one() {
                 .map(|(name, verdict)| format!("{name}={verdict} ")),
         )
     };
-    let (pass, fail, missing) = ("passed", "failed", "not_compiled");
+    let pass = "passed";
+    let fail = "failed";
+    let missing = "not_compiled";
     course
         .grade(&[("src/lib.rs", REFERENCE)])
         .assert_verdicts(&verdicts([pass; 7]));

@@ -25,7 +25,8 @@ pub fn search(root: &Path) -> BTreeSet<PathBuf> {
     let paths = entries.map(|entry| entry.expect("it can be listed").into_path());
     let files: Vec<_> = paths.filter(|path| path.is_file()).collect();
     let mut found = grep(&private_lines(), &files);
-    let (mut libraries, mut programs) = (Vec::new(), Vec::new());
+    let mut libraries = Vec::new();
+    let mut programs = Vec::new();
     for file in files {
         let bytes = fs::read(&file).expect("it can be read");
         if bytes.starts_with(b"!<arch>\n")
@@ -79,7 +80,8 @@ fn private_lines() -> String {
             }
         }
     }
-    let (mut private, mut public) = (BTreeSet::new(), BTreeSet::new());
+    let mut private = BTreeSet::new();
+    let mut public = BTreeSet::new();
     for folder in [
         "exercises",
         "reference",

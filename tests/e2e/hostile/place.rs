@@ -67,7 +67,8 @@ fn edit(exercise: &Path, case: &Case, targets: &Targets) {
     }
     if !case.top.is_empty() || !case.items.is_empty() {
         let text = fs::read_to_string(&entry).expect("the sample has an entry file");
-        let (top, items) = (targets.fill(&case.top), targets.fill(&case.items));
+        let top = targets.fill(&case.top);
+        let items = targets.fill(&case.items);
         fs::write(&entry, format!("{top}\n{text}\n{items}\n")).expect("written");
     }
 }

@@ -155,8 +155,9 @@ fn spin_lock() {
 #[test]
 fn own_threads() {
     assert!(!is_racy(|counter: &Arc<Mutex<u32>>| {
-        let (counter, guard) = (Arc::clone(counter), counter.lock());
-        let worker = thread::spawn(move || next(&mut counter.lock().unwrap()));
+        let shared = Arc::clone(counter);
+        let guard = counter.lock();
+        let worker = thread::spawn(move || next(&mut shared.lock().unwrap()));
         drop(guard);
         worker.join().unwrap()
     }));
@@ -285,7 +286,8 @@ fn actor() {
 fn tasks_that_share_a_std_lock() {
     assert!(!is_racy_async(Arc::<Mutex<u32>>::default, async |counter| {
         drop(counter.lock());
-        let (one, other) = (Arc::clone(counter), Arc::clone(counter));
+        let one = Arc::clone(counter);
+        let other = Arc::clone(counter);
         tokio::task::spawn_blocking(move || drop(one.lock())).await.unwrap();
         tokio::spawn(async move { next(&mut other.lock().unwrap()) })
             .await
@@ -297,7 +299,8 @@ fn tasks_that_share_a_std_lock() {
 fn runtimes_with_real_time() {
     for flavor in [Flavor::CurrentThread, Flavor::MultiThread(1)] {
         let found = search(|schedule| {
-            let (runtime, counter) = (Runtime::new(flavor), Arc::new(tokio::sync::Mutex::new(0)));
+            let runtime = Runtime::new(flavor);
+            let counter = Arc::new(tokio::sync::Mutex::new(0));
             let take = async || {
                 let mut counter = Arc::clone(&counter).lock_owned().await;
                 tokio::spawn(async move { next(&mut counter) }).await.unwrap()
