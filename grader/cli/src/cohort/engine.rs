@@ -116,6 +116,7 @@ impl EngineArgs {
         if self.engine == Engine::Local {
             return grade_here(class, uploads, grader, catalog, common);
         }
+
         let progress = Progress::start(uploads.len(), common);
         let slurm = Slurm {
             command: self
@@ -206,10 +207,12 @@ fn grade_here(
     common: &Common,
 ) -> Result<(), CliError> {
     let progress = Progress::start(uploads.len(), common);
-    let (again, new): (Vec<_>, Vec<_>) =
+    let (regraded, new): (Vec<_>, Vec<_>) =
         uploads.iter().partition(|upload| class.is_regraded(upload));
-    for (uploads, before) in [(&new, 0), (&again, new.len())] {
-        let work = class.grade(uploads, grader, catalog, |done| progress.set(before + done));
+
+    for (batch, done_before) in [(&new, 0), (&regraded, new.len())] {
+        let show_progress = |done| progress.set(done_before + done);
+        let work = class.grade(batch, grader, catalog, show_progress);
         session::run_interruptible(grader, work)?.map_err(CohortError::Host)?;
         // Uploads that are graded again must not get their earlier results back.
         if let Some(cache) = &mut grader.cache {

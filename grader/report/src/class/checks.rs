@@ -88,9 +88,13 @@ impl ExerciseStats {
             State::Refused | State::BuildFailed => Vec::new(),
             State::Graded => self.record_checks(row, exercise),
         };
-        if exercise.state != State::Graded || !failed.is_empty() {
+
+        let has_failures = exercise.state != State::Graded || !failed.is_empty();
+        if has_failures {
             let group = self.groups.entry((exercise.state, failed)).or_default();
             group.rows.push(row);
+
+            // The second member supplies the example, so that a group of one stores none.
             if group.rows.len() == 2 {
                 group.example = example(card, exercise).map(|lines| (row, shorten(lines)));
             }
@@ -148,9 +152,11 @@ impl ExerciseStats {
             .iter()
             .filter_map(|check| check.split(rows))
             .collect();
+
         let failures: usize = all.iter().map(|check| check.strong.count).sum();
         let attempts: usize = all.iter().map(|check| check.strong.total).sum();
         all.retain(|Suspect { strong, .. }| {
+            // The failure rate of strong students in all the other checks.
             let usual = Ratio {
                 count: failures - strong.count,
                 total: attempts - strong.total,

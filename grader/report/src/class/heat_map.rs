@@ -10,6 +10,7 @@ use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
 use moulinette_model::scorecard::State;
 
+/// Renders the table with its key, a filter, and a last row with the mean of each exercise.
 pub(super) fn render(page: &ClassPage) -> Markup {
     html! {
         p.faint {
@@ -71,6 +72,7 @@ fn student(page: &ClassPage, row: &Row) -> Markup {
     }
 }
 
+/// Renders a student's mark in the exercise `id`, or the key's symbol for why there are no points.
 fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
     let Some(cell) = row.cells.get(id) else {
         return html! { td data-value="" {} };

@@ -62,6 +62,7 @@ fn suspects(page: &ClassPage) -> Markup {
     }
 }
 
+/// Lists the concepts with the share of students who master each, lowest first.
 fn concepts(page: &ClassPage) -> Markup {
     let mut concepts: Vec<_> = page.concepts.iter().collect();
     concepts.sort_by(|(_, a), (_, b)| a.students.value().total_cmp(&b.students.value()));
@@ -114,6 +115,7 @@ fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -
     }
 }
 
+/// Names what a group has in common: its state, or the checks at the positions in `failed`.
 fn group_title(stats: &ExerciseStats, state: State, failed: &[usize]) -> Markup {
     html! {
         @if state == State::BuildFailed { "does not compile" }

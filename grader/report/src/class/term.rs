@@ -169,6 +169,7 @@ impl TermPage<'_> {
         }
     }
 
+    /// Renders one mark or the reason for none, struck out if dropped, with any free days it used.
     fn cell(&self, entry: &TermEntry) -> Markup {
         let (shade, shown) = match &entry.work {
             Work::Marked { mark, .. } => (

@@ -117,6 +117,7 @@ fn costs(measurement: &Measurement, point: &MeasuredPoint) -> [f64; 3] {
     let first = measurement.points.first().unwrap_or(point);
     let limit = match measurement.unit.as_str() {
         "ratio" => point.reference * measurement.limit,
+        // The steepest allowed curve that starts at the submission's first point.
         "exponent" => {
             first.submission
                 * (point.size as f64 / first.size.max(1) as f64).powf(measurement.limit)

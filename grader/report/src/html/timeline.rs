@@ -31,6 +31,7 @@ pub fn render(operations: &[Operation]) -> Markup {
         let column = clients.range(..=operation.client).count();
         format!("grid-area:{}/{column}/{end}", row(operation.called_at))
     };
+
     html! {
         figure.timeline style={ "--nodes:" (clients.len()) } {
             div.scroll tabindex="0" role="group" aria-label=(tr!("timeline-title")) {
