@@ -86,11 +86,27 @@ mod tests {
     use clap::CommandFactory;
 
     use super::*;
-    use crate::Cli;
+    use crate::{Cli, Program};
+    use moulinette_course::embedded::{Blob, Embedded};
+
+    /// Returns the command line of a program without a course. Its version needs a [`Program`].
+    fn command_line() -> Command {
+        let program = Program {
+            embedded: Embedded {
+                runtimes: Blob::default(),
+                course: Blob::default(),
+            },
+            engine_digest: "",
+            english_policy: "",
+            french_policy: "",
+        };
+        program.install();
+        Cli::command()
+    }
 
     #[test]
     fn every_visible_command_has_one_role() {
-        let program = Cli::command();
+        let program = command_line();
         let visible = program
             .get_subcommands()
             .filter(|command| !command.is_hide_set());
@@ -103,7 +119,7 @@ mod tests {
 
     #[test]
     fn a_handout_lists_only_the_commands_of_students() {
-        let mut program = group_commands(Cli::command(), true, 100);
+        let mut program = group_commands(command_line(), true, 100);
         let help = program.render_help().to_string();
         for (role, names) in ROLES {
             for name in names {
