@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use serde::{Deserialize, Serialize};
 
-use super::{Attention, CohortError, PANICKED, Platform, Roster, Student};
+use super::found::Part;
+use super::{Attention, Author, CohortError, Found, PANICKED, Platform, Roster, Student};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::archive::ArchiveError;
@@ -36,61 +35,6 @@ pub struct Input {
     /// Classroom 50's `scores.csv`, which lists the whole class.
     scores: Option<String>,
     tree: Tree,
-}
-
-/// An upload that has not been read yet.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Found {
-    /// The layout of its download.
-    pub platform: Platform,
-    /// Orders the attempts in one upload, or is 0 if they have no order. For Canvas it follows from
-    /// file IDs, and also orders attempts of different uploads and downloads.
-    pub sequence: u64,
-    /// The files or folders that set this attempt apart from those others.
-    pub version: String,
-    /// The times of other attempts that the platform knows of, but whose files it does not export.
-    pub unexported: Vec<Timestamp>,
-    /// Remarks for the instructor.
-    pub notes: Vec<Attention>,
-    /// Its name in the input.
-    pub name: String,
-    /// Never empty.
-    pub authors: Vec<Author>,
-    /// The submission time, if the download gives one.
-    pub submitted_at: Option<Timestamp>,
-    /// Whether the LMS flags the upload as late.
-    pub late: bool,
-    /// The entries of the input that it consists of.
-    #[serde(skip)]
-    pub(super) parts: Vec<Part>,
-}
-
-/// An entry of the input.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(super) struct Part {
-    entry: String,
-    /// The name that it was uploaded under. A folder has none.
-    file: String,
-    /// Canvas's number of the file, which grows with time.
-    file_id: Option<u64>,
-    /// Whether Canvas flags it as late.
-    late: bool,
-}
-
-/// A student or team, as the input names them. Unknown fields are empty.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Author {
-    /// The name of the person, the team or the folder.
-    pub name: String,
-    /// The platform's number.
-    pub lms_id: String,
-    /// The email address.
-    pub email: String,
-    /// Other ways to split the name of a Canvas entry into a name and a number.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub alternatives: Vec<Author>,
 }
 
 impl Author {

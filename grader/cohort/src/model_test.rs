@@ -14,8 +14,8 @@ mod model;
 mod scenarios;
 mod term;
 
-use fixture::{Command, Fixture, Handed};
-use model::{Adjustment, Marks, Model, Policy, STUDENTS, Work};
+use fixture::Fixture;
+use model::{Adjustment, Command, Handed, Marks, Model, Policy, STUDENTS, Work};
 
 /// The number of commands in a sequence, after the first download.
 const STEPS: usize = 6;

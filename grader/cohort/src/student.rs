@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{Span, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use super::{Attention, Found};
+use super::{Attention, Found, Platform};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
@@ -198,21 +198,4 @@ impl Upload {
             self.found.platform == Platform::Canvas && self.found.sequence != other.found.sequence;
         has_same_contents && has_same_origin && !has_other_number
     }
-}
-
-/// The origin of the uploads.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, clap::ValueEnum)]
-#[serde(rename_all = "lowercase")]
-pub enum Platform {
-    /// One folder, git clone or archive per student.
-    #[default]
-    Folders,
-    /// Moodle's "Download all submissions".
-    Moodle,
-    /// Canvas's "Download Submissions".
-    Canvas,
-    /// Gradescope's "Export Submissions".
-    Gradescope,
-    /// Classroom 50's `gh teacher download`.
-    Classroom50,
 }

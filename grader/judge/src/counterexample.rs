@@ -7,10 +7,10 @@ use runner::wire::Answer;
 use serde::{Deserialize, Serialize};
 
 use crate::diagram::Diagram;
-use crate::property::Violation;
 use crate::replay::StoredScript;
 use crate::sanitize::sanitize;
 use crate::subject::Transcript;
+use crate::violation::Violation;
 
 mod call;
 mod loops;

@@ -74,6 +74,7 @@ mod subject;
 mod test_case;
 mod timeouts;
 pub mod timing;
+mod violation;
 pub mod wire;
 
 pub use checkers::{history, invariants, randomness, replicas};

@@ -19,7 +19,6 @@ mod search;
 pub mod shrink;
 mod shrinker;
 mod verdict;
-mod violation;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -28,6 +27,7 @@ use runner::Protocol;
 
 use crate::subject::Subject;
 
+pub use crate::violation::Violation;
 pub use case::{Case, assuming, matches_reference};
 pub use explore::{Search, State};
 pub use generated::{Generated, with_suffix};
@@ -36,7 +36,6 @@ pub use progress::Progress;
 pub(crate) use races::UNCONTROLLED;
 pub use races::pairs;
 pub use verdict::Verdict;
-pub use violation::Violation;
 
 /// Default number of scripts per check.
 const DEFAULT_CASES: u32 = 256;

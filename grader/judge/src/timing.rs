@@ -18,8 +18,8 @@
 
 use std::time::Instant;
 
-use crate::property::Violation;
 use crate::timeouts::{Hang, Hangs, Timeouts};
+use crate::violation::Violation;
 use crate::wire::{Bound, Budget, Event, Status};
 
 mod affinity;

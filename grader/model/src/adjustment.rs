@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::attempts::AttemptRule;
 use super::exact::Exact;
 use super::ids::{CriterionId, ExerciseId};
 use super::points::Points;
-use super::rules::AttemptRule;
 use super::scale::Scale;
 
 /// The contents of a class's `adjustments.toml`, by student ID.

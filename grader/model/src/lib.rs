@@ -7,6 +7,7 @@
 //! This crate reads no file and no clock.
 
 pub mod adjustment;
+pub mod attempts;
 pub mod check;
 pub mod concepts;
 pub mod dates;

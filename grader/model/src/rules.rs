@@ -7,6 +7,7 @@ use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::attempts::AttemptRule;
 use super::concepts::Concepts;
 use super::ids::ExerciseId;
 use super::language::Language;
@@ -82,20 +83,6 @@ pub enum HiddenResults {
     Immediate,
     /// After the exercise's due date and the grace period.
     AfterDue,
-}
-
-/// Selects one of a student's attempts.
-#[derive(
-    Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema, derive_more::Display,
-)]
-#[serde(rename_all = "lowercase")]
-#[display(rename_all = "lowercase")]
-pub enum AttemptRule {
-    /// The one that was handed in last.
-    #[default]
-    Latest,
-    /// The one with the highest mark, after the late policy and adjustments.
-    Best,
 }
 
 /// A named group of exercises.

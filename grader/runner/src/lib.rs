@@ -95,7 +95,6 @@ mod run;
 pub mod schedule;
 mod scripts;
 mod serving;
-mod slowdown;
 pub mod sorting;
 #[cfg(feature = "tokio")]
 pub mod task;
@@ -111,8 +110,7 @@ pub use protocol::default_setup;
 pub use run::{Runner, run};
 pub use scripts::{Driver, Protocol, perform};
 pub use serving::serve;
-pub use slowdown::SLOWDOWN;
-pub use work::{Table, Work, work};
+pub use work::{SLOWDOWN, Table, Work, work};
 
 #[doc(hidden)]
 pub mod macros {

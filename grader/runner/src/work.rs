@@ -4,7 +4,11 @@ use std::io;
 
 use crate::caught::{Caught, caught};
 use crate::wire::{self, MAX_FRAME_BYTES, WorkOutcome, WorkReply, WorkRequest};
-use crate::{alloc, channel, slowdown};
+use crate::{alloc, channel};
+
+mod slowdown;
+
+pub use slowdown::SLOWDOWN;
 
 /// A repeatable operation. Its results must be the same for every correct implementation, except
 /// in a `count` budget, where it returns the count and asserts that the work was done.

@@ -8,7 +8,8 @@ use crate::{Class, CohortError, Record, Status, Student, adjustments, attempts};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
-use moulinette_model::rules::{AttemptRule, CourseRules};
+use moulinette_model::attempts::AttemptRule;
+use moulinette_model::rules::CourseRules;
 use moulinette_model::scorecard::Scorecard;
 
 mod manual;

@@ -8,7 +8,7 @@ use std::sync::{Arc, LazyLock, Mutex};
 use jiff::tz::TimeZone;
 use tempfile::TempDir;
 
-use super::model::{Marks, Policy, STUDENTS, Work};
+use super::model::{Command, Handed, Marks, Policy, STUDENTS, Work};
 use super::{OPERATIONS_LEFT, OWN_FILE};
 use crate::{Author, Class, CohortError, Completion, Download, Found, Partition, Record, Roster};
 use crate::{Settings, Update, Upload, history};
@@ -59,46 +59,6 @@ pub static COURSE: LazyLock<Course> = LazyLock::new(|| {
     course.insert(Listing::path(&id), listing.to_toml());
     course
 });
-
-/// The part that a student or team has in a download and its roster.
-#[derive(Debug, Clone, Copy)]
-pub enum Handed {
-    Upload(&'static str, Work),
-    /// The roster has the time of this work, but the download lacks it.
-    Listed(&'static str, Work),
-}
-
-/// A command line.
-#[derive(Debug, Clone, Default)]
-pub struct Command {
-    pub name: &'static str,
-    pub handed: Vec<Handed>,
-    pub has_roster: bool,
-    /// The text of a roster, in place of the one that `handed` implies.
-    pub roster: Option<String>,
-    /// The rubrics of `--rubrics`, or those of the parts of a merge.
-    pub policy: Option<Policy>,
-    /// The text of `course.toml`, in place of the one that `policy` implies.
-    pub course: Option<String>,
-    pub assignment: Option<&'static str>,
-    /// Other rubrics for the second part.
-    pub second_policy: Option<Policy>,
-    /// A student, and the verdicts that come out differently this time.
-    pub regrade: Option<(&'static str, u8)>,
-    pub remove: Option<&'static str>,
-    pub reinstate: Option<&'static str>,
-    pub restore: Option<u32>,
-    pub confirm: bool,
-}
-
-impl Command {
-    pub fn named(name: &'static str) -> Self {
-        Self {
-            name,
-            ..Self::default()
-        }
-    }
-}
 
 /// A working directory, whose class is in `class`.
 pub struct Fixture(TempDir);

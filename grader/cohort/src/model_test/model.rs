@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::fixture::{Command, Handed};
-
 /// Example students. With a roster, the last two form the team `red`.
 pub const STUDENTS: [&str; 4] = ["ada", "bob", "cy", "di"];
 
@@ -28,6 +26,46 @@ pub struct Policy {
     /// The day of the month. Each later day costs a tenth of the mark, down to half.
     pub due: Option<u32>,
     pub best: bool,
+}
+
+/// The part that a student or team has in a download and its roster.
+#[derive(Debug, Clone, Copy)]
+pub enum Handed {
+    Upload(&'static str, Work),
+    /// The roster has the time of this work, but the download lacks it.
+    Listed(&'static str, Work),
+}
+
+/// A command line.
+#[derive(Debug, Clone, Default)]
+pub struct Command {
+    pub name: &'static str,
+    pub handed: Vec<Handed>,
+    pub has_roster: bool,
+    /// The text of a roster, in place of the one that `handed` implies.
+    pub roster: Option<String>,
+    /// The rubrics of `--rubrics`, or those of the parts of a merge.
+    pub policy: Option<Policy>,
+    /// The text of `course.toml`, in place of the one that `policy` implies.
+    pub course: Option<String>,
+    pub assignment: Option<&'static str>,
+    /// Other rubrics for the second part.
+    pub second_policy: Option<Policy>,
+    /// A student, and the verdicts that come out differently this time.
+    pub regrade: Option<(&'static str, u8)>,
+    pub remove: Option<&'static str>,
+    pub reinstate: Option<&'static str>,
+    pub restore: Option<u32>,
+    pub confirm: bool,
+}
+
+impl Command {
+    pub fn named(name: &'static str) -> Self {
+        Self {
+            name,
+            ..Self::default()
+        }
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

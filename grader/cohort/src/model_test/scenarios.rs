@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use super::fixture::{Command, Fixture, Handed};
-use super::model::{Policy, Work};
+use super::fixture::Fixture;
+use super::model::{Command, Handed, Policy, Work};
 
 /// These earn 100 and 40.
 const GOOD: Work = Work { id: 1, passes: 15 };

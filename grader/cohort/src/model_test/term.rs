@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 
-use super::fixture::{COURSE, Command, Fixture, Handed, read_catalog};
-use super::model::{Policy, Work};
+use super::fixture::{COURSE, Fixture, read_catalog};
+use super::model::{Command, Handed, Policy, Work};
 use crate::{CohortError, Term};
 
 mod scenarios;

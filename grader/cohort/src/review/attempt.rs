@@ -4,7 +4,7 @@ use super::has_due_date;
 use crate::entry::Marker;
 use crate::{Attempt, Attention, Concern, Manifest, Student, Upload, attempts};
 use moulinette_model::adjustment::Choice;
-use moulinette_model::rules::AttemptRule;
+use moulinette_model::attempts::AttemptRule;
 
 /// An attempt with its number, from 1, and its upload.
 struct Numbered<'a> {

@@ -6,9 +6,9 @@ use serde::Deserialize;
 use super::source::{Source, parse};
 use crate::diagnostic::Diagnostic;
 use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
+use moulinette_model::attempts::AttemptRule;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-use moulinette_model::rules::AttemptRule;
 use moulinette_model::scale::Scale;
 
 mod members;

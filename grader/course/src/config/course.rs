@@ -8,12 +8,13 @@ use serde::Deserialize;
 
 use super::source::{Source, parse, suggest};
 use crate::diagnostic::Diagnostic;
+use moulinette_model::attempts::AttemptRule;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rubric::{Critical, Penalties};
 use moulinette_model::rules::{
-    AttemptRule, BonusLimit, CourseRules, HiddenResults, LatePolicy, Letter, Letters, LettersError,
+    BonusLimit, CourseRules, HiddenResults, LatePolicy, Letter, Letters, LettersError,
 };
 use moulinette_model::scale::Scale;
 use moulinette_model::term::TermRules;

@@ -5,8 +5,8 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use crate::diagram::{Diagram, Operation, Placement};
-use crate::property::Violation;
 use crate::sanitize::sanitize;
+use crate::violation::Violation;
 
 mod search;
 #[cfg(test)]

@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 
 use crate::ensure;
-use crate::property::Violation;
+use crate::violation::Violation;
 
 /// Election Safety: a term has at most one leader.
 #[derive(Debug, Clone, Default)]

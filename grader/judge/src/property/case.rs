@@ -5,8 +5,8 @@ use std::cell::{Cell, OnceCell, RefCell};
 use runner::Protocol;
 use runner::wire::Answer;
 
-use super::violation::Violation;
 use crate::subject::Transcript;
+use crate::violation::Violation;
 
 /// Runs a script on the reference.
 type Ask<'a, L> =

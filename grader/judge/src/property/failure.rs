@@ -2,10 +2,10 @@
 
 use runner::Protocol;
 
-use super::violation::Violation;
 use crate::diagram::{self, Diagram};
 use crate::subject::{Subject, Termination, Transcript};
 use crate::timeouts::Hang;
+use crate::violation::Violation;
 
 /// The message for a hang quotes at most this many bytes of the call.
 const MAX_QUOTED_BYTES: usize = 120;

@@ -5,7 +5,7 @@ use crate::entry::{Entry, Marker};
 use crate::term::ReadCatalog;
 use crate::{Attention, CohortError, Concern, Student};
 use moulinette_model::adjustment::Choice;
-use moulinette_model::rules::AttemptRule;
+use moulinette_model::attempts::AttemptRule;
 use moulinette_model::term::Work;
 
 impl Graded {

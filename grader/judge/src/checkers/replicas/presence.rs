@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Knowledge, Slot};
-use crate::property::Violation;
+use crate::violation::Violation;
 
 /// The insertions and removals of a script, by step.
 #[derive(Debug, Default)]

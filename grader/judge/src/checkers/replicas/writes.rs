@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Knowledge, Slot};
-use crate::property::Violation;
+use crate::violation::Violation;
 
 /// A write of a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,6 +1,6 @@
 //! The outcomes of running two operations one after the other, which define atomicity.
 
-use crate::property::Violation;
+use crate::violation::Violation;
 
 /// The results of each of the two orders.
 #[derive(Debug, Default)]

@@ -1,13 +1,13 @@
-//! Slows a workload down without recompiling it, so that `verify` can test the budgets.
+//! Slows a workload down without recompiling it, so that `bench slowdown` can test the budgets.
 
-use crate::work::{Work, work};
+use super::{Work, work};
 
 /// The environment variable that holds the number of extra calls per operation and unit of size.
 /// It has the effect of scanning the input in each step: the exponent of growth rises by up to 1.
 pub const SLOWDOWN: &str = "MOULINETTE_SLOWDOWN";
 
 /// Sets up a workload with the slowdown that the environment asks for, if any.
-pub(crate) fn prepare(make: fn(usize) -> Work, size: usize) -> Work {
+pub(super) fn prepare(make: fn(usize) -> Work, size: usize) -> Work {
     match requested_rate() {
         Some(rate) => with_extra_calls(make(size), make(size), rate * size as f64),
         None => make(size),
