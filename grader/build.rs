@@ -30,6 +30,20 @@ const ENGINE_CRATES: [&str; 7] = [
     "submission",
 ];
 
+/// The modules and files of those crates that no stored result depends on.
+const WITHOUT_EFFECT: [&str; 10] = [
+    "course/src/samples",
+    "course/src/statement",
+    "course/src/translation",
+    "engine/src/replay",
+    "engine/src/watch",
+    "model/src/dates",
+    "model/src/locale/fr",
+    "model/src/rubric",
+    "model/src/scorecard",
+    "model/src/term",
+];
+
 /// The start of a test module inside a source file. Clippy lets nothing follow that module.
 const TEST_MODULE: &str = "\n#[cfg(test)]\nmod tests {";
 
@@ -143,7 +157,7 @@ fn hash_engine(grader: &Path, hasher: &mut DefaultHasher) -> Result<()> {
 
     for file in &files {
         let path = file.strip_prefix(grader)?;
-        if is_test_file(path) {
+        if is_test_file(path) || has_no_effect(path) {
             continue;
         }
 
@@ -155,9 +169,15 @@ fn hash_engine(grader: &Path, hasher: &mut DefaultHasher) -> Result<()> {
     Ok(())
 }
 
+fn has_no_effect(path: &Path) -> bool {
+    let module = path.with_extension("");
+    WITHOUT_EFFECT.iter().any(|name| module.starts_with(name))
+}
+
 fn is_test_file(path: &Path) -> bool {
     let is_in_tests_folder = path.iter().any(|name| name == "tests");
-    is_in_tests_folder || path.ends_with("tests.rs") || path.ends_with("testing.rs")
+    let names = ["tests.rs", "testing.rs", "fixtures.rs"];
+    is_in_tests_folder || names.iter().any(|name| path.ends_with(name))
 }
 
 /// Adds the files at or below `path`, except hidden ones and cargo's output.

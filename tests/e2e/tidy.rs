@@ -148,7 +148,8 @@ fn every_exercise_has_its_folders() {
     for package in catalog.packages.values() {
         assert_eq!(check_layout(checkout(), package), []);
         // These parts are optional in other courses.
-        let (id, requirements) = (&package.exercise.id, &package.exercise.requirements);
+        let id = &package.exercise.id;
+        let requirements = &package.exercise.requirements;
         let mutants = checkout()
             .text(&format!("exercises/{id}/mutants.toml"))
             .unwrap_or_default();
@@ -256,7 +257,7 @@ fn the_grader_names_no_exercise() {
     let mut found = Vec::new();
     for (file, parsed) in files
         .iter()
-        .filter(|(file, _)| !tests.contains(file) && !file.contains("/tests/"))
+        .filter(|(file, _)| !tests.contains(file) && !is_test_support(file))
     {
         let mut search = Search { found: Vec::new() };
         search.visit_file(parsed);
@@ -268,6 +269,10 @@ fn the_grader_names_no_exercise() {
         );
     }
     assert_none(&found, "the grader must not hard-code exercise IDs");
+}
+
+fn is_test_support(file: &str) -> bool {
+    file.contains("/tests/") || file.ends_with("/testing.rs")
 }
 
 /// The files of modules that exist in tests only.

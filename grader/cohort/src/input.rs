@@ -6,7 +6,7 @@ use std::io;
 use jiff::tz::TimeZone;
 
 use super::found::Part;
-use super::{Attention, Author, CohortError, Found, PANICKED, Platform, Roster, Student};
+use super::{Author, CohortError, Found, PANICKED, Platform, Roster, Student};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::archive::ArchiveError;

@@ -22,7 +22,7 @@ mod hidden;
 mod job;
 mod judging;
 mod performance;
-pub(crate) mod public;
+pub mod public;
 pub mod replay;
 pub mod result_cache;
 pub(crate) mod streaming;

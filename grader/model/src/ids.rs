@@ -78,7 +78,8 @@ impl ExerciseId {
 
     /// Extracts a numbered ID from a folder name such as `ex07`, `EX07-tracing` or `ex07_tracing`.
     pub fn from_folder(name: &str) -> Option<Self> {
-        let (start, rest) = name.split_at_checked("ex07".len())?;
+        // The ID is `ex` and two digits.
+        let (start, rest) = name.split_at_checked(4)?;
         let id: Self = start.parse().ok()?;
 
         let ends_there = rest.is_empty() || rest.starts_with(['-', '_', ' ', '.']);

@@ -8,7 +8,7 @@ use std::sync::{Arc, LazyLock, Mutex};
 use jiff::tz::TimeZone;
 use tempfile::TempDir;
 
-use super::model::{Command, Handed, Marks, Policy, STUDENTS, Work};
+use super::model::{Command, Handed, Marks, Policy, STUDENTS};
 use super::{OPERATIONS_LEFT, OWN_FILE};
 use crate::{Author, Class, CohortError, Completion, Download, Found, Partition, Record, Roster};
 use crate::{Settings, Update, Upload, history};

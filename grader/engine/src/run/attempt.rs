@@ -21,7 +21,7 @@ const STACK_BYTES: u64 = 8 << 20;
 
 /// The result of running a check once.
 #[derive(Debug, Clone)]
-pub(super) struct Attempt {
+pub struct Attempt {
     /// The verdict and its details.
     pub record: CheckRecord,
     /// False if the host may have caused the verdict.

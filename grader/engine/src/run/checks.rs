@@ -13,7 +13,7 @@ use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
 /// The runner of a submission and the environment in which its checks run.
-pub(super) struct Checking<'a> {
+pub struct Checking<'a> {
     /// The compiled runner.
     pub program: &'a Program,
     /// The judge and its libraries.

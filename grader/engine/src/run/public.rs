@@ -28,7 +28,7 @@ use moulinette_model::verdict::Verdict;
 mod execution;
 mod uncompiled;
 
-use execution::Execution;
+pub use execution::Execution;
 pub use uncompiled::charge_uncompiled;
 
 /// The watchdog enforces the time limits. The sandbox's wall clock is relaxed by this factor, and

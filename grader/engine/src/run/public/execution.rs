@@ -21,7 +21,7 @@ const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
 const PROPTEST_FAILURE: &str = "Test failed: ";
 
 /// One finished process of a public check.
-pub(super) struct Execution {
+pub struct Execution {
     pub(super) outcome: Outcome,
     /// The reply, if it is authentic.
     reply: Option<Reply>,
