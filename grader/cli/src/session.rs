@@ -146,7 +146,7 @@ impl Machine {
     }
 
     /// Creates the grader. With `no_cache`, stored results are replaced instead of reused.
-    pub fn into_grader(
+    pub(crate) fn into_grader(
         self,
         course: Course,
         common: &Common,

@@ -34,7 +34,7 @@ impl UpdateArgs {
     }
 
     /// Begins a preview of changes to `class`.
-    pub fn begin_preview(&self, class: Class) -> Update {
+    pub(crate) fn begin_preview(&self, class: Class) -> Update {
         let mut update = Update::begin_preview(class);
         update.confirmed = self.confirm;
         update

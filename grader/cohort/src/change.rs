@@ -31,7 +31,7 @@ impl Change {
     }
 
     /// Returns whether this returns to a `superseded` value, or drops a void, a date or a decision.
-    pub fn undoes(&self, superseded: &BTreeSet<(String, Option<String>)>) -> bool {
+    pub(crate) fn undoes(&self, superseded: &BTreeSet<(String, Option<String>)>) -> bool {
         // The program and the compiler change on their own, and the language changes no mark.
         if self.source == CLASS && self.key != "assignment" {
             return false;
@@ -47,24 +47,24 @@ impl Change {
     }
 
     /// Returns whether this is a setting of `student` or of their team.
-    pub fn concerns(&self, student: &Student) -> bool {
+    pub(crate) fn concerns(&self, student: &Student) -> bool {
         let is_theirs = self.key.starts_with(&format!("{} ", student.id));
         let is_their_teams = self.key.starts_with(&format!("team {} ", student.team));
         self.is_personal() && (is_theirs || is_their_teams)
     }
 
     /// Returns whether this is a setting of one student or team.
-    pub fn is_personal(&self) -> bool {
+    pub(crate) fn is_personal(&self) -> bool {
         matches!(self.source.as_str(), ROSTER | ADJUSTMENTS | HAND_MARKS)
     }
 
     /// Returns whether this voids a check of a rubric, or stops doing so.
-    pub fn is_void(&self) -> bool {
+    pub(crate) fn is_void(&self) -> bool {
         self.key.starts_with("void.")
     }
 
     /// Returns whether this is the due date of the course, an assignment or a section.
-    pub fn is_due_date(&self) -> bool {
+    pub(crate) fn is_due_date(&self) -> bool {
         self.key.ends_with(".due") || self.key.contains(".sections.")
     }
 }

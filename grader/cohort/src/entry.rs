@@ -60,7 +60,7 @@ pub struct Row<'a> {
 
 impl<'a> Row<'a> {
     /// Returns the line of a student who has no mark.
-    pub fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
+    pub(crate) fn unmarked(student: &'a Student, status: Status, reason: String) -> Self {
         Self {
             student,
             status,

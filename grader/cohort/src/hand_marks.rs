@@ -86,7 +86,7 @@ impl HandSheet {
     }
 
     /// Returns whether any criterion is marked by hand.
-    pub fn has_criteria(&self) -> bool {
+    pub(crate) fn has_criteria(&self) -> bool {
         !self.criteria.is_empty()
     }
 

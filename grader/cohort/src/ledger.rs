@@ -46,7 +46,7 @@ impl Ledger {
     }
 
     /// Returns whether moulinette wrote the file, which now has this digest.
-    pub fn is_ours(&self, file: &str, digest: &str) -> bool {
+    pub(crate) fn is_ours(&self, file: &str, digest: &str) -> bool {
         match self.files.get(file) {
             Some(Some(written)) => written == digest,
             // A run was stopped while it replaced the file, after it had copied any edits.
@@ -139,7 +139,7 @@ impl Writer {
 
     /// Stops waiting for each file to reach the disk. After a power cut, the next run takes a
     /// damaged file for an edited one, and so replaces it too.
-    pub fn without_sync(self) -> Self {
+    pub(crate) fn without_sync(self) -> Self {
         Self {
             durability: Durability::Unsynced,
             ..self

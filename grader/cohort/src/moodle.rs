@@ -9,27 +9,27 @@ use serde::{Deserialize, Serialize};
 use super::sheet::normalize;
 use super::time;
 
-pub const IDENTIFIER: &[&str] = &["Identifier", "Identifiant"];
+pub(crate) const IDENTIFIER: &[&str] = &["Identifier", "Identifiant"];
 pub const NAME: &[&str] = &["Full name", "Nom complet"];
-pub const EMAIL: &[&str] = &["Email address", "Adresse de courriel"];
-pub const LOGIN: &[&str] = &["Username", "Nom d'utilisateur"];
-pub const ID_NUMBER: &[&str] = &["ID number", "Numéro d'identification"];
-pub const STATUS: &[&str] = &["Status", "Statut"];
+pub(crate) const EMAIL: &[&str] = &["Email address", "Adresse de courriel"];
+pub(crate) const LOGIN: &[&str] = &["Username", "Nom d'utilisateur"];
+pub(crate) const ID_NUMBER: &[&str] = &["ID number", "Numéro d'identification"];
+pub(crate) const STATUS: &[&str] = &["Status", "Statut"];
 /// Present only if the assignment is submitted in groups.
-pub const GROUP: &[&str] = &["Group", "Groupe"];
+pub(crate) const GROUP: &[&str] = &["Group", "Groupe"];
 /// Present, and filled in for everybody, only if someone has an override.
-pub const DUE: &[&str] = &["Due date", "Date limite"];
+pub(crate) const DUE: &[&str] = &["Due date", "Date limite"];
 pub const GRADE: &[&str] = &["Grade", "Note"];
-pub const MAXIMUM: &[&str] = &["Maximum grade", "Note maximale"];
-pub const WORKFLOW: &[&str] = &["Marking workflow state", "Statut du flux d'évaluation"];
-pub const EDITABLE: &[&str] = &["Grade can be changed", "La note peut être modifiée"];
-pub const SUBMITTED_AT: &[&str] = &[
+pub(crate) const MAXIMUM: &[&str] = &["Maximum grade", "Note maximale"];
+pub(crate) const WORKFLOW: &[&str] = &["Marking workflow state", "Statut du flux d'évaluation"];
+pub(crate) const EDITABLE: &[&str] = &["Grade can be changed", "La note peut être modifiée"];
+pub(crate) const SUBMITTED_AT: &[&str] = &[
     "Last modified (submission)",
     "Dernière modification (travail remis)",
 ];
-pub const GRADED_AT: &[&str] = &["Last modified (grade)", "Dernière modification (note)"];
+pub(crate) const GRADED_AT: &[&str] = &["Last modified (grade)", "Dernière modification (note)"];
 /// Further headings of Moodle, which have no bearing on marks.
-pub const OTHERS: &[&str] = &[
+pub(crate) const OTHERS: &[&str] = &[
     "Allow submissions from",
     "Autoriser la remise dès le",
     "Cut-off date",
@@ -45,7 +45,7 @@ pub const OTHERS: &[&str] = &[
 ];
 
 /// The group of all students who have none.
-pub const DEFAULT_GROUP: &[&str] = &["Default group", "Groupe par défaut"];
+pub(crate) const DEFAULT_GROUP: &[&str] = &["Default group", "Groupe par défaut"];
 
 /// A unit in which Moodle writes delays.
 struct Unit {

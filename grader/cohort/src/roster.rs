@@ -118,7 +118,7 @@ fn first_unknown_status<'a>(
 
 impl Line {
     /// Returns the student, with Moodle's times where the instructor gave none.
-    pub fn to_student(&self) -> Student {
+    pub(crate) fn to_student(&self) -> Student {
         let mut student = self.student.clone();
         if let Some(status) = &self.moodle {
             student.submitted_at = student.submitted_at.or(status.submitted_at);
@@ -128,7 +128,7 @@ impl Line {
     }
 
     /// Returns whether a Moodle worksheet shows the student's work as late.
-    pub fn is_late_in_moodle(&self) -> bool {
+    pub(crate) fn is_late_in_moodle(&self) -> bool {
         self.moodle
             .as_ref()
             .is_some_and(|status| status.late.is_some())

@@ -57,7 +57,7 @@ impl Sheet {
 
     /// Like [`Sheet::parse`], but also rejects the slips of a text editor that would shift or merge
     /// cells: an empty extra cell, and a quote that is not closed.
-    pub fn parse_strictly(text: &str) -> Result<Self, SheetError> {
+    pub(crate) fn parse_strictly(text: &str) -> Result<Self, SheetError> {
         let sheet = Self::read(text, ExtraCells::None)?;
 
         // The CSV reader accepts an open quote, and puts the rest of the text into that cell. So
@@ -124,7 +124,7 @@ impl Sheet {
     }
 
     /// Appends an empty column, and returns its index.
-    pub fn add_column(&mut self, title: &str) -> usize {
+    pub(crate) fn add_column(&mut self, title: &str) -> usize {
         for line in &mut self.lines {
             line.push(String::new());
         }

@@ -102,12 +102,12 @@ impl Student {
     }
 
     /// Returns the path of the instructor's scorecard, relative to the class directory.
-    pub fn scorecard_path(&self) -> String {
+    pub(crate) fn scorecard_path(&self) -> String {
         format!("scorecards/{}.json", self.id)
     }
 
     /// Returns the path of the student's report, relative to the class directory.
-    pub fn report_path(&self) -> String {
+    pub(crate) fn report_path(&self) -> String {
         format!("reports/{}.html", self.id)
     }
 

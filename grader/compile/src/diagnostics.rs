@@ -102,7 +102,7 @@ impl Message {
     }
 
     /// Returns the spans by relevance: primary spans, secondary spans, then the spans of notes.
-    pub fn spans_by_weight(&self) -> [Vec<&Span>; 3] {
+    pub(crate) fn spans_by_weight(&self) -> [Vec<&Span>; 3] {
         let (primary, mentioned) = self.spans.iter().partition(|span| span.primary);
         [primary, mentioned, self.related.iter().collect()]
     }

@@ -26,7 +26,7 @@ const UNRESOLVED: &[&str] = &[
 ];
 
 /// Returns `false` only if the Rust file `text` certainly has no example.
-pub fn may_have_examples(text: &str) -> bool {
+pub(crate) fn may_have_examples(text: &str) -> bool {
     let signs = ["```", "~~~", "/**", "/*!", "doc =", "doc="];
     signs.iter().any(|sign| text.contains(sign)) || text.lines().any(has_indented_documentation)
 }
@@ -58,7 +58,7 @@ pub fn test_function(attributes: &str, body: &str, alias: &str) -> String {
 }
 
 /// Returns the code of an example that must compile, followed by its test function.
-pub fn runnable(example: &Example, alias: &str) -> String {
+pub(crate) fn runnable(example: &Example, alias: &str) -> String {
     let std = format!("::{alias}::std");
     let test = match example.expects {
         Expectation::ShouldPanic => {
@@ -85,7 +85,7 @@ pub fn runnable(example: &Example, alias: &str) -> String {
 }
 
 /// Returns the byte offset in `file` that an error points to, directly or through macro calls.
-pub fn offset_in(error: &Message, file: &str) -> Option<usize> {
+pub(crate) fn offset_in(error: &Message, file: &str) -> Option<usize> {
     for span in error.spans_by_weight().into_iter().flatten() {
         if let Some(place) = span.places().find(|place| place.file == file) {
             return Some(place.bytes.start);

@@ -103,7 +103,7 @@ impl Macros {
     }
 
     /// Returns the standard macros that the texts define anew.
-    pub fn redefined(&self) -> BTreeSet<String> {
+    pub(crate) fn redefined(&self) -> BTreeSet<String> {
         let mut names = self.defined.clone();
         names.retain(|name| STANDARD.contains(&name.as_str()));
         names
@@ -125,7 +125,7 @@ impl Macros {
 /// Rewrites the calls of the standard macros `names` as `::ALIAS::std::name!`. Lines are kept.
 ///
 /// Attributes are left alone, because test-case and rstest make test names from their text.
-pub fn qualify(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
+pub(crate) fn qualify(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
     let offsets = with_lexer(|| unqualified_calls(&Tokens::read(text), names));
 
     let mut patches: Vec<Patch> = Vec::new();
@@ -185,7 +185,7 @@ pub fn restore<'n>(names: impl Iterator<Item = &'n String>, alias: &str) -> Stri
 /// Returns the last item for a crate root whose `#[macro_use]` may import a submission's macros.
 ///
 /// The last such import of a name wins, so the standard macros do, except those in `tested`.
-pub fn import_standard(tested: &BTreeSet<String>, alias: &str) -> String {
+pub(crate) fn import_standard(tested: &BTreeSet<String>, alias: &str) -> String {
     let names = Vec::from_iter(Macros::default().standard(tested)).join(", ");
     format!("#[macro_use({names})] extern crate std as {alias}_std;\n")
 }
@@ -217,7 +217,7 @@ pub fn rename(text: &str, names: &BTreeSet<String>, alias: &str) -> String {
 }
 
 /// Returns whether the name of a macro call is at `at`.
-pub fn is_call(tokens: &Tokens, at: usize) -> bool {
+pub(crate) fn is_call(tokens: &Tokens, at: usize) -> bool {
     tokens.punct(at + 1, '!') && tokens.group(at + 2).is_some()
 }
 

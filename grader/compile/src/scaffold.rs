@@ -70,7 +70,7 @@ pub fn runner(package: &Package, parts: Parts) -> Scaffold {
 }
 
 /// Returns whether the workloads need an allocator that counts.
-pub fn counts_allocations(package: &Package) -> bool {
+pub(crate) fn counts_allocations(package: &Package) -> bool {
     let mut budgets = package.exercise.budgets.iter();
     budgets.any(|budget| budget.kind == BudgetUnit::Allocations)
 }

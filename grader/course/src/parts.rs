@@ -1,7 +1,7 @@
 //! The paths that make up a course.
 
 /// The folders and files of a course, relative to its root. Samples are test data, not part of it.
-pub const PARTS: &[&str] = &[
+pub(crate) const PARTS: &[&str] = &[
     "Cargo.toml",
     "Cargo.lock",
     "exercises",

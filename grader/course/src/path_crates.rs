@@ -7,7 +7,8 @@ use toml::{Table, Value};
 use super::Tree;
 
 /// The tables of a manifest that list dependencies.
-pub const DEPENDENCY_TABLES: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
+pub(crate) const DEPENDENCY_TABLES: [&str; 3] =
+    ["dependencies", "dev-dependencies", "build-dependencies"];
 
 /// Returns the folders of the path crates that the manifests in `files` lead to, relative to the
 /// course. One that is outside the course starts with `..` or `/`.

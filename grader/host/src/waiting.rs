@@ -10,7 +10,7 @@ use procfs::LockType;
 use procfs::process::Process;
 
 /// A wait for another grader is announced after this long.
-pub const ANNOUNCE_AFTER: Duration = Duration::from_secs(5);
+pub(crate) const ANNOUNCE_AFTER: Duration = Duration::from_secs(5);
 
 static LISTENER: OnceLock<fn(&str)> = OnceLock::new();
 

@@ -31,7 +31,7 @@ fn push_escaped(shown: &mut String, c: char) {
 }
 
 /// Returns whether `c` can change how the surrounding text is displayed.
-pub fn is_harmful(c: char) -> bool {
+pub(crate) fn is_harmful(c: char) -> bool {
     let invisible =
         matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}');
     c.is_control()
@@ -41,7 +41,7 @@ pub fn is_harmful(c: char) -> bool {
 
 /// Breaks up text that GitHub Actions would run as a workflow command: `::name` at the start of a
 /// line, and `##[name]` anywhere.
-pub fn disarm(report: &str) -> String {
+pub(crate) fn disarm(report: &str) -> String {
     let mut shown = String::with_capacity(report.len());
     for line in report.split_inclusive('\n') {
         let text = line.trim_start();
@@ -66,7 +66,7 @@ pub fn truncate(text: &str, limit: usize) -> String {
 }
 
 /// Escapes Markdown syntax, except for code spans in paired backticks.
-pub fn markdown_prose(text: &str) -> String {
+pub(crate) fn markdown_prose(text: &str) -> String {
     let text = line(text);
 
     // The parts alternate between prose and code, starting with prose.
@@ -108,7 +108,7 @@ pub fn markdown(text: &str) -> String {
 }
 
 /// Returns a Markdown code block whose fence is longer than any run of backticks in `content`.
-pub fn fenced(language: &str, content: &[String]) -> String {
+pub(crate) fn fenced(language: &str, content: &[String]) -> String {
     let longest = content
         .iter()
         .map(|line| longest_run(line))

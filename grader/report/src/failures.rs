@@ -57,7 +57,7 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
 /// Returns the failures in the order in which to fix them: those that cap the mark first, then
 /// those that affect the most checks, then those with the shortest counterexample. Budgets, which
 /// need correct results, and inconclusive checks come last.
-pub fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
+pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let mut failures = group(exercise);
     failures.sort_by_key(|failure| {
         let check = failure.first();
@@ -154,7 +154,7 @@ fn reason(check: &CheckScore) -> &str {
 }
 
 /// Returns the escaped lines of a failure message, with translated labels.
-pub fn reason_lines(reason: &str) -> Vec<String> {
+pub(crate) fn reason_lines(reason: &str) -> Vec<String> {
     // A judge escapes the line breaks of an `assert_eq!` in the submission.
     let mut text = reason
         .replace("\\n  left: ", "\n  left: ")
@@ -233,12 +233,12 @@ impl<'c> Failure<'c> {
     }
 
     /// Returns the escaped lines of the failure message, with its labels in the current language.
-    pub fn reason_lines(&self) -> Vec<String> {
+    pub(crate) fn reason_lines(&self) -> Vec<String> {
         reason_lines(self.labelled().as_deref().unwrap_or(self.reason()))
     }
 
     /// Returns whether [`Self::reason_lines`] names the rule, the call and both outcomes.
-    pub fn is_labelled(&self) -> bool {
+    pub(crate) fn is_labelled(&self) -> bool {
         self.labelled().is_some()
     }
 
@@ -284,7 +284,7 @@ impl<'c> Failure<'c> {
     }
 
     /// Returns whether the checks ran into a `todo!()`.
-    pub fn is_todo(&self) -> bool {
+    pub(crate) fn is_todo(&self) -> bool {
         is_todo(self.first())
     }
 
@@ -294,7 +294,7 @@ impl<'c> Failure<'c> {
     }
 
     /// Returns whether the checks were inconclusive.
-    pub fn is_inconclusive(&self) -> bool {
+    pub(crate) fn is_inconclusive(&self) -> bool {
         self.first().verdict == Verdict::Inconclusive
     }
 

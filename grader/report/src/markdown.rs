@@ -79,13 +79,13 @@ fn concept_section(card: &Scorecard) -> String {
 }
 
 /// Renders each line as an escaped paragraph.
-pub fn paragraphs(lines: &[String]) -> String {
+pub(crate) fn paragraphs(lines: &[String]) -> String {
     let escaped: Vec<String> = lines.iter().map(|line| markdown_prose(line)).collect();
     escaped.join("\n\n")
 }
 
 /// Renders the headline and the details of an exercise, as the output of a platform's test.
-pub fn exercise_output(card: &Scorecard, exercise: &ExerciseScore) -> String {
+pub(crate) fn exercise_output(card: &Scorecard, exercise: &ExerciseScore) -> String {
     let headline = markdown_prose(&view::exercise_headline(card, exercise));
     let text = format!("{headline}\n\n{}", details(card, exercise));
     text.trim_end().to_owned()

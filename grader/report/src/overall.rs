@@ -83,7 +83,7 @@ pub fn missing(card: &Scorecard) -> Option<String> {
 }
 
 /// Names the exercises that could not be graded, with one line per reason.
-pub fn ungraded(card: &Scorecard) -> Vec<String> {
+pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for exercise in card
         .exercises
@@ -102,7 +102,7 @@ pub fn ungraded(card: &Scorecard) -> Vec<String> {
 }
 
 /// Returns the messages about the grading as a whole, which every format must show.
-pub fn notices(card: &Scorecard) -> Vec<String> {
+pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
     let mut lines = ungraded(card);
     if let Some(warning) = &card.sandbox.warning {
         lines.push(tr!("warning", text = translate_stored(warning)));
@@ -177,7 +177,7 @@ pub fn adjustments(card: &Scorecard) -> Vec<String> {
 }
 
 /// Totals the points by who measured them. Only scorecards for instructors have this data.
-pub fn trust(card: &Scorecard) -> Option<String> {
+pub(crate) fn trust(card: &Scorecard) -> Option<String> {
     let mut inside = Vec::new();
     let mut outside = Vec::new();
     for exercise in &card.exercises {

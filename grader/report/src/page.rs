@@ -4,12 +4,12 @@ use anstyle::{AnsiColor, Style};
 
 use super::{Options, escape};
 
-pub const PLAIN: Style = Style::new();
-pub const BOLD: Style = Style::new().bold();
-pub const DIM: Style = Style::new().dimmed();
-pub const PASSED: Style = AnsiColor::Green.on_default();
-pub const FAILED: Style = AnsiColor::Red.on_default();
-pub const WARNING: Style = AnsiColor::Yellow.on_default();
+pub(crate) const PLAIN: Style = Style::new();
+pub(crate) const BOLD: Style = Style::new().bold();
+pub(crate) const DIM: Style = Style::new().dimmed();
+pub(crate) const PASSED: Style = AnsiColor::Green.on_default();
+pub(crate) const FAILED: Style = AnsiColor::Red.on_default();
+pub(crate) const WARNING: Style = AnsiColor::Yellow.on_default();
 
 /// Narrower terminals are treated as having this many columns.
 const MIN_WIDTH: usize = 40;
@@ -54,7 +54,7 @@ impl Page {
     }
 
     /// Adds a line that is cut off at the right margin.
-    pub fn clipped(&mut self, indent: usize, style: Style, text: &str) {
+    pub(crate) fn clipped(&mut self, indent: usize, style: Style, text: &str) {
         self.code(
             indent,
             style,
@@ -68,7 +68,7 @@ impl Page {
     }
 
     /// Like [`Page::text`], but cuts the text off after `max_lines`.
-    pub fn excerpt(&mut self, indent: usize, style: Style, text: &str, max_lines: usize) {
+    pub(crate) fn excerpt(&mut self, indent: usize, style: Style, text: &str, max_lines: usize) {
         let text = escape::line(text);
         let options = textwrap::Options::new(self.width - indent)
             .subsequent_indent("  ")
@@ -93,7 +93,7 @@ impl Page {
 }
 
 /// Shortens `text` to `width` characters, including the ellipsis.
-pub fn clip(text: &str, width: usize) -> String {
+pub(crate) fn clip(text: &str, width: usize) -> String {
     if text.chars().count() <= width {
         text.to_owned()
     } else {

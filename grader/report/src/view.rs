@@ -22,7 +22,7 @@ pub use deductions::{
 /// Maximum number of checks that are named in a sentence.
 const MAX_NAMED: usize = 3;
 /// Longer values are shown as a diff, and longer names are truncated.
-pub const MAX_INLINE_CHARS: usize = 60;
+pub(crate) const MAX_INLINE_CHARS: usize = 60;
 
 /// Returns the exercises that were submitted, whether graded or not.
 pub fn submitted(card: &Scorecard) -> impl Iterator<Item = &ExerciseScore> {
@@ -41,7 +41,7 @@ pub fn range((mark, at_most): (Points, Option<Points>)) -> String {
 }
 
 /// Returns the reason why an exercise was not graded, with the remedy.
-pub fn ungraded_reason(exercise: &ExerciseScore) -> String {
+pub(crate) fn ungraded_reason(exercise: &ExerciseScore) -> String {
     exercise
         .reason
         .as_ref()
@@ -91,7 +91,7 @@ pub fn summary(exercise: &ExerciseScore) -> String {
 }
 
 /// States the name, mark and outcome of an exercise.
-pub fn exercise_headline(card: &Scorecard, exercise: &ExerciseScore) -> String {
+pub(crate) fn exercise_headline(card: &Scorecard, exercise: &ExerciseScore) -> String {
     let text = match exercise.state {
         State::Unfinished => summary(exercise),
         _ => format!(
@@ -105,7 +105,7 @@ pub fn exercise_headline(card: &Scorecard, exercise: &ExerciseScore) -> String {
 }
 
 /// Returns whether there is more to report about an exercise than its [`summary`].
-pub fn has_details(exercise: &ExerciseScore) -> bool {
+pub(crate) fn has_details(exercise: &ExerciseScore) -> bool {
     !matches!(exercise.state, State::Missing | State::Unfinished)
         && (exercise.passed() < exercise.checks.len()
             || !exercise.findings.is_empty()
@@ -113,7 +113,7 @@ pub fn has_details(exercise: &ExerciseScore) -> bool {
 }
 
 /// Returns the command that shows the details of an exercise.
-pub fn explain_command(exercise: &ExerciseScore, options: &Options) -> String {
+pub(crate) fn explain_command(exercise: &ExerciseScore, options: &Options) -> String {
     match &options.card_file {
         Some(file) => format!("moulinette explain --scorecard {file} {}", exercise.id),
         None => format!("moulinette explain {}", exercise.id),
@@ -121,7 +121,7 @@ pub fn explain_command(exercise: &ExerciseScore, options: &Options) -> String {
 }
 
 /// Returns the path of an exercise's `file` in the repository. Empty means the entry file.
-pub fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) -> String {
+pub(crate) fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) -> String {
     let file = if file.is_empty() {
         &exercise.entry
     } else {
@@ -136,7 +136,7 @@ pub fn repository_path(directory: &str, exercise: &ExerciseScore, file: &str) ->
 }
 
 /// Names the first few checks, and counts the others.
-pub fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> String {
+pub(crate) fn first_checks<'c>(mut ids: impl Iterator<Item = &'c CheckId>) -> String {
     let names: Vec<String> = ids
         .by_ref()
         .take(MAX_NAMED)
@@ -161,7 +161,7 @@ pub fn concept(card: &Scorecard, code: &str) -> String {
 }
 
 /// Returns the concepts of failed requirements in submitted exercises, lowest pass rate first.
-pub fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
+pub(crate) fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
     let mut codes: BTreeSet<&String> = BTreeSet::new();
     for exercise in submitted(card) {
         if exercise.state == State::Unfinished {
@@ -202,7 +202,7 @@ pub fn mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
 }
 
 /// Like [`mark`], but writes a range with a dash, to fit a narrow column.
-pub fn short_mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
+pub(crate) fn short_mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
     match card.marks_of(exercise) {
         (low, Some(high)) if high > low => {
             format!("{}–{}", decimal(low.number()), decimal(high.number()))
@@ -222,7 +222,7 @@ pub fn is_solved(exercise: &ExerciseScore) -> bool {
 }
 
 /// Returns the sum of the weights of all exercises.
-pub fn total_weight(card: &Scorecard) -> Exact {
+pub(crate) fn total_weight(card: &Scorecard) -> Exact {
     card.exercises
         .iter()
         .map(|exercise| Exact::from(exercise.weight))
@@ -239,12 +239,12 @@ pub fn mean(marks: impl Iterator<Item = Points>) -> Option<Points> {
 }
 
 /// Replaces each run of white space with one space, and trims the ends.
-pub fn on_one_line(text: &str) -> String {
+pub(crate) fn on_one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Joins phrases with the separator of the current language.
-pub fn join_phrases(phrases: Vec<String>) -> String {
+pub(crate) fn join_phrases(phrases: Vec<String>) -> String {
     phrases
         .into_iter()
         .reduce(|first, second| tr!("joined", first = first, second = second))

@@ -77,7 +77,7 @@ impl Cfg {
     }
 
     /// Returns the options of the same build with `--test`.
-    pub fn with_test(&self) -> Self {
+    pub(crate) fn with_test(&self) -> Self {
         let mut cfg = self.clone();
         cfg.set_name("test");
         cfg

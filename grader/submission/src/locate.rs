@@ -34,7 +34,7 @@ const MAX_LISTED: usize = 100;
 pub type Sought = BTreeMap<ExerciseId, Option<String>>;
 
 /// Returns the names by which the exercises of `course` are found.
-pub fn sought(course: &BTreeMap<ExerciseId, Exercise>) -> Sought {
+pub(crate) fn sought(course: &BTreeMap<ExerciseId, Exercise>) -> Sought {
     course
         .iter()
         .map(|(id, exercise)| (id.clone(), exercise.folder.clone()))
@@ -53,7 +53,7 @@ pub fn locate(
 }
 
 /// Like [`locate`] with all of `course` wanted, but opens every archive to find every copy.
-pub fn locate_copies(
+pub(crate) fn locate_copies(
     upload: &Path,
     course: &Sought,
     known: &[ExerciseId],

@@ -269,7 +269,7 @@ impl Tokens {
     }
 
     /// Returns the start of each comma-separated item, if a group opens at `open`.
-    pub fn list_items(&self, open: usize) -> impl Iterator<Item = usize> {
+    pub(crate) fn list_items(&self, open: usize) -> impl Iterator<Item = usize> {
         let start = match self.group(open) {
             Some(_) => open + 1,
             None => self.len(),

@@ -41,12 +41,12 @@ impl Crate {
     }
 
     /// Returns the last name in [`Self::folder`]: `stack` for `week1/stack`.
-    pub fn folder_name(&self) -> &str {
+    pub(crate) fn folder_name(&self) -> &str {
         self.folder.rsplit('/').next().unwrap_or_default()
     }
 
     /// Returns the package's name as code spells it: `two_sum` for `two-sum`.
-    pub fn import_name(&self) -> String {
+    pub(crate) fn import_name(&self) -> String {
         self.package.name.replace('-', "_")
     }
 
@@ -60,7 +60,7 @@ impl Crate {
 
     /// Returns the root file of the library, if there is one, and then those of the programs. The
     /// paths are relative to the crate.
-    pub fn roots(&self) -> Vec<String> {
+    pub(crate) fn roots(&self) -> Vec<String> {
         let dir = self.package.manifest_path.with_file_name("");
 
         let mut libraries = Vec::new();
@@ -77,7 +77,7 @@ impl Crate {
     }
 
     /// Returns whether both crates have the same files in `src/`.
-    pub fn has_sources_of(&self, other: &Self) -> bool {
+    pub(crate) fn has_sources_of(&self, other: &Self) -> bool {
         let own_sources = read_files(&self.dir.join("src")).ok();
         let other_sources = read_files(&other.dir.join("src")).ok();
         own_sources == other_sources

@@ -33,7 +33,7 @@ impl<'a> Existing<'a> {
     }
 
     /// Refuses a draft with the ID or the folder of an exercise, or with another version of a helper.
-    pub fn admit(&self, draft: Draft) -> Result<Draft, AdoptError> {
+    pub(crate) fn admit(&self, draft: Draft) -> Result<Draft, AdoptError> {
         let Some(root) = self.root else {
             return Ok(draft);
         };

@@ -35,7 +35,7 @@ impl Helpers {
     }
 
     /// Uses `starter` wherever `solution` is a dependency.
-    pub fn substitute(&mut self, solution: &Path, starter: &Path, is_solved: bool) {
+    pub(crate) fn substitute(&mut self, solution: &Path, starter: &Path, is_solved: bool) {
         let substitute = Substitute {
             dir: starter.to_owned(),
             is_solved,
@@ -44,7 +44,7 @@ impl Helpers {
     }
 
     /// Returns whether the crate in `dir` is replaced by a starter with other sources.
-    pub fn is_unsolved(&self, dir: &Path) -> bool {
+    pub(crate) fn is_unsolved(&self, dir: &Path) -> bool {
         self.substitutes
             .get(dir)
             .is_some_and(|starter| !starter.is_solved)

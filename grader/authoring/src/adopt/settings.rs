@@ -84,7 +84,12 @@ impl Key {
 impl Settings {
     /// Returns the settings that the sources of the `reference` clearly need. `ignored` tells
     /// whether tests with `#[ignore]` are graded.
-    pub fn guess(solution: &Crate, reference: &Files, template: &Files, ignored: bool) -> Self {
+    pub(crate) fn guess(
+        solution: &Crate,
+        reference: &Files,
+        template: &Files,
+        ignored: bool,
+    ) -> Self {
         let code = Code::of(reference);
         let mut settings = Self {
             ignored,
@@ -114,7 +119,7 @@ impl Settings {
     }
 
     /// Allows what the policy objects to in `results`.
-    pub fn allow_findings(&mut self, results: &RunResults) {
+    pub(crate) fn allow_findings(&mut self, results: &RunResults) {
         let (RunResults::Graded { findings, .. } | RunResults::Refused { findings }) = results
         else {
             return;
@@ -143,7 +148,7 @@ impl Settings {
     }
 
     /// Allows unsafe code if the compiler's `errors` object to it.
-    pub fn allow_unsafe_for(&mut self, errors: &str) {
+    pub(crate) fn allow_unsafe_for(&mut self, errors: &str) {
         let signs = ["unsafe-code", "`unsafe`", "unsafe code"];
         if signs.iter().any(|sign| errors.contains(sign)) {
             self.allow("unsafe");
@@ -151,7 +156,7 @@ impl Settings {
     }
 
     /// Widens the settings that may have made a test of the solution fail. `files` has its sources.
-    pub fn widen(&mut self, results: &RunResults, files: &Files) {
+    pub(crate) fn widen(&mut self, results: &RunResults, files: &Files) {
         let RunResults::Graded { checks, .. } = results else {
             return;
         };
@@ -197,7 +202,7 @@ impl Settings {
     }
 
     /// Leaves room for solutions that are slower than the one that passed `checks`.
-    pub fn add_margin(&mut self, checks: &[CheckRecord]) {
+    pub(crate) fn add_margin(&mut self, checks: &[CheckRecord]) {
         let is_near_limit = checks
             .iter()
             .any(|check| check.cpu_ms * CPU_MARGIN > USUAL_CPU_MS as f64);
@@ -239,7 +244,7 @@ impl Settings {
     }
 
     /// Returns the end of exercise.toml.
-    pub fn to_toml(&self) -> String {
+    pub(crate) fn to_toml(&self) -> String {
         let mut text = String::new();
         let mut current_table = "";
         for Key { table, name, value } in self.keys() {

@@ -63,7 +63,7 @@ impl Manifest {
     }
 
     /// Adds the dev-dependencies of `other` that this manifest lacks, so that its tests compile.
-    pub fn add_dev_dependencies(&mut self, other: &Self) {
+    pub(crate) fn add_dev_dependencies(&mut self, other: &Self) {
         let Some(Value::Table(wanted)) = other.table.get("dev-dependencies") else {
             return;
         };

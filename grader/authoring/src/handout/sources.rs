@@ -88,7 +88,7 @@ pub(super) struct Crates {
 
 impl Crates {
     /// Adds an exercise's starter with its path crates, its translations and its lockfile.
-    pub fn add_starter(
+    pub(crate) fn add_starter(
         &mut self,
         course: &Course,
         package: &Package,

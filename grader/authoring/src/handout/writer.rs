@@ -53,7 +53,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Writes a file of the published course. `path` is relative to the course.
-    pub fn write_course_file(
+    pub(crate) fn write_course_file(
         &mut self,
         path: &str,
         contents: impl AsRef<[u8]>,
@@ -62,7 +62,11 @@ impl<'a> Writer<'a> {
     }
 
     /// Writes an executable without its symbols and debug information.
-    pub fn write_program(&mut self, path: &str, contents: &[u8]) -> Result<(), HandoutError> {
+    pub(crate) fn write_program(
+        &mut self,
+        path: &str,
+        contents: &[u8],
+    ) -> Result<(), HandoutError> {
         let file = self.root.join(path);
         permissions::write(&file, contents)?;
 

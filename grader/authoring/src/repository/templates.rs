@@ -81,7 +81,7 @@ impl Template {
     }
 
     /// Returns the text with its prose in the current language.
-    pub fn translate(&self) -> String {
+    pub(crate) fn translate(&self) -> String {
         let language = locale::current();
         if self.path == "README.md" && language == Language::French {
             return include_str!("templates/README.fr.md.in").to_owned();

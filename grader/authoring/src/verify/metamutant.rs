@@ -81,7 +81,7 @@ impl<'r> Metamutant<'r> {
     }
 
     /// Removes the versions that `errors` point at. Returns whether any were removed.
-    pub fn leave_out(&mut self, errors: &[CompileError]) -> bool {
+    pub(crate) fn leave_out(&mut self, errors: &[CompileError]) -> bool {
         let count_before = self.len();
         let (_, blames) = self.assemble();
 

@@ -104,7 +104,7 @@ impl Sample {
         format!("{}/{}", self.folder(), samples::EXPECTED)
     }
 
-    pub fn read_expected(&self, course: &Course) -> Result<Expected, InvalidExpected> {
+    pub(crate) fn read_expected(&self, course: &Course) -> Result<Expected, InvalidExpected> {
         let text = course
             .text(&self.expected_path())
             .ok_or(InvalidExpected::Missing)?;

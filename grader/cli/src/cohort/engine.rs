@@ -67,7 +67,7 @@ pub struct TaskArgs {
 }
 
 impl EngineArgs {
-    pub fn validate(&self) -> Result<(), CliError> {
+    pub(crate) fn validate(&self) -> Result<(), CliError> {
         if self.engine == Engine::Local && (self.tasks.is_some() || !self.sbatch.is_empty()) {
             return Err(CliError::Usage(
                 "`--tasks` and `--sbatch` need `--engine slurm`".to_owned(),
@@ -177,7 +177,7 @@ impl HostArgs {
 }
 
 /// Grades the uploads of one Slurm task.
-pub fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
+pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir)?;
     let mut course = session::course(common)?;
     class.manifest.rubrics.apply_own(&mut course, &class.dir);

@@ -34,7 +34,7 @@ impl<'a> Marker<'a> {
     }
 
     /// Returns the instructor's choice for `student`, or else the course's rule.
-    pub fn choice(&self, student: &Student) -> Choice {
+    pub(crate) fn choice(&self, student: &Student) -> Choice {
         let own = self.decisions.choices.get(student.id.as_str()).copied();
         own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
     }
@@ -45,7 +45,7 @@ impl<'a> Marker<'a> {
     }
 
     /// Like [`Self::mark`], but the first `free_days` days late cost nothing.
-    pub fn mark_with_free_days<'s>(
+    pub(crate) fn mark_with_free_days<'s>(
         &self,
         student: &'s Student,
         free_days: u32,

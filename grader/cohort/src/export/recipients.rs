@@ -83,7 +83,11 @@ impl Table {
 
     /// Matches the students of `rows` with the lines, and warns of marks that get no line.
     /// Marks of the kinds in `allowed` are exported too.
-    pub fn recipients<'a>(&self, rows: &'a [Row<'a>], allowed: &[Withheld]) -> Recipients<'a> {
+    pub(crate) fn recipients<'a>(
+        &self,
+        rows: &'a [Row<'a>],
+        allowed: &[Withheld],
+    ) -> Recipients<'a> {
         let (unowned_rows, student_rows): (Vec<&Row<'_>>, Vec<&Row<'_>>) =
             rows.iter().partition(|row| row.student.unmatched);
         let students: Vec<&Student> = student_rows.iter().map(|row| row.student).collect();

@@ -75,7 +75,7 @@ impl Owners {
     }
 
     /// Returns whether `name` is known in the class, but does not belong in the row of `owner`.
-    pub fn is_name_of_other(&self, name: &str, owner: Owner<'_>) -> bool {
+    pub(crate) fn is_name_of_other(&self, name: &str, owner: Owner<'_>) -> bool {
         match self.keys_by_name.get(&fold(name)) {
             Some(keys) => !keys.contains(owner.key),
             None => false,

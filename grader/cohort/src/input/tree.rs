@@ -88,7 +88,7 @@ impl Tree {
     }
 
     /// Makes a subfolder the root.
-    pub fn enter(&mut self, folder: &str) {
+    pub(crate) fn enter(&mut self, folder: &str) {
         self.root.push(folder);
     }
 
@@ -100,7 +100,7 @@ impl Tree {
     }
 
     /// Lists the hidden entries of the root, apart from those that tools create.
-    pub fn list_hidden(&self) -> io::Result<Entries> {
+    pub(crate) fn list_hidden(&self) -> io::Result<Entries> {
         let mut entries = self.list_all("")?;
         entries.retain(|name, _| name.starts_with('.'));
         Ok(entries)
@@ -153,7 +153,7 @@ impl Tree {
     /// A folder has the time of its latest entry.
     ///
     /// The times of files on disk are not used, because copying changes them.
-    pub fn upload_times(&self, parts: &[Part]) -> BTreeMap<String, u64> {
+    pub(crate) fn upload_times(&self, parts: &[Part]) -> BTreeMap<String, u64> {
         let mut times = BTreeMap::new();
         let Some(zip) = &self.zip else { return times };
 

@@ -65,7 +65,7 @@ impl<'a> Candidate<'a> {
     /// Returns the student's number on `platform`, or an empty text.
     ///
     /// [`Platform::Folders`] stands for an unknown platform, and so agrees with any other.
-    pub fn number_on(&self, platform: Platform) -> &str {
+    pub(crate) fn number_on(&self, platform: Platform) -> &str {
         let origin = self.student.lms_platform;
         let is_either_unknown = origin == Platform::Folders || platform == Platform::Folders;
         if origin == platform || is_either_unknown {
@@ -76,12 +76,12 @@ impl<'a> Candidate<'a> {
     }
 
     /// Returns whether `folded` is the student's folded name, starting at any of its words.
-    pub fn has_name_like(&self, folded: &str) -> bool {
+    pub(crate) fn has_name_like(&self, folded: &str) -> bool {
         self.rotations.iter().any(|name| name == folded)
     }
 
     /// Returns whether `id` is the student's `id` in the roster, login or student number.
-    pub fn has_id(&self, id: &str) -> bool {
+    pub(crate) fn has_id(&self, id: &str) -> bool {
         self.student.identifiers.iter().any(|own| own == id)
     }
 }

@@ -36,7 +36,7 @@ pub(super) struct Fit {
 }
 
 impl Fit {
-    pub fn strongest(&self) -> Evidence {
+    pub(crate) fn strongest(&self) -> Evidence {
         self.person.max(self.team)
     }
 }

@@ -21,7 +21,7 @@ pub fn fold(name: &str) -> String {
 /// Returns the folded name, starting at each of its words, since the family name may come first.
 ///
 /// `Ada Example` gives `adaexample` and `exampleada`.
-pub fn rotations(name: &str) -> Vec<String> {
+pub(crate) fn rotations(name: &str) -> Vec<String> {
     let words: Vec<String> = name.split([' ', ',', '_']).map(fold).collect();
     let mut rotations = Vec::new();
     for start in 0..words.len() {
@@ -34,7 +34,7 @@ pub fn rotations(name: &str) -> Vec<String> {
 }
 
 /// Returns whether `team` stands for having no team, as `N/A` and Moodle's default group do.
-pub fn is_placeholder(team: &str) -> bool {
+pub(crate) fn is_placeholder(team: &str) -> bool {
     let folded = fold(team);
     let is_negation = NEGATIONS.split(' ').any(|word| folded.starts_with(word))
         && NEGATED.split(' ').any(|word| folded.ends_with(word));
@@ -45,14 +45,14 @@ pub fn is_placeholder(team: &str) -> bool {
 }
 
 /// Returns whether `team` is Moodle's group of all students who have none.
-pub fn is_default_group(team: &str) -> bool {
+pub(crate) fn is_default_group(team: &str) -> bool {
     moodle::DEFAULT_GROUP.contains(&team)
 }
 
 /// Returns a person's name as a Moodle download has it (`mod/assign/classes/downloader.php`).
 ///
 /// `Sam O'Neil_B` becomes `Sam ONeil B`.
-pub fn moodle_person(name: &str) -> String {
+pub(crate) fn moodle_person(name: &str) -> String {
     let is_removed = |c: char| c.is_control() || "&<>\"`|':\\/".contains(c);
     name.replace('_', " ").replace(is_removed, "")
 }
@@ -60,7 +60,7 @@ pub fn moodle_person(name: &str) -> String {
 /// Returns the forms of a group's name in a Moodle download. Moodle 5 escapes it for HTML first.
 ///
 /// `R&D` gives `Ramp;D` and `RD`.
-pub fn moodle_group(name: &str) -> [String; 2] {
+pub(crate) fn moodle_group(name: &str) -> [String; 2] {
     let escaped = name
         .replace('&', "&amp;")
         .replace('<', "&lt;")
@@ -71,7 +71,7 @@ pub fn moodle_group(name: &str) -> [String; 2] {
 /// Returns a group's name as a Canvas download has it (`lib/content_zipper.rb`).
 ///
 /// `Team 1.2` becomes `team12`.
-pub fn canvas_group(name: &str) -> String {
+pub(crate) fn canvas_group(name: &str) -> String {
     name.to_lowercase()
         .replace(|c: char| !c.is_alphanumeric() && c != '_', "")
 }
@@ -79,7 +79,7 @@ pub fn canvas_group(name: &str) -> String {
 /// Returns a person's name as a Canvas download has it, with the family name first.
 ///
 /// Both `Ada Example` and `Example, Ada` become `exampleada`.
-pub fn canvas_person(name: &str) -> String {
+pub(crate) fn canvas_person(name: &str) -> String {
     let is_family_name_first = name.contains(',');
     if !is_family_name_first && let Some((given, family)) = name.rsplit_once(' ') {
         return canvas_group(family) + &canvas_group(given);
@@ -88,7 +88,7 @@ pub fn canvas_person(name: &str) -> String {
 }
 
 /// Returns whether `part` occurs in `name` as whole words, as `ada` does in `hw1-ada`.
-pub fn contains_words(name: &str, part: &str) -> bool {
+pub(crate) fn contains_words(name: &str, part: &str) -> bool {
     if part.is_empty() {
         return false;
     }

@@ -84,7 +84,7 @@ impl UnlistedAuthors {
         }
     }
 
-    pub fn into_students(self) -> Vec<Student> {
+    pub(crate) fn into_students(self) -> Vec<Student> {
         self.students
     }
 

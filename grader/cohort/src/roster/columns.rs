@@ -127,7 +127,7 @@ impl Columns {
     }
 
     /// Returns the cells with this meaning that have a value.
-    pub fn cells<'a>(&self, line: &'a [String], column: Column) -> Vec<&'a str> {
+    pub(crate) fn cells<'a>(&self, line: &'a [String], column: Column) -> Vec<&'a str> {
         let mut values = Vec::new();
         for (meaning, cell) in self.meanings.iter().zip(line) {
             if *meaning == column && !is_blank(cell) {
@@ -143,7 +143,7 @@ impl Columns {
     }
 
     /// Returns a warning that names the unknown columns, if there are any.
-    pub fn warn_of_unknown(&self, sheet: &Sheet) -> Option<String> {
+    pub(crate) fn warn_of_unknown(&self, sheet: &Sheet) -> Option<String> {
         let mut unknown = Vec::new();
         for (index, meaning) in self.meanings.iter().enumerate() {
             if *meaning != Column::Unknown {

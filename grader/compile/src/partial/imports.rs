@@ -59,7 +59,7 @@ impl Leaf {
         self.path.rsplit("::").next().unwrap_or_default()
     }
 
-    pub fn is_glob(&self) -> bool {
+    pub(crate) fn is_glob(&self) -> bool {
         self.path.ends_with('*')
     }
 }
@@ -91,7 +91,7 @@ impl Import {
     }
 
     /// Marks the subtrees at `bytes` as unresolved, and returns their names.
-    pub fn mark_lost(&mut self, bytes: &Range<usize>) -> Vec<Leaf> {
+    pub(crate) fn mark_lost(&mut self, bytes: &Range<usize>) -> Vec<Leaf> {
         self.tree.mark_lost(bytes)
     }
 

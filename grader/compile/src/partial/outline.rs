@@ -114,20 +114,20 @@ pub(super) enum Kind {
 }
 
 impl Part {
-    pub fn is_function(&self) -> bool {
+    pub(crate) fn is_function(&self) -> bool {
         matches!(self.kind, Kind::Function { .. })
     }
 
-    pub fn is_field(&self) -> bool {
+    pub(crate) fn is_field(&self) -> bool {
         matches!(self.kind, Kind::Field { .. })
     }
 
-    pub fn is_call(&self) -> bool {
+    pub(crate) fn is_call(&self) -> bool {
         matches!(self.kind, Kind::Call { .. })
     }
 
     /// Returns whether this is a function whose body contains the byte at `offset`.
-    pub fn body_contains(&self, offset: usize) -> bool {
+    pub(crate) fn body_contains(&self, offset: usize) -> bool {
         matches!(&self.kind, Kind::Function { body: Some(body), .. } if body.contains(&offset))
     }
 }
@@ -154,14 +154,14 @@ impl Outline {
     }
 
     /// Returns the index of the innermost part that contains the start of `bytes`.
-    pub fn part_at(&self, bytes: &Range<usize>) -> Option<usize> {
+    pub(crate) fn part_at(&self, bytes: &Range<usize>) -> Option<usize> {
         (0..self.parts.len())
             .filter(|&index| self.parts[index].whole.contains(&bytes.start))
             .min_by_key(|&index| self.parts[index].whole.len())
     }
 
     /// Returns the index of the `use` item that contains the start of `bytes`.
-    pub fn import_at(&self, bytes: &Range<usize>) -> Option<usize> {
+    pub(crate) fn import_at(&self, bytes: &Range<usize>) -> Option<usize> {
         self.imports
             .iter()
             .position(|import| import.contains(bytes))
@@ -175,12 +175,12 @@ impl Outline {
     }
 
     /// Returns the part that encloses `part`.
-    pub fn parent_of(&self, part: &Part) -> Option<&Part> {
+    pub(crate) fn parent_of(&self, part: &Part) -> Option<&Part> {
         Some(&self.parts[part.parent?])
     }
 
     /// Returns whether the file has the item `mod name;`.
-    pub fn declares_file_module(&self, name: &str) -> bool {
+    pub(crate) fn declares_file_module(&self, name: &str) -> bool {
         self.file_modules
             .iter()
             .any(|declared| declared.module.last().is_some_and(|last| last == name))

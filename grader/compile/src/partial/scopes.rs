@@ -110,7 +110,7 @@ impl Scopes {
 
     /// Returns whether `identifier`, in the module `from`, may compile without the `removed` name
     /// that it stood for. `is_variable` tells whether the surrounding item binds the name itself.
-    pub fn may_change(
+    pub(crate) fn may_change(
         &self,
         removed: &Removed,
         identifier: &Identifier,

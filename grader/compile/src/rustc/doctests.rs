@@ -36,7 +36,7 @@ impl Builder<'_> {
     /// # Errors
     ///
     /// Returns [`BuildError::Checks`] if an error belongs to no example.
-    pub fn doctest_program(
+    pub(crate) fn doctest_program(
         &self,
         admitted: &Admitted,
         crates: &Crates,

@@ -146,7 +146,7 @@ impl Builder<'_> {
     }
 
     /// Returns the error for checks that do not compile, even in part.
-    pub fn checks_error(&self, text: &str, errors: Vec<CompileError>) -> BuildError {
+    pub(crate) fn checks_error(&self, text: &str, errors: Vec<CompileError>) -> BuildError {
         BuildError::Checks {
             exercise: self.exercise.clone(),
             text: text.to_owned(),

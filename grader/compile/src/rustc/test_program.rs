@@ -201,7 +201,7 @@ impl Builder<'_> {
     }
 
     /// Returns the tests that `program` lists with the further `arguments`. No test runs.
-    pub fn list_tests(
+    pub(crate) fn list_tests(
         &self,
         program: &Path,
         arguments: &[&str],

@@ -31,7 +31,7 @@ impl Builder<'_> {
     /// # Errors
     ///
     /// Returns [`BuildError::Checks`] if they cannot be copied into a submission.
-    pub fn extract_unit_tests(
+    pub(crate) fn extract_unit_tests(
         &self,
         reference: &Admitted,
         target: &Target,
@@ -56,7 +56,7 @@ impl Builder<'_> {
     ///
     /// Returns [`BuildError::Checks`] if no part of it compiles, and [`BuildError::Refused`] if code
     /// of the submission that only this build compiles is against the policy.
-    pub fn unit_test_program(
+    pub(crate) fn unit_test_program(
         &self,
         admitted: &Admitted,
         crates: &Crates,

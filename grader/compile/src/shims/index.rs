@@ -45,14 +45,14 @@ impl<'a> Index<'a> {
     }
 
     /// Returns the structs called `name`.
-    pub fn structs(&self, name: &str) -> impl Iterator<Item = &Struct<'a>> {
+    pub(crate) fn structs(&self, name: &str) -> impl Iterator<Item = &Struct<'a>> {
         self.structs
             .iter()
             .filter(move |declaration| declaration.name == name)
     }
 
     /// Returns whether an inherent or trait `impl` that mentions `owner` has a method `name`.
-    pub fn has_method(&self, owner: &str, name: &str) -> bool {
+    pub(crate) fn has_method(&self, owner: &str, name: &str) -> bool {
         self.impls
             .iter()
             .any(|block| block.header.contains(owner) && block.methods.contains(name))

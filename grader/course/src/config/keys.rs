@@ -20,7 +20,7 @@ pub fn schema<F: JsonSchema>() -> Value {
 
 /// Says where the key at byte `offset` belongs, if that is another table or another file.
 /// `own_schema` is that of the `document`.
-pub fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) -> Option<String> {
+pub(crate) fn advise(document: &DeValue<'_>, own_schema: &Value, offset: usize) -> Option<String> {
     let key = undeclared_key(document, own_schema, offset)?;
 
     let own_places = places(own_schema, "", key);

@@ -140,7 +140,7 @@ impl Source<'_> {
     }
 
     /// Requires a single line that is not blank.
-    pub fn require_line(&mut self, path: &str, text: &str) {
+    pub(crate) fn require_line(&mut self, path: &str, text: &str) {
         if text.trim().is_empty() || text.contains(char::is_control) {
             self.report(
                 path,
@@ -151,7 +151,7 @@ impl Source<'_> {
     }
 
     /// Like [`Source::require_line`], for each version of `text`.
-    pub fn require_text(&mut self, path: &str, text: &Text) {
+    pub(crate) fn require_text(&mut self, path: &str, text: &Text) {
         self.require_line(&format!("{path}.{}", Language::English), text.base());
         for (language, translation) in text.translations() {
             self.require_line(&format!("{path}.{language}"), &translation);
@@ -159,7 +159,7 @@ impl Source<'_> {
     }
 
     /// Requires a number within `range`.
-    pub fn require_range<N: PartialOrd + Display + Copy>(
+    pub(crate) fn require_range<N: PartialOrd + Display + Copy>(
         &mut self,
         path: &str,
         number: N,
@@ -172,7 +172,11 @@ impl Source<'_> {
     }
 
     /// Requires distinct values in an array. `*` in `path` stands for the index.
-    pub fn require_unique<V: Ord>(&mut self, path: &str, values: impl IntoIterator<Item = V>) {
+    pub(crate) fn require_unique<V: Ord>(
+        &mut self,
+        path: &str,
+        values: impl IntoIterator<Item = V>,
+    ) {
         let mut seen = BTreeSet::new();
         for (index, value) in values.into_iter().enumerate() {
             if !seen.insert(value) {
@@ -228,7 +232,7 @@ impl Source<'_> {
 }
 
 /// Returns a remedy that names the candidate closest to `word`, or `fallback` if none is close.
-pub fn suggest(
+pub(crate) fn suggest(
     word: &str,
     candidates: impl IntoIterator<Item = impl Display>,
     fallback: &str,

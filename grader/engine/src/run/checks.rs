@@ -40,7 +40,7 @@ pub struct Checking<'a> {
 
 impl Checking<'_> {
     /// Returns the command with which a judge starts the runner.
-    pub fn script_launcher(&self) -> Result<Launcher, SandboxError> {
+    pub(crate) fn script_launcher(&self) -> Result<Launcher, SandboxError> {
         let limits = runner_limits(self.limits);
         let mut job = Job::new(
             self.program.path.clone(),

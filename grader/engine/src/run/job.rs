@@ -52,7 +52,7 @@ impl CheckJob<'_> {
     }
 
     /// Like [`attempt::settle`] for public checks, with new folders for each repetition.
-    pub fn settle_public(
+    pub(crate) fn settle_public(
         &self,
         ids: &[CheckId],
         mut run: impl FnMut(&Testing<'_>, &CheckId) -> Result<Attempt, RunError>,
@@ -87,7 +87,7 @@ impl CheckJob<'_> {
     }
 
     /// Like [`attempt::settle`] for hidden checks, with new scratch directories for each call of `run`.
-    pub fn settle(
+    pub(crate) fn settle(
         &self,
         ids: &[CheckId],
         mut run: impl FnMut(&Checking<'_>, &[CheckId]) -> Result<Vec<Attempt>, RunError>,

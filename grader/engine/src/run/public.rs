@@ -101,7 +101,7 @@ impl Testing<'_> {
     }
 
     /// Runs one public check with the full limits, and also returns what it printed.
-    pub fn run_with_output(&self, id: &CheckId) -> Result<(Attempt, String), RunError> {
+    pub(crate) fn run_with_output(&self, id: &CheckId) -> Result<(Attempt, String), RunError> {
         let (test, program) = match self.find(id) {
             Lookup::Runnable(test, program) => (test, program),
             Lookup::Settled(attempt) => return Ok((*attempt, String::new())),

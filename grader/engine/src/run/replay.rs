@@ -50,7 +50,7 @@ pub async fn counterexamples(
 /// hidden check without a script, is run as in grading.
 ///
 /// The script is not trusted: the reference runs it in a sandbox of its own, like a submission.
-pub async fn with_output(
+pub(crate) async fn with_output(
     context: &Context,
     programs: &Programs,
     id: CheckId,

@@ -74,7 +74,7 @@ impl Dispatcher {
     }
 
     /// Waits for a slot. Lower ranks go first, and `None` before all others.
-    pub async fn acquire(self: &Arc<Self>, rank: Option<u64>) -> Slot {
+    pub(crate) async fn acquire(self: &Arc<Self>, rank: Option<u64>) -> Slot {
         let wake = Arc::new(Notify::new());
         let priority = {
             let mut state = self.state();
@@ -101,12 +101,12 @@ impl Dispatcher {
     }
 
     /// Counts a job as running until the guard is dropped.
-    pub fn count_running(self: &Arc<Self>) -> Guard {
+    pub(crate) fn count_running(self: &Arc<Self>) -> Guard {
         self.state().running += 1;
         Guard(Arc::clone(self), Entry::Running)
     }
 
-    pub fn has_running_jobs(&self) -> bool {
+    pub(crate) fn has_running_jobs(&self) -> bool {
         self.state().running > 0
     }
 

@@ -52,7 +52,7 @@ pub(super) struct Key(blake3::Hasher);
 
 impl Key {
     /// Returns the key for a probe of a real compiler, which depends only on its file.
-    pub fn of_compiler(question: &str, compiler: &Path) -> Option<Self> {
+    pub(crate) fn of_compiler(question: &str, compiler: &Path) -> Option<Self> {
         if !compiler.exists() {
             return None;
         }
@@ -65,7 +65,7 @@ impl Key {
 
     /// Returns the key for a probe of the command `rustc`, if that is a real compiler or rustup's
     /// proxy. The proxy's choice depends on its environment, settings and override files.
-    pub fn of_command(question: &str, rustc: &OsStr) -> Option<Self> {
+    pub(crate) fn of_command(question: &str, rustc: &OsStr) -> Option<Self> {
         let path = find(rustc, &env::var_os("PATH")?)?;
         let real = path.canonicalize().ok()?;
         let mut key = Self::of_compiler(question, &real)?;

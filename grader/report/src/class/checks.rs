@@ -146,7 +146,7 @@ impl ExerciseStats {
 
     /// Returns the checks that strong students fail often, and at least twice as often as the
     /// exercise's other checks.
-    pub fn suspects(&self, rows: &[Row]) -> Vec<Suspect<'_>> {
+    pub(crate) fn suspects(&self, rows: &[Row]) -> Vec<Suspect<'_>> {
         let mut all: Vec<_> = self
             .checks
             .iter()

@@ -11,7 +11,7 @@ use moulinette_model::run_results::Counterexample;
 use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard};
 
 /// Returns the element ID of a failure.
-pub fn anchor(exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
+pub(crate) fn anchor(exercise: &ExerciseScore, failure: &Failure<'_>) -> String {
     format!("{}/{}", exercise.id, failure.first().id)
 }
 

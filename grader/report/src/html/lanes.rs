@@ -25,7 +25,7 @@ const LOST_GAP: f64 = 0.3;
 const IN_FLIGHT_AT: f64 = 0.3;
 
 /// Returns the arrowheads that all diagrams of a page share.
-pub fn definitions() -> Markup {
+pub(crate) fn definitions() -> Markup {
     html! {
         svg.definitions aria-hidden="true" {
             @for color in 0..COLORS {

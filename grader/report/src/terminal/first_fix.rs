@@ -41,7 +41,7 @@ pub fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
 
 /// Writes the text under the [`heading`]: the first compiler error, failure or finding, then one
 /// line that counts the others of its kind and lists the deductions.
-pub fn write_first_fix(
+pub(crate) fn write_first_fix(
     page: &mut Page,
     card: &Scorecard,
     exercise: &ExerciseScore,

@@ -111,7 +111,7 @@ fn match_slug(name: &str, name_words: &[String], id: &ExerciseId) -> Option<Matc
 }
 
 /// Returns the exercise whose `folder` setting is the longest that `path` ends with.
-pub fn by_folder<'c>(path: &Path, course: &'c Sought) -> Option<&'c ExerciseId> {
+pub(crate) fn by_folder<'c>(path: &Path, course: &'c Sought) -> Option<&'c ExerciseId> {
     let mut matches = Vec::new();
     for (id, setting) in course {
         if let Some(folder) = setting
@@ -160,7 +160,7 @@ fn leading_exercise(words: &[String]) -> Option<ExerciseId> {
 }
 
 /// Returns the exercise that the package name in the folder's Cargo.toml refers to.
-pub fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<ExerciseId> {
+pub(crate) fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<ExerciseId> {
     let path = folder.join("Cargo.toml");
     let metadata = path.symlink_metadata().ok()?;
     if !metadata.is_file() || metadata.len() > MAX_MANIFEST_BYTES {
@@ -174,7 +174,7 @@ pub fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<ExerciseId> {
 }
 
 /// Returns whether `path` is named like a backup or a copy of the starter code.
-pub fn is_spare_copy(path: &str) -> bool {
+pub(crate) fn is_spare_copy(path: &str) -> bool {
     words(path).iter().any(|word| {
         // `templates` and `backup2` count too.
         let stem = word.trim_end_matches(|c: char| c == 's' || c.is_ascii_digit());

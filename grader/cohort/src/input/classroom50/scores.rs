@@ -31,7 +31,7 @@ pub(super) struct Score {
 
 impl Score {
     /// Returns whether this is known to be the score of the commit with this full ID.
-    pub fn is_for(&self, commit: Option<&str>) -> bool {
+    pub(crate) fn is_for(&self, commit: Option<&str>) -> bool {
         !self.commit.is_empty() && commit.is_some_and(|id| id.starts_with(&self.commit))
     }
 }

@@ -73,7 +73,7 @@ impl Person {
         format!("{}@example.org", self.id)
     }
 
-    pub fn has_team(&self) -> bool {
+    pub(crate) fn has_team(&self) -> bool {
         !NO_TEAMS.contains(&self.team)
     }
 }

@@ -12,7 +12,7 @@ impl Graded {
     /// Reads the exercises and their rubrics, unless no attempt that could count was late.
     ///
     /// Fails if their checks are not those that the stored results come from.
-    pub fn prepare_scoring(&mut self, read: &ReadCatalog<'_>) -> Result<(), CohortError> {
+    pub(crate) fn prepare_scoring(&mut self, read: &ReadCatalog<'_>) -> Result<(), CohortError> {
         let dir = &self.class.dir;
         let manifest = &self.class.manifest;
         let is_needed = manifest
@@ -68,7 +68,7 @@ impl Graded {
 
     /// Spends up to `days_left` free days on the `work` of the student at `place`. If its mark is
     /// then undecided, makes it pending and returns the reason.
-    pub fn spend(
+    pub(crate) fn spend(
         &self,
         marker: &Marker<'_>,
         place: usize,

@@ -23,7 +23,7 @@ pub(in crate::partial) struct Initializer {
 
 impl Outline {
     /// Returns whether `part` is a field of the `Driver` type.
-    pub fn is_driver_field(&self, part: &Part) -> bool {
+    pub(crate) fn is_driver_field(&self, part: &Part) -> bool {
         part.is_field()
             && self
                 .parent_of(part)
@@ -31,7 +31,7 @@ impl Outline {
     }
 
     /// Returns the index of the driver's field whose initializer contains `place`.
-    pub fn driver_field_initialized_at(&self, place: &Range<usize>) -> Option<usize> {
+    pub(crate) fn driver_field_initialized_at(&self, place: &Range<usize>) -> Option<usize> {
         let initializer = self.initializers.iter().find(|initializer| {
             initializer.whole.start <= place.start && place.end <= initializer.whole.end
         })?;

@@ -48,7 +48,7 @@ impl Stub {
     }
 
     /// Returns whether `body` is a result of [`Self::replace`] with this `function`.
-    pub fn is_stub(body: &str, function: &str) -> bool {
+    pub(crate) fn is_stub(body: &str, function: &str) -> bool {
         let inner_block = body.trim_start_matches("{ async move ");
         inner_block.starts_with(&format!("{{ {function}("))
     }

@@ -12,7 +12,7 @@ use crate::partial::{Loss, Role};
 
 impl Round<'_> {
     /// In a driver, disables the users of the types that this round removes, and then their users.
-    pub fn disable_users_of_lost_types(&mut self) {
+    pub(crate) fn disable_users_of_lost_types(&mut self) {
         if self.editor.role != Role::Driver {
             return;
         }

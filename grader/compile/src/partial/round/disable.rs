@@ -146,7 +146,7 @@ impl Round<'_> {
 
     /// Disables every part that can be disabled. Parts without an error of their own get the reason
     /// of the round's first error.
-    pub fn disable_everything(&mut self) {
+    pub(crate) fn disable_everything(&mut self) {
         let general_loss = self.first_loss.clone().unwrap_or_else(|| Loss {
             message: "the checks do not compile with this API".to_owned(),
             code: String::new(),

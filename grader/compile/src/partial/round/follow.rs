@@ -60,7 +60,7 @@ impl Round<'_> {
 
     /// Disables each part that may compile without a `removed` name that it used. The users of a
     /// type are among them, which also saves a compilation.
-    pub fn follow(&mut self, removed: &[Removed], scopes: &Scopes) {
+    pub(crate) fn follow(&mut self, removed: &[Removed], scopes: &Scopes) {
         for stale in self.find_stale_uses(removed, scopes) {
             let part = &self.outline.parts[stale.part];
             if part.kind == Kind::Macro {

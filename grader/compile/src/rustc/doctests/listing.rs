@@ -21,7 +21,7 @@ impl Builder<'_> {
     /// # Errors
     ///
     /// Returns [`BuildError::Checks`] if rustdoc fails, or lists an example that cannot be graded.
-    pub fn list_doctests(
+    pub(crate) fn list_doctests(
         &self,
         reference: &Admitted,
         crates: &Crates,
