@@ -55,11 +55,14 @@ fn main() {
     }
 }
 
+/// Writes the files to embed into `OUT_DIR`, and sets `MOULINETTE_ENGINE_DIGEST`. That digest
+/// changes with the code that can affect a grading result.
 fn run() -> Result<()> {
     let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
 
-    // A package has no nested crates, and the folder above it is not ours.
+    // A published package lacks nested crates such as `runner`, and the folder above it is not the
+    // repository.
     let is_checkout = package.join("runner/Cargo.toml").is_file();
     let root = match package.parent() {
         Some(repository) if is_checkout => repository.to_owned(),

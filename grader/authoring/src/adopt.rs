@@ -87,9 +87,12 @@ pub struct Adoption {
 }
 
 impl Adoption {
-    /// Finds and pairs the crates, and reads their files. Builds nothing.
+    /// Finds and pairs the crates, and reads each pair into a draft that awaits its trial. Builds
+    /// nothing. A pair that is unusable, or that conflicts with an exercise of the existing course,
+    /// is left out and noted in the summary.
     pub fn start(inputs: &Inputs<'_>) -> Result<Self, AdoptError> {
         let mut summary = Summary::default();
+        // A helper is a local crate that a starter or a solution depends on.
         let (pairs, mut helpers) = pairing::find(inputs, &mut summary)?;
         let existing = Existing::read(inputs.course, inputs.runtimes)?;
 

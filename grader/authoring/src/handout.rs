@@ -50,7 +50,8 @@ pub fn write(
     options: Options,
 ) -> Result<Handout, HandoutError> {
     let course = &env.course;
-    // The kit holds every path crate compiled, even one that no starter uses.
+    // The handout has a compiled copy of each local crate that the course depends on, even one that
+    // no starter uses. So none of them may be part of a solution.
     for folder in course.path_crates() {
         portable_manifest::require_public(folder)?;
     }
@@ -87,6 +88,7 @@ fn write_exercise(
     languages: &[Language],
     options: Options,
 ) -> Result<PublishedExercise, HandoutError> {
+    // `whole` is the complete exercise. `reduced` lacks the checks that the handout leaves out.
     let whole = &context.package;
     let id = &whole.exercise.id;
     let reduced = reduce::package(whole, options)?;
@@ -106,6 +108,8 @@ fn write_exercise(
     let rubric = rubric::to_toml(&reduced.rubric, &criteria)?;
     out.write_course_file(&format!("rubrics/{id}.toml"), rubric)?;
 
+    // `Spec` checks are the public tests. The others are hidden checks and budgets, which count
+    // for the official mark even if this handout leaves them out.
     let mut all_checks = whole.checks.iter();
     Ok(PublishedExercise {
         key: reduced.key,

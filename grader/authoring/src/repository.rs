@@ -32,7 +32,7 @@ mod templates;
 mod workspace;
 
 /// The entry of `members` that matches the folders of all numbered exercises.
-const NUMBERED_FOLDERS: &str = "ex[0-9][0-9]";
+const NUMBERED_FOLDERS_GLOB: &str = "ex[0-9][0-9]";
 
 /// The key of the shared workspace in [`Summary::workspaces`].
 const SHARED_WORKSPACE: &str = "";
@@ -99,6 +99,8 @@ pub fn write(
     let example_folder = if is_numbered { "exNN" } else { "NAME" };
     let members = toml::Value::from(lists.members).to_string();
     let exclude = toml::Value::from(lists.exclude).to_string();
+
+    // Each pair is a text in the templates of the repository's files, and its replacement.
     let placeholders = [
         ("@RUST@", rust),
         ("@LANG@", locale::current().code()),
@@ -128,7 +130,8 @@ impl Writer<'_> {
         let mut folders = BTreeMap::new();
         let mut manifests = BTreeMap::new();
         for (id, package) in &catalog.packages {
-            // The grader would prefer a new `exNN` to the folder with the student's work.
+            // If the student has renamed the folder, a new `exNN` would be graded instead of their
+            // work.
             if let Some(renamed) = starter::find_renamed(self.root, catalog, id) {
                 self.warn(format!(
                     "{id} is already in `{renamed}`, so no starter was written"
@@ -139,6 +142,8 @@ impl Writer<'_> {
                 folders.insert(id, id.to_string());
             }
         }
+
+        // A starter that cannot join the shared workspace gets a `[workspace]` table of its own.
         workspace::separate(self.root, course, &mut manifests);
 
         let mut files = starter::Files::new();
@@ -146,7 +151,8 @@ impl Writer<'_> {
             files.extend(starter::files(course, &catalog.packages[id], manifest)?);
         }
         for (path, bytes) in &files {
-            // A crate with both `name.rs` and `name/mod.rs` does not compile.
+            // If the student has moved `name.rs` to `name/mod.rs`, it is not written again, because
+            // a crate with both does not compile.
             if !self.has_moved_module(path, &files) {
                 self.create(path, bytes)?;
             }
@@ -163,8 +169,11 @@ impl Writer<'_> {
         !starter_files.contains_key(&moved) && self.root.join(moved).exists()
     }
 
-    /// Assigns the crates in `folders` to their workspaces, and adds them to the manifest of the
-    /// shared workspace if it exists. Returns the lists for a new manifest.
+    /// Records the workspace of each exercise in the summary: the shared one at the root of the
+    /// repository, or its own folder if its crate is a separate workspace.
+    ///
+    /// If the root already has a Cargo.toml, its `members` and `exclude` lists are extended.
+    /// Returns the complete lists, for use in a new Cargo.toml.
     fn join_workspaces(
         &mut self,
         folders: BTreeMap<&ExerciseId, String>,
@@ -175,21 +184,23 @@ impl Writer<'_> {
         for (id, folder) in folders {
             let is_member = !separate.contains(&folder);
             let is_renamed = folder != id.as_str();
-            let matches_pattern = id.number().is_some() && !is_renamed;
+            let matches_glob = id.number().is_some() && !is_renamed;
 
-            // An existing manifest needs an entry wherever `NUMBERED_FOLDERS` is wrong.
-            if is_member && !matches_pattern && !is_renamed {
+            // An existing manifest covers folders such as `ex07` with a glob. A member that the
+            // glob misses must be listed, unless the student renamed it: the entry for such a
+            // folder is left to them. A separate workspace that the glob matches must be excluded.
+            if is_member && !matches_glob && !is_renamed {
                 self.add_to_manifest("members", &folder)?;
-            } else if !is_member && matches_pattern {
+            } else if !is_member && matches_glob {
                 self.add_to_manifest("exclude", &folder)?;
             }
 
-            let entry = if matches_pattern {
-                NUMBERED_FOLDERS
+            // A new manifest lists the glob once, and every other member by name.
+            let entry = if matches_glob {
+                NUMBERED_FOLDERS_GLOB.to_owned()
             } else {
-                &folder
-            }
-            .to_owned();
+                folder.clone()
+            };
             if is_member && !members.contains(&entry) {
                 members.push(entry);
             }
@@ -202,6 +213,8 @@ impl Writer<'_> {
         if let Some(first) = separate.first() {
             self.warn(tr!("init-separate", count = separate.len(), first = first));
         }
+
+        // The support folder, `.moulinette`, holds local dependencies that must not become members.
         let mut exclude = vec![workspace::SUPPORT.to_owned()];
         exclude.extend(separate);
         Ok(WorkspaceLists { members, exclude })

@@ -105,6 +105,9 @@ impl fmt::Display for Tally {
 }
 
 /// Verifies the files of one exercise and its selected cases.
+///
+/// A case is a crate with the results that it must get: the reference, the starter, a mutant (the
+/// reference with a deliberate mistake) or a sample submission.
 pub async fn exercise(
     grader: &Grader,
     package: &Package,
@@ -132,13 +135,17 @@ pub async fn exercise(
     // 3. Run the checks that rely on a correct reference.
     let mut proven_tests = 0;
     if plan.has_reference && outcomes[REFERENCE].is_right() {
-        // This builds the reference again, so only one of the shares does it.
+        // Compare the public checks with `cargo test`. That builds the reference again, so if the
+        // option `--one-in N` splits the work into N shares, only one of them does it: the share
+        // with item 0.
         if selection.is_in_share(id, 0) {
             for message in cargo_test::differences(grader, package).await? {
                 problems.push(Problem::new(&plan.cases[REFERENCE].location, message));
             }
         }
 
+        // A report may offer students a test that reproduces a failure. Prove that the test for
+        // each mutant fails on that mutant and passes on the reference.
         let subject = |index: usize| Subject {
             case: &plan.cases[index],
             version: outcomes[index].version.clone(),
@@ -157,6 +164,7 @@ pub async fn exercise(
     Ok(Verification {
         problems,
         mutants: Tally::of(&outcomes[plan.mutants]),
+        // These test the cap on the points of work that fails a critical check.
         cap_cases: Tally::of(&outcomes[plan.cap_cases]),
         samples: Tally::of(&outcomes[plan.samples]),
         proven_tests,
@@ -193,7 +201,12 @@ impl<'p> Plan<'p> {
         match mutants::read(course, package) {
             Ok(valid) => {
                 mutants = valid;
+                // Check the declarations for the cap, which limits the points of work that fails a
+                // critical check.
                 problems.extend(cap::problems(course, package, rules, &mutants));
+
+                // Unless cases are selected by name, also report the hidden checks that nothing is
+                // declared to fail.
                 if selection.patterns.is_empty() {
                     problems.extend(never_failed::problems(course, package, &mutants));
                 }
@@ -206,7 +219,9 @@ impl<'p> Plan<'p> {
             Err(invalid) => problems.extend(invalid),
         }
 
-        // These cases are in every share.
+        // `--one-in N` runs only a share of the mutants and samples, but never skips these three:
+        // the reference, the starter, and the reference with `todo!()` outside its core operations,
+        // which are the functions that critical checks may call.
         let reference = reference_and_template::reference_case(course, package, rules);
         let has_reference = selection.matches(&reference.location);
         let mut cases = vec![reference];
@@ -220,10 +235,15 @@ impl<'p> Plan<'p> {
 
         let mutant_cases = mutants.iter().map(Mutant::case).collect();
         let cap_cases = cap::mutant_cases(course, package, &mutants);
+
+        // Each call returns the range of indices that the appended cases have in `cases`.
+        let mutant_indices = append_selected(&mut cases, mutant_cases, package, selection);
+        let cap_indices = append_selected(&mut cases, cap_cases, package, selection);
+        let sample_indices = append_selected(&mut cases, sample_cases, package, selection);
         Self {
-            mutants: append_selected(&mut cases, mutant_cases, package, selection),
-            cap_cases: append_selected(&mut cases, cap_cases, package, selection),
-            samples: append_selected(&mut cases, sample_cases, package, selection),
+            mutants: mutant_indices,
+            cap_cases: cap_indices,
+            samples: sample_indices,
             cases,
             has_reference,
         }

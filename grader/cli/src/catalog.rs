@@ -22,7 +22,8 @@ pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
     for (id, package) in &catalog.packages {
         let exercise = &package.exercise;
 
-        // An adopted exercise may have its ID as a title.
+        // An exercise that was adopted from existing crates may have its ID as its title, which is
+        // then not repeated.
         let title = exercise.title.get(locale::current());
         if title == id.as_str() {
             text += &format!("{id}\n");
@@ -125,6 +126,7 @@ fn describe_assignments(course: &Course, rules: &CourseRules) -> String {
             }
         }
 
+        // A handout, the students' copy of the course, may hold only some of the exercises.
         let has_all_exercises = ids.iter().all(|id| known.iter().any(|name| name == *id));
         if course.handout().is_some() && !has_all_exercises {
             text += &format!(" ({})", tr!("needs-another-handout"));

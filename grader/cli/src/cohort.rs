@@ -95,7 +95,8 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     let mut grader = prepare_class(args, &mut update, &course, &catalog, common)?;
 
     if let Some(part) = args.partition {
-        // Parts may share the directory: from here on they write only their own results.
+        // With `--partition`, this run grades only a part of the class. The runs of other parts may
+        // share the directory, so from here on it writes only its own results.
         let class = update.into_class();
         return grade_part(args, &class, part, &mut grader, &catalog, common);
     }
@@ -109,6 +110,8 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     // The marks that exist are written even if the engine failed.
     let finished = update::finish(&mut update, &catalog, "cohort", &exports, common);
     graded?;
+
+    // A gap is a student whose work could not be given a mark.
     let gaps = finished?;
 
     let remedy = "fix the cause and run the same command again";
@@ -130,7 +133,9 @@ fn prepare_class(
         None => None,
     };
 
-    // The download's own roster is used only if no other one was ever given.
+    // Read the roster (the list of students) from the files that the arguments name. A download
+    // from Moodle or Canvas may bring its own, which is used only if neither this run nor an
+    // earlier one was given a roster.
     let files = roster_files(args, input.as_ref(), &update.class);
     let earlier_roster = update.class.manifest.latest_roster();
     let mut roster = files.read(earlier_roster.as_ref(), &catalog.rules, &exercises)?;
@@ -151,6 +156,7 @@ fn prepare_class(
         update.class.manifest.language = common.language();
     }
 
+    // Copy the uploads into the class directory, and match them to the students.
     let download = match input {
         Some(input) => Some(
             update
@@ -165,6 +171,7 @@ fn prepare_class(
     args.update.prepare(update, course, catalog, common)?;
     update.save()?;
 
+    // If the owner of an upload is only a guess, write a copy of the roster that would confirm it.
     if let Some(path) = cohort::write_suggestions(update, files).map_err(CohortError::Host)? {
         let path = path.display();
         let advice =

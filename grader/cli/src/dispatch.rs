@@ -16,6 +16,7 @@ use moulinette_model::locale;
 
 /// Parses the arguments, runs the command, and returns the exit status.
 pub fn main(program: Program) -> ExitCode {
+    // Make the embedded files available to all commands, through `Program::current`.
     program.install();
 
     let matches = args::command().get_matches();
@@ -64,6 +65,7 @@ fn set_up_diagnostics(common: &Common) {
     }
 }
 
+/// Runs the handler of `command`.
 fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
     match command {
         Command::Grade(args) => grade::run(&args, common),

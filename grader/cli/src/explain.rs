@@ -35,7 +35,7 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
         file = Some(Path::new(subjects.remove(index)));
     }
     let card = read_scorecard(file, common)?;
-    let (exercise, check) = sort_subjects(&subjects, args.exercise.clone(), &card)?;
+    let (exercise, check) = classify_subjects(&subjects, args.exercise.clone(), &card)?;
 
     let mut options = for_stdout(Options::default(), common);
     options.card_file = file.map(|path| path.display().to_string());
@@ -44,17 +44,21 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
     Ok(Exit::Done)
 }
 
-/// Returns the exercise and the check among `subjects`. `exercise` is the one that an option gave.
-/// Fails if there are two of a kind, or another scorecard.
-fn sort_subjects<'a>(
+/// Returns the exercise and the check that the positional arguments `subjects` name, in any order.
+/// `exercise` is the exercise that an option already gave, if any.
+///
+/// Fails on a second exercise or a second check. Also fails on a `.json` file, because the caller
+/// has already taken the scorecard out of `subjects`.
+fn classify_subjects<'a>(
     subjects: &[&'a str],
     mut exercise: Option<ExerciseId>,
     card: &Scorecard,
 ) -> Result<(Option<ExerciseId>, Option<&'a str>), CliError> {
     let mut check = None;
     for &subject in subjects {
-        // Most check names are valid exercise IDs too, so an ID must be numbered, as in `ex07`, or
-        // be in the scorecard while the exercise is still unknown.
+        // Most names of checks are valid exercise IDs too. So a subject counts as an exercise only
+        // if it is numbered, as in `ex07`, or if no exercise is known yet and the scorecard has one
+        // of that name.
         let as_exercise = match subject.trim_end_matches('/').parse::<ExerciseId>() {
             Ok(id) if id.number().is_some() => Some(id),
             Ok(id) if exercise.is_none() && card.exercise(&id).is_some() => Some(id),

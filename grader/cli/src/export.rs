@@ -89,7 +89,11 @@ fn read<T, E: std::fmt::Display>(
 }
 
 impl Exports {
-    /// Writes the files into `dir`. The times of a worksheet are in `zone`.
+    /// Writes the requested exports into `dir`: Moodle's worksheet, Canvas's gradebook and Moodle's
+    /// zip of feedback. Warns of each one that is not requested but is left from an earlier run.
+    ///
+    /// `rows` has the students' marks, and `report` renders a student's feedback. The times in the
+    /// worksheet are in `zone`.
     pub fn write(
         &self,
         dir: &Path,
@@ -100,6 +104,7 @@ impl Exports {
     ) -> Result<(), CliError> {
         let folder = Folder { dir, common };
 
+        // `allowed` lists the kinds of withheld marks that `--export-anyway` lets through.
         match &self.worksheet {
             Some(worksheet) => {
                 folder.write_sheet(WORKSHEET, worksheet.fill(rows, &self.allowed))?

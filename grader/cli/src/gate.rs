@@ -76,7 +76,8 @@ fn read_baseline(path: PathBuf) -> Result<Baseline, BaselineError> {
 }
 
 impl GateArgs {
-    /// Applies the gates. An incomplete grading has no mark, so none apply to it.
+    /// Returns the result of each gate, which is a condition that an option such as `--fail-under`
+    /// puts on the scorecard. An incomplete grading has no mark, so no gate applies to it.
     pub(super) fn apply(
         &self,
         card: &Scorecard,
@@ -104,6 +105,7 @@ impl GateArgs {
             }));
         }
 
+        // The baseline is an earlier scorecard to compare with. The seed determines the test cases.
         if let Some(baseline) = &self.baseline {
             let seed = baseline.card.seed;
             if seed != card.seed {

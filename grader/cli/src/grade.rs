@@ -77,7 +77,9 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let catalog = Arc::new(selection::catalog(&course, &args.exercises, common)?);
 
-    // Files that would replace the baseline are set aside until the result is known.
+    // The baseline is the earlier scorecard that `--baseline` compares with. Output files that
+    // would overwrite it are taken out of `reports`, and written only if this grading may replace
+    // it.
     let mut reports = args.output.open(Some(&args.dir), common)?;
     let baseline = args.gate.baseline.as_ref();
     let mut new_baselines = match baseline {
@@ -86,9 +88,10 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     };
 
     let card = grade(args, course, &catalog, &request, common)?;
-    let has_mark = require_mark(&card);
+    let mark_or_error = require_mark(&card);
     let redacted = args.output.redact(card.clone());
 
+    // Store the scorecard for `explain`. This empties `new_baselines` if the baseline must be kept.
     save_last_card(&redacted, baseline, &mut new_baselines, common);
     let is_report_on_stderr = reports.reach_standard_error();
     reports.write(card, common)?;
@@ -97,7 +100,10 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
     }
 
     // The reports are written even without a mark, since they say why there is none.
-    has_mark?;
+    mark_or_error?;
+
+    // Print the unmet conditions, such as `--fail-under`, on standard error, unless the report that
+    // lists them appears there too.
     if !is_report_on_stderr {
         for line in unmet_gates(&redacted) {
             output::complain(&line);
@@ -125,7 +131,8 @@ impl GradeArgs {
     }
 }
 
-/// Grades the submission on this machine, and applies the gates to its scorecard.
+/// Grades the submission on this machine. Records in its scorecard whether it meets the gates,
+/// which are conditions such as `--fail-under`.
 fn grade(
     args: &GradeArgs,
     course: Course,
@@ -157,6 +164,8 @@ fn grade(
     let mut card = session::run(&grader, grader.grade(catalog, request))?;
 
     card.gates = args.gate.apply(&card, catalog, common);
+
+    // While hidden results are withheld, students get this second scorecard instead.
     if let Some(before_due) = &mut card.before_due {
         before_due.gates = args.gate.apply(before_due, catalog, common);
     }

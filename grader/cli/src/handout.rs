@@ -70,9 +70,11 @@ fn failed(error: impl Into<handout::HandoutError>) -> CliError {
 /// Builds the selected exercises and writes their handout.
 pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
+    // A course that was itself loaded from a handout has no solutions to build with.
     if course.handout().is_some() {
         return Err(needs_solutions("handout"));
     }
+    // The Classroom 50 platform accepts only whole numbers of points.
     if args.classroom50.is_some() {
         report::require_whole(args.max_score)?;
     }
@@ -98,6 +100,7 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
         full_rubrics: args.full_rubrics || args.gradescope,
         secret_tests: args.gradescope,
     };
+    // Students get a copy of this executable with its built-in course erased.
     let embedded = Program::current().embedded;
     let program = embedded.erased_program().map_err(CliError::failed)?;
     let handout = handout::write(root, &program, &env, &exercises, options).map_err(failed)?;
@@ -146,7 +149,8 @@ fn write_gradescope(
 ) -> Result<(), CliError> {
     let seed = match args.seed {
         Some(seed) => seed,
-        // 32 random bits, so that any JSON reader gets the exact seed from a scorecard.
+        // `RandomState` serves as a source of random bits. Only 32 are kept, because some JSON
+        // parsers would round a larger seed in a scorecard.
         None => RandomState::new().hash_one(0) >> 32,
     };
     let settings = gradescope::Settings {

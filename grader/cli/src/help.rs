@@ -44,6 +44,7 @@ const INDENT: usize = 15;
 /// Makes `program` list its commands by role, in lines of `width` columns. In a handout, the
 /// commands of other roles are hidden, but can still be run.
 pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usize) -> Command {
+    // The first role is that of students, who get the handout.
     let (shown, hidden) = ROLES.split_at(if is_handout { 1 } else { ROLES.len() });
     let header = *program.get_styles().get_header();
 

@@ -45,6 +45,7 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
     let numbers = state_numbers(&args.dir).map_err(CliError::failed)?;
     let class = Class::open(&args.dir);
     if numbers.is_empty() {
+        // Report a folder that holds no class as an error, and not as an empty history.
         class?;
         return Ok("No marks have been recorded yet.".to_owned());
     }

@@ -61,6 +61,8 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
         }
         KitAction::Status => status(&course, common)?,
         KitAction::Prune(args) => {
+            // An empty list of exercises selects all. Their lists of tests must be current before
+            // the catalog can be read.
             let (listed_course, _) = selection::with_listings(&course, &[], common)?;
             let catalog = Catalog::read(&listed_course, &[])?;
             let machine = Machine::new(common, SandboxMode::Auto)?;
@@ -150,7 +152,8 @@ fn prune(
 
     let mut keys_in_use = Vec::new();
     for (id, package) in &catalog.packages {
-        // Kits are named after the first key, and baselines after the second.
+        // An exercise's kit is named after the first key. Its baseline, the reference's build for
+        // performance checks, is named after the second.
         keys_in_use.push(exercise_key(course, id));
         keys_in_use.push(package.key.clone());
     }
@@ -158,7 +161,8 @@ fn prune(
     unused.extend(unused_toolchains(machine));
 
     let max_age = Duration::from_hours(24 * u64::from(args.keep_days));
-    let old_results = ResultCache::new(&machine.cache, false).older_than(max_age);
+    let refresh = false;
+    let old_results = ResultCache::new(&machine.cache, refresh).older_than(max_age);
 
     let mut text = String::new();
     for path in unused.iter().chain(&old_results) {

@@ -20,13 +20,15 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
     };
     let json = render(card, Format::Json, &Options::default());
 
-    // `find` prefers the spare file, so an old one must not remain.
+    // `usual` is in the cache, and `spare` in the temporary directory. `find` prefers the spare
+    // file, so an old one must not remain.
     let _ = fs::remove_file(&spare);
     let Err(error) = cache::write_atomically(&usual, json.as_bytes()) else {
         return;
     };
 
-    // The previous card must not pass for this one. An empty file fits on a full disk.
+    // Empty the usual file, so that the previous scorecard is not mistaken for this one. That works
+    // even on a full disk.
     let _ = fs::File::create(&usual);
     let reason = error.kind();
     let warning = match cache::write_atomically(&spare, json.as_bytes()) {

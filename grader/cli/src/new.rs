@@ -61,6 +61,8 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
             exercise,
             crates,
         } => {
+            // With `--starters` and `--solutions`, existing crates become the exercises. Otherwise
+            // the course starts with an example exercise.
             if let (Some(starters), Some(solutions)) = (&crates.starters, &crates.solutions) {
                 let inputs = Inputs {
                     runtimes: Program::current().embedded.runtimes,
@@ -108,7 +110,8 @@ fn write_example(root: &Path, id: &ExerciseId, mut files: Files) -> Result<Exit,
 
 /// Tries each pair of crates, writes the course of those that can be graded, and prints a summary.
 fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliError> {
-    // Checked first, because the trials can take minutes.
+    // A new course must not overwrite anything. This is checked first, because the trials can take
+    // minutes.
     if inputs.course.is_none() {
         let names = [
             "exercises",
@@ -128,6 +131,8 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
     }
 
     let mut adoption = Adoption::start(inputs)?;
+    // Each round grades the pending exercises in a temporary course, which exists as long as
+    // `_folder` does. An exercise stays pending if it is to be tried again with other settings.
     while let Some((course, _folder)) = adoption.pending_course()? {
         let grader = session::default_grader(course, common)?;
         session::run_interruptible(&grader, adoption.try_pending(&grader))??;
@@ -141,7 +146,8 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
         ));
     }
 
-    // Earlier exercises may use the same helpers.
+    // Skip the files that the course already has with the same contents, such as a local dependency
+    // that an earlier exercise uses too.
     files.retain(|path, bytes| !adopt::has_file(root, path, bytes));
     write(root, &files)?;
     output::print(&format!(

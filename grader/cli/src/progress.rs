@@ -28,7 +28,7 @@ pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
 }
 
 /// In a log, `verify` prints one line per this many cases.
-const STRIDE: usize = 25;
+const CASES_PER_LINE: usize = 25;
 
 /// For logs: one line when something long begins and when an exercise is done.
 pub(super) struct Lines;
@@ -53,7 +53,7 @@ impl Observer for Lines {
                 exercise,
                 done,
                 total,
-            } if done % STRIDE == 0 => (exercise, format!("{done} of {total} cases run")),
+            } if done % CASES_PER_LINE == 0 => (exercise, format!("{done} of {total} cases run")),
             Event::KitCompiled { .. } | Event::Entered { .. } | Event::Verified { .. } => return,
         };
         // A closed standard error must not stop grading.

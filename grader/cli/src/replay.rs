@@ -57,6 +57,8 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     let catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;
     let mut package = catalog.packages[&exercise.id].clone();
     let check = current_check(&package, exercise, stored, common)?;
+
+    // The script is the sequence of calls on which a hidden check failed. Other checks have none.
     let script = match &stored.counterexample {
         Some(example) if check.id.kind() == CheckKind::Hidden => example.script.clone(),
         _ => None,
@@ -69,7 +71,8 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     let (loaded, folder) = load_sources(args, card_path, dir, &catalog, exercise)?;
     if args.write_test {
         write_test::require_crate(&folder)?;
-        // `cargo test` sees the library as it is.
+        // Shims are edits that let checks read private fields. The written test runs under
+        // `cargo test`, without them, so the replay must not use them either.
         package.exercise.shims.clear();
     }
 
@@ -83,6 +86,8 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     };
 
     let options = for_stdout(Options::default(), common);
+    // An error means that the check never ran: either the grader could not finish, or the sources
+    // were refused or did not compile.
     let replay = match outcome {
         Ok(replay) => replay,
         Err(RunResults::Unfinished { reason }) => return Err(CliError::Failed(reason.text)),
@@ -145,8 +150,11 @@ fn current_check(
     Ok(check.clone())
 }
 
-/// Returns the sources to run and the folder of their crate, and says so if they are not the ones
-/// that were graded. Sources that a class has stored have no folder.
+/// Returns the sources to run and the folder of their crate. Prints a notice if they are not the
+/// sources that were graded.
+///
+/// If the scorecard lies in a class directory, and neither a submission nor `--write-test` is
+/// given, the sources are those that the class has stored. The returned folder is then empty.
 fn load_sources(
     args: &ReplayArgs,
     card_path: Option<&Path>,

@@ -141,7 +141,8 @@ impl OutputArgs {
         }
     }
 
-    /// Checks that all files can be written, so that a mistake is found before grading starts.
+    /// Returns the reports that the options ask for, to be written later. Checks now that all their
+    /// files can be written, so that a mistake is found before grading starts.
     pub(super) fn open(
         &self,
         submission: Option<&Path>,
@@ -254,7 +255,8 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
         }
     }
 
-    // Results that were withheld at the time of grading are shown once their date has passed.
+    // `before_due` is the scorecard that students get while hidden results are withheld. Once its
+    // date has passed, it is dropped, so that the full results are shown.
     if let Some(before_due) = &card.before_due
         && let Some(until) = &before_due.withheld_until
         && let Ok(time) = until.parse::<jiff::Timestamp>()

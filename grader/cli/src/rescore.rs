@@ -28,7 +28,8 @@ pub(super) struct RescoreArgs {
 
 /// Scores the stored results of a class again, and previews or applies the new marks.
 pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError> {
-    // Locking creates the directory, so a mistyped path is refused first.
+    // `begin` locks the directory, and creates it if it is missing. The class is opened first, so
+    // that a mistyped path is refused instead.
     let class = Class::open(&args.dir)?;
     let exports = args.exports.open()?;
     let mut update = if args.apply {
@@ -42,6 +43,7 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     args.update
         .prepare(&mut update, &course, &catalog, common)?;
 
+    // `gaps` is the number of students whose work has no mark. The command fails if there are any.
     let gaps = if args.apply {
         update::finish(&mut update, &catalog, "rescore", &exports, common)?
     } else {

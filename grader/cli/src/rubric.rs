@@ -116,6 +116,9 @@ fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Strin
 }
 
 /// Lists the points of each criterion and its checks, then the cap, voided checks and penalties.
+///
+/// The cap is the most points that an exercise earns if a critical check fails. A voided check is
+/// one that the instructor has taken out of the marks.
 fn describe(rubric: &Rubric) -> String {
     let critical = rubric.critical();
     let mut text = String::new();
@@ -124,6 +127,7 @@ fn describe(rubric: &Rubric) -> String {
         let title = criterion.title.base();
         text += &format!("{points:7.2}  {title} ({})\n", tags(criterion).join(", "));
 
+        // A check's share is the part of the criterion's points that it is worth.
         for ((id, _), share) in criterion.checks.iter().zip(score::shares(criterion)) {
             let is_critical = critical.checks.contains(id);
             let tag = if is_critical { " (critical)" } else { "" };

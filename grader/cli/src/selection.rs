@@ -29,7 +29,8 @@ impl Named {
     }
 }
 
-/// Combines the exercises named on the command line with `--assignment`. Empty means all.
+/// Returns the `named` exercises, or those of `--assignment` if none is named. An empty result
+/// stands for all exercises. Fails if a named exercise is unknown or is not in the assignment.
 pub(super) fn exercises(
     course: &Course,
     named: &[ExerciseId],
@@ -148,7 +149,8 @@ pub(super) fn with_listings(
         return Ok((course, stale_ids));
     }
 
-    // Kept lists need no sandbox, which takes time to probe.
+    // The kit (the cache of precompiled files) may have kept a list from an earlier run. Look there
+    // before creating a grader, which takes time to probe the sandbox.
     let (cache, toolchain) = session::cache_and_toolchain(common)?;
     let kit = Kit::locate(&cache, &course, &toolchain);
     let mut to_compile = Vec::new();

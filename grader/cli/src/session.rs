@@ -121,6 +121,7 @@ impl Machine {
         let executable = env::current_exe().map_err(|error| {
             CliError::Failed(format!("cannot find this program's own file: {error}"))
         })?;
+        // These are the isolation features that the user has turned off.
         let without = common.sandbox_without.iter().copied().collect();
         let mut sandbox =
             ProcessSandbox::without(executable, mode, &without).map_err(CliError::failed)?;
@@ -128,6 +129,7 @@ impl Machine {
             sandbox.allow_host_loopback().map_err(CliError::failed)?;
         }
 
+        // Sandboxed jobs that run as other users may need a copy of the toolchain in the cache.
         let toolchain = installed_toolchain
             .for_jobs(&sandbox, &cache)
             .map_err(CliError::failed)?;

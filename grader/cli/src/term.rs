@@ -36,7 +36,8 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     }
     let exports = args.exports.open()?;
 
-    // `course` has its own rubrics, and `edited` has those of `--rubrics`.
+    // Load the course twice: `course` with its own rubrics, and `edited` with those of `--rubrics`.
+    // Reading the rules only checks that they are valid.
     let without_rubrics = Common {
         rubrics: None,
         ..common.clone()
@@ -52,6 +53,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     term.language = common.lang.unwrap_or(term.language);
     let mut totals = term.totals()?;
 
+    // `attention` lists all that the instructor should look at. Keep the marks that are not final.
     let mut pending = totals.attention.clone();
     pending.retain(|item, _| item.concern == Concern::Pending);
     if !pending.is_empty() && !args.allow_pending {
@@ -70,10 +72,12 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         args.output.display()
     )))?;
 
-    // The list of what needs attention is printed even if an export fails.
+    // The feedback that a student gets in an export is their statement, which was written above.
     let statement = |student: &Student, _: &[&Student]| {
         fs_err::read_to_string(args.output.join(student.statement_path()))
     };
+
+    // The list of what needs attention is printed even if an export fails.
     let exported = exports.write(
         &args.output,
         &totals.rows,

@@ -53,6 +53,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         ..common.clone()
     };
 
+    // Bring each outdated `tests.lock`, the list of an exercise's tests, up to date.
     let as_stored = super::sample::course_with_samples(common)?;
     let selected = selection::exercises(&as_stored, &args.exercises.ids(), common)?;
     let (course, newly_listed) = selection::with_listings(&as_stored, &selected, common)?;
@@ -73,7 +74,8 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         Some(seeds) => verify_seeds(&grader, &catalog, seeds.into())?,
         None => verify_exercises(&grader, &catalog, args)?,
     };
-    // Only the whole course can cover all concepts.
+    // Only the whole course can cover all concepts of the syllabus. An empty `selected` stands for
+    // all exercises.
     if selected.is_empty() && args.seeds.is_none() {
         is_valid &= verify_concepts(&catalog)?;
     }
@@ -95,6 +97,7 @@ fn verify_exercises(
     catalog: &Catalog,
     args: &VerifyArgs,
 ) -> Result<bool, CliError> {
+    // The mutants and samples are split into `one_in` groups, and only group number `share` is run.
     let selection = Selection {
         one_in: args.one_in.into(),
         share: args.share,
@@ -130,6 +133,8 @@ fn verify_exercises(
         }
     }
 
+    // A proven test is one that a report offers to students, and that was shown to fail on the
+    // mutant and to pass on the reference. Nothing is printed if there were no mutants.
     if let Some(percent) = (100 * proven_tests).checked_div(mutants) {
         output::print(&format!(
             "reports offer a complete test for {proven_tests} of {mutants} mutants ({percent} %)"
@@ -157,6 +162,7 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
         line += &format!("{} mutants caught, ", verification.mutants);
         line += &format!("{} with a proven test, ", verification.proven_tests);
     }
+    // These cases check that only harmful mistakes fail a critical check, which caps the points.
     if verification.cap_cases.total > 0 {
         line += &format!("{} rightly capped or not, ", verification.cap_cases);
     }

@@ -59,9 +59,11 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         ..RunOptions::default()
     };
     let machine = session::Machine::new(common, args.sandbox.into())?;
-    let mut grader = machine.into_grader(course, common, args.jobs, options, false);
+    let no_cache = false;
+    let mut grader = machine.into_grader(course, common, args.jobs, options, no_cache);
     session::warn_of_weak_isolation(&grader, common);
 
+    // Show the grader's progress in the status line.
     let status = Status::new(common);
     if !common.quiet {
         let env = Arc::get_mut(&mut grader.env).expect("no job has started");
@@ -93,6 +95,9 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
         // Keeps the prompt off the line with the echoed `^C`.
         output::print("")?;
     }
+
+    // `ended` is `None` if the watch was cancelled. That is a normal end after a signal or a closed
+    // pipe, but not after another failure to print.
     match (ended, write_error.get()) {
         (Some(Err(WatchError::Grade(error))), _) => Err(error.into()),
         (Some(Err(error)), _) => Err(CliError::failed(error)),

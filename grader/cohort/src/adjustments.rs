@@ -17,7 +17,8 @@ use moulinette_submission::load::LoadOutcome;
 /// Stands for the key of an upload where a student has none.
 pub(super) const NO_UPLOAD: &str = "none";
 
-/// Parses and validates the adjustments that the manifest holds.
+/// Parses the text of `adjustments.toml` that the manifest holds, and validates it against the
+/// students and exercises of the class. `scale` is the mark for full points.
 pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortError> {
     let manifest = &class.manifest;
     if manifest.adjustments.is_empty() {
@@ -84,8 +85,10 @@ pub(super) fn judged_upload<'a>(manifest: &'a Manifest, student: &'a Student) ->
     }
 }
 
-/// Returns the adjustments that apply to the student's upload with this `key`, and reports those
-/// that were made for other work without saying so.
+/// Returns the adjustments that apply to the student's upload whose digest is `key`.
+///
+/// Also returns a remark for the instructor on each adjustment that was made for other work, and
+/// has no `attempt` field to show that this is intended.
 pub(super) fn select(
     class: &Class,
     decisions: &Decisions,
@@ -95,6 +98,7 @@ pub(super) fn select(
     let mut applied = Vec::new();
     let mut attention = Vec::new();
     for adjustment in adjustments_of(student, decisions) {
+        // An adjustment that is tied to no upload applies to any.
         let Some(made_for) = adjusted_upload(&class.manifest, student, adjustment) else {
             applied.push(adjustment.clone());
             continue;
@@ -104,12 +108,14 @@ pub(super) fn select(
             continue;
         }
 
-        // It was made for other work. If it names that attempt, this is what the instructor wants.
+        // It was made for other work. If the instructor named that attempt, skip it without a
+        // remark.
         if adjustment.attempt.is_some() {
             continue;
         }
 
-        // A mark judges one piece of work, but added or subtracted points follow the student.
+        // A mark that is set by hand judges one piece of work, so it is not carried over. Added or
+        // subtracted points are.
         let consequence = if matches!(adjustment.change, Change::Set(_)) {
             "does not apply to the one that counts"
         } else {

@@ -15,7 +15,8 @@ pub(super) struct Description {
     pub details: String,
 }
 
-/// Describes the step from the recorded marks of `manifest` to `new`. `changes` are the settings that differ.
+/// Describes how the marks in `new` differ from those recorded in `manifest`, in a one-line summary
+/// and in detail. `changes` are the settings that differ.
 pub(super) fn describe(
     manifest: &Manifest,
     new: &BTreeMap<StudentId, Outcome>,
@@ -31,6 +32,7 @@ pub(super) fn describe(
         after.insert(id.to_string(), marks_of(id, new));
     }
 
+    // Give a reason for each student who has left the class, and for each whose marks differ.
     let mut reasons = explain_departures(manifest, new);
     for student in &manifest.students {
         let id = student.id.as_str();
@@ -115,8 +117,10 @@ fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[C
     }
 }
 
-/// Lists everything that may have moved a mark, where both outcomes have one. `attempt` is the one
-/// that counts now. The list is never empty.
+/// Lists everything that may have changed a student's mark between the outcomes `old` and `new`,
+/// which both have a mark. The list is never empty.
+///
+/// `attempt` is the number of the attempt that counts now. `changes` are the settings that differ.
 fn list_causes(
     student: &Student,
     old: &Outcome,
@@ -126,7 +130,8 @@ fn list_causes(
 ) -> Vec<String> {
     let mut causes = Vec::new();
 
-    // Better results replace provisional ones under the same key.
+    // `upload` and `results` are the keys under which those are stored. Grading a provisional
+    // result again keeps its key, so that is assumed to have happened if no setting changed.
     let was_tried_again = old.status == Status::Provisional && changes.is_empty();
     if old.attempt != new.attempt {
         causes.push(format!("attempt {attempt} counts"));
@@ -149,6 +154,7 @@ fn list_causes(
         }
     }
 
+    // These fields count the manual adjustments that apply.
     if new.adjustments < old.adjustments {
         causes.push("an adjustment no longer applies".to_owned());
     }

@@ -112,7 +112,8 @@ fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arriv
     }
 }
 
-/// Returns whether the roster's `time` is that of the student's `attempt`.
+/// Returns whether `time`, which the roster gives for the student, should be stored as the
+/// submission time of `attempt`.
 fn is_time_of(
     time: Timestamp,
     student: &Student,
@@ -120,6 +121,7 @@ fn is_time_of(
     uploads: &[Upload],
     arrival: &Arrival,
 ) -> bool {
+    // The roster does not describe an upload that a newer one has replaced.
     let upload = &uploads[attempt.upload];
     let is_replaced = student
         .attempts
@@ -133,15 +135,21 @@ fn is_time_of(
     let Some(known_time) = stored_time(student, attempt, uploads) else {
         return true;
     };
+
+    // If the time comes from Moodle's worksheet, a later one belongs to a newer upload that has not
+    // been downloaded yet. It does not correct the time of this one.
     if arrival.dated_by_lms.contains(&student.id) && known_time < time {
         return false;
     }
 
-    // An outdated roster repeats the time of an upload from another download, and must not move this one.
+    // The roster is outdated if it repeats the time of an upload from another download.
     let is_outdated = student.attempts.iter().any(|other| {
         uploads[other.upload].download != upload.download
             && stored_time(student, other, uploads) == Some(time)
     });
+
+    // The time applies to an upload in the latest download. A roster that was given without a
+    // download, to correct times, also applies to older uploads.
     !is_outdated && (upload.is_current || arrival.corrects_times)
 }
 
@@ -218,6 +226,9 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
 /// a time in the roster that is later than its own and those of all the attempts after it.
 fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> bool {
     let upload = &uploads[attempt.upload];
+
+    // `download` numbers the downloads, and `is_current` says that the latest one has the upload.
+    // Look for a later upload of the same name that has since disappeared again.
     let was_replaced = student.attempts.iter().any(|other| {
         let successor = &uploads[other.upload];
         successor.name == upload.name
@@ -235,6 +246,7 @@ fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) 
         return false;
     }
 
+    // Uploads are stored in order of arrival, so a greater index means a later attempt.
     let mut later_attempts = student
         .attempts
         .iter()
@@ -246,6 +258,7 @@ fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) 
 /// Sorts the attempts by arrival, takes out those whose upload could not be read, and reports such an
 /// upload unless a later download brought a readable one.
 fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
+    // `attempt.upload` is an index into `uploads`, which are in order of arrival.
     student.attempts.sort_by_key(|attempt| attempt.upload);
     let unreadable: Vec<Attempt> = student
         .attempts
@@ -265,6 +278,8 @@ fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
             continue;
         };
 
+        // An unreadable upload from an earlier download is obsolete. One from the same download is
+        // only an ignored extra. One from a later download may be the work that should count.
         let concern = match upload.download.cmp(&last_readable_download) {
             Ordering::Less => continue,
             Ordering::Equal => Concern::Ignored,

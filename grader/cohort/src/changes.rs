@@ -66,7 +66,8 @@ fn in_students(old: &Manifest, new: &Manifest) -> Vec<Change> {
             continue;
         };
 
-        // Only a student who is on both rosters has these cells.
+        // Compare the student's roster lines, including their cells in the `upload` column. Only a
+        // student who is on both rosters has both cells.
         if let Some(old_cell) = old_upload_cells.get(&student.id)
             && let Some(new_cell) = new_upload_cells.get(&student.id)
         {
@@ -75,6 +76,8 @@ fn in_students(old: &Manifest, new: &Manifest) -> Vec<Change> {
             changes.extend(compare(ROSTER, &before, &after));
         }
 
+        // Add the uploads that are no longer matched to the student, and the attempts whose
+        // submission time has changed.
         if earlier.on_roster {
             changes.extend(lost_uploads(old, earlier, new, student));
         }

@@ -85,7 +85,10 @@ impl Class {
         })
     }
 
-    /// Like [`Class::open`], but a directory that never held a class is not an error.
+    /// Opens the class in `dir`, or returns `None` if the directory never held one.
+    ///
+    /// Fails if the manifest cannot be read, or if it is missing although earlier states are
+    /// recorded.
     pub fn open_if_present(dir: &Path) -> Result<Option<Self>, CohortError> {
         let path = dir.join(MANIFEST);
         let remedy = format!(

@@ -42,7 +42,8 @@ impl Class {
                 return Err(io::ErrorKind::Interrupted.into());
             }
 
-            // An entry may hold several attempts. A panic on it must not stop the rest of the class.
+            // Loading gives each attempt in the entry, with its files or the reason why they cannot
+            // be read. A panic fails only this entry, whereas a fault of the host ends the run.
             let load = AssertUnwindSafe(|| input.load(entry, &exercises, &catalog.rules.exercises));
             let versions = match catch_unwind(load) {
                 Ok(loaded) => loaded?,
@@ -91,7 +92,9 @@ impl Manifest {
         }
         let zone = self.roster.as_ref().and_then(Roster::time_zone);
 
-        // A worksheet may be newer than its download. Reading it in another zone is a correction.
+        // Moodle's worksheet may be newer than the download. For the students whose time comes from
+        // it, a later time therefore means another upload, and must not replace the stored time.
+        // That does not hold if times are being corrected, as they also are by a change of zone.
         let dated_by_lms = if corrects_times || zone != earlier_zone {
             BTreeSet::new()
         } else {
@@ -108,6 +111,7 @@ impl Manifest {
             self.ignored = download.ignored;
         }
 
+        // Match the uploads to students, give each attempt its time, and select those that count.
         let mut students = matching::students(&self.uploads, self.roster.as_ref());
         attempts::date(&mut students, &mut self.uploads, &arrival);
         self.replace_students(students);
@@ -133,9 +137,12 @@ impl Manifest {
         ids
     }
 
-    /// Makes `uploads` the current ones. Those that the class does not have yet get the download `number`.
+    /// Records `uploads` as the contents of the latest download, so that only they are
+    /// `is_current`. Those that the class does not have yet are added, with `number` as the number
+    /// of their download.
     fn add_uploads(&mut self, uploads: Vec<Upload>, number: u32) {
-        // An upload that could not be read is no attempt. It stays only until the next try.
+        // Forget an earlier upload that could not be read, if this download has one of the same
+        // name.
         let names: BTreeSet<&String> = uploads.iter().map(|upload| &upload.name).collect();
         self.uploads
             .retain(|old| old.error.is_none() || !names.contains(&old.name));
@@ -144,6 +151,7 @@ impl Manifest {
         }
 
         for upload in uploads {
+            // Remember the LMS that the class uses. `Folders` means that the upload came from none.
             if upload.found.platform != Platform::Folders {
                 self.platform = upload.found.platform;
             }

@@ -99,6 +99,8 @@ impl Manifest {
 
         let mut kept_lines = Vec::new();
         if !missing_lines.is_empty() {
+            // Find the students who are new on the roster, with the uploads that they would get.
+            // `unmatched` ones only stand for uploads that fit nobody on it.
             let mut newcomers = matching::students(&self.uploads, Some(&roster));
             newcomers.retain(|student| !student.unmatched && !earlier_ids.contains(&student.id));
 
@@ -113,6 +115,7 @@ impl Manifest {
             }
         }
 
+        // Remember the students whom only an earlier roster lists.
         self.unlisted = ids_of(&kept_lines);
         roster.lines.extend(kept_lines);
         self.roster = Some(roster);

@@ -92,9 +92,12 @@ impl<'a> Entry<'a> {
             Some(card) if row.mark.is_some() => Marks::from(card),
             _ => Marks::default(),
         };
-        // The upper bound may come from another attempt.
+
+        // A provisional mark has an upper bound. Take it from the row and not from the scorecard,
+        // because another attempt may have a higher one.
         marks.at_most = row.mark_at_most;
 
+        // These keys name the stored sources and results. They stay empty if no attempt counts.
         let mut upload_key = String::new();
         let mut results_key = String::new();
         if let Some(number) = row.attempt {
@@ -120,7 +123,8 @@ impl<'a> Entry<'a> {
         Self { row, card: None }
     }
 
-    /// Summarises `card` in a row. The caller sets the row's `attempt` and `attention`.
+    /// Returns an entry with the scorecard `card` and a row that summarises it. The caller sets the
+    /// row's `attempt` and `attention`.
     fn marked(student: &'a Student, card: Scorecard) -> Self {
         let (status, reason) = status_of(&card);
         let mut row = Row::unmarked(student, status, reason);
@@ -134,7 +138,8 @@ impl<'a> Entry<'a> {
         }
 
         for exercise in &card.exercises {
-            // A missing exercise can have points from hand marks or adjustments.
+            // An exercise that was not submitted is listed only if hand marks or adjustments give
+            // it points.
             let has_mark = exercise.state != State::Missing || exercise.percentage > Points::ZERO;
             if !has_mark {
                 continue;

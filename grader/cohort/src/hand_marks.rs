@@ -90,10 +90,14 @@ impl HandSheet {
         !self.criteria.is_empty()
     }
 
-    /// Returns the key of the upload that each cell of points judges, for the rows that name no
-    /// attempt. Points that `manifest` knows already keep their upload.
+    /// Ties each filled cell of points to the upload that it judges. Returns a map from the cell's
+    /// identity, which includes its points, to the key of that upload.
+    ///
+    /// A cell that `manifest` knows already keeps its upload. A new one gets the upload that counts
+    /// now. Rows that name an attempt themselves are skipped.
     pub fn bind(&self, manifest: &Manifest) -> BTreeMap<String, String> {
-        // A team's row is for the work of the members who have some, so those come first.
+        // A team's row is tied to the upload of the first member who is visited, so put the
+        // students without any upload last.
         let mut students: Vec<&Student> = manifest.everyone().collect();
         students.sort_by_key(|student| student.attempts.is_empty());
 
@@ -107,10 +111,13 @@ impl HandSheet {
                     let Some(points) = cells.points else {
                         continue;
                     };
-                    let name = line.identify(criterion, points);
-                    let known = manifest.hand_marked_uploads.get(&name).map(String::as_str);
+                    let cell_id = line.identify(criterion, points);
+                    let known = manifest
+                        .hand_marked_uploads
+                        .get(&cell_id)
+                        .map(String::as_str);
                     if let Some(key) = known.or(judged_upload(manifest, student)) {
-                        uploads.entry(name).or_insert_with(|| key.to_owned());
+                        uploads.entry(cell_id).or_insert_with(|| key.to_owned());
                     }
                 }
             }
@@ -126,6 +133,7 @@ impl HandSheet {
         student: &Student,
         key: &str,
     ) -> Result<(HandMarks, Vec<Attention>), CohortError> {
+        // These are the student's own row and that of the team, in this order.
         let lines = self.lines_of(student);
 
         let mut marks = HandMarks::new();
@@ -139,6 +147,9 @@ impl HandSheet {
                 attention.push(report_other_work(line));
                 continue;
             }
+
+            // If several attempts have the same sources and the row names none of them, the points
+            // apply, but may have been meant for another one.
             if line.attempt.is_none()
                 && has_similar_attempts(class, student, &criterion.exercise, key)?
             {
@@ -150,7 +161,7 @@ impl HandSheet {
             marks_of_exercise.insert(criterion.id.clone(), HandMark { points, comment });
         }
 
-        // The criteria of one row give the same report.
+        // Several criteria of one row give the same remark, which is needed only once.
         attention.dedup();
         Ok((marks, attention))
     }
@@ -181,6 +192,9 @@ impl Line {
         points: Points,
     ) -> Result<bool, CohortError> {
         let manifest = &class.manifest;
+
+        // Find the key of the upload that the points were given for: that of the attempt that the
+        // row names, or else the one that was recorded when the points were first seen.
         let given_for = if let Some(number) = self.attempt {
             // A member of a team may have fewer attempts than the others.
             let Some(attempt) = student.attempts.get(number - 1) else {

@@ -88,17 +88,21 @@ pub(super) fn describe_copy(file: &str, copy: &str) -> String {
 }
 
 impl Writer {
-    /// Prepares to write the `planned` files, and to remove the other outputs of earlier runs. Of
-    /// those in the way that are not ours, it keeps a copy unless `is_current` says that their
-    /// contents stay.
+    /// Prepares to write the `planned` files in `dir`, and to remove the other outputs of earlier
+    /// runs.
+    ///
+    /// First makes a copy of each such file that the instructor wrote or edited. No copy is needed
+    /// if `is_current(file, contents)` is true, which means that the file will keep these contents.
     pub fn begin(
         dir: &Path,
         planned: BTreeSet<String>,
         is_current: impl Fn(&str, &[u8]) -> bool,
     ) -> io::Result<Self> {
+        // The ledger lists the files that the previous run wrote, with their digests.
         let earlier = Ledger::read(dir);
         let mut affected = planned;
-        // The ledger may come from another machine.
+
+        // The ledger may come from another machine, so ignore paths that lead out of `dir`.
         affected.extend(
             earlier
                 .files
@@ -121,7 +125,8 @@ impl Writer {
             existing.insert(file.clone(), digest);
         }
 
-        // If this run is killed, the next one must not take the new contents for edits.
+        // Record the files without digests, which marks them as being replaced. If this run is
+        // killed, the next one then does not mistake their new contents for the instructor's edits.
         let mut being_replaced = Ledger::default();
         for file in affected {
             being_replaced.files.insert(file, None);

@@ -130,16 +130,17 @@ impl Class {
             }
         }
 
-        // The number of the grading is part of the results' name. Raise it to one that has no results,
-        // and to at least 1, so that the upload bypasses the cache.
+        // Results are stored under a name that includes the upload's count in `regrades`. Raise
+        // that count until no results are stored under the name. It must also be at least 1, which
+        // `is_regraded` tests, so that grading bypasses the cache.
         for upload in uploads {
             while self.completion(&upload) != Completion::Missing || !self.is_regraded(&upload) {
-                let grading = self
+                let regrade_count = self
                     .manifest
                     .regrades
                     .entry(upload.key.clone())
                     .or_default();
-                *grading += 1;
+                *regrade_count += 1;
             }
         }
         Ok(())
@@ -174,6 +175,8 @@ impl Class {
         catalog: &Arc<Catalog>,
         progress: impl Fn(usize),
     ) -> io::Result<()> {
+        // Start one upload per job slot, and enough further ones to have spare exercises for each
+        // slot, because some exercises only sleep or wait.
         let jobs = grader.env.scheduler.jobs();
         let exercises_per_upload = catalog.packages.len().max(1);
         let uploads_at_once =
@@ -189,6 +192,8 @@ impl Class {
             if signals::received().is_some() {
                 return Err(io::ErrorKind::Interrupted.into());
             }
+
+            // Store the record, unless the upload already has final or more complete results.
             self.improve(upload, &record)?;
             finished += 1;
             progress(finished);

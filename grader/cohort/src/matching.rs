@@ -45,6 +45,9 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
         Some(roster) => &roster.lines,
         None => &[],
     };
+
+    // A candidate is a line prepared for comparing names. An authorship is one author of one
+    // upload, with the lines that the author fits.
     let candidates = candidates(lines);
     let authorships = match_authors(uploads, &candidates);
 
@@ -72,6 +75,8 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
         unlisted.add(upload, authorship, remark);
     }
 
+    // A suggested `upload` cell must also name the uploads that certainly are the student's. Then
+    // check each student's uploads against their status in Moodle's worksheet.
     for (index, student) in students.iter_mut().enumerate() {
         remarks::complete_suggestion(student, &own_uploads[index], uploads);
         if let Some(remark) = remarks::check_moodle_status(&lines[index], student, uploads) {
@@ -89,6 +94,9 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
 
 /// Returns whether the roster has a place for this author of `upload`: either the upload has as
 /// many owners as authors, or a student whom the author fits has it as an attempt.
+///
+/// `own_uploads` and `students` have an element for each line of the roster. The owners of an
+/// upload are the lines that have it in `own_uploads`.
 fn is_accounted_for(
     authorship: &Authorship<'_>,
     upload: &Upload,

@@ -39,6 +39,9 @@ pub(super) fn publish<'a>(
     // Scorecards are large, so each is written and summarised at once, and only its row is kept.
     let mut rows = Vec::new();
     let mut class_page = ClassPage::default();
+
+    // The first closure runs in parallel, and the second gets its results in order. Scorecards are
+    // large, so each is written and added to the class page at once, and only its row is kept.
     stream(
         &class.manifest.students,
         |student| write_student(&marker, &writer, student),
@@ -50,6 +53,7 @@ pub(super) fn publish<'a>(
         },
     )?;
 
+    // Tell the instructor about each file of theirs that was copied before being replaced.
     let mut all_notes = notes.to_vec();
     for (file, copy) in &writer.kept {
         all_notes.push(Attention::new(Concern::Kept, describe_copy(file, copy)));

@@ -5,15 +5,19 @@
 use super::{CohortError, Manifest, Student};
 use moulinette_report::escape;
 
-/// Fails if an ID that had work in `saved` names another person in `new`. Being `confirmed` helps
-/// only if the earlier person is not listed under another ID, and so may just have been renamed.
+/// Fails if an ID that had uploads in `saved` names another person in `new`.
+///
+/// With `confirmed` (`--confirm`), such a change is accepted as a change of name. It is still
+/// refused if any of the earlier people is on the new roster under another ID.
 pub(super) fn check(saved: &Manifest, new: &Manifest, confirmed: bool) -> Result<(), CohortError> {
-    let mut lines = Vec::new();
+    let mut reassigned_ids = Vec::new();
     let mut is_renumbered = false;
     for old in on_roster(saved) {
         if old.attempts.is_empty() {
             continue;
         }
+
+        // `is_same_person` compares names and addresses, and returns `None` if it cannot tell.
         let stranger =
             on_roster(new).find(|now| now.id == old.id && is_same_person(old, now) == Some(false));
         let Some(stranger) = stranger else {
@@ -23,10 +27,10 @@ pub(super) fn check(saved: &Manifest, new: &Manifest, confirmed: bool) -> Result
         let has_another_id = on_roster(new).any(|other| is_same_person(old, other) == Some(true));
         is_renumbered |= has_another_id;
         let line = format!("{}: {} -> {}", old.id, describe(old), describe(stranger));
-        lines.push(format!("  {}", escape::line(&line)));
+        reassigned_ids.push(format!("  {}", escape::line(&line)));
     }
 
-    if lines.is_empty() || (confirmed && !is_renumbered) {
+    if reassigned_ids.is_empty() || (confirmed && !is_renumbered) {
         return Ok(());
     }
 
@@ -37,7 +41,7 @@ pub(super) fn check(saved: &Manifest, new: &Manifest, confirmed: bool) -> Result
     };
     Err(CohortError::Input(format!(
         "the roster gives IDs that have uploads to other people:\n{}\nNothing was changed. {remedy}",
-        lines.join("\n")
+        reassigned_ids.join("\n")
     )))
 }
 

@@ -15,7 +15,8 @@ mod attempt;
 /// An entry without students concerns the whole class.
 pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
 
-/// Completes the `attention` of a scored student, and sorts it by urgency.
+/// Adds the remarks for the instructor on one scored student to the `attention` of their row, and
+/// sorts them by urgency.
 pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
     let row = &entry.row;
     let student = row.student;
@@ -143,7 +144,8 @@ fn review_status(row: &Row<'_>) -> Option<Attention> {
     Some(Attention::new(concern, &row.reason))
 }
 
-/// Reports an exercise whose work was not compiled, or may have been in another file.
+/// Reports an exercise that was not compiled because it breaks the policy. Otherwise, reports one
+/// that lacks points and has a second version of a file, which was not graded.
 fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
     let id = &exercise.id;
     if exercise.state == State::Refused {

@@ -113,6 +113,9 @@ pub fn write_report(
         .tempdir_in(&class.dir)?;
     let copydetect = Copydetect::locate(options.python, scratch.path())?;
     let sources = scratch.path().join("sources");
+
+    // A corpus holds the distinct sources of one exercise. `unread` lists the uploads whose sources
+    // are not stored.
     let (corpora, unread) = corpus::collect(class, course, options.exercises, &sources)?;
 
     let new_report = scratch.path().join("new");

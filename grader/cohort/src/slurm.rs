@@ -107,13 +107,17 @@ impl Slurm<'_> {
         }
     }
 
-    /// Waits for the tasks of an earlier run, then submits one array after another for the uploads that
-    /// still have no mark. Gives up after [`MAX_FRUITLESS_ARRAYS`] in a row that bring no new one.
+    /// Waits for the tasks of an earlier run, then submits one job array after another for the
+    /// uploads that still have no mark. Gives up after [`MAX_FRUITLESS_ARRAYS`] in a row that bring
+    /// no new mark.
     fn submit_until_graded(&self, job: &Job<'_>) -> io::Result<()> {
         let mut remaining = job.uploads.to_vec();
         if is_queued(&job.name)? {
             (self.notify)("waiting for the Slurm tasks of an earlier run");
             self.wait_for_tasks(job)?;
+
+            // Those tasks may have finished some uploads. Results that are not final get another
+            // try.
             remaining.retain(|upload| job.class.completion(upload) < Completion::Final);
         }
 
@@ -135,7 +139,8 @@ impl Slurm<'_> {
             ));
             self.wait_for_tasks(job)?;
 
-            // A provisional mark is a mark, so this run does not try it again.
+            // Keep the uploads that have no mark at all. This run has now tried each upload, so it
+            // accepts a provisional mark.
             remaining.retain(|upload| job.class.completion(upload) < Completion::Provisional);
             if remaining.len() < submitted {
                 fruitless_arrays = 0;
@@ -146,7 +151,8 @@ impl Slurm<'_> {
         Ok(())
     }
 
-    /// Deals `uploads` to the tasks of a new array, submits it, and returns Slurm's ID for it.
+    /// Distributes `uploads` evenly among the tasks of a new job array, submits it, and returns
+    /// Slurm's ID for it.
     fn submit_array(&self, job: &Job<'_>, uploads: &[&Upload]) -> io::Result<String> {
         let task_count = self.tasks.min(uploads.len());
         let mut keys_by_task = vec![Vec::new(); task_count];
@@ -158,7 +164,9 @@ impl Slurm<'_> {
         job.class.write(SCRIPT, SCRIPT_TEXT.as_bytes())?;
 
         let mut sbatch = Command::new("sbatch");
-        // A requeued task would wait two minutes and lose its log. Login nodes have low limits.
+
+        // Disable requeueing, since a requeued task would wait two minutes and lose its log. Do not
+        // pass on this process's resource limits, which are low on login nodes.
         sbatch.args(["--no-requeue", "--propagate=NONE"]);
         sbatch.args(["--export=ALL", "--output=%A_%a.log"]);
         sbatch.arg(format!("--cpus-per-task={}", self.cpus));

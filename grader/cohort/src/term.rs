@@ -53,7 +53,11 @@ pub struct Totals<'a> {
 }
 
 impl Term {
-    /// Reads the classes in `dirs`. `edited` is `course` with the files of `--rubrics`.
+    /// Reads the classes in `dirs`, each of which holds one graded assignment, and identifies their
+    /// students across the classes.
+    ///
+    /// `edited` is `course` with the files of `--rubrics` applied. `read` loads the exercises of a
+    /// course, and is called only if late work may have to be scored again.
     ///
     /// # Errors
     ///
@@ -172,7 +176,10 @@ impl Term {
         entries
     }
 
-    /// Spends the student's free late days on `entries`, in the order of their own due dates.
+    /// Spends the student's free late days, each of which cancels the deduction for one day, on the
+    /// assignments in the order of the student's own due dates.
+    ///
+    /// `entries`, `markers` and `person.places` each have an element per assignment.
     fn spend_free_days(
         &self,
         person: &Person,
@@ -188,10 +195,14 @@ impl Term {
             if days_left == 0 {
                 break;
             }
-            // A class has no marker if free days can change none of its marks.
+
+            // A marker scores a class again. There is none if free days can change none of its
+            // marks.
             let Some(marker) = &markers[index] else {
                 continue;
             };
+
+            // This is the student's index in that class, unless the class lacks them.
             let Some(place) = person.places[index] else {
                 continue;
             };

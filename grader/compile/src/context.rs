@@ -68,13 +68,15 @@ pub struct Context {
 }
 
 impl Context {
-    /// Validates the exercise's kit, and builds it if it is missing or damaged.
+    /// Returns the context for the jobs of one exercise. First validates its kit, the files that
+    /// are compiled once for all submissions, and builds it if it is missing or damaged.
     pub async fn prepare(
         env: &Arc<Environment>,
         package: &Package,
         queue: &Queue,
     ) -> Result<Self, KitError> {
-        // Kits share one target directory. Waiting here keeps them in order and blocks no thread.
+        // Kits share one target directory, so they are built one at a time. Waiting for this
+        // asynchronous lock keeps the builds in order, and blocks no thread.
         static BUILDING: Mutex<()> = Mutex::const_new(());
 
         let package = Arc::new(package.clone());
@@ -84,6 +86,9 @@ impl Context {
             move || env.prepare_kit(&package)
         };
         let is_built = env.kit.find(&env.course, &package.exercise.id).is_some();
+
+        // Validating a built kit waits for a job slot like any other job. A build takes no slot,
+        // because cargo schedules its own jobs.
         let kit = if is_built {
             queue.run(Stage::Kit, prepare).await?
         } else {

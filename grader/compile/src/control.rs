@@ -29,7 +29,8 @@ impl Control for Context {
     }
 }
 
-/// Builds the checks with the reference, or with the starter if the course has no reference.
+/// Builds code that is known to be good, to find out whether this host can compile at all. That is
+/// the checks with the reference solution, or with the starter if the course has no reference.
 fn build_known_code(
     context: &Context,
     builder: &Builder<'_>,
@@ -43,6 +44,8 @@ fn build_known_code(
         sources = reference::starter(course, package);
     }
 
+    // Success needs the policy to admit the sources, the build to succeed, and every test to
+    // compile.
     let admitted = reference::admit(&package.exercise, sources)?;
     let error = match build_checks(context, builder, workdir, &admitted, &Scope::Unmeasured)? {
         Err(rejected) => reference::rejection(&package.exercise, &rejected),
@@ -55,7 +58,8 @@ fn build_known_code(
         return Err(error);
     }
 
-    // Some starters are meant not to compile, so an empty program has to do.
+    // Some starters are meant not to compile, so their failure says nothing about the host. Build
+    // an empty program without dependencies instead.
     let empty = scaffold::control(&[], "fn main() {}");
     builder.program(&empty, &Crates::default())?;
     Ok(())

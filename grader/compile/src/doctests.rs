@@ -58,6 +58,9 @@ pub fn test_function(attributes: &str, body: &str, alias: &str) -> String {
 }
 
 /// Returns the code of an example that must compile, followed by its test function.
+///
+/// `alias` is the name under which the program imports the harness crate. The generated code
+/// reaches the standard library through that crate's re-export of `std`.
 pub(crate) fn runnable(example: &Example, alias: &str) -> String {
     let std = format!("::{alias}::std");
     let test = match example.expects {
@@ -75,7 +78,8 @@ pub(crate) fn runnable(example: &Example, alias: &str) -> String {
         Expectation::Success | Expectation::CompileFail => test_function("", "main()", alias),
     };
 
-    // rustdoc compiles examples without `--test`, so their own test code must not exist.
+    // rustdoc compiles examples without `--test`, so their own test code must be disabled. An empty
+    // `any()` is always false.
     let never = "#[cfg(any())]";
     let code = example
         .code

@@ -48,7 +48,8 @@ pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
     let scratch = tempfile::tempdir_in(directory)?;
     fs::write(scratch.path().join("lib.rs"), SOURCE)?;
 
-    // A handout stores one copy for all exercises, so the output must not depend on the folder.
+    // The students' handout stores one copy of the library for all exercises, so the path of the
+    // temporary folder must not end up in it.
     let remap = format!(
         "--remap-path-prefix={}=.",
         scratch.path().canonicalize()?.display()
@@ -64,6 +65,7 @@ pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
             "-Ccodegen-units=1",
             &remap,
         ])
+        // The harness's source reads these two constants with `env!`.
         .env("DEBUG_VARIABLE", wire::DEBUG_VARIABLE)
         .env("OS_ERROR_MARKER", runner::os_error::MARKER)
         .current_dir(scratch.path())
@@ -126,10 +128,13 @@ pub fn status(token: u64, passed: bool) -> i32 {
 }
 
 impl Reply {
-    /// Parses what a process sent before it exited with `exit_status`. Returns `None` unless the
-    /// reply has the `token` and the status agrees with it.
+    /// Parses the harness's reply, which a test process `sent` before it exited with `exit_status`.
+    ///
+    /// Returns `None` if the reply is malformed or may be forged. It must start with the secret
+    /// `token`, and the exit status must be the one that is derived from the token and the result.
     pub fn authenticate(sent: &[u8], exit_status: i32, token: u64) -> Option<Self> {
-        // The format is `TOKEN RESULT CPU_US`, a line with the place, and then the message.
+        // The first line is `TOKEN RESULT CPU_US`. The second has the place of a panic, such as
+        // `src/lib.rs:12`, and the rest is its message. Both may be empty.
         let text = str::from_utf8(sent).ok()?;
         let after_token = text.strip_prefix(&format!("{token:016x} "))?;
         let (first_line, panic) = after_token.split_once('\n')?;

@@ -28,7 +28,7 @@ pub struct Incremental {
 impl Incremental {
     /// Returns the programs for the public and hidden checks, with the findings about the sources.
     ///
-    /// The next call removes them, so the jobs that use them must have been cancelled by then.
+    /// The next call deletes the programs, so the jobs that use them must be cancelled before it.
     pub async fn checks(
         &self,
         context: &Context,
@@ -36,6 +36,8 @@ impl Incremental {
     ) -> Result<Built<Programs>, PrepareError> {
         let shared = Arc::clone(&self.workdir);
         let job = move |context: &Context| {
+            // Reuse the directory of the previous build, which has the compiler's incremental
+            // state.
             let mut kept = shared.lock().unwrap_or_else(PoisonError::into_inner);
             let workdir = match kept.take() {
                 Some(workdir) => workdir,
@@ -43,12 +45,15 @@ impl Incremental {
             };
             let built = build(context, &workdir, &admitted);
 
+            // Keep the directory if the build succeeded, failed with an error in the sources, or
+            // was cancelled.
             if is_reliable(&built) || scheduler::is_cancelled() {
                 *kept = Some(workdir);
                 return Ok(built?);
             }
 
-            // The state may be damaged, so discard it and let a clean build decide.
+            // Any other failure may come from damaged incremental state. Delete it and build from
+            // scratch.
             drop(workdir);
             build_in_new_dir(context, &admitted, &Scope::Unmeasured, DebugInfo::Without)
         };

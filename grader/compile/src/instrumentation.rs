@@ -36,10 +36,12 @@ pub enum ToolchainTestError {
     Disturbed(Output),
 }
 
-/// Returns whether the scheduler in the workspace `runtime` finds a known race with `toolchain`.
+/// Returns whether the flags work with `toolchain`. To find out, builds and runs a program with a
+/// known race, which the thread scheduler in the workspace `runtime` must find. A success is
+/// remembered in a stamp file.
 ///
 /// # Errors
-/// Fails if the host may be the cause, so that a passing fault does not disable race checks.
+/// Fails if the host may be the cause, so that a temporary fault does not disable race checks.
 pub(super) fn is_supported(
     toolchain: &Toolchain,
     runtime: &Path,

@@ -127,6 +127,7 @@ impl Kit {
         toolchain: &Toolchain,
         observer: &dyn Observer,
     ) -> Result<ExerciseKit, KitError> {
+        // A handout, the course as packaged for students, comes with prebuilt kits.
         if let Some(handout) = course.handout() {
             return published::prepare(handout, &exercise.id, &self.directory);
         }
@@ -155,12 +156,15 @@ impl Kit {
         }
 
         let mut kit = self.build(course, exercise, toolchain, observer)?;
+
+        // The repaired kit should have the same digests as the original. If it does not, an
+        // intermediate file is damaged too, so build again from scratch.
         if previous.is_some_and(|previous| previous.digests != kit.digests) {
-            // The rebuild differs from the original, so an intermediate file is damaged too.
             repair::remove_all(&self.directory)?;
             kit = self.build(course, exercise, toolchain, observer)?;
         }
 
+        // The stamp describes the kit, and is written last to mark the build as complete.
         let text = serde_json::to_vec_pretty(&kit).expect("a kit is plain data");
         let stamp = self.stamp(course, &exercise.id);
         cache::write_atomically(&stamp, &text).map_err(file_error("write", &stamp))?;
@@ -188,10 +192,14 @@ impl Kit {
         }
         let has_dependencies = workspace::write_exercise(&folder, &runtime_name, course, exercise)?;
 
+        // Cargo is needed for the judge of hidden checks, for third-party crates, and for code that
+        // a build script generates.
         let mut kit = ExerciseKit::default();
         if has_judge || has_dependencies || exercise.generated {
             let build = cargo_build::Build {
                 has_judge,
+                // The first flag says that the toolchain lets the runner control thread schedules.
+                // The second says that the exercise has checks that race threads.
                 is_instrumented: has_judge && instrumentation::is_supported(toolchain, &runtime)?,
                 has_races: has_races(course, id),
                 workspace: &folder,

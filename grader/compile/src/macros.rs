@@ -159,6 +159,7 @@ fn unqualified_calls(tokens: &Tokens, names: &BTreeSet<String>) -> Vec<usize> {
                 offsets.push(tokens.span(at).byte_range().start);
             }
             if name == "stringify" {
+                // The parentheses follow the name and the `!`.
                 let arguments = at + 2;
                 at = tokens.after(arguments);
                 continue;

@@ -185,6 +185,9 @@ impl Editor {
     }
 
     /// Runs one round of editing for those errors among `messages` that are in this file.
+    ///
+    /// Returns `Nothing` if there are none, `Edited` if the text has changed, and otherwise `Stuck`
+    /// with the errors that remain.
     fn edit(&mut self, messages: &[Message], extent: Extent) -> Progress {
         let errors: Vec<&Message> = messages
             .iter()
@@ -218,7 +221,8 @@ impl Editor {
         }
 
         if unresolved.is_empty() {
-            // Each error had an edit, but the result was not accepted.
+            // Each error had an edit, but `commit` refused the new text or found it unchanged. So
+            // all errors remain.
             unresolved = hits.iter().map(|hit| hit.message.clone()).collect();
         }
         Progress::Stuck(unresolved)

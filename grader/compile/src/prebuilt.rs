@@ -1,4 +1,6 @@
 //! The programs that are built once from a reference solution, and kept in the kit.
+//!
+//! The *kit* is the folder with everything that is compiled ahead of grading.
 
 use std::fs::Permissions;
 use std::io;
@@ -120,6 +122,8 @@ fn build_once(
     }
 
     let workdir = context.build_dir()?;
+
+    // A program whose performance is measured is built without debug assertions.
     let builder = Builder {
         is_measured: purpose == Purpose::Measuring,
         ..context.builder(&workdir)

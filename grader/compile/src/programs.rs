@@ -1,6 +1,9 @@
 //! The build stage: compiles a submission into test programs, for public checks, and a runner, for
 //! hidden checks and budgets.
 //!
+//! A *budget* is a check on performance, and a *bench* is a runner that has the workloads which
+//! budgets measure. The `scope` is the set of checks that were selected for grading.
+//!
 //! Budgets are measured without debug assertions. Most submissions have none, and their library is
 //! compiled once. The others get a second library and runner for their budgets.
 
@@ -88,6 +91,9 @@ pub async fn lint(
 
 /// Builds the programs for the public and hidden checks, and then a separate bench if the runner
 /// cannot serve as one.
+///
+/// The inner error is the final result of a submission that is refused or does not compile. If only
+/// the bench fails to build, its error is stored in `bench`, and the other checks still run.
 fn build_all(
     context: &Context,
     admitted: &Admitted,
@@ -163,8 +169,10 @@ pub(super) fn build_in_new_dir(
     }
 }
 
-/// Returns whether the checks in `scope`, which do not compile with `admitted`, do with the
-/// reference. A course without references is assumed to have been verified before it was published.
+/// Returns whether the checks in `scope` compile with the reference solution. The caller has found
+/// that they do not compile with the submission `admitted`.
+///
+/// A course without references is assumed to have been verified before it was published.
 fn checks_are_valid(
     context: &Context,
     admitted: &Admitted,
@@ -203,18 +211,20 @@ pub(super) fn build_checks(
     scope: &Scope,
 ) -> Result<Built<Programs>, BuildError> {
     let package = &context.package;
-    // The flags must not depend on the scope, since verdicts must not.
+    // Turn debug assertions off if the exercise has budgets and the submission behaves the same
+    // without them. This ignores `scope`, so that selecting other checks cannot change a verdict.
     let measured = Builder {
         is_measured: package.workload.is_some() && can_be_measured(admitted),
         ..*builder
     };
     let selected_tests = suite::selected(&package.suite, scope);
     let has_hidden_checks = needs(context, scope, CheckKind::Hidden);
-    let has_budgets = needs(context, scope, CheckKind::Budget) && measured.is_measured;
+    let builds_bench = needs(context, scope, CheckKind::Budget) && measured.is_measured;
 
-    // Unit tests compile their own crate again, so then its machine code is not needed.
+    // Unit tests compile their crate again from source. If nothing else is selected, this first
+    // build only needs to check the code, like `cargo check`.
     let needs_code = has_hidden_checks
-        || has_budgets
+        || builds_bench
         || !are_tests_of_first_crate(&package.suite, &selected_tests);
     let emit = if needs_code {
         Emit::Code
@@ -232,8 +242,11 @@ pub(super) fn build_checks(
         workdir,
         crates: &crates,
     };
+
+    // Try to build one program for both the budgets and the hidden checks. If that fails, the
+    // hidden checks get a runner without the workloads.
     let mut bench = None;
-    if has_budgets {
+    if builds_bench {
         let parts = if has_hidden_checks {
             Parts::Both
         } else {
@@ -322,7 +335,8 @@ fn build_bench(
     admitted: &Admitted,
 ) -> Result<Built<Arc<Executable>>, PrepareError> {
     let workdir = Arc::new(context.build_dir()?);
-    // The reference's own bench is the baseline: same sources, flags and compiler.
+    // If the submission is the reference, reuse the baseline. That is the prebuilt bench of the
+    // reference, with the same sources, flags and compiler.
     if is_reference(context, admitted) {
         let program = Program {
             path: prebuilt::baseline(context)?,
@@ -349,7 +363,8 @@ fn build_bench(
     match runners.build(Parts::Workloads) {
         Ok(bench) => Ok(Ok(bench)),
         Err(BuildError::Checks { errors, .. }) => {
-            // The submission is at fault only if the workloads compile with the reference.
+            // The submission is at fault only if the workloads compile with the reference. If they
+            // do not, building the baseline fails, and that error is returned instead.
             prebuilt::baseline(context)?;
             Ok(Err(RunResults::BuildFailed { errors, findings }))
         }

@@ -44,6 +44,7 @@ fn sources_below(course: &Course, root: &str) -> Sources {
         }
     }
 
+    // A manifest with `workspace = true` entries needs the course's root manifest to resolve them.
     let may_inherit = sources
         .manifest
         .as_ref()

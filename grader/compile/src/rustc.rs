@@ -76,7 +76,8 @@ pub struct Builder<'a> {
 }
 
 impl Builder<'_> {
-    /// Returns a compiler job with the common settings. Paths in its output are relative to `root`.
+    /// Returns a compiler job for the crate `name`, with the common settings. Paths in its output
+    /// are relative to `root`.
     fn job(&self, name: &str, root: &Path) -> Job {
         let mut job = Job::new(
             self.toolchain.rustc(),
@@ -86,17 +87,22 @@ impl Builder<'_> {
         );
         job.args = vec!["--crate-name".into(), name.into()];
         self.add_codegen_flags(&mut job);
+
+        // The value is `ROOT/=`, which strips `root` from the start of paths.
         job.args.push(flag("--remap-path-prefix=", &root.join("=")));
 
         if self.kit.is_instrumented
             && let Some(judged) = &self.kit.judged
         {
-            // A program that does not import the runner takes only its callbacks from the archive.
+            // Instrumented libraries call the runner at each atomic operation, so every program
+            // must link the runner's library. A program that does not import the runner gets only
+            // those callbacks.
             job.args.push(LINKER_FLAG.into());
             job.args.push(flag("-Clink-arg=", &judged.runner.path));
         }
 
-        // Backtraces join relative paths to the compiler's working directory.
+        // Backtraces put the compiler's working directory in front of relative paths. Remap it to
+        // `.` so that they stay relative.
         job.args
             .push(flag("--remap-path-prefix=", &self.out().join("=.")));
         job.args.push(flag("-Ldependency=", &self.kit.dependencies));

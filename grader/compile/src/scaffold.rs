@@ -1,7 +1,8 @@
 //! Generates the crates that are compiled against a submission.
 //!
-//! The *runner* contains the driver of the hidden checks, the workloads of the budgets, or both.
-//! It is not optimised, because compiling takes longer than running it.
+//! The *runner* contains the driver, the workloads, or both. The *driver* executes the scripts of
+//! hidden checks by calling the submission. The *workloads* are the operations whose cost budgets
+//! measure. The runner is not optimised, because compiling takes longer than running it.
 
 use moulinette_course::catalog::Package;
 use moulinette_model::exercise::BudgetUnit;
@@ -28,10 +29,11 @@ pub struct Scaffold {
     pub checks: Vec<(String, String)>,
 }
 
-/// Generates the program that executes scripts and workloads.
+/// Generates the sources of a runner with the driver, the workloads or both, as `parts` says.
 pub fn runner(package: &Package, parts: Parts) -> Scaffold {
     let protocol = format!("{}_protocol", package.exercise.id.crate_name());
-    // rustc reuses the generic instances of loaded crates, so the baseline must load the same ones.
+    // Load the protocol crate even without a driver. rustc reuses generic code from loaded crates,
+    // so a runner must load the same ones as the reference's runner that it is measured against.
     let mut main = format!("use {protocol} as _;\n");
     let mut checks = Vec::new();
 

@@ -52,7 +52,8 @@ fn has_sources(suite: &Suite, listed: &Listed) -> bool {
     target.kind != TargetKind::Test || suite.files.contains_key(&target.path)
 }
 
-/// Builds the programs with these indices.
+/// Builds the test programs at these `indices` of the exercise's listing (`tests.lock`) against the
+/// submission. Returns for each index the program, or the reason why it does not compile.
 pub(super) fn build(
     context: &Context,
     builder: &Builder<'_>,
@@ -62,8 +63,8 @@ pub(super) fn build(
 ) -> Result<BTreeMap<usize, Result<TestProgram, NotCompiled>>, BuildError> {
     let suite = &context.package.suite;
     let listings = &suite.listing.programs;
-    // Secret programs come last: a submission's macro could include the compiler's output in a
-    // later, public test.
+    // Secret programs, whose sources students must not see, come last. Otherwise a submission's
+    // macro could include their compiler output in a public test that is built later.
     let mut order: Vec<usize> = indices.iter().copied().collect();
     order.sort_by_key(|index| suite.is_secret(&listings[*index]));
 
@@ -152,7 +153,7 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
         }
 
         let listed = list_target(&builder, &admitted, &crates, target)?;
-        // Test code without tests still has to compile.
+        // Keep a program that has test code but no tests, because that code must still compile.
         let has_test_code = is_integration_test || !listed.unit_tests.items.is_empty();
         if has_test_code || !listed.tests.is_empty() {
             programs.push(listed);
@@ -167,6 +168,7 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
 
     Ok(Listing {
         digest: suite.listing.digest.clone(),
+        // If the reference redefines a standard macro, the tests must call the student's version.
         tested_macros: Macros::of(code.values()).redefined(),
         programs,
     })
@@ -180,6 +182,7 @@ fn list_target(
     target: &Target,
 ) -> Result<Listed, BuildError> {
     let exercise = solution.exercise();
+    // The tests of a library or a program are unit tests. `Test` is an integration test.
     let has_unit_tests = target.kind != TargetKind::Test;
     let mut listed = Listed {
         kind: target.kind,
@@ -204,6 +207,8 @@ fn list_target(
         units::check_complete(&listed.unit_tests, &program.listed)
             .map_err(|problem| reference::invalid(exercise, problem))?;
     }
+
+    // Fail if disabling code that does not compile may have removed tests from the list.
     check_no_test_is_lost(solution, &program)?;
 
     listed.ignored = builder.list_tests(&program.path, &["--ignored"])?;

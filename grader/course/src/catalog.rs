@@ -76,7 +76,10 @@ impl Catalog {
         Ok(catalog)
     }
 
-    /// Like [`Catalog::read`], but ignores `extensions = false`.
+    /// Reads the course's rules and the `wanted` exercises, or all exercises if `wanted` is empty.
+    ///
+    /// Unlike [`Catalog::read`], this keeps the checks of extensions (requirements that go beyond
+    /// the course text) even if course.toml has `extensions = false`.
     pub fn read_with_extensions(course: &Course, wanted: &[ExerciseId]) -> Result<Self, Invalid> {
         let mut problems = Vec::new();
         // With default rules in place of invalid ones, the exercises can still be checked.

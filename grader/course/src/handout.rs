@@ -115,7 +115,9 @@ impl Handout {
             .chain([MANIFEST, MANIFEST_DIGEST])
     }
 
-    /// Returns the notices for a report on `exercises`, if its marks can differ from the instructor's.
+    /// Returns the notices that tell a student why the marks for `exercises` may differ from the
+    /// instructor's: the handout leaves out some hidden checks, budgets or secret tests. The result
+    /// is empty if nothing is left out.
     pub fn notices<'a>(&self, exercises: impl Iterator<Item = &'a ExerciseId>) -> Vec<Message> {
         let mut is_judged = false;
         let mut with_omitted_tests = Vec::new();
@@ -124,6 +126,7 @@ impl Handout {
                 continue;
             };
 
+            // An exercise is judged if its official mark counts hidden checks or budgets.
             is_judged |= exercise.is_judged;
             if exercise.omitted_tests > 0 {
                 with_omitted_tests.push(id.as_str());

@@ -31,6 +31,8 @@ pub(super) fn find(files: &Tree) -> BTreeSet<String> {
 
         for relative in dependency_paths(&manifest) {
             let path = join(&folder, relative);
+
+            // The grader's crates are not part of the course.
             let is_grader = path == "grader" || path.starts_with("grader/");
             if !is_grader && crates.insert(path.clone()) {
                 pending.push(path);

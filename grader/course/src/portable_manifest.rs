@@ -97,7 +97,8 @@ impl Manifest {
     /// declares.
     fn add_crates_of_tests(&mut self, reference: &Self, suite: &Suite) {
         let mut public_code = String::new();
-        for (path, bytes) in suite.files_for(false) {
+        let with_secrets = false;
+        for (path, bytes) in suite.files_for(with_secrets) {
             if path.ends_with(".rs") {
                 public_code += &String::from_utf8_lossy(bytes);
             }
@@ -154,7 +155,8 @@ impl Manifest {
             let name = target.name.as_str();
             let path = target.path.as_str();
 
-            // Students do not get its file, and cargo rejects a target whose file is missing.
+            // Students do not get the file of a secret test, and cargo rejects a target without a
+            // file.
             if suite.secret.contains(path) {
                 entries.retain(|entry| !has_name(entry, name));
                 continue;

@@ -122,6 +122,9 @@ fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, S
 
 /// Returns the crate that the files `stored` in a sample's `folder` stand for. If one of them is a
 /// patch, that is the patched base. Otherwise, it is the files themselves.
+///
+/// `dependents` are the samples that are currently being expanded. They serve to detect a cycle of
+/// bases.
 fn apply_own_patch(
     course: &Course,
     exercise: &str,
@@ -146,7 +149,7 @@ fn apply_own_patch(
         error,
     })?;
 
-    // Only the expected verdicts can be left.
+    // Keep the sample's `expected.toml`, the only file that can still be in `stored`.
     files.append(&mut stored);
     Ok(files)
 }

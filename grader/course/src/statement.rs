@@ -70,7 +70,8 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Tells students about the graded tests that a plain `cargo test` does not run.
+/// Returns notes for students on the graded tests that a plain `cargo test` does not run: those
+/// with `#[ignore]`, and the secret ones, which students do not get.
 fn test_notes(package: &Package) -> Vec<String> {
     let suite = &package.suite;
     let mut has_ignored = false;
@@ -125,7 +126,10 @@ fn list_item(requirement: &Requirement, package: &Package) -> String {
     item
 }
 
-/// Returns the rows of the point table: the public criteria, then the cap.
+/// Returns the rows of the point table, one for each public criterion.
+///
+/// If the rubric has critical checks, a last row titled `cap_title` shows the cap: the most points
+/// that the exercise can earn unless they all pass.
 fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
     let mut rows = Vec::new();
     for criterion in package.rubric.criteria() {
@@ -153,8 +157,11 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
     rows
 }
 
-/// Returns the paragraphs that list the critical invariants and the core operations. Without a
-/// critical invariant, there are none.
+/// Returns the Markdown lines that explain when the points are capped.
+///
+/// They list the invariants (safety conditions) that a critical check tests, since failing such a
+/// check caps the points. Then they name the core operations, which are the functions that those
+/// checks may call. The result is empty if no invariant has a critical check.
 fn cap_lines(package: &Package) -> Vec<String> {
     let critical = package.rubric.critical();
     let mut items = Vec::new();

@@ -78,7 +78,10 @@ pub enum NoTest {
 }
 
 impl Replay {
-    /// Builds `sources` and runs `script` against `check`, or the whole check if there is none.
+    /// Builds `sources` and runs `check` again: only on `script`, a stored counterexample, if there
+    /// is one, and otherwise in full.
+    ///
+    /// The inner error is the result for sources that are refused or do not compile.
     pub async fn run(
         grader: &Grader,
         package: &Package,
@@ -87,6 +90,9 @@ impl Replay {
         script: Option<StoredScript>,
     ) -> Result<Built<Self>, RunError> {
         let scope = Scope::Only(vec![check.id.clone()]);
+
+        // A performance budget needs the same build as in grading. Other checks get a build whose
+        // backtraces have line numbers.
         let mode = match check.id.kind() {
             CheckKind::Budget => BuildMode::Clean(&scope),
             _ => BuildMode::Debug(&scope),
@@ -117,7 +123,8 @@ impl Replay {
         }))
     }
 
-    /// Returns a test for the failure, after compiling it and seeing it fail in the sandbox.
+    /// Returns a Rust test that reproduces the replayed failure, after compiling it and seeing it
+    /// fail in the sandbox. The inner error is the reason why no test can be offered.
     ///
     /// The code comes from this replay and never from the scorecard, which anyone may have edited.
     pub async fn test(&self) -> Result<Result<WrittenTest, NoTest>, RunError> {
@@ -145,8 +152,10 @@ impl Replay {
             Ok(program) => program,
             Err(rejected) => return Ok(Err(NoTest::Rejected(rejected))),
         };
+
+        let extra_env = Vec::new();
         let confirmed = program
-            .confirm(context, name, record.verdict, Vec::new())
+            .confirm(context, name, record.verdict, extra_env)
             .await?;
         if confirmed.is_err() {
             return Ok(Err(NoTest::Unreliable));

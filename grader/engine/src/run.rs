@@ -44,6 +44,9 @@ pub struct RunOptions {
 }
 
 /// Runs the checks in `scope`: public ones, then hidden ones, then budgets.
+///
+/// Public checks are tests that `cargo test` would run, hidden checks are decided by the exercise's
+/// judge program, and budgets limit performance. The first two kinds are called functional.
 pub async fn run_checks(
     context: &Context,
     programs: &Programs,
@@ -59,7 +62,8 @@ pub async fn run_checks(
     // After a confirmed hang, later checks get shorter time limits.
     let mut hangs = Hangs::default();
     if programs.tests.is_some() || programs.runner.is_some() {
-        // Without `FailFast` there is one chunk, so a failure stops nothing.
+        // `FailFast` runs small chunks and stops after the first one with a failure. Any other
+        // scope puts all checks in one chunk, so they all run.
         let chunk_size = match scope {
             Scope::FailFast(_) => FAIL_FAST_BATCH,
             _ => usize::MAX,
@@ -71,6 +75,8 @@ pub async fn run_checks(
             }
         }
     }
+
+    // If all public checks passed although `cargo test` would not compile, fail one of them.
     public::charge_uncompiled(&context.package.suite, programs, &mut checks);
 
     checks.extend(run_budgets(context, programs, budgets, options, hangs).await?);
@@ -100,7 +106,10 @@ async fn run_functional(
     Ok(records)
 }
 
-/// Runs public checks in rounds of concurrent batches, and updates `hangs` after each round.
+/// Runs public checks in rounds, each of which consists of batches that run concurrently.
+///
+/// `hangs` records whether the submission was seen to loop or block forever, which shortens later
+/// time limits. It is updated after each round.
 async fn run_public(
     context: &Context,
     programs: &Programs,
@@ -119,7 +128,8 @@ async fn run_public(
 
         for (batch_records, hangs_after) in try_join_all(jobs).await? {
             records.extend(batch_records);
-            // A batch that saw no new hang must not undo the finding of another.
+            // A batch that saw no new hang returns `hangs_before`, which must not overwrite a hang
+            // that another batch has found.
             if hangs_after != hangs_before {
                 *hangs = hangs_after;
             }

@@ -140,8 +140,8 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Grades each version that arrives in `latest`. Returns only with an error that no later save
-    /// can cure.
+    /// Grades each version of the submission that arrives in `latest`, beginning with the exercise
+    /// that was edited last. Returns only with an error that no later save can fix.
     async fn grade_changes(&self, mut latest: Receiver<Submission>) -> RunError {
         let initial = latest.borrow_and_update().clone();
         let mut progress = Progress {
@@ -157,7 +157,8 @@ impl<'a> Watch<'a> {
                 return error;
             }
 
-            // If exercises are still due, a save has interrupted the first of them.
+            // `due` is the queue of exercises to grade. If it is empty, wait for the next save.
+            // Otherwise a save has already arrived and interrupted the first of them.
             if progress.due.is_empty() {
                 (self.show)(Update::Waiting);
                 latest
@@ -169,12 +170,14 @@ impl<'a> Watch<'a> {
             }
 
             let saved = latest.borrow_and_update().clone();
+
+            // Queue the exercises that differ in the new version.
             progress.switch_to(saved, self.catalog);
         }
     }
 
-    /// Grades the due exercises in order, until none is left or `latest` has a new version. An
-    /// exercise that is interrupted stays due.
+    /// Grades the exercises in the queue `progress.due`, until it is empty or `latest` has a new
+    /// version of the submission. An exercise that is interrupted stays in the queue.
     ///
     /// # Errors
     ///
@@ -186,6 +189,8 @@ impl<'a> Watch<'a> {
     ) -> Result<(), RunError> {
         while let Some(id) = progress.due.front().cloned() {
             let package = &self.catalog.packages[&id];
+
+            // `watched` holds the state that each exercise keeps between runs.
             let initial = progress.initial.exercises.get(&id);
             let exercise = progress
                 .watched
@@ -211,7 +216,8 @@ impl<'a> Watch<'a> {
                 }
                 Err(error @ RunError::Reference { .. }) => return Err(error),
                 Err(error) => {
-                    // The next run validates the kit again, and forgets this run's verdicts.
+                    // Drop the exercise's state, so that the next run validates its prebuilt files
+                    // again and does not rely on this run's verdicts.
                     progress.watched.remove(&id);
                     (self.show)(Update::Failed(&error.to_string()));
                 }

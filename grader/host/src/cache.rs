@@ -176,7 +176,8 @@ pub fn digest(path: &Path) -> io::Result<String> {
 /// Locks a file, creating it if needed. The lock is held until the returned file is closed.
 ///
 /// Waits for other holders, and fails if the current job is cancelled meanwhile. A long wait is
-/// announced, and again if the holder changes or is suspended.
+/// announced to the user, and announced again whenever its description changes, because the lock
+/// has a new holder or the holder was suspended.
 pub fn lock(path: &Path) -> io::Result<File> {
     let file = File::options()
         .create(true)

@@ -104,17 +104,24 @@ impl Toolchain {
         })
     }
 
-    /// Makes the toolchain usable by the jobs of `sandbox`. It is mirrored in `cache` only if they
-    /// run as other users, who can neither reach it nor have it mounted.
+    /// Makes the toolchain usable by the jobs of `sandbox`.
+    ///
+    /// If the jobs run as other users, who can neither reach the toolchain nor have it mounted, it
+    /// is mirrored in `cache` with hard links. Otherwise it is returned unchanged.
     pub fn for_jobs(mut self, sandbox: &dyn Sandbox, cache: &Path) -> Result<Self, ToolchainError> {
+        // Without the sandbox's "user" layer, jobs run as the current user.
         if !isolation::has(sandbox, "user") {
             return Ok(self);
         }
+
+        // Look for a part of the installed compiler's path that other users may not access.
         let Some(closed) = closed_to_others(&self.trusted) else {
             return Ok(self);
         };
 
-        // A mount avoids the closed folders above the sysroot, but not those inside it.
+        // Mounting the sysroot into a job's view needs namespaces. It bypasses a closed folder
+        // above the sysroot but not one inside it, and the sysroot must hold all that the compiler
+        // needs.
         let sysroot = self.root();
         let can_be_mounted = isolation::has(sandbox, "namespaces")
             && !closed.starts_with(sysroot)

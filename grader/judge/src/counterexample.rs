@@ -63,8 +63,12 @@ pub(crate) struct Expectation<'a, V> {
 }
 
 impl Counterexample {
-    /// Renders a script up to the step at which its run ended. Each line has the submission's
-    /// response, and the reference's if `expectation` shows it and it differs.
+    /// Renders a script up to the step at which its run ended. Each line has a call and the
+    /// submission's response. From the step `expectation.from` on, it also has the reference's
+    /// response if that differs.
+    ///
+    /// `violation` describes the failure, and `found_after` is the number of scripts that were
+    /// tried to find it.
     ///
     /// The calls are escaped and cut later, by [`Self::shorten`].
     pub(crate) fn render<L: Protocol>(

@@ -47,8 +47,11 @@ pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode 
     }
 }
 
-/// Reads the grader's request and carries it out. The events end with [`Event::Done`] only if
-/// nothing went wrong.
+/// Reads the grader's request from standard input, carries it out, and prints the results as
+/// events. The last event is [`Event::Done`] only if nothing went wrong.
+///
+/// The request is to run checks, to replay stored counterexamples, or to measure performance
+/// budgets. `reference` drives the exercise's model solution.
 fn answer_request<L: Protocol>(
     checks: &[Check<L>],
     reference: Driver<L>,
@@ -68,8 +71,11 @@ fn answer_request<L: Protocol>(
             timeouts,
             hangs,
         } => {
-            let mut submission =
-                Remote::new(launcher, timeouts, hangs, Some(InProcess::new(reference)));
+            // The submission runs in a sandboxed process, and the reference in this one. Timing the
+            // reference calibrates the shorter timeouts that apply after a hang.
+            let calibration = Some(InProcess::new(reference));
+            let mut submission = Remote::new(launcher, timeouts, hangs, calibration);
+
             for name in &names {
                 let task = Task::Search { seed, shrinks };
                 judge.run_check(name, task, &mut submission, &mut InProcess::new(reference))?;
@@ -131,11 +137,13 @@ struct Judge<'a, L: Protocol> {
 }
 
 impl<L: Protocol> Judge<'_, L> {
-    /// Runs each stored script in `cases` under the check that it names. The arguments are the
-    /// fields of [`Request::Replay`].
+    /// Runs each stored script in `cases` under the check that it names, and emits the results.
     ///
-    /// With a `reference_launcher`, the scripts are not trusted, so the reference runs them in a
-    /// runner of its own and never in this process.
+    /// `launcher` is the command that starts the submission in the sandbox. If `detailed` is set,
+    /// every call is reported with its output.
+    ///
+    /// With a `reference_launcher`, the scripts are not trusted, so the reference solution runs
+    /// them in a sandbox of its own and never in this process.
     fn replay(
         &mut self,
         launcher: Vec<String>,
@@ -147,7 +155,8 @@ impl<L: Protocol> Judge<'_, L> {
         let mut confined_reference = reference_launcher
             .map(|launcher| Remote::new(launcher, timeouts, Hangs::default(), None));
 
-        // Calibrating timeouts runs the script in this process.
+        // Timeouts are calibrated by timing the reference on the script in this process, so that is
+        // turned off for untrusted scripts.
         let calibration = match confined_reference {
             Some(_) => None,
             None => Some(InProcess::new(self.reference)),
@@ -172,8 +181,9 @@ impl<L: Protocol> Judge<'_, L> {
         Ok(())
     }
 
-    /// Runs the check `name` on `submission` and emits its result, after the calls of a detailed
-    /// replay.
+    /// Runs the check `name` on `submission` and emits its result. `task` says whether to search
+    /// for a failing script or to replay a stored one. A detailed replay emits its calls before the
+    /// result.
     ///
     /// # Errors
     ///
@@ -189,7 +199,7 @@ impl<L: Protocol> Judge<'_, L> {
             return Err(JudgeError::UnknownCheck(name.to_owned()));
         };
 
-        // The submission's counters also cover earlier checks.
+        // The counters of CPU time and process starts include earlier checks, so note their values.
         let started = Instant::now();
         let cpu_before = submission.cpu();
         let starts_before = submission.starts();

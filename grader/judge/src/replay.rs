@@ -64,19 +64,22 @@ pub struct ReplayedCall {
     pub output: String,
 }
 
-/// Distributes the tail of a runner's output over the calls during which it was written.
+/// Adds to each of the `calls` the text that the submission printed during it. `output` is the end
+/// of all that its process printed; the beginning may have been cut off.
 ///
 /// Before each step, the runner prints a line with [`STEP_MARKER`] and the step's index.
 pub(crate) fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
     let output = String::from_utf8_lossy(output);
-    // After a crash, the script is run a second time to locate the step.
+    // After a crash, the script is run a second time to locate the step. Only the last run is used,
+    // which starts at the last marker of step 0.
     let last_run_start = output.rfind(&format!("{STEP_MARKER}0\n")).unwrap_or(0);
 
     let mut sections = output[last_run_start..].split(STEP_MARKER);
     let unmarked = sections.next().unwrap_or_default();
     let marked: Vec<(usize, &str)> = sections.filter_map(parse_section).collect();
 
-    // Text before the first marker belongs to a step whose own marker was cut off.
+    // Text before the first marker belongs to a step whose own marker was cut off: the step before
+    // that first marker, or the last step if no marker is left.
     if !unmarked.is_empty() {
         let step = match marked.first() {
             Some((next_step, _)) => next_step.saturating_sub(1),

@@ -184,12 +184,16 @@ impl Bench {
         })
     }
 
-    /// Runs one batch in each process and checks that their results agree.
+    /// Runs a batch of `iterations` in the reference's process (the baseline) and in the
+    /// submission's (the candidate), in the given `order`. Fails if the checksums of their results
+    /// differ.
     fn run_pair(&mut self, iterations: u64, order: Order) -> Result<Pair<Batch>, BenchError> {
         let warm_up = self.settings.warm_up;
         let batches = match order {
             Order::BaselineFirst => {
                 let baseline = self.run_baseline(iterations)?;
+
+                // If the submission has hung before, its timeouts depend on the baseline's cost.
                 self.candidate.reference = self.baseline.peak;
                 let candidate = self.candidate.run_warm(iterations, warm_up)?;
                 Pair {
@@ -208,8 +212,10 @@ impl Bench {
         };
 
         if batches.baseline.checksum != batches.candidate.checksum {
+            // A workload is not a script, so there is no particular step to name.
+            let step = 0;
             return Err(self.wrong_result(Violation::new(
-                0,
+                step,
                 "the same result as the reference in every repetition",
                 "the first result is right, but a later one differs",
             )));

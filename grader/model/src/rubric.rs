@@ -186,7 +186,8 @@ impl Criterion {
 }
 
 impl Rubric {
-    /// Creates a rubric without critical checks.
+    /// Creates a rubric from `criteria`, each a group of checks that share some points. It has no
+    /// critical checks yet, which would cap the points unless they pass.
     ///
     /// # Errors
     ///
@@ -198,6 +199,8 @@ impl Rubric {
     ) -> Result<Self, Vec<RubricError>> {
         let mut errors = validate_criteria(&criteria);
 
+        // Apart from bonuses, the criteria must add up to 100 points. Checks must decide some of
+        // those points, so they cannot all be given by hand.
         let regular = criteria.iter().filter(|criterion| !criterion.bonus);
         let sum: Exact = regular.map(Criterion::value).sum();
         if sum != Exact::full() {
@@ -228,13 +231,15 @@ impl Rubric {
         &self.critical
     }
 
-    /// Returns the rubric without some checks, or `None` if only bonus points would remain.
+    /// Returns the rubric without the `dropped` checks, or `None` if the remaining checks would
+    /// earn only bonus points.
     ///
-    /// Each criterion loses the share of its dropped checks. The criteria without `bonus` are then
-    /// scaled to 100 points, so the remaining checks keep their relative value. Manual criteria keep
-    /// their points.
+    /// Each criterion loses the part of its points that its dropped checks were worth. The criteria
+    /// without `bonus` are then scaled back to 100 points, so the remaining checks keep their
+    /// relative value. Criteria that are marked by hand (`manual`) keep their points.
     pub fn without(&self, dropped: &[CheckId]) -> Option<Self> {
-        // Each criterion loses the share of its dropped checks.
+        // `factor` multiplies a criterion's points. Scale it by the fraction of the checks' total
+        // weight that remains.
         let mut criteria = self.criteria.clone();
         for criterion in &mut criteria {
             if criterion.manual {
@@ -247,7 +252,8 @@ impl Rubric {
         }
         criteria.retain(|criterion| criterion.manual || !criterion.checks.is_empty());
 
-        // The others are scaled up until they are worth as much as before.
+        // Scale up the criteria that are neither bonus nor manual, until together they are worth as
+        // much as before.
         let points_before = self.automatic_points();
         let points_left = automatic_points(&criteria);
         if points_left == Exact::ZERO {

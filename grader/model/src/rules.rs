@@ -236,7 +236,8 @@ impl LatePolicy {
 }
 
 impl Letters {
-    /// Creates a scale.
+    /// Creates a scale of letter grades. The `letters` must be distinct and ordered from best to
+    /// worst, so the marks at which they start (`from`) must fall strictly, down to zero.
     ///
     /// # Errors
     ///

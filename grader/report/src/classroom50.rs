@@ -59,8 +59,11 @@ impl Submission {
     }
 }
 
-/// Renders one test per exercise, and one without points for the result. An incomplete grading
-/// scores 0 of 0, like the service's own errors.
+/// Renders `result.json`, with the mark converted to a score out of `max_score`, rounded up to a
+/// whole maximum. Each exercise is listed as a test, and a last test without points shows the
+/// overall result.
+///
+/// A scorecard without a mark scores 0 of 0, as the service does for its own errors.
 pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> String {
     let (score, maximum) = match card.mark {
         Some(mark) => {
@@ -73,7 +76,7 @@ pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> S
     let mut tests = exercise_tests(card, score, maximum);
     tests.push(result_test(card));
 
-    // The runner replaces this with the commit date.
+    // The schema requires a time, although Classroom 50 replaces it with the commit date.
     let time_text = card
         .submitted_at
         .as_ref()
@@ -89,8 +92,11 @@ pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> S
     json::render(&result)
 }
 
-/// Returns one test per exercise. They share `maximum` by weight, and `score` by what each earned.
+/// Returns one test per exercise, with whole points. Their maxima add up to `maximum`, and their
+/// scores to `score`.
 fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
+    // Divide the maximum by weight. A `Share` has an exercise's exact part and the most that it may
+    // get, and `apportion` rounds the parts to whole numbers that keep the total.
     let per_weight = Exact::from(maximum).over(&view::total_weight(card));
     let mut by_weight = Vec::new();
     for exercise in &card.exercises {
@@ -99,6 +105,7 @@ fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
     }
     let maxima = apportion(maximum, &by_weight);
 
+    // Divide the score likewise. `exercise.exact` is the exercise's unrounded points out of 100.
     let mut by_mark = Vec::new();
     for (exercise, &limit) in card.exercises.iter().zip(&maxima) {
         let ideal = exercise.exact.times(&limit.into()).over(&Exact::full());

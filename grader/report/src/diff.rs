@@ -59,7 +59,10 @@ pub fn classes(old: &BTreeMap<String, Marks>, new: &BTreeMap<String, Marks>) -> 
     explained_classes(old, new, &BTreeMap::new())
 }
 
-/// Like [`classes`], but ends each student's line with their entry of `reasons`.
+/// Compares the marks of two classes, which are keyed by student ID.
+///
+/// Lists the students who are in only one class, then those whose marks differ, largest loss first,
+/// and then the totals and the mean. A student's entry in `reasons` is appended to their line.
 pub fn explained_classes(
     old: &BTreeMap<String, Marks>,
     new: &BTreeMap<String, Marks>,
@@ -92,6 +95,8 @@ pub fn explained_classes(
     } in &changes
     {
         let mut line = format!("{id:width$}  {}", overall(before, after));
+
+        // Append the exercises whose marks changed.
         line += &exercises(before, after);
         if let Some(reason) = reasons.get(id) {
             line += &format!("  because: {reason}");
@@ -171,7 +176,7 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
 }
 
 /// Lists the verdicts, weight and lost points that differ in one exercise. If its state differs,
-/// only that is listed.
+/// for example graded in one scorecard and missing in the other, only that is listed.
 fn details(old: &ExerciseScore, new: &ExerciseScore) -> Vec<String> {
     if old.state != new.state {
         let line = format!("  {} -> {}", view::summary(old), view::summary(new));

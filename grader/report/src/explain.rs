@@ -135,12 +135,14 @@ fn suggest_check(name: &str, ids: &[String]) -> String {
 /// Writes an exercise's mark, compiler errors, failures by requirement, lost points and findings.
 fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, options: &Options) {
     page.text(0, BOLD, &view::exercise_headline(card, exercise));
-    let cap = view::cap(exercise);
-    if let Some(cap) = &cap {
-        page.text(2, PLAIN, cap);
+    // If a critical check did not pass, the points are capped. This sentence says so.
+    let cap_sentence = view::cap(exercise);
+    if let Some(sentence) = &cap_sentence {
+        page.text(2, PLAIN, sentence);
     }
     write_errors(page, exercise);
 
+    // Each section holds one requirement and the failures of its checks.
     let sections = sections_critical_first(exercise);
     for section in &sections {
         write_section(page, card, exercise, section);
@@ -149,7 +151,7 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
 
     page.blank();
     for line in view::lost_points(exercise) {
-        let is_stated_above = Some(&line) == cap.as_ref();
+        let is_stated_above = Some(&line) == cap_sentence.as_ref();
         if !is_stated_above {
             page.text(2, PLAIN, &format!("- {line}"));
         }
@@ -176,6 +178,9 @@ fn sections_critical_first(exercise: &ExerciseScore) -> Vec<Section<'_>> {
 }
 
 /// Writes a requirement, its failures with their counterexamples, and its hint.
+///
+/// A failure is a group of checks with the same cause. Its first check is shown in detail, and the
+/// others are only named.
 fn write_section(
     page: &mut Page,
     card: &Scorecard,
@@ -205,8 +210,10 @@ fn write_section(
     }
 }
 
-/// Writes the hints of the further requirements that a section's checks test, unless they have a
-/// section of their own.
+/// Writes the hints of the other requirements that the checks of `section` test.
+///
+/// A check can test several requirements, but it is listed only under the first. A requirement that
+/// has its own section in `all` is skipped, because its hint is shown there.
 fn write_other_hints(
     page: &mut Page,
     exercise: &ExerciseScore,
@@ -236,7 +243,10 @@ fn write_other_hints(
     }
 }
 
-/// Writes a counterexample. A long one keeps its set-up and its end.
+/// Writes the steps of the counterexample of `check`, if it has one.
+///
+/// If they take too many lines, the comparisons with expected values are left out. If they are
+/// still too long, a note replaces the lines in the middle.
 fn write_steps(page: &mut Page, check: &CheckScore) {
     let Some(example) = &check.counterexample else {
         return;
@@ -246,7 +256,8 @@ fn write_steps(page: &mut Page, check: &CheckScore) {
 
     let mut lines: Vec<String> = view::steps(example).collect();
     if lines.len() > max_lines {
-        // The message has the values of the failing call, so the calls matter more than the diffs.
+        // Keep the calls and drop the comparisons. The failure message already shows the values of
+        // the failing call.
         lines.clear();
         for step in &example.steps {
             let without_diff = CounterexampleStep {
@@ -286,7 +297,8 @@ fn write_check(
         }
     }
 
-    // The check did not run, and these say why.
+    // If the exercise was not graded, the check did not run. The compiler errors and the findings
+    // say why.
     if exercise.state != State::Graded {
         write_errors(page, exercise);
         write_findings(page, exercise);
@@ -323,7 +335,10 @@ fn write_errors(page: &mut Page, exercise: &ExerciseScore) {
     }
 }
 
-/// Lists the findings. After the first few undocumented items, one line counts the others.
+/// Lists the findings, which are remarks about the submission's files.
+///
+/// Only the first `MAX_UNDOCUMENTED` findings about missing documentation are listed. One line
+/// counts the rest.
 fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
     let findings = view::findings(exercise);
     let undocumented_total = findings
@@ -356,7 +371,9 @@ fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
     page.blank();
 }
 
-/// Writes a group's verdict, the points that its checks are worth, the reason and any measurement.
+/// Writes the verdict of `failure`, the points that its checks are worth, the reason and any
+/// measurement. A failure is a group of checks with the same cause, or a single check that may even
+/// have passed.
 fn write_failure(
     page: &mut Page,
     card: &Scorecard,
@@ -382,7 +399,8 @@ fn write_failure(
     }
     page.text(2, style, &title);
 
-    // A labelled reason already states the rule.
+    // The summary states the rule that the check tests. A labelled reason, which has the lines
+    // `rule:`, `call:`, `expected:` and `actual:`, already includes it.
     if !failure.is_labelled() {
         page.text(4, PLAIN, &check.summary);
     }

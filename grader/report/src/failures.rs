@@ -119,6 +119,8 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     if left.verdict != right.verdict || left.resource != right.resource {
         return false;
     }
+    // All checks that reach a `todo!()` count as one cause. Other panics are compared by their
+    // source location if both have one, and otherwise by their message.
     if is_todo(left) && is_todo(right) {
         return true;
     }
@@ -133,6 +135,8 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     if !same_reason {
         return false;
     }
+    // For a timeout, a crash or any other verdict that is not a wrong answer, the same message is
+    // enough.
     if left.verdict != Verdict::Failed {
         return true;
     }

@@ -49,6 +49,8 @@ fn names(card: &Scorecard, outcome: GateOutcome) -> Vec<String> {
 }
 
 /// Says why a gate failed, is undecided or does not apply, naming the first exercises at fault.
+///
+/// A gate is a condition on the scorecard, such as `--fail-under`, that sets the exit status.
 fn reason(card: &Scorecard, result: &GateResult) -> String {
     let mut causes = Vec::new();
     for gate_cause in result.causes.iter().take(MAX_CAUSES) {
@@ -65,6 +67,7 @@ fn reason(card: &Scorecard, result: &GateResult) -> String {
         (GateOutcome::NotApplicable, _) => tr!("gate-no-checks"),
         (GateOutcome::Undecided, Gate::FailUnder(_)) => tr!("gate-undecided-mark"),
         (GateOutcome::Undecided, _) => tr!("gate-undecided", names = names),
+        // In the remaining cases, the gate failed.
         (_, Gate::FailUnder(threshold)) => tr!(
             "gate-mark-below",
             threshold = card.scale.gate_threshold(threshold)

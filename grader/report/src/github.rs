@@ -44,6 +44,8 @@ struct Annotation {
 
 /// Renders one workflow command per line. `directory` is the submission's path in the repository.
 pub fn render(card: &Scorecard, directory: &str) -> String {
+    // Three groups are about the whole submission, and one follows for each exercise. An annotation
+    // whose message is empty is dropped by `take_turns`.
     let missing = Vec::from_iter(overall::missing(card));
     let mut groups = vec![
         vec![overall_result(card)],
@@ -60,6 +62,7 @@ pub fn render(card: &Scorecard, directory: &str) -> String {
 
     let mut output = String::new();
     for level in ["error", "warning", "notice"] {
+        // The queue has the first annotation of each group, then the second of each, and so on.
         let queue = take_turns(&groups, level);
 
         // If they do not all fit, the summary takes the last place.
@@ -157,6 +160,7 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         });
     };
 
+    // The points are capped if a critical check did not pass.
     if let Some(cap) = view::cap(exercise) {
         add("warning", &tr!("is-capped"), Location::default(), vec![cap]);
     }

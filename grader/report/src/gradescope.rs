@@ -41,6 +41,7 @@ struct Test {
 /// Renders the results, scaled so that the tests' maximum scores add up to `max_score`.
 pub fn render(card: &Scorecard, max_score: Points) -> String {
     let maximum = Exact::from(max_score);
+    // An incomplete grading has no mark. Its score is then the sum of the tests.
     let overall_score = card
         .mark
         .map(|mark| card.scale.convert(mark, card.pass_mark, &maximum));
@@ -57,16 +58,15 @@ pub fn render(card: &Scorecard, max_score: Points) -> String {
         None => tests.iter().map(|test| test.score).sum(),
     };
 
+    // While hidden checks are withheld, students see `before_due`, a scorecard without them.
     if let Some(before_due) = &card.before_due {
         withhold_until_due(&mut tests, card, before_due);
     }
     if !is_final(card) {
-        tests.push(summary_test(
-            card,
-            tr!("gradescope-regrade"),
-            "failed",
-            "hidden",
-        ));
+        let name = tr!("gradescope-regrade");
+        let status = "failed";
+        let visibility = "hidden";
+        tests.push(summary_test(card, name, status, visibility));
     }
 
     json::render(&Results {
@@ -137,8 +137,12 @@ fn summary(card: &Scorecard) -> String {
 /// Returns one test per exercise, worth its weighted share of `maximum`. Their scores add up to
 /// `total`, if that is given.
 ///
-/// Rounding the running totals keeps both sums exact. Starting with the best exercises gives each
-/// perfect one exactly its maximum.
+/// Rounding each test by itself would make the sums drift. The running totals are rounded instead,
+/// and each test gets the difference from the previous total: three thirds of 100 become 33.33,
+/// 33.34 and 33.33. The perfect exercises come first, while both running totals are still equal, so
+/// that each gets exactly its maximum.
+///
+/// The tests are returned in the order of their names.
 fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> Vec<Test> {
     let per_weight = maximum.over(&view::total_weight(card));
 
@@ -152,7 +156,8 @@ fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> V
         .filter(|exercise| exercise.exact > Exact::ZERO)
         .count();
 
-    // The running totals: exact, and as already given to tests.
+    // `earned` and `possible` are the exact running totals. The `_given` values are the rounded
+    // totals that the tests so far have received.
     let mut earned = Exact::ZERO;
     let mut possible = Exact::ZERO;
     let mut earned_given = Points::ZERO;
@@ -161,6 +166,7 @@ fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> V
     let mut tests = Vec::new();
     for (index, exercise) in best_first.into_iter().enumerate() {
         let worth = per_weight.times(&exercise.weight.into());
+        // `exercise.exact` is the unrounded percentage, and `Exact::full()` is 100.
         earned = earned.plus(&worth.times(&exercise.exact).over(&Exact::full()));
         possible = possible.plus(&worth);
 

@@ -39,6 +39,7 @@ pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     let sections: Vec<Section<'_>> = view::submitted(card)
         .map(|exercise| (exercise, failures::by_priority(exercise)))
         .collect();
+    // To bound the size of the page, each space-time diagram shows at most this many rows.
     let max_rows = max_rows(&sections);
 
     // Browsers run no script but ours, even if some text were not escaped.
@@ -64,6 +65,7 @@ pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
                 (overview(card, &sections))
                 @for section in &sections { (details(card, section, max_rows)) }
                 (concepts(card))
+                // All diagrams share these SVG arrowheads.
                 (lanes::definitions())
                 script { (PreEscaped(SCRIPT)) }
             }
@@ -151,6 +153,8 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
                     td { a href={ "#" (exercise.id) } { (view::name(exercise)) } }
                     td.number.(mark_class(card, exercise)) {
                         (view::mark(card, exercise))
+                        // A critical check that does not pass caps the points. The cap is undecided
+                        // if such checks were only inconclusive.
                         @if exercise.cap.is_some() && !exercise.is_cap_undecided() { " " (tr!("is-capped")) }
                         @if exercise.provisional { " " (tr!("provisional")) }
                         div.meter style=(format!("--mark:{:.0}%", exercise.percentage.number())) {}
@@ -160,6 +164,8 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
                 }
             }
         }
+        // Below the table come the missing exercises and, for instructors, the points by where they
+        // were measured.
         @for line in overall::missing(card).iter().chain(&overall::trust(card)) { p.faint { (line) } }
     }
 }

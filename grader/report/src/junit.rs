@@ -60,9 +60,11 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
     if exercise.state != State::Unfinished {
         suite.add_property(("percentage", exercise.percentage.to_string().as_str()));
     }
+    // This upper bound is the percentage if every inconclusive check passed.
     if let Some(at_most) = exercise.percentage_at_most {
         suite.add_property(("percentage_at_most", at_most.to_string().as_str()));
     }
+    // The points are capped if a critical check did not pass.
     if let Some(cap) = &exercise.cap {
         suite.add_property(("uncapped", cap.uncapped.to_string().as_str()));
     }
@@ -73,6 +75,7 @@ fn suite(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> TestSui
     let timing = card.timing.exercises.get(&exercise.id);
     suite.set_time(duration(timing.map_or(0.0, |timing| timing.wall_ms)));
 
+    // An empty file name stands for the exercise's entry file, such as `src/lib.rs`.
     let entry_file = escape::line(&view::repository_path(directory, exercise, ""));
     for mut case in cases(card, exercise) {
         case.set_classname(exercise.id.as_str());

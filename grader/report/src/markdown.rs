@@ -92,6 +92,8 @@ pub(crate) fn exercise_output(card: &Scorecard, exercise: &ExerciseScore) -> Str
 }
 
 /// Renders the lost points, errors, failures and findings of an exercise, within its size limit.
+///
+/// The submitted exercises share `MAX_DETAIL_BYTES` equally.
 fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     let mut blocks: Vec<String> = Vec::new();
     blocks.push(view::lost_points(exercise).into_iter().map(item).collect());
@@ -139,7 +141,8 @@ fn section_blocks(
     for failure in &section.failures {
         blocks.push(item(describe(card, exercise, failure)));
 
-        // Expected and actual values keep their lines.
+        // The item above includes a reason of one line. A longer one, such as one with expected and
+        // actual values, gets a code block that keeps its line breaks.
         let reason = failure.reason_lines();
         if reason.len() > 1 {
             blocks.push(fenced("text", &reason));

@@ -14,7 +14,10 @@ const MAX_IGNORED: usize = 10;
 /// Longer notes are truncated.
 const MAX_NOTE_CHARS: usize = 400;
 
-/// States the overall mark, or that there is none. Unmet gates take the place of "passed".
+/// States the overall mark, its letter and whether it passes, or else that there is no mark.
+///
+/// A gate is a condition such as `--fail-under`. If one is not met, the headline names it instead
+/// of saying whether the mark passes.
 pub fn headline(card: &Scorecard) -> String {
     let Some(mark) = card.mark else {
         return if card.incomplete {
@@ -24,17 +27,21 @@ pub fn headline(card: &Scorecard) -> String {
         };
     };
 
+    // While hand marks are awaited, the mark covers only the automatic checks.
     let label = if card.automatic_only {
         "mark-automatic"
     } else {
         "mark"
     };
+    // Inconclusive checks give the mark an upper bound, and it is then shown as a range.
     let range = view::range((mark, card.mark_at_most));
     let mut parts = vec![tr!(label, mark = range, scale = card.scale)];
     if let Some(letter) = &card.letter {
         parts.push(tr!("mark-letter", letter = letter));
     }
 
+    // Passing is not mentioned either while hidden checks are withheld or hand marks are awaited,
+    // because the mark is only partial.
     let unmet_gates = gates::verdict(card);
     if card.withheld_until.is_some() {
         parts.push(tr!("without-hidden"));
@@ -115,6 +122,7 @@ pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
         lines.push(ignored_folders(&card.ignored));
     }
 
+    // A voided check is one that the rubric excludes from the mark.
     for exercise in &card.exercises {
         for voided in &exercise.voided {
             lines.push(tr!(
@@ -131,6 +139,8 @@ pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
     if let Some(time) = &card.withheld_until {
         lines.push(tr!("withheld", time = time));
     }
+    // The details of an exercise count points out of 100. That needs an explanation only if marks
+    // use another scale, and if some exercise has details to show.
     if card.scale != Scale::default() && card.exercises.iter().any(view::has_details) {
         lines.push(tr!("scale-notice", scale = card.scale));
     }

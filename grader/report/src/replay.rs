@@ -16,6 +16,8 @@ const MAX_OUTPUT_LINES: usize = 200;
 const MAX_OUTPUT_CHARS: usize = 2000;
 
 /// Returns a label and the command that replays a check, if the check ran and failed.
+///
+/// `card_file` is the scorecard file to name in the command, if any.
 pub(super) fn suggestion(
     exercise: &ExerciseScore,
     check: &CheckScore,
@@ -25,7 +27,8 @@ pub(super) fn suggestion(
         check.verdict,
         Verdict::NotRun | Verdict::NotCompiled | Verdict::Inconclusive
     );
-    if check.verdict.earns() || has_no_result {
+    let has_passed = check.verdict.earns();
+    if has_passed || has_no_result {
         return None;
     }
 
@@ -52,6 +55,9 @@ pub struct Before {
 }
 
 /// Renders each call with its output and result, then the new verdict of `check`.
+///
+/// `before` describes the check in the earlier grading. A replay runs the counterexample that was
+/// stored then, or the whole check if there is none.
 pub fn render(
     exercise: &ExerciseId,
     check: &CheckInfo,
@@ -66,6 +72,7 @@ pub fn render(
     page.blank();
 
     let ran_whole_check = calls.is_empty() && !before.has_script;
+    // There are no recorded calls to list, so show any new counterexample instead.
     if ran_whole_check {
         page.text(0, DIM, &tr!("replay-whole-check"));
         if let Some(example) = &record.counterexample {
@@ -105,6 +112,7 @@ fn write_output(page: &mut Page, output: &str) {
 /// Writes how the verdict in `record` compares with the one `before`, and the reason for it.
 fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &CheckRecord) {
     let (style, verdict) = match record.verdict {
+        // Only the stored counterexample was run, so other cases of the check may still fail.
         Verdict::Passed if before.has_script => (PASSED, tr!("replay-case-passes")),
         Verdict::Passed => (PASSED, tr!("replay-passes")),
         Verdict::Inconclusive => (WARNING, tr!("replay-inconclusive")),
@@ -113,7 +121,8 @@ fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &Ch
     };
     page.text(0, style, &verdict);
 
-    // A replay is not scored. This only lets the reason be worded as in the other reports.
+    // `Failure` words the reason as in the other reports, but it needs a `CheckScore`. A replay is
+    // not scored, so the fields about scoring get placeholders.
     let score = CheckScore {
         id: check.id.clone(),
         requirements: check.requirements.clone(),

@@ -20,7 +20,8 @@ const STYLE: &str = concat!(
 pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> String {
     let mut entries = Vec::from_iter(&statement.entries);
     entries.sort_by_key(|entry| entry.due_order());
-    let has_budget = rules.term.free_late_days > 0;
+    // Free late days are days of lateness that a student may use in a term without a deduction.
+    let has_free_days = rules.term.free_late_days > 0;
     let page = html! {
         (DOCTYPE)
         html lang=(locale::current().code()) {
@@ -39,7 +40,7 @@ pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> Stri
                         th { (tr!("html-assignment")) }
                         th { (tr!("term-column-due")) }
                         th.number { (tr!("term-column-late")) }
-                        @if has_budget { th.number { (tr!("term-column-free")) } }
+                        @if has_free_days { th.number { (tr!("term-column-free")) } }
                         th.number { (tr!("column-mark")) }
                         th.number { (tr!("term-column-weight")) }
                         th {}
@@ -50,7 +51,7 @@ pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> Stri
                     h2 { (tr!("term-calculation")) }
                     p { (formula(&entries, total)) }
                     ul.faint {
-                        @if has_budget {
+                        @if has_free_days {
                             li { (tr!("term-rule-free", used = statement.free_days(), budget = rules.term.free_late_days)) }
                         }
                         @if rules.term.drop_lowest > 0 { li { (tr!("term-rule-drop", count = rules.term.drop_lowest)) } }
@@ -127,9 +128,12 @@ fn remarks(entry: &TermEntry) -> Vec<String> {
             adjustments,
             ..
         } => {
+            // Late work keeps only this percentage of its mark.
             if *kept_percent < Points::FULL {
                 remarks.push(tr!("term-kept", percent = *kept_percent));
             }
+            // `before` is the mark without the student's free late days, which reduce the
+            // deduction.
             if before != mark {
                 remarks.push(tr!("term-without-free-days", mark = decimal(*before)));
             }

@@ -115,7 +115,8 @@ fn write_table(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
         mark_width = mark_width.max(view::short_mark(card, exercise).chars().count() + 1);
     }
 
-    // The marks and states get their columns first, then the names, then the bars.
+    // The width of the page goes to the marks and states first. The names are clipped to the rest,
+    // and the bars are shown only if there is still room.
     let name_title = tr!("column-exercise");
     let results_width = mark_width + STATE_COLUMNS;
     let room_for_names = page.width.saturating_sub(results_width);

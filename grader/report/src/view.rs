@@ -161,6 +161,9 @@ pub fn concept(card: &Scorecard, code: &str) -> String {
 }
 
 /// Returns the concepts of failed requirements in submitted exercises, lowest pass rate first.
+///
+/// A concept is a syllabus item that requirements refer to. Each is returned as its text for
+/// display, with its counts of checks.
 pub(crate) fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
     let mut codes: BTreeSet<&String> = BTreeSet::new();
     for exercise in submitted(card) {

@@ -46,6 +46,7 @@ impl Log {
                 replayed,
                 elapsed,
             } => {
+                // Only a few checks of each kind are listed. That count starts again here.
                 self.phase_start = self.checked.len();
                 write_first_results(&mut page, public, replayed, elapsed);
             }
@@ -56,7 +57,7 @@ impl Log {
                 }
             }
             Update::Cancelled => page.text(0, WARNING, &tr!("watch-cancelled")),
-            // Errors go to standard error.
+            // A fault of the host or the grader is printed on standard error, not here.
             Update::Failed(_) => {}
             Update::Waiting => {
                 self.total = None;
@@ -65,6 +66,7 @@ impl Log {
         }
 
         let text = page.finish();
+        // A finished page always ends with a line break, even if nothing was written.
         let is_empty = text == "\n";
         let starts_paragraph = matches!(update, Update::Started(..) | Update::Finished(..));
         if is_empty {
@@ -85,6 +87,8 @@ impl Log {
     /// Records a result, and lists it if the check was fixed, broke or still fails. After a few of
     /// one kind, an ellipsis stands for the rest.
     fn write_check(&mut self, page: &mut Page, record: &CheckRecord, change: Change) {
+        // A run has two phases, before and after the line with the first results. Count the results
+        // of the current phase that have the same kind of change.
         let phase = &self.checked[self.phase_start..];
         let earlier_alike = phase.iter().filter(|(_, other)| *other == change).count();
         self.checked.push((record.id.to_string(), change));
@@ -102,6 +106,7 @@ impl Log {
             page.row(&[(style, &column), (DIM, "...")]);
         }
 
+        // Only the first check that broke, and the first that still fails, show their reason.
         let is_first_failure = change != Change::Fixed && earlier_alike == 0;
         if is_first_failure {
             let reason = failures::reason_lines(&record.detail);
@@ -119,7 +124,7 @@ impl Log {
         exercise: &ExerciseScore,
         options: &Options,
     ) {
-        // Compiler errors have an update of their own.
+        // If the build failed, the compiler errors were already printed for `Update::Errors`.
         if view::has_details(exercise) && exercise.state != State::BuildFailed {
             let failures = failures::by_priority(exercise);
             page.excerpt(0, BOLD, &terminal::heading(exercise, &failures), 2);
@@ -132,6 +137,7 @@ impl Log {
 
         self.write_changed(page, Change::Fixed, PASSED, "watch-all-fixed");
         self.write_changed(page, Change::Broke, FAILED, "watch-all-broke");
+        // The points are capped if a critical check did not pass.
         if let Some(cap) = view::cap(exercise) {
             page.text(0, WARNING, &cap);
         }
@@ -187,6 +193,8 @@ fn write_title(page: &mut Page, title: &str) {
 }
 
 /// Writes one line that counts the public checks and the replayed ones that pass.
+///
+/// A replayed check is one whose stored counterexample was run again on the current sources.
 fn write_first_results(
     page: &mut Page,
     public: &[CheckRecord],

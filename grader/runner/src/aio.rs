@@ -113,6 +113,9 @@ impl Runtime {
     /// The sequences start at a barrier. Times come from a shared logical clock that counts calls
     /// and returns.
     ///
+    /// Each element of `programs` is one sequence, which runs in its own task. The history has the
+    /// calls of the first program, then those of the second, and so on.
+    ///
     /// # Panics
     ///
     /// Panics if an operation panics.
@@ -120,6 +123,7 @@ impl Runtime {
         let clock = Arc::new(AtomicU64::new(0));
         let barrier = Arc::new(Barrier::new(programs.len()));
 
+        // Spawning a task requires the runtime's context.
         let context = self.inner().enter();
         let mut tasks = Vec::new();
         for (program, operations) in programs.into_iter().enumerate() {
@@ -187,7 +191,7 @@ async fn record_calls<T>(
             returned,
         });
 
-        // The programs interleave even if no operation is ever pending.
+        // Yield, so that the programs interleave even if every operation completes at once.
         tokio::task::yield_now().await;
     }
     calls

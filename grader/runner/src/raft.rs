@@ -15,6 +15,9 @@ pub struct Execution(pub u8);
 impl Execution {
     /// Returns the log of the leader of `term` at the end of that term, and the number of entries
     /// committed by then. `entry` makes an entry from its index, which starts at 1, and its term.
+    ///
+    /// The terms are simulated from the first on. `draw(salt, n)` is a pseudo-random number below
+    /// `n` that depends only on the seed and the salt, so all calls describe the same execution.
     pub fn leader_log<E>(self, term: u64, entry: impl Fn(u64, u64) -> E) -> (Vec<E>, u64) {
         let mut log = Vec::new();
         let mut committed = 0;
@@ -34,7 +37,8 @@ impl Execution {
                 log.push(entry(index, current_term));
             }
 
-            // Some leaders commit nothing. One that does commits an entry of its own first.
+            // About half of the leaders commit nothing. The others commit the log up to one of
+            // their own entries, since Raft commits older entries only together with a current one.
             let commits = self.draw(current_term + COMMITS_SALT, 2) > 0;
             if commits {
                 committed = kept + 1 + self.draw(current_term + COMMITTED_SALT, added);

@@ -22,9 +22,14 @@ pub struct Runner {
 }
 
 /// Runs the mode given on the command line: `scripts`, `trace` or `work`.
+///
+/// A runner is the program that contains the submission. In `scripts` mode, it executes the judge's
+/// scripts. `trace` does the same and also records events. `work` runs the workloads that
+/// performance budgets measure.
 pub fn run(runner: &Runner) -> ExitCode {
     debugging::init();
     install_panic_hook();
+    // With a runtime entered, a constructor or `Drop` can spawn tasks between steps.
     #[cfg(feature = "tokio")]
     let _fallback = crate::aio::enter_fallback();
 

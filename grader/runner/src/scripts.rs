@@ -74,16 +74,21 @@ pub fn perform<L: Protocol>(
 
 /// Creates a driver, performs the steps of `script` on it, and drops it. Passes the answer of each
 /// step to `emit`, and stops at the first step that does not return.
+///
+/// The driver is the exercise's code that executes a step by calling the submission. `caught` turns
+/// a panic into a failure, which becomes the answer of the step.
 fn take_steps<L: Protocol>(
     make: Driver<L>,
     script: Vec<L::Step>,
     mut emit: impl FnMut(Answer<L::Response>),
 ) {
-    // The first step's output includes that of creating the driver.
+    // Mark the start of step 0 already here, so that anything printed while the driver is created
+    // belongs to that step.
     debugging::mark_step(0);
     let mut driver = match caught(make) {
         Ok(driver) => driver,
         Err(failure) => {
+            // The failure is reported as the answer of the first step, if there is one.
             if !script.is_empty() {
                 emit(to_answer(failure));
             }

@@ -46,7 +46,10 @@ pub fn serve<L: Protocol>(make: Driver<L>) -> io::Result<()> {
 }
 
 /// Runs the script with the sequence number `number` and replies with its answers: after each step
-/// if `stepwise`, and otherwise all at the end. Returns whether polling gave up.
+/// if `stepwise`, and otherwise all at the end.
+///
+/// Returns whether the script gave up waiting for background work of the submission, after polling
+/// for it the maximum number of times.
 fn answer_script<L: Protocol>(
     make: Driver<L>,
     script: Vec<L::Step>,
@@ -74,6 +77,7 @@ fn answer_script<L: Protocol>(
         done: true,
         gave_up,
     })?;
+    // Other replies stay in the buffer until it is large or old enough.
     if stepwise || replies.are_due() {
         replies.flush()?;
     }

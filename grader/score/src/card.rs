@@ -13,7 +13,9 @@ use moulinette_model::scorecard::{Audience, ExerciseScore, Schema, Scorecard, St
 
 /// Returns the unredacted scorecard. The order of `results` does not matter.
 ///
-/// If an exercise is unfinished, the scorecard is incomplete and has no overall mark.
+/// If the grading of an exercise is unfinished, the scorecard is incomplete and has no overall
+/// mark. It is provisional if a check was inconclusive, and "automatic only" while points that an
+/// instructor gives by hand are awaited.
 pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Session) -> Scorecard {
     let mut sorted: Vec<&ExerciseResult<'_>> = results.iter().collect();
     sorted.sort_by_key(|result| &result.exercise.id);
@@ -34,6 +36,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
         exercises.push(exercise);
     }
 
+    // The lower bound counts inconclusive checks as failed, and the upper bound as passed.
     let mean = overall::mean(&exercises, rules);
     let mark = rules.scale.mark(&mean.lower);
     let mark_at_most = rules.scale.mark(&mean.upper);
@@ -84,7 +87,8 @@ fn score_in_course(
     rules: &CourseRules,
     session: &Session,
 ) -> ExerciseScore {
-    // Once the session has hand marks, an exercise without any is no longer waiting for them.
+    // Hand marks are the points that an instructor gives. `None` means that they are awaited. Once
+    // the session has any, an exercise without them gets an empty map instead.
     let no_marks = BTreeMap::new();
     let hand = session
         .hand_marks
@@ -95,6 +99,7 @@ fn score_in_course(
     score.weight = rules.weight(&score.id);
 
     if score.state == State::Missing {
+        // This keeps only the criteria that have a hand mark.
         drop_details_of_missing(&mut score, hand);
         let has_hand_marks = !score.criteria.is_empty();
         if !has_hand_marks {
@@ -107,6 +112,8 @@ fn score_in_course(
         score.late = late::assess(rules, &score.id, &percent, submitted_at);
     }
 
+    // `kept` is the fraction of the points, from 0 to 1, that remains after the late penalty. It
+    // also applies to the upper bound, which exists if a check was inconclusive.
     let days_late = score.late.as_ref().map_or(0, |late| late.days);
     let kept = late::kept_share(&rules.late, days_late);
     let lower = percent.times(&kept);

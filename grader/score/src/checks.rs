@@ -11,7 +11,8 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scorecard::{CheckScore, Trust, VoidedCheck};
 use moulinette_model::verdict::Verdict;
 
-/// Returns each check of the exercise with its verdict, in the exercise's order. They have no points yet.
+/// Returns each check of the exercise with its verdict, in the exercise's order. They have no
+/// points yet.
 pub(crate) fn list(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
     let infos = result.checks;
     let mut checks = match &result.results {
@@ -36,6 +37,8 @@ pub(crate) fn list(result: &ExerciseResult<'_>) -> Vec<CheckScore> {
         } => all_from_records(infos, records),
     };
 
+    // The trust level says where the verdict is decided. A critical check caps the points of the
+    // exercise unless it passes.
     for check in &mut checks {
         check.trust = trust::level(&check.id, result.exercise);
         check.critical = result.rubric.critical().checks.contains(&check.id);

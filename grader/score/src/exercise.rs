@@ -19,11 +19,14 @@ use moulinette_model::verdict::Verdict;
 /// check did not pass, and then subtracts the penalties.
 ///
 /// If a check was inconclusive, the score also has an upper bound, in which that check passes.
+///
+/// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
 pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScore {
     let rubric = result.rubric;
     let state = state(&result.results);
 
     let mut checks = checks::list(result);
+    // The rubric can void a check, which then does not count at all.
     let voided = checks::remove_voided(&mut checks, rubric.voided());
     let verdicts: BTreeMap<CheckId, Verdict> = checks
         .iter()
@@ -32,6 +35,7 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
     let verdict_of = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
 
     let (criteria, earned) = score_criteria(rubric, hand, verdict_of, &mut checks);
+    // There is a cap only if it lowers the points, so its limit can replace them.
     let cap = critical_cap(&checks, &earned, rubric.critical().cap);
     let capped = match &cap {
         Some(cap) => Exact::from(cap.limit),
@@ -104,6 +108,9 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
 
 /// Returns the score of each criterion, and their total before the cap and the penalties. Also gives
 /// each of `checks` its criterion and its points.
+///
+/// A criterion is a group of checks that share a number of points. `hand` has the points that an
+/// instructor gave by hand, or is `None` while they are awaited.
 fn score_criteria(
     rubric: &Rubric,
     hand: Hand<'_>,
@@ -138,6 +145,9 @@ fn score_criteria(
 }
 
 /// Returns the scorecard's entry for a criterion that `earned` these points.
+///
+/// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited. A
+/// manual criterion gets its points in that way.
 fn describe_criterion(
     criterion: &Criterion,
     earned: Points,
@@ -173,6 +183,9 @@ fn describe_criterion(
 }
 
 /// Returns the points before penalties if every inconclusive check passed.
+///
+/// The cap still applies if a critical check has definitely not passed. `hand` has the points that
+/// an instructor gave by hand, or is `None` while they are awaited.
 fn best_case(
     rubric: &Rubric,
     hand: Hand<'_>,

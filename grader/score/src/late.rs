@@ -9,6 +9,9 @@ use moulinette_model::rules::{CourseRules, LatePolicy};
 use moulinette_model::scorecard::Lateness;
 
 /// Returns the deduction from `percent`, or `None` if the exercise is on time or has no due date.
+///
+/// Work that arrives within the grace period is on time. After that, every started day since the
+/// due date counts.
 pub(crate) fn assess(
     rules: &CourseRules,
     exercise: &ExerciseId,
@@ -22,6 +25,7 @@ pub(crate) fn assess(
     }
 
     let days = started_days(due, submitted_at, &rules.time_zone);
+    // `kept` is the fraction of the points, from 0 to 1, that remains after the deduction.
     let kept = kept_share(&rules.late, days);
     let before = percent.round();
     let after = percent.times(&kept).round();

@@ -24,7 +24,8 @@ struct PublicPart {
 /// Returns the scorecard for students, or `None` if no result is withheld. `withheld_until` gives the
 /// time until which the hidden checks of an exercise are withheld, if they are.
 ///
-/// The results are scored again, because the mark, the cap and the counts would reveal them.
+/// The public results are scored again, because the mark, the cap and the counts of the full
+/// scorecard would reveal the hidden results.
 pub fn before_due(
     results: &[ExerciseResult<'_>],
     rules: &CourseRules,
@@ -42,6 +43,7 @@ pub fn before_due(
             release_times.push(time);
         }
     }
+    // Without any release time, nothing is withheld.
     let last_release = release_times.into_iter().max()?;
 
     let mut visible = results.to_vec();

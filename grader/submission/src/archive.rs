@@ -192,6 +192,7 @@ impl<'a> Extractor<'a> {
         for entry in archive.entries().map_err(damaged)? {
             let mut entry = entry.map_err(damaged)?;
             let header_bytes = MAX_HEADER_BYTES - allowance.get();
+            // `spend` subtracts from a limit of the upload, and fails if too little is left.
             spend(&mut self.budget.entries, 1)?;
             spend(&mut self.budget.read_bytes, header_bytes)?;
             spend(&mut self.budget.read_bytes, entry.size())?;
@@ -203,7 +204,8 @@ impl<'a> Extractor<'a> {
                 self.write(&name, kind.is_file(), &mut entry)?;
             }
 
-            // Content that was not written must not count against the headers of the next entry.
+            // Skip any content that was not written now. The tar reader would otherwise skip it
+            // with the allowance for the headers of the next entry.
             io::copy(&mut entry, &mut io::sink()).map_err(damaged)?;
             let is_truncated = kind.is_file() && allowance.get() > 0;
             if is_truncated {
@@ -213,7 +215,8 @@ impl<'a> Extractor<'a> {
             allowance.set(MAX_HEADER_BYTES);
         }
 
-        // gzip verifies its checksum only at the end of the stream. Padding may follow it.
+        // If `reader` decompresses gzip, it verifies the checksum only at the end of the stream, so
+        // read up to there. Other errors are ignored, because padding may follow the archive.
         match io::copy(&mut archive.into_inner(), &mut io::sink()) {
             Err(error) if error.to_string().contains("checksum") => Err(damaged(error)),
             _ => Ok(()),
@@ -232,6 +235,7 @@ impl<'a> Extractor<'a> {
             return Ok(());
         }
 
+        // `enclosed` returns `None` for a name that could lead out of the destination.
         let path = match enclosed(name) {
             Some(relative) if is_file => self.destination.join(relative),
             _ => {

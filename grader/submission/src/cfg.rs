@@ -44,6 +44,7 @@ impl Cfg {
         let vendor = triple.split('-').nth(1).unwrap_or_default();
 
         let mut cfg = Self(BTreeSet::new());
+        // With this name set, the literal predicate `cfg(true)` holds.
         cfg.set_name("true");
         cfg.set_name(consts::FAMILY);
         if debug_assertions {
@@ -166,6 +167,10 @@ impl Cfg {
 
     /// Reads the attributes at `start`, and adds the tokens that they configure out to `removed`.
     /// Returns the index after the attributes, or after the code that they disable.
+    ///
+    /// A `cfg_attr` with a false condition removes only itself. A false `cfg` removes all the
+    /// attributes together with the following item, or with the rest of the block if they are inner
+    /// attributes (`#![..]`).
     fn strip_attributed(
         &self,
         tokens: &Tokens,
@@ -245,6 +250,7 @@ fn item_end(tokens: &Tokens, start: usize) -> usize {
     let mut is_in_where = false;
 
     let mut end = start;
+    // A bracketed group is visited as one token, so nothing inside it can end the item.
     for at in tokens.siblings(start) {
         end = tokens.after(at);
         if tokens.keyword(at) == Some("where") {
@@ -261,6 +267,7 @@ fn item_end(tokens: &Tokens, start: usize) -> usize {
                 open_angles = open_angles.saturating_sub(1);
             }
             Some(Kind::Punct(',', _)) if open_angles == 0 && !is_in_where => break,
+            // A block ends the item unless more follows, as in `if a { .. } else { .. }`.
             Some(Kind::Open(Delimiter::Brace, _)) if !continues_after_braces(tokens, end) => break,
             _ => {}
         }

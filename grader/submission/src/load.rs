@@ -89,6 +89,7 @@ fn read_layout(
     course: &BTreeMap<ExerciseId, Exercise>,
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
+    // This search adds a finding for each file that was not graded but may hold the work.
     let misplaced = misplaced::Search::new(layout, limits);
 
     let mut exercises = BTreeMap::new();

@@ -70,8 +70,11 @@ enum OpenArchives {
     IfNeeded,
 }
 
-/// Visits the upload, labels its folders with exercises, and chooses the best folder for each. The
-/// arguments are those of [`locate`].
+/// Visits the upload, labels its folders with exercises, and chooses the best folder for each.
+///
+/// It looks for the exercises of `course`, or only for the `wanted` ones if any are given. The
+/// `known` exercises are not graded, but their folders are recognised, so that they are not
+/// mistaken for those of others.
 fn find(
     upload: &Path,
     course: &Sought,
@@ -92,13 +95,15 @@ fn find(
         graded.retain(|id| wanted.contains(id));
     }
 
-    // A folder that is named after an exercise selects it, unless the caller made a selection.
+    // If the upload itself is a folder that is named after an exercise, such as `ex03/`, it selects
+    // that exercise, unless the caller made a selection.
     let named = exercise_of_upload(&path, course, &recognised);
     let name_selects = wanted.is_empty() && named.is_some() && path.is_dir();
 
     let root = Folder::root(path, named.clone());
     let mut search = explore(root, &recognised, &graded, open_archives)?;
     apply_folder_settings(&mut search.folders, course);
+    // If only one exercise is wanted, code that no folder name identifies is taken to be that one.
     if let [only_wanted] = wanted {
         assume_exercise(&mut search.folders, only_wanted);
     }
@@ -109,7 +114,8 @@ fn find(
         .filter(|folder| folder.is_candidate())
         .collect();
     let others = exercises_outside(course, &candidates);
-    // With `--exercise`, the folders of other exercises are expected and not worth reporting.
+    // Drop the candidates of exercises that are not graded, so that they are reported as ignored.
+    // If the caller made a selection, such folders are expected, and stay to avoid that report.
     if wanted.is_empty() {
         candidates.retain(|folder| graded.iter().any(|id| folder.holds(id)));
     }
@@ -128,6 +134,7 @@ fn find(
         layout.choose(id, &candidates, &recognised);
     }
 
+    // The upload is a single exercise if its name selects one, and exactly that one was found.
     layout.is_single_exercise = name_selects && layout.exercises.keys().eq(&named);
     if layout.is_empty {
         layout.explain_emptiness(&graded);
@@ -184,6 +191,9 @@ fn has_real_crate(folders: &[Folder], id: &ExerciseId) -> bool {
 
 /// Assigns each crate that a `folder` setting names to that exercise. Folders whose names merely
 /// resemble its ID then no longer count.
+///
+/// An exercise's `folder` setting gives the name of its folder. A label is the exercise to which a
+/// folder is assigned.
 fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
     let mut settled = BTreeSet::new();
     for folder in folders.iter_mut() {
@@ -191,7 +201,8 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
             continue;
         }
 
-        // The folder that an archive was extracted to has a name of our own.
+        // An archive is extracted to a temporary folder with an arbitrary name, so use the path
+        // within the upload instead of the one on disk.
         let path = if folder.archived {
             Path::new(&folder.name)
         } else {
@@ -207,7 +218,11 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
         let Some(label) = &folder.label else {
             continue;
         };
-        let is_guess = label.quality > Match::OtherCase || label.depth < folder.depth;
+
+        // A greater `Match` is a worse one, such as `ex03-paxos` or `ex3` for `ex03`.
+        let is_inexact = label.quality > Match::OtherCase;
+        let is_inherited_from_parent = label.depth < folder.depth;
+        let is_guess = is_inexact || is_inherited_from_parent;
         if is_guess && settled.contains(&label.id) {
             folder.label = None;
         }
@@ -267,6 +282,9 @@ fn ancestors<'a>(folders: &[&'a Folder]) -> BTreeSet<&'a Path> {
 }
 
 /// Returns the topmost folders that neither are, contain nor lie inside a candidate.
+///
+/// A candidate is a folder that may hold an exercise, and a wrapper is a folder above one. With the
+/// candidate `hw/ex00`, the folder `hw/notes` is returned, but `hw` and `hw/notes/old` are not.
 fn ignored(folders: &[Folder], candidates: &[&Folder]) -> Vec<String> {
     let used: BTreeSet<&Path> = candidates
         .iter()

@@ -185,7 +185,9 @@ impl<'a> Reader<'a> {
 
             let item = self.read_item(module, &syntax);
             let is_library_code = !module.is_test && !item.is_test;
-            // The items of an inline module get their own turn.
+            // A module named `test` or `tests` counts as test code, unless library code refers to
+            // it. Record such references. A submodule is skipped here, because its items are read
+            // later.
             if is_library_code && item.keyword != "mod" {
                 self.record_used_names(tokens, syntax.keyword_at..syntax.end);
             }
@@ -236,7 +238,8 @@ impl<'a> Reader<'a> {
             bytes: tokens.bytes(syntax.start).start..tokens.bytes(syntax.end - 1).end,
             keyword: syntax.keyword().to_owned(),
             name: syntax.name().to_owned(),
-            // The caller found that it exists with `--test`.
+            // The caller passes only items that exist with `--test`. If an ordinary build disables
+            // this one, it exists only for tests.
             is_test: self.cfg.disables(tokens, attributes),
             is_test_function: attributes
                 .list
@@ -249,12 +252,16 @@ impl<'a> Reader<'a> {
         if item.keyword == "mod"
             && let Some(mut child) = self.find_submodule(module, syntax)
         {
+            // A module can also limit itself to tests with an inner `#![cfg(test)]`.
             let disables_itself = self.cfg.disables(&child.tokens, &child.inner_attributes());
-            // A public module may have this name for another reason.
+            // A private module named `test` or `tests` is test code. One with a qualifier such as
+            // `pub` may have that name for another reason.
             let is_named_as_test =
                 !syntax.has_qualifiers() && self.test_names.contains(syntax.name());
             item.is_test |= disables_itself || is_named_as_test;
-            if child.open.is_none() {
+
+            let has_own_file = child.open.is_none();
+            if has_own_file {
                 item.file = Some(child.file.clone());
             }
 
@@ -266,6 +273,8 @@ impl<'a> Reader<'a> {
 
     /// Finds the submodule that a `mod` item of `module` declares, by the rules of the Rust
     /// Reference, "Module source filenames".
+    ///
+    /// Returns `None` if its file is missing or was already read, or if its path is too long.
     fn find_submodule(
         &mut self,
         module: &Pending,
@@ -277,10 +286,12 @@ impl<'a> Reader<'a> {
             outer => format!("{outer}::{name}"),
         };
 
-        // Outside inline modules, `#[path]` is relative to the file that has the attribute.
+        // `folder` is the path of the submodule without `.rs`, or the value of `#[path]`, followed
+        // by `/`. Outside inline modules, `#[path]` is relative to the file that has the attribute.
+        let is_parent_inline = module.open.is_some();
         let explicit_path = declaration.path_attribute();
         let folder = match explicit_path {
-            Some(explicit) if module.open.is_none() => {
+            Some(explicit) if !is_parent_inline => {
                 format!("{}{explicit}/", parent(&module.file))
             }
             Some(explicit) => format!("{}{explicit}/", module.folder),
@@ -303,6 +314,7 @@ impl<'a> Reader<'a> {
             });
         }
 
+        // Normalizing also removes the final `/`.
         let location = normalize(&folder)?;
         if explicit_path.is_some() {
             // The attribute names the file itself, and its submodules are next to it.

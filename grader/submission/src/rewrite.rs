@@ -25,8 +25,9 @@ pub fn neutralize_attributes(text: &str) -> String {
 
 /// Returns the edits that disable attributes, in no particular order.
 ///
-/// `deny(warnings)` becomes [`NO_EFFECT`], and `doc = include_str!(..)` becomes
-/// `doc = stringify!(..)`. Both are also found inside `cfg_attr`.
+/// A lint attribute such as `deny(warnings)` is replaced by [`NO_EFFECT`], an attribute that does
+/// nothing. `doc = include_str!(..)` becomes `doc = stringify!(..)`, which reads no file. Both are
+/// also found inside `cfg_attr`.
 fn find_edits(tokens: &Tokens) -> Vec<Edit> {
     // The index of the name of each attribute that is still to be looked at.
     let mut pending = Vec::new();
@@ -38,6 +39,7 @@ fn find_edits(tokens: &Tokens) -> Vec<Edit> {
 
     let mut edits = Vec::new();
     while let Some(name) = pending.pop() {
+        // If brackets follow the name, this has their delimiter and the index of the closing one.
         let arguments = tokens.group(name + 1);
         match (tokens.word(name), arguments) {
             // The first argument is the predicate, and the others are attributes.

@@ -43,7 +43,8 @@ impl Sources {
             hash_file(&mut hasher, path, bytes);
         }
 
-        // Reasons and findings are not compiled, but they appear in the results.
+        // The reasons why files were skipped, and the findings, are not compiled, but they appear
+        // in the results.
         for (path, reason) in &self.skipped {
             let key = format!("/skipped/{path}");
             hash_file(&mut hasher, &key, reason.text.as_bytes());

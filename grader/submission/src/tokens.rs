@@ -112,6 +112,8 @@ impl Tokens {
     /// Lists the tokens of a tree in source order, with a token for each end of a group.
     fn flatten(stream: TokenStream) -> Self {
         let mut tokens = Self::default();
+        // This stack replaces recursion. Each open group keeps the `rest` of the tokens after it,
+        // where the loop resumes once the group ends.
         let mut enclosing: Vec<OpenGroup> = Vec::new();
         let mut current = stream.into_iter();
         loop {
@@ -127,7 +129,8 @@ impl Tokens {
                     tokens.push(Kind::Open(group.delimiter(), 0), group.span_open());
 
                     let contents = group.stream();
-                    // A stream with a single owner is consumed without a copy.
+                    // Dropping the group makes `contents` the only owner of the stream, so that
+                    // iterating over it does not copy it.
                     drop(group);
                     current = contents.into_iter();
                 }
@@ -328,7 +331,8 @@ impl Tokens {
         let mut kept = Self {
             list: Vec::with_capacity(self.len()),
         };
-        // Tokens move, so the two ends of each group are linked again.
+        // An opening bracket stores the index of its closing one, and removing tokens changes the
+        // indices. This stack of unclosed brackets lets `close_group` store the new index.
         let mut open_groups = Vec::new();
         let mut ranges = ranges.iter().peekable();
         for (at, token) in self.list.into_iter().enumerate() {

@@ -48,8 +48,8 @@ struct CrateCopy<'c> {
 }
 
 impl Draft {
-    /// Reads the crates of `pair` and the helpers that they need. The starter becomes the
-    /// exercise's template, and the solution its reference.
+    /// Reads the crates of `pair` and their helpers, which are the local crates that they depend
+    /// on. The starter becomes the exercise's template, and the solution its reference.
     pub fn new(
         pair: &Pair,
         name: Name,
@@ -68,7 +68,8 @@ impl Draft {
         template.manifest.add_dev_dependencies(&reference.manifest);
         let differences = Differences::find(solution, &template.files, &reference.files);
 
-        // `init` gives students the reference's tests, unless they are made secret.
+        // `moulinette init` gives students the reference's tests, unless they are made secret. So
+        // the template must not have its own copy of those files.
         for path in reference.files.keys() {
             if path.starts_with("tests/") {
                 template.files.remove(path);
@@ -125,8 +126,9 @@ impl Draft {
         Ok(())
     }
 
-    /// Adds the crate at `path`, which `user` depends on, to `crates/` unless it is there already.
-    /// Returns the path by which the copy of `user` reaches it.
+    /// Copies the crate at `path`, which the crate `user` depends on, into the course's `crates/`
+    /// folder, unless it is there already. Returns the path to write in the manifest of the copy of
+    /// `user`, such as `../../crates/utils`.
     fn add_dependency(
         &mut self,
         path: &Path,
@@ -141,6 +143,8 @@ impl Draft {
             return Ok(".".to_owned());
         }
 
+        // A dependency on a solution is replaced by its starter, so that students never get the
+        // solution. That starter is "unsolved" if its sources differ from the solution's.
         let (helper, name) = helpers.resolve(&dir)?;
         if helpers.is_unsolved(&dir) {
             self.unsolved.push(name.clone());
@@ -260,8 +264,9 @@ fn read_pair(pair: &Pair) -> Result<(CrateCopy<'_>, CrateCopy<'_>), AdoptError> 
     Ok((starter, solution))
 }
 
-/// Gives `reference` the tests that the folder of `--tests` has for `pair`, in place of its own.
-/// Returns the kinds of tests to grade, as `[tests]` names them.
+/// Replaces the tests of `reference` with those that `tests_root`, the folder given as `--tests`,
+/// has for `pair`. Returns the kinds of tests to grade, for `tests.kinds` in exercise.toml:
+/// `integration`, and possibly `unit` and `doc`.
 fn replace_tests(
     reference: &mut CrateCopy<'_>,
     tests_root: &Path,
@@ -276,13 +281,14 @@ fn replace_tests(
         .extend(tests_folder::read(tests_root, pair)?);
     reference.manifest.table.remove("test");
 
-    // Tests that were written for the starter import it by that name.
+    // Tests that were written for the starter import the crate by the starter's name. The reference
+    // therefore takes that name, unless one of its files uses the solution's name.
     let solution_prefix = format!("{}::", pair.solution.import_name());
-    let needs_own_name = reference
+    let uses_solution_name = reference
         .files
         .values()
         .any(|bytes| String::from_utf8_lossy(bytes).contains(&solution_prefix));
-    if !needs_own_name {
+    if !uses_solution_name {
         reference.manifest.rename(&pair.starter.package.name);
     }
 

@@ -61,8 +61,8 @@ pub(super) fn find(
     Ok((pairs, helpers))
 }
 
-/// Searches the folders of `inputs` for crates. Fails if there is no starter or no solution, unless
-/// `summary` explains why.
+/// Searches the folders of `inputs` for crates. Fails if it finds no starter or no solution, unless
+/// `summary` already lists a crate that was left out, which may be the reason.
 fn search_inputs(
     inputs: &Inputs<'_>,
     cargo: &mut Cargo,
@@ -76,7 +76,8 @@ fn search_inputs(
         return Err(AdoptError::Input(problem.to_owned()));
     }
 
-    // The tests may be kept in a folder of the starters or the solutions, so they exclude nothing.
+    // One folder may lie inside another, so each search skips the folders in its second argument.
+    // The folder of tests is never skipped, because it may also hold starters or solutions.
     let starters = search(&starters_root, &[&solutions_root], cargo, summary)?;
     let solutions = search(&solutions_root, &[&starters_root], cargo, summary)?;
     let tests = match &tests_root {
@@ -110,7 +111,8 @@ fn canonical_folder(path: &Path) -> Result<PathBuf, AdoptError> {
 }
 
 /// Returns the crates at or below `root`, but none below the `excluded` folders inside it. A crate
-/// that cargo cannot read is left out in `summary`, unless it is `root` itself.
+/// that cargo cannot read is skipped and noted in `summary`. If that crate is `root` itself, the
+/// search fails instead.
 fn search(
     root: &Path,
     excluded: &[&Path],
@@ -126,6 +128,9 @@ fn search(
             continue;
         };
         let dir = fs::canonicalize(&path)?;
+
+        // A manifest inside the `src/`, `tests/`, `benches/` or `examples/` of another crate is
+        // test data. A virtual manifest declares only a workspace.
         let is_test_data = crates
             .iter()
             .any(|outer| is_target_folder(&dir, &outer.dir));
@@ -156,8 +161,10 @@ fn is_virtual(manifest: &str) -> bool {
     }
 }
 
-/// Returns the exercises among `candidates`, and tells `helpers` the starter of each solution. A
-/// crate without a partner is left out in `summary`, unless it is a helper.
+/// Returns the pairs of a starter and a solution that become exercises.
+///
+/// A helper is a crate that another crate depends on. Any other crate without a partner is noted in
+/// `summary` as left out.
 fn make_pairs(candidates: &Candidates, helpers: &mut Helpers, summary: &mut Summary) -> Vec<Pair> {
     let helper_folders = HelperFolders::of(candidates);
     let solutions = find_partners(&candidates.starters, &candidates.solutions, &helper_folders);
@@ -173,13 +180,16 @@ fn make_pairs(candidates: &Candidates, helpers: &mut Helpers, summary: &mut Summ
             continue;
         };
 
+        // Students must not get a solution or its tests as a dependency, so the starter replaces
+        // them there. A starter is already solved if its `src/` equals the solution's.
         let is_solved = starter.has_sources_of(solution);
         helpers.substitute(&solution.dir, &starter.dir, is_solved);
         if let Some(tests) = test_crates[index] {
             helpers.substitute(&tests.dir, &starter.dir, is_solved);
         }
 
-        // A helper is an exercise too if it leaves students something to do.
+        // A helper whose starter is already solved leaves students nothing to do. Every other pair
+        // is an exercise.
         let is_helper = helper_folders.contains(starter) || helper_folders.contains(solution);
         if !is_helper || !is_solved {
             pairs.push(Pair {
@@ -212,15 +222,21 @@ fn unpaired<'c>(crates: &'c [Crate], partners: &[Option<&Crate>]) -> Vec<&'c Cra
     by_dir.into_values().collect()
 }
 
-/// Returns, for each of the `starters`, its partner among the `others`. A key pairs two crates only
-/// if no other unpaired crate has the same value.
+/// Returns, for each of the `starters`, its partner among the `others`, which are solutions or
+/// crates of tests. The keys are tried in order. A key pairs two crates only if they are the only
+/// unpaired starter and the only unpaired other crate with that value.
 fn find_partners<'c>(
     starters: &[Crate],
     others: &'c [Crate],
     helper_folders: &HelperFolders,
 ) -> Vec<Option<&'c Crate>> {
     let mut keys = vec![Key::Path, Key::Package, Key::FolderName];
-    if helper_folders.count_others(starters) == 1 && helper_folders.count_others(others) == 1 {
+
+    // A helper is a crate that another depends on. If each side has just one crate besides its
+    // helpers, those two are partners whatever their names.
+    let has_one_starter = helper_folders.count_non_helpers(starters) == 1;
+    let has_one_other = helper_folders.count_non_helpers(others) == 1;
+    if has_one_starter && has_one_other {
         keys.push(Key::OnlyExercise);
     }
 
@@ -296,7 +312,7 @@ impl HelperFolders {
     }
 
     /// Returns how many of `crates` are not helpers.
-    fn count_others(&self, crates: &[Crate]) -> usize {
+    fn count_non_helpers(&self, crates: &[Crate]) -> usize {
         crates
             .iter()
             .filter(|candidate| !self.contains(candidate))

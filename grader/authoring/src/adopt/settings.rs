@@ -90,20 +90,24 @@ impl Settings {
         template: &Files,
         ignored: bool,
     ) -> Self {
+        // Each `_SIGNS` constant lists pieces of source text that reveal a need of the solution.
         let code = Code::of(reference);
         let mut settings = Self {
             ignored,
             network: code.has_any(SERVER_SIGNS),
+            // A build script may generate code.
             generated: solution.package.targets.iter().any(Target::is_custom_build),
             data: guess_data(&code, reference, template),
             ..Self::default()
         };
 
         settings.limits.cpu_ms = USUAL_CPU_MS;
+        // Tests that run the crate's own program need to start a process.
         if code.has_any(OWN_PROGRAM_SIGNS) {
             settings.allow("std::process");
         }
-        // The number that run at once varies, so a trial cannot be relied on to reach the limit.
+        // The number of threads that run at once varies, so a trial run may pass under a limit that
+        // a later run exceeds. The limit is therefore raised in advance.
         if code.has_any(THREAD_SIGNS) {
             settings.limits.threads = USUAL_THREADS;
         }
@@ -211,7 +215,8 @@ impl Settings {
         }
     }
 
-    /// Returns the keys that are not at their defaults, table by table.
+    /// Returns the entries of exercise.toml that are not at their defaults, table by table. Each
+    /// has a table, a name and a value. The table `""` is the top level of the file.
     fn keys(&self) -> Vec<Key> {
         let mut keys = Vec::new();
         if !self.allows.is_empty() {

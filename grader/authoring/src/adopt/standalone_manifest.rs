@@ -25,12 +25,15 @@ impl Manifest {
         let (text, original) = parse(&of.dir)?;
         let (_, workspace_root) = parse(&of.workspace)?;
 
-        // Cargo reads these tables only at the root of a workspace.
+        // Cargo reads these tables only at the root of a workspace, so the crate's own are dropped.
+        // The patches and profiles of the workspace's root are added below.
         let mut table = original.clone();
         for key in ["workspace", "profile", "patch"] {
             table.remove(key);
         }
 
+        // Fill in the values marked `workspace = true`, and make the paths of dependencies
+        // absolute. A path is relative to the manifest that declares it.
         let from_crate = |path: &str| absolute(&of.dir, path);
         let from_workspace = |path: &str| absolute(&of.workspace, path);
         inherit(&mut table, &workspace_root, from_crate, from_workspace);
@@ -38,7 +41,8 @@ impl Manifest {
         if let Some(patch) = workspace_root.get("patch") {
             table.insert("patch".to_owned(), patch.clone());
         }
-        // Only the paths in `[patch]` are still relative.
+        // Make the paths in `[patch]` absolute too. The loop visits all dependencies, but the other
+        // paths are already absolute and do not change.
         for (_, entry) in dependencies(&mut table) {
             move_path(entry, from_workspace);
         }

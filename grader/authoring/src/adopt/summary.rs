@@ -159,6 +159,7 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
             "`{path}` is not graded, because only the starter has it"
         ));
     }
+    // This remark names the test functions that the compiler did not list.
     if let Some(unlisted) = &counts.unlisted {
         warnings.push(unlisted.clone());
     }

@@ -19,8 +19,8 @@ type Texts = BTreeMap<String, String>;
 
 /// Returns the files for the reference's `tests/`, by path in the crate.
 ///
-/// The tests are in a crate, a folder or a file that is named like the exercise. If the starter is
-/// the whole of `--starters`, they may also be directly in `root`.
+/// The tests are in a crate, a folder or a file of `root` that is named like the exercise. If the
+/// folder given as `--starters` is itself the starter crate, they may also be directly in `root`.
 pub(super) fn read(root: &Path, pair: &Pair) -> Result<Files, AdoptError> {
     let Some(place) = possible_places(root, pair)
         .into_iter()
@@ -75,8 +75,8 @@ fn possible_places(root: &Path, pair: &Pair) -> Vec<PathBuf> {
     places
 }
 
-/// Gives `reference` the unit tests of the crate `tests` in place of its own, if that has any.
-/// Returns the kinds of tests that it has in `src/`, as `[tests]` names them.
+/// Replaces the unit tests of `reference` with those of the crate `tests`, if that crate has any.
+/// Returns the kinds of tests that `tests` has in `src/`: `unit`, `doc`, both or neither.
 pub(super) fn take_unit_tests(
     tests: &Crate,
     reference: &mut Files,
@@ -99,7 +99,8 @@ pub(super) fn take_unit_tests(
         kinds.push("unit");
     }
 
-    // Doctests cannot be moved, so those of the solution stand in.
+    // Doctests cannot be copied into the solution. If the given crate has any, the solution's own
+    // doctests are graded instead.
     let has_examples = given
         .iter()
         .any(|(path, text)| path.starts_with("src/") && text.contains("```"));
@@ -131,6 +132,7 @@ impl Changes {
     ) -> Result<(), AdoptError> {
         let mut items_by_module = self.collect_tests(root, given);
 
+        // In each ordinary module of the solution, the given test items replace its own.
         for module in modules::read(solution, root, &host_cfg()) {
             if !module.is_test {
                 let new_items = items_by_module.remove(&module.path).unwrap_or_default();
@@ -149,8 +151,11 @@ impl Changes {
         Ok(())
     }
 
-    /// Returns the test items of each ordinary module below `root` in the `given` files, by the
-    /// module's path. Records the files that hold nothing but tests.
+    /// Returns the source text of the test items, such as `#[cfg(test)] mod tests`, that each
+    /// ordinary module declares, by the module's path. `root` is the root file of a library or
+    /// program among the `given` files.
+    ///
+    /// Files that hold nothing but tests are added to `self.test_files`, to be copied whole.
     fn collect_tests<'g>(
         &mut self,
         root: &str,

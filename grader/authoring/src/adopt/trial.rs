@@ -88,6 +88,8 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
     let solution_results = grader.check(package, solution_sources, &Scope::All).await?;
     let checks = judge_solution(finished(solution_results)?, draft)?;
 
+    // `starter_passes` is the number of checks that the starter passes, or `None` if it does not
+    // compile.
     let starter_sources = reference::starter(&course, package);
     let starter_results = grader.check(package, starter_sources, &Scope::All).await?;
     let starter_passes = judge_starter(finished(starter_results)?, draft)?;
@@ -100,6 +102,7 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
         )));
     }
 
+    // Raise the CPU limit if the solution came close to it, since students' code may be slower.
     draft.settings.add_margin(&checks);
     Ok(counts)
 }
@@ -154,6 +157,8 @@ fn count_passes(checks: &[CheckRecord]) -> usize {
 }
 
 /// Counts the tests of `package`, which is `draft` as a part of `course`.
+///
+/// `starter_passes`, the number of checks that the starter passed, is only copied into the result.
 fn count_tests(
     course: &Course,
     package: &Package,
@@ -176,6 +181,8 @@ fn count_tests(
         }
     }
 
+    // The listing has every test that the compiler found. Those that are not among the graded tests
+    // have `#[ignore]`.
     let listed: usize = programs.iter().map(|program| program.tests.len()).sum();
     Counts {
         tests,

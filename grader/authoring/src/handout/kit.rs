@@ -27,8 +27,9 @@ pub(super) fn write(
     index.digests.clear();
 
     let judge = built.judged.as_ref().map(|judged| &judged.judge);
+    // Copy the files that the kit has a digest of, such as its libraries.
     for source in built.digests.keys() {
-        // The judge is written with the other programs, or not at all.
+        // The judge, which decides the hidden checks, is one of `layout.programs` below.
         if Some(source) == judge {
             continue;
         }
@@ -39,6 +40,8 @@ pub(super) fn write(
             .insert(PathBuf::from(&path), out.digests[&path].clone());
     }
 
+    // The programs are the judge and those built from the reference. A handout that has only the
+    // public tests goes without them.
     if options.public_only {
         index.baseline = None;
         index.reference_runner = None;
@@ -85,6 +88,8 @@ struct Layout<'a> {
 }
 
 impl<'a> Layout<'a> {
+    /// Chooses the destination of each program and folder of `kit`. The libraries go to `kit/lib`,
+    /// which all exercises share, and the rest to `kit/{id}`. Writes nothing.
     fn new(id: &ExerciseId, kit: &'a ExerciseKit, out: &Writer<'_>) -> Self {
         let in_own_folder = |source: &'a Path, name: &str| Placement {
             source,

@@ -17,6 +17,8 @@ use moulinette_model::rules::CourseRules;
 pub(super) fn package(whole: &Package, options: Options) -> Result<Package, HandoutError> {
     let mut dropped = Vec::new();
     for check in &whole.checks {
+        // `public_only` keeps only the `Spec` checks, which are the tests that cargo would run. Of
+        // those, the secret ones may be omitted too.
         let is_omitted_kind = options.public_only && check.id.kind() != CheckKind::Spec;
         if is_omitted_kind || is_omitted_test(whole, &check.id, options) {
             dropped.push(check.id.clone());
@@ -32,7 +34,8 @@ pub(super) fn package(whole: &Package, options: Options) -> Result<Package, Hand
         return Ok(package);
     }
 
-    // Results for this subset must not be cached as those of the whole exercise.
+    // The key identifies the exercise in the cache of results. This subset gets a key of its own,
+    // so that its results are not taken for those of the whole exercise.
     let digest = blake3::hash(format!("{} {dropped:?}", whole.key).as_bytes());
     package.key = format!("{:.16}", digest.to_hex());
 

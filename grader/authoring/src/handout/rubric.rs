@@ -127,6 +127,9 @@ fn to_table(criterion: &Criterion) -> serde_json::Value {
         "checks": checks,
         "weights": weights,
     });
+
+    // These keys are written only if they differ from their defaults. `manual` means marked by
+    // hand, `cap` is the most points that count, and `factor` multiplies `points` and `cap`.
     if criterion.manual {
         table["manual"] = json!(true);
     }

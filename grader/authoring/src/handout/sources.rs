@@ -87,7 +87,8 @@ pub(super) struct Crates {
 }
 
 impl Crates {
-    /// Adds an exercise's starter with its path crates, its translations and its lockfile.
+    /// Adds an exercise's starter with its path crates (the local crates that it depends on), its
+    /// translations and its lockfile.
     pub(crate) fn add_starter(
         &mut self,
         course: &Course,
@@ -97,14 +98,21 @@ impl Crates {
         let id = &package.exercise.id;
         let folder = format!("templates/{id}");
         let manifest = Manifest::starter(course, id, &package.suite);
+
+        // The export has the starter's rewritten manifest and the files of its path crates. Those
+        // keep their folders, so the function that relocates them changes nothing.
         let mut exported = manifest.export(course, &str::to_owned)?;
         let own_manifest = exported.remove_entry(&format!("{folder}/Cargo.toml"));
 
-        // A path crate may be the starter of another exercise. That exercise's own, complete
-        // manifest must win, whichever comes first. So path crates never replace a file.
+        // A path crate may also be the starter of another exercise, whose own manifest is more
+        // complete. That one must be kept whichever exercise is added first, so the files of path
+        // crates never replace a file.
         for (path, bytes) in exported {
             self.files.entry(path).or_insert(bytes);
         }
+
+        // The starter's files do replace earlier ones. Its rewritten manifest goes last, to replace
+        // the original.
         for (path, bytes) in course.below(&folder) {
             self.files.insert(path.to_owned(), bytes.to_vec());
         }
@@ -112,6 +120,7 @@ impl Crates {
             self.files.insert(path, bytes);
         }
 
+        // The first language is that of the originals, so it has no translation.
         for &language in &languages[1..] {
             let path = translation::path(id.as_str(), language);
             if let Some(bytes) = course.bytes(&path) {

@@ -99,6 +99,7 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<
 
     let mut lockfile: Lockfile;
     if path.exists() {
+        // With `--frozen`, cargo fails if it would have to change the file or use the network.
         let is_complete = resolve(root, &["--frozen"]).is_ok();
         if is_complete {
             return Ok(());
@@ -119,7 +120,8 @@ pub fn update(root: &Path, course: &Course, exercises: &[ExerciseId]) -> Result<
     lockfile.extend(toml::from_slice(of_course)?);
     fs::write(&path, toml::to_string(&lockfile)?)?;
 
-    // Offline comes second, because cargo then prefers whichever versions it has downloaded.
+    // Let cargo remove the unused entries. `--offline` is only a fallback, because it makes cargo
+    // prefer whichever versions it has downloaded. If both fail, the first error is returned.
     let online = resolve(root, &[]);
     if online.is_err() && resolve(root, &["--offline"]).is_ok() {
         return Ok(());

@@ -30,7 +30,8 @@ pub(super) fn files(
     for (course_path, original) in course.below(&folder) {
         let name = &course_path[folder.len()..];
         let path = format!("{id}/{name}");
-        // The grader prefers the reference's version of a test or of its data.
+        // `files` already has the tests and their data as they are graded. If the starter's version
+        // of such a file differs, the graded one is kept.
         let has_other_version = files.get(&path).is_some_and(|graded| graded != original);
         if !has_other_version {
             files.insert(path, translate(&translation, name, original));
@@ -42,7 +43,9 @@ pub(super) fn files(
     let statement = statement::render(course, package, language);
     files.insert(format!("{id}/STATEMENT.md"), statement.into_bytes());
 
-    // The exported manifest replaces the one that was translated above.
+    // The export has the path crates, which are the starter's local dependencies, and a Cargo.toml
+    // that points to their new folders. It replaces the Cargo.toml that was translated above, so it
+    // must be translated too.
     files.extend(manifest.export(course, &|folder| workspace::locate(id, folder))?);
     if let Some(bytes) = files.get_mut(&format!("{id}/Cargo.toml")) {
         *bytes = translate(&translation, "Cargo.toml", bytes);

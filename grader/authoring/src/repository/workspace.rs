@@ -48,6 +48,7 @@ pub(super) fn separate(
     // The starters whose settings allow them to be members, with the names that they would add.
     let mut candidates: BTreeMap<&ExerciseId, Vec<String>> = BTreeMap::new();
     for (id, manifest) in starters.iter() {
+        // This starter has settings that only the root of a workspace can have.
         if manifest.is_root() {
             continue;
         }
@@ -61,6 +62,7 @@ pub(super) fn separate(
     }
 
     for (id, manifest) in starters {
+        // A candidate can be a member if no other folder uses any of its names.
         let can_be_member = match candidates.get(id) {
             Some(names) => names.iter().all(|name| folders_by_name[name].len() == 1),
             None => false,

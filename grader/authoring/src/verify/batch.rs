@@ -56,6 +56,9 @@ pub(super) struct Batches<'a>(Vec<Batch<'a>>);
 impl<'a> Batches<'a> {
     /// Groups members into batches: first the variants of the reference, then the variants of the
     /// first member that is left, and so on. A member that resembles no other is in no batch.
+    ///
+    /// A member is a case to compile. It is a variant of a base if it differs from the base only in
+    /// function bodies.
     pub fn group(
         grader: &'a Grader,
         package: &'a Package,
@@ -66,6 +69,7 @@ impl<'a> Batches<'a> {
         let mut base = reference;
         let mut remaining = members;
         loop {
+            // `versions` has only the members that are variants of `base`.
             let versions = combine(base, package, &remaining);
             let (alike, others): (Vec<_>, Vec<_>) = remaining
                 .iter()
@@ -83,7 +87,8 @@ impl<'a> Batches<'a> {
                 }
             }
 
-            // The next base is a variant of itself, so each round has fewer members.
+            // The first member that is left becomes the next base. It is a variant of itself, so
+            // the next round removes at least that member, and the loop ends.
             let Some(next) = others.first() else {
                 return Self(batches);
             };
@@ -146,8 +151,9 @@ struct Binary<'a> {
 }
 
 impl<'a> Batch<'a> {
-    /// Runs the checks in `scope` on a member. Returns `None` if the results could differ from
-    /// those of a separate build.
+    /// Runs the checks in `scope` on one member of the batch, and builds the shared binary on first
+    /// use. Returns `None` if the results could differ from those of a separate build, which the
+    /// caller must then make.
     async fn check(
         &self,
         member: &Member<'_>,
@@ -157,9 +163,13 @@ impl<'a> Batch<'a> {
         let Some(binary) = self.binary.get_or_try_init(|| self.build()).await? else {
             return Ok(None);
         };
+        // The member may have been left out to make the binary compile.
         if !binary.versions.has(member.number) {
             return Ok(None);
         }
+
+        // Findings, such as warnings, must come from the member's own sources. The result is `None`
+        // if those are refused or do not compile alone.
         let Some(findings) = binary.lint_alone(member).await? else {
             return Ok(None);
         };
@@ -204,6 +214,7 @@ impl<'a> Batch<'a> {
                     }));
                 }
                 Err(RunResults::BuildFailed { errors, .. }) => {
+                    // Remove the members whose function bodies the errors point to, and try again.
                     let has_removed_any = versions.leave_out(&errors);
                     if !has_removed_any {
                         break;

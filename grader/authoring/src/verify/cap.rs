@@ -102,8 +102,12 @@ pub(super) fn core_case<'p>(course: &Course, package: &Package) -> Option<Verify
     Some(uncapped_case(package, location, only_core, rule))
 }
 
-/// Returns the cases that harmless mutants pass all critical checks, and that safety mutants fail
-/// one with only their core operations.
+/// Returns the cases that test the cap, which limits the points of work that fails a critical
+/// check.
+///
+/// A mutant declared `harmless` must pass all critical checks. A mutant declared `safety` must fail
+/// one, even with `todo!()` in place of everything but the core operations, which are the functions
+/// that critical checks may call.
 pub(super) fn mutant_cases<'p>(
     course: &Course,
     package: &Package,
@@ -121,7 +125,8 @@ pub(super) fn mutant_cases<'p>(
             let sources = mutant.sources.clone();
             cases.push(uncapped_case(package, location.clone(), sources, rule));
         } else if mutant.declared.safety && !core.is_empty() {
-            // One failed critical check is enough for the cap.
+            // One failed critical check is enough for the cap, so only the first of those that are
+            // declared to catch the mutant is run.
             let mut first_critical = mutant.critical_checks(package);
             first_critical.truncate(1);
             cases.push(VerifyCase {

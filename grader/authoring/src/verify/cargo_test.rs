@@ -36,7 +36,8 @@ pub(super) async fn differences(
     if let Some(cache) = &grader.cache
         && messages.is_empty()
     {
-        // The cache holds only results, so empty ones record the agreement.
+        // The cache can only store `RunResults`. Empty ones serve as a marker, whose presence means
+        // that no difference was found.
         let marker = RunResults::Graded {
             checks: Vec::new(),
             findings: Vec::new(),
@@ -54,7 +55,9 @@ async fn run_cargo_test(grader: &Grader, package: Package) -> Result<CargoTests,
 }
 
 /// Describes the tests that fail under cargo, and those that only cargo or only the listing has.
+/// The listing is the exercise's `tests.lock`, which names the tests that the grader runs.
 fn compare(package: &Package, cargo: &CargoTests) -> Vec<String> {
+    // Cargo failed although no test did, for example because the build failed.
     if let Some(log) = &cargo.error
         && cargo.failed.is_empty()
     {

@@ -69,6 +69,7 @@ pub async fn run(
         jobs.push(Job::new(grader, package, number, case));
     }
 
+    // Cases that differ only in function bodies are compiled together, in batches, to save time.
     let reference = reference::sources(&grader.env.course, package);
     let members = jobs.iter().filter_map(Job::as_batch_member).collect();
     let batches = Batches::group(grader, package, &reference, members);
@@ -216,6 +217,8 @@ struct SplitScope {
 }
 
 impl SplitScope {
+    /// Splits the checks that `scope` selects into budgets, which measure performance, and
+    /// functional checks, which are all the others.
     fn new(scope: &Scope, package: &Package) -> Self {
         let mut budget_ids: Vec<CheckId> = Vec::new();
         let mut functional_ids = Vec::new();
@@ -231,6 +234,7 @@ impl SplitScope {
 
         let has_budgets = !budget_ids.is_empty();
         let functional = match scope {
+            // `Unmeasured` selects every check except the budgets.
             Scope::All | Scope::Unmeasured => Some(Scope::Unmeasured),
             _ if has_budgets && functional_ids.is_empty() => None,
             Scope::Only(_) => Some(Scope::Only(functional_ids)),

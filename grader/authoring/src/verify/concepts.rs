@@ -39,8 +39,9 @@ impl Coverage {
         Self::between(&catalog.rules.concepts, &covered)
     }
 
-    /// Each concept must be either among the `covered` codes or marked `unchecked`, and each
-    /// covered code must be a concept.
+    /// Compares the `concepts` of the course, which are the items of its syllabus, with the codes
+    /// that requirements refer to, `covered`. Each concept must be either covered or marked
+    /// `unchecked`, but not both, and each covered code must be a concept.
     fn between(concepts: &Concepts, covered: &BTreeSet<&str>) -> Self {
         let mut coverage = Self {
             checked: 0,

@@ -14,7 +14,7 @@ use moulinette_model::rules::CourseRules;
 const REQUIRED: &[&str] = &["exercise.toml", "statement.md"];
 
 /// The files that an exercise with a judge has, its own or by default. Budgets add `workload.rs`.
-const OF_JUDGE: &[&str] = &[
+const REQUIRED_FOR_JUDGE: &[&str] = &[
     "Cargo.toml",
     "protocol.rs",
     "driver.rs",
@@ -42,6 +42,8 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
     let exercise = &package.exercise;
     let mut problems = check_layout(course, package);
 
+    // An exercise is "specified" if every check names a requirement. Stricter rules then apply to
+    // its starter and its reference, which an exercise adopted from existing crates is spared.
     let manifest_path = format!("templates/{}/Cargo.toml", exercise.id);
     if package.is_specified()
         && let Some(manifest) = course.text(&manifest_path)
@@ -99,7 +101,7 @@ fn required_paths(course: &Course, package: &Package) -> Vec<String> {
     let id = &package.exercise.id;
     let mut names = REQUIRED.to_vec();
     if course.has_judge(id) {
-        names.extend(OF_JUDGE);
+        names.extend(REQUIRED_FOR_JUDGE);
     }
     if !package.exercise.budgets.is_empty() {
         names.push("workload.rs");
@@ -160,6 +162,9 @@ fn check_requirements(package: &Package) -> Vec<Problem> {
 }
 
 /// Checks that the judge has a hidden check, and mentions every step of the protocol.
+///
+/// The judge is the program that decides the hidden checks. The protocol declares the steps, or
+/// operations, that the judge can ask a submission to perform.
 fn check_judge(course: &Course, package: &Package) -> Vec<Problem> {
     let folder = format!("exercises/{}", package.exercise.id);
     let protocol_path = format!("{folder}/protocol.rs");
@@ -199,6 +204,9 @@ fn check_judge(course: &Course, package: &Package) -> Vec<Problem> {
 
 /// Checks that every public item of the reference is used by a public check, the driver or a
 /// workload.
+///
+/// The driver is the code that calls a submission for the hidden checks, and a workload is an
+/// operation whose performance is measured.
 fn check_public_items(course: &Course, package: &Package) -> Vec<Problem> {
     let folder = format!("reference/{}", package.exercise.id);
     let mut reference = Vec::new();

@@ -125,6 +125,7 @@ impl Generated {
 
 impl fmt::Display for Generated {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // A mutant is viable if it compiles.
         let viable = self.viable();
         let percent = if viable == 0 {
             100.0
@@ -166,6 +167,8 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
         survivors: Vec::new(),
     };
     for (case, outcome) in cases.into_iter().zip(outcomes) {
+        // Each case expects its mutant to be caught. Otherwise its one message says whether the
+        // mutant did not compile ("unviable") or passed every check.
         match outcome.differences.first().map(String::as_str) {
             None => generated.caught += 1,
             Some(UNVIABLE) => generated.unviable += 1,

@@ -102,7 +102,8 @@ impl<'r> Metamutant<'r> {
         sources
     }
 
-    /// Returns the combined sources, and the lines of them that each version is to blame for.
+    /// Returns the combined sources, and the lines in them that belong to each version. A compiler
+    /// error in those lines is blamed on that version.
     fn assemble(&self) -> (Sources, Vec<Blame>) {
         let mut sources = self.base.clone();
         let mut blames = Vec::new();
@@ -112,6 +113,7 @@ impl<'r> Metamutant<'r> {
             let changes_by_body =
                 changes.chunk_by(|(_, one), (_, other)| one.location == other.location);
 
+            // Copy the file, and replace each changed body with a `match` over its alternatives.
             let mut combined = String::new();
             let mut copied_until = 0;
             for alternatives in changes_by_body {
@@ -123,6 +125,7 @@ impl<'r> Metamutant<'r> {
             }
             combined += &text[copied_until..];
 
+            // The crate's root file gets the function that reads the environment variable.
             if file == self.entry {
                 combined += &version_function();
             }
@@ -146,8 +149,9 @@ impl<'r> Metamutant<'r> {
     }
 }
 
-/// Appends a function body that selects one of the `alternatives` to `base_body`, and returns the
-/// lines that each version is to blame for. There must be at least one alternative.
+/// Appends a function body that runs one of the `alternatives`, or else `base_body`. There must be
+/// at least one alternative. Returns, for each version, the lines in which a compiler error is
+/// blamed on it.
 ///
 /// ```text
 /// { match crate::moulinette_version() {
@@ -214,8 +218,9 @@ fn version_function() -> String {
     )
 }
 
-/// Returns the bodies that `version` changes, or `None` if it changes anything else. `base` has the
-/// outline of each file of the base.
+/// Returns the function bodies that `version` changes, or `None` if it changes other code too.
+/// `base` has each file of the base as an outline: its text, and the positions of its function
+/// bodies.
 fn find_changes(base: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option<Vec<Change>> {
     let has_same_files = base.keys().copied().eq(version.files.keys());
     if !has_same_files {
@@ -229,6 +234,7 @@ fn find_changes(base: &BTreeMap<&str, Outline<'_>>, version: &Sources) -> Option
             continue;
         }
         let edited = Outline::of(text);
+        // Compare the tokens outside the function bodies.
         if original.outside() != edited.outside() {
             return None;
         }

@@ -119,6 +119,7 @@ pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<Probl
     let mut mutants = Vec::new();
     let mut problems = Vec::new();
     for declared in file.mutant {
+        // The mistake of a race mutant shows only in some interleavings of threads.
         let kind = if declared.race {
             "race mutant"
         } else {

@@ -42,6 +42,8 @@ fn judge_reference(package: &Package, rules: &CourseRules, results: &RunResults)
         return Vec::new();
     }
 
+    // Every check passed, so the points were lost to penalties. List the findings, such as
+    // warnings, that caused them.
     let mut penalized = score.findings;
     penalized.retain(|finding| {
         score

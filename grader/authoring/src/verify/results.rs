@@ -22,6 +22,8 @@ pub fn score_results(
     rules: &CourseRules,
     results: &RunResults,
 ) -> ExerciseScore {
+    // The scorer takes a whole grading session. The fields that only describe a real session, such
+    // as digests and times, get placeholder values.
     let result = ExerciseResult {
         exercise: &package.exercise,
         rubric: &package.rubric,
@@ -51,7 +53,8 @@ pub fn score_results(
     scorecard.exercises.remove(0)
 }
 
-/// Describes each verdict that differs from `wanted`. Messages begin with `rule`.
+/// Describes each verdict that differs from `wanted`. A check that `wanted` lacks must pass.
+/// Messages begin with `rule`, such as "the reference must pass everything".
 ///
 /// A failed build is no difference if every check is wanted as `not_compiled`.
 pub(super) fn differences(results: &RunResults, wanted: &Verdicts, rule: &str) -> Vec<String> {

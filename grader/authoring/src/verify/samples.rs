@@ -197,8 +197,12 @@ fn judge(
 ) -> Vec<String> {
     let mut messages = results::differences(results, wanted, MISMATCH);
 
+    // Budgets (performance checks) that were not measured count with their expected verdicts.
     let score = score_results(package, rules, &with_budgets(results, wanted));
     let mark = score.percentage.number();
+
+    // A failed critical check caps the points. If that cap is below the expected range, the message
+    // names the check as the cause.
     if let Some(cap) = score.cap
         && cap.limit.number() < points.min
     {
@@ -241,7 +245,9 @@ pub fn correct_cases<'p>(
     })
 }
 
-/// Returns a case for each sample of which `selects` picks some checks. They must give `verdict`.
+/// Returns a case for each sample, which runs the checks that `selects` accepts and expects
+/// `verdict` from all of them. `selects` is given the sample's expected.toml and a check. A sample
+/// with no such check gets no case.
 ///
 /// Invalid samples are skipped. [`super::exercise`] reports them.
 pub fn selected_cases<'p>(

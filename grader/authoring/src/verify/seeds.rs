@@ -45,6 +45,8 @@ impl fmt::Display for SeedReport {
 }
 
 /// Runs the safety mutants and correct samples of an exercise on the seeds 1 to `seeds`.
+///
+/// A safety mutant has a mistake that must fail a critical check, which caps its points.
 pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedReport, RunError> {
     let course = &grader.env.course;
     let mut problems = Vec::new();
@@ -84,6 +86,7 @@ pub async fn run_cases(
     cases: &[VerifyCase<'_>],
     seeds: u64,
 ) -> Result<Vec<Problem>, RunError> {
+    // Cases that differ only in function bodies are compiled together, in batches, to save time.
     let mut members = Vec::new();
     for (number, case) in cases.iter().enumerate() {
         members.push(Member {

@@ -49,7 +49,8 @@ fn compare(
     let Some(workspace) = root.workspace else {
         return Ok(messages);
     };
-    // Cargo adds the features of dev-dependencies to the library when it builds tests.
+    // All three tables are compared, because even a dev-dependency can add features to a crate that
+    // the library uses.
     for table in [
         &starter.dependencies,
         &starter.dev_dependencies,
@@ -66,8 +67,9 @@ fn compare(
     Ok(messages)
 }
 
-/// Returns a message unless the starter's dependency `given` pins the version that is `prebuilt`,
-/// with the same features. A path crate has no version to pin.
+/// Returns a message unless the starter's dependency, `given`, pins the exact version and has the
+/// features of `prebuilt`, the course's entry for the crate that submissions are compiled with. A
+/// dependency by path has no version to pin, and is always accepted.
 fn compare_dependency(
     name: &str,
     given: &Dependency,
@@ -86,6 +88,7 @@ fn compare_dependency(
         ));
     };
 
+    // Write both entries in the same TOML form, with their features, and compare the texts.
     let expected = render(&format!("={version}"), prebuilt);
     if let Ok(requirement) = given.try_req()
         && render(&requirement.to_string(), given) == expected

@@ -21,7 +21,8 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
     let mut problems = check_settings(package, rules);
 
     for language in Language::ALL {
-        // The first language of the course is that of the originals.
+        // The originals are in the first language of the course, so only its other languages
+        // require a translation. A translation that exists is checked even if it is not required.
         let is_required = rules
             .languages
             .iter()

@@ -60,7 +60,8 @@ struct Trial<'a> {
     fault: &'static str,
 }
 
-/// Proves one test for each mutant that is offered any.
+/// Proves the test that a report would offer for each mutant, if it offers one. Returns the number
+/// of proven tests and the problems with the others. Proofs are cached.
 pub(super) async fn prove(
     grader: &Grader,
     package: &Package,
@@ -70,8 +71,9 @@ pub(super) async fn prove(
     let mut proof = Proof::default();
     let mut unproven = Vec::new();
     for mutant in mutants {
+        // A cached count is 1 if the mutant's test was proven, and 0 if no test is offered.
         match recall(grader, package, mutant.case) {
-            Some(proven) => proof.proven += proven,
+            Some(cached_count) => proof.proven += cached_count,
             None => unproven.push(mutant),
         }
     }
@@ -98,7 +100,7 @@ pub(super) async fn prove(
         }
     }
 
-    // One compiler error affects all tests of a program.
+    // One compiler error gives the same message for all tests of a program. Report it only once.
     proof
         .problems
         .dedup_by(|one, other| one.message == other.message);
@@ -198,8 +200,11 @@ impl<'p> Prover<'p> {
         Ok(offers.into_iter().flatten().collect())
     }
 
-    /// Runs the checks that catch a mutant, with shrinking as in grading, until one offers a test.
-    /// `index` makes the test's name unique. If no check offers one, that is cached.
+    /// Runs the hidden checks that catch a mutant, until one fails with a counterexample that can
+    /// be written as a test. Counterexamples are shortened (shrunk) as in grading.
+    ///
+    /// `index` makes the test's name unique. Returns `None`, and caches that answer, if the mutant
+    /// cannot be built or no check offers a test.
     async fn find_offer<'a>(
         &self,
         index: usize,
@@ -268,7 +273,9 @@ impl<'p> Prover<'p> {
             });
         }
 
-        // Trials with the same runner share a library, and therefore a test program.
+        // A runner is the compiled program of one or more versions. Trials with the same runner
+        // link to the same library, so their tests are compiled together. Sorting by address makes
+        // them adjacent.
         trials.sort_by_key(|trial| Arc::as_ptr(&trial.version.runner));
         let groups =
             trials.chunk_by(|one, other| Arc::ptr_eq(&one.version.runner, &other.version.runner));
@@ -287,7 +294,8 @@ impl<'p> Prover<'p> {
         for trial in trials {
             tests.push((trial.offer.name.as_str(), &trial.offer.record));
         }
-        // A mutant that is in the reference's batch has both its trials here.
+        // Each test is tried on its mutant and on the reference. If both were compiled into this
+        // runner, the test appears twice in a row, but must be defined only once.
         tests.dedup();
 
         let test_crate = TestCrate::new(&self.context, runner, &tests);

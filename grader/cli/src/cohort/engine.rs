@@ -89,7 +89,8 @@ impl EngineArgs {
         .grader(course, seed, common)
     }
 
-    /// Builds the kits that `uploads` need, then grades them.
+    /// Grades `uploads` on this machine or with Slurm. First builds the kit (the precompiled
+    /// libraries and programs) of each exercise that they contain.
     pub fn grade(
         &self,
         class: &Class,
@@ -102,7 +103,8 @@ impl EngineArgs {
             return Ok(());
         }
 
-        // Compute nodes may have no network, and a failed build should not be repeated per student.
+        // The kits are built here, because compute nodes may have no network, and because a failed
+        // build should not be repeated for each student.
         let mut submitted = BTreeSet::new();
         for upload in uploads {
             if let Ok(submission) = class.submission(&upload.key) {

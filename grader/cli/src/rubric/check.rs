@@ -52,7 +52,9 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
     Ok(report::sanitize(&lines.join("\n")))
 }
 
-/// Lists the files that were read, and the others in the directories of rubrics.
+/// Returns the report's lists of rubric files: those read from disk, those read from the built-in
+/// course or the handout, and those that lie in a directory of rubrics but were ignored. `edited`
+/// is the directory given as `--rubrics`.
 fn list_files(course: &Course, catalog: &Catalog, edited: Option<&Path>) -> Vec<String> {
     let course_rubrics = match course.origin() {
         Origin::Directory(root) => Some(root.join("rubrics")),
@@ -231,8 +233,9 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
     warnings
 }
 
-/// Warns where `[late.exercises]` overrides several due dates at once, and where hidden results
-/// cannot be withheld for lack of a due date.
+/// Returns a warning where an exercise's entry in `[late.exercises]` replaces several due dates at
+/// once: those of several assignments, or those of the sections of a class. Also warns where hidden
+/// results cannot be withheld for lack of a due date.
 fn date_warnings(rules: &CourseRules) -> Vec<String> {
     let mut warnings = Vec::new();
     for id in rules.late.exercises.keys() {

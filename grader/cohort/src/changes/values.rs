@@ -127,7 +127,8 @@ pub(super) fn of_adjustments(text: &str) -> Values {
             let count = counts.entry(name.clone()).or_insert(0);
             *count += 1;
 
-            // Each has a key of its own, so that dropping one of several is noticed.
+            // Entries with the same name are numbered from the second on, as in `ada adjustment 2`.
+            // Otherwise they would share a key, and removing one could go unnoticed.
             let key = if *count == 1 {
                 name
             } else {

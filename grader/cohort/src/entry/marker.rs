@@ -66,18 +66,22 @@ impl<'a> Marker<'a> {
         student: &'s Student,
         rules: &CourseRules,
     ) -> Result<Entry<'s>, CohortError> {
+        // The choice is one attempt that the instructor named, or the rule "latest" or "best".
+        // Score each attempt that may count under it.
         let choice = self.choice(student);
         let mut candidates = Vec::new();
         for number in self.candidate_numbers(student, choice) {
             candidates.push(self.mark_attempt(student, number, rules)?);
         }
 
-        // Until all candidates have a mark, nobody knows which of them counts.
+        // Until all candidates have a mark, it is unknown which counts. Return the last one without
+        // a mark, whose status says why it has none.
         if let Some(unmarked) = candidates.iter().rposition(|entry| entry.card.is_none()) {
             return Ok(candidates.swap_remove(unmarked));
         }
 
-        // Several attempts may be the latest, which matters only if their marks differ.
+        // If the order of the attempts is unknown, several may be the latest. That is a conflict
+        // only if their marks differ.
         if choice == Choice::Rule(AttemptRule::Latest) && !have_same_marks(&candidates) {
             let reason = self.describe_conflict(student, &candidates);
             return Ok(Entry::unmarked(student, Status::Conflict, reason));
@@ -116,7 +120,8 @@ impl<'a> Marker<'a> {
         } else if let Some(Record::Graded(grading)) = record {
             let (applied, attention) =
                 adjustments::select(self.class, &self.decisions, student, &upload.key)?;
-            let card = self.score(rules, attempt.submitted_at, *grading, None, &applied);
+            let hand_marks = None;
+            let card = self.score(rules, attempt.submitted_at, *grading, hand_marks, &applied);
             let mut graded = Entry::marked(student, card);
             graded.row.attention = attention;
             graded

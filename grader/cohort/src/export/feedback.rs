@@ -46,7 +46,11 @@ enum GroupError {
     DifferentReports,
 }
 
-/// Writes the reports of the students whose marks the worksheet takes, and returns warnings.
+/// Writes a zip to `out` with the report of each student or group whose mark is exported to
+/// `worksheet`. Returns warnings about those that are left out.
+///
+/// `report` renders a student's report, addressed to all who will get it. `allowed` lists the kinds
+/// of marks that are exported although they are normally withheld, such as provisional ones.
 pub fn write_feedback(
     rows: &[Row<'_>],
     report: &Report<'_>,
@@ -54,6 +58,7 @@ pub fn write_feedback(
     allowed: &[Withheld],
     out: impl Write + Seek,
 ) -> io::Result<Vec<String>> {
+    // A delivery is one file of the zip, with the students who will get it.
     let (deliveries, mut warnings) = plan(rows, worksheet, allowed);
 
     let mut zip = ZipWriter::new(out);
@@ -63,7 +68,8 @@ pub fn write_feedback(
             reports.push(report(student, &delivery.students)?);
         }
 
-        // All members get the same file, but an extension or an adjustment is personal.
+        // All members of a group get the same file, so their reports must be equal. A personal
+        // extension or adjustment can make them differ.
         let shared_report = &reports[0];
         if reports.iter().any(|other| other != shared_report) {
             warnings.push(left_out(&delivery.name, &GroupError::DifferentReports));
@@ -139,6 +145,8 @@ fn plan_for_groups<'a>(
 
     let mut deliveries = Vec::new();
     for (group, member_lines) in lines_by_group {
+        // For each line of the worksheet, `recipients` has the row of grades whose mark it gets, or
+        // the reason why it gets none.
         let mut marked_rows = Vec::new();
         for &line in &member_lines {
             if let Ok(row) = recipients.rows[line] {
@@ -157,20 +165,25 @@ fn plan_for_groups<'a>(
     deliveries
 }
 
-/// Plans the file of one group, provided that all its members get a mark for the group's own
-/// upload. `marked_rows` has the rows of the members who get one, and is not empty.
+/// Plans the feedback file of `group`, whose members are on the `member_lines` of the worksheet.
+/// `marked_rows` has the grades of the members who get a mark, and is not empty.
+///
+/// Fails unless all members get a mark for an upload that Moodle filed under the group's name.
 fn plan_for_group<'a>(
     worksheet: &Worksheet,
     group: &str,
     member_lines: &[usize],
     marked_rows: &[&'a Row<'a>],
 ) -> Result<Delivery<'a>, GroupError> {
+    // Moodle puts all students without a group in a default group, which must not share a report.
     if group.is_empty() || spellings::is_default_group(group) {
         return Err(GroupError::DefaultGroup);
     }
     if marked_rows.len() < member_lines.len() {
         return Err(GroupError::MissingMarks);
     }
+
+    // The author is the name and the number in the Moodle name of the upload that counts.
     let author = moodle_author(marked_rows[0]);
     if marked_rows.iter().any(|row| moodle_author(row) != author) {
         return Err(GroupError::DifferentUploads);
@@ -184,7 +197,7 @@ fn plan_for_group<'a>(
         return Err(GroupError::UnknownNumber);
     }
 
-    // Without a roster, one row stands for the whole group.
+    // Without a roster, the whole group is one "student", whose row is repeated for each member.
     let mut students: Vec<&Student> = marked_rows.iter().map(|row| row.student).collect();
     students.dedup_by_key(|student| &student.id);
     Ok(Delivery {

@@ -91,11 +91,15 @@ impl Worksheet {
         })
     }
 
-    /// Enters the marks, scaled to the maximum grade.
+    /// Returns a copy of the worksheet with the marks of `rows`, scaled to Moodle's maximum grade.
+    /// `allowed` lists the kinds of marks that are exported although they are normally withheld.
     ///
-    /// Other grades are left empty. Moodle skips those, so an old worksheet undoes no newer grade.
+    /// All other grade cells are emptied. Moodle skips empty cells on import, so an old worksheet
+    /// cannot undo a newer grade.
     pub fn fill(&self, rows: &[Row<'_>], allowed: &[Withheld]) -> io::Result<Filled> {
         let table = &self.table;
+
+        // Find, for each line, the row whose mark it gets, or the reason why it gets none.
         let mut recipients = self.recipients(rows, allowed);
         self.refuse_locked_lines(&mut recipients);
 
@@ -108,7 +112,7 @@ impl Worksheet {
             let Ok(row) = recipient else { continue };
             let Some(mark) = row.mark else { continue };
 
-            // Moodle reads a decimal point in every language, but a comma only in some.
+            // The grade is written with a decimal point, which Moodle reads in every language.
             let full_mark = row.scale.maximum();
             *cell = recipients::scale(row, mark.min(full_mark), self.maximum);
 

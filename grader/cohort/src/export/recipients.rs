@@ -81,13 +81,16 @@ impl Table {
         })
     }
 
-    /// Matches the students of `rows` with the lines, and warns of marks that get no line.
-    /// Marks of the kinds in `allowed` are exported too.
+    /// Decides, for each line of the sheet, which of `rows` gives it its mark, or why none does.
+    /// Also warns of marks that fit no line.
+    ///
+    /// `allowed` lists the kinds of marks that are exported although they are normally withheld.
     pub(crate) fn recipients<'a>(
         &self,
         rows: &'a [Row<'a>],
         allowed: &[Withheld],
     ) -> Recipients<'a> {
+        // An unowned row stands for an upload that belongs to nobody on the roster.
         let (unowned_rows, student_rows): (Vec<&Row<'_>>, Vec<&Row<'_>>) =
             rows.iter().partition(|row| row.student.unmatched);
         let students: Vec<&Student> = student_rows.iter().map(|row| row.student).collect();
@@ -151,6 +154,9 @@ fn describe_unowned_upload(author: &Student) -> String {
 }
 
 /// Returns the only row that matches `line`, if it has a mark that may be exported.
+///
+/// Provisional marks, marks of drafts and marks of work that is late only by the course's due date
+/// are withheld, unless their kind is in `allowed`.
 fn choose_row<'a>(
     line: &Line,
     matching_rows: &[&'a Row<'a>],
@@ -206,10 +212,11 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
 }
 
 impl Recipients<'_> {
-    /// Renders `sheet`, a copy of the table's sheet with the marks of `self` in it.
+    /// Renders `sheet` as CSV. It is a copy of the table's sheet, in which the caller has entered
+    /// the marks.
     ///
-    /// `warnings` are followed by one for each line that got no mark or one that is not simply
-    /// `graded`, and then by those about marks without a line.
+    /// The result has the caller's `warnings` first. Then comes one for each line that got no mark,
+    /// or a mark whose status is not `graded`. Warnings about marks that fit no line come last.
     pub fn finish(
         self,
         table: &Table,

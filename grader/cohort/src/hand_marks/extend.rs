@@ -57,10 +57,13 @@ fn add_columns(sheet: &mut Sheet, criterion: &Manual) {
     }
 }
 
-/// Adds a row for each of `students` who has none in `parsed`. The members of a team share one.
+/// Appends a row to `sheet` for each of `students` who has none yet. The members of a team share
+/// one. `parsed` is the parsed form of `sheet`.
 fn add_rows(sheet: &mut Sheet, parsed: &HandSheet, students: &[Student]) {
+    // The owner of a row is a column and its value, such as `("id", "ada")` or `("team", "red")`.
     let mut names_by_owner: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
     for student in students {
+        // An `unmatched` student only stands for an upload that fits nobody on the roster.
         if student.unmatched || !parsed.lines_of(student).is_empty() {
             continue;
         }

@@ -83,8 +83,11 @@ impl Owners {
     }
 }
 
-/// Returns the keys of the rows in which each folded name may stand. A student's name fits their
-/// team's row, and the team's list of names fits each member's.
+/// Maps each valid text of a `name` cell to the keys of the rows in which it may appear. Names are
+/// folded, that is, stripped of case, accents and punctuation.
+///
+/// A student's name may appear in their own row and in their team's. The list of all names of a
+/// team may appear in the team's row and in each member's.
 fn keys_by_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String>> {
     let mut keys_by_name: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     let mut teams: BTreeMap<String, Vec<&Student>> = BTreeMap::new();
@@ -101,7 +104,7 @@ fn keys_by_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String>> {
     }
 
     for (team, members) in teams {
-        // Folding drops the commas between the names.
+        // Folding drops commas and spaces, so this equals the folded form of `Ada Lee, Bo Kim`.
         let all_names: String = members
             .iter()
             .map(|member| fold(member.name_or_id()))
@@ -111,7 +114,7 @@ fn keys_by_name(students: &[&Student]) -> BTreeMap<String, BTreeSet<String>> {
         keys.extend(members.iter().map(|member| member.id.to_string()));
     }
 
-    // An empty cell fits every row.
+    // An empty `name` cell is valid in every row, so it must not be tied to particular ones.
     keys_by_name.remove("");
     keys_by_name
 }

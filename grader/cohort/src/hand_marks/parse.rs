@@ -14,6 +14,8 @@ use moulinette_model::points::Points;
 const HEADER_ROW: usize = 1;
 
 /// Parses the sheet, which may be empty. Fails with all of its problems, in the order of their rows.
+///
+/// `criteria` are those that are marked by hand.
 pub(super) fn parse(
     text: &str,
     criteria: Vec<Manual>,
@@ -40,6 +42,9 @@ pub(super) fn parse(
         key_column,
         problems: Vec::new(),
     };
+
+    // Both steps add to `reader.problems`. `unused` has the headings of filled columns that name
+    // none of the criteria.
     let unused = reader.check_headings();
     let lines = reader.read_rows(&Owners::of(students));
 
@@ -83,8 +88,10 @@ impl<'a> Row<'a> {
 }
 
 impl Reader<'_> {
-    /// Reports the filled columns that repeat an earlier one or state an outdated maximum. Returns the
-    /// headings of those that name no criterion that is marked by hand.
+    /// Checks the headings of the form `EXERCISE/CRITERION`, for the columns that have any text.
+    ///
+    /// Reports a column that repeats an earlier one, or whose `(max N)` is not the criterion's
+    /// maximum. Returns the headings that name no criterion that is marked by hand.
     fn check_headings(&mut self) -> Vec<String> {
         let mut unused = Vec::new();
         for (column, text) in self.sheet.header.iter().enumerate() {
@@ -104,6 +111,9 @@ impl Reader<'_> {
             };
 
             let maximum = self.criteria[index].maximum;
+
+            // `self.columns` has the columns that are read for each criterion. Any other is a
+            // duplicate.
             if !self.columns[index].contains(column) {
                 self.report(HEADER_ROW, column, Mistake::DuplicateColumn);
             } else if let Kind::Points {
@@ -277,7 +287,9 @@ impl Reader<'_> {
     }
 }
 
-/// Returns the points and attempts in `text` by the name of their setting, such as `ada ex00/design`.
+/// Returns the numbers in the sheet `text`, so that two versions of it can be compared. Points have
+/// keys such as `ada ex00/design`, and the `attempt` column has keys such as `ada attempt`.
+///
 /// Nothing is validated, and whatever cannot be read is left out.
 pub(crate) fn values(text: &str) -> BTreeMap<String, String> {
     let mut values = BTreeMap::new();

@@ -13,14 +13,17 @@ use moulinette_submission::load::Versions;
 /// versions within one file.
 const SEQUENCE_STEP: u64 = 100;
 
-/// Returns the states of an upload before each Canvas file that replaces another, and at the end.
+/// Splits a Canvas upload into snapshots of its files: one just before a file is replaced by a
+/// newer one of the same name, and one at the end. Any other upload is returned as it is.
 ///
-/// `Cargo.toml`, `lib.rs` and then `lib-1.rs` give two states, which both have `Cargo.toml`.
+/// `Cargo.toml`, `lib.rs` and then `lib-1.rs` give two snapshots, which both have `Cargo.toml`.
 /// Archives with different names stay together, since only their contents tell them apart.
 pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
     if upload.platform != Platform::Canvas || upload.parts.is_empty() {
         return vec![upload.clone()];
     }
+
+    // Each part is one file. Canvas's file IDs grow with time.
     let mut oldest_first = upload.parts.clone();
     oldest_first.sort_by_key(|part| (part.file_id, part.late));
 
@@ -28,6 +31,7 @@ pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
     let mut latest_by_name = BTreeMap::new();
     let mut since_last_snapshot: Vec<Part> = Vec::new();
     for mut part in oldest_first {
+        // Canvas renames a second `lib.rs` to `lib-1.rs`. Undo that.
         if let Some(name) = original_name(&part.file) {
             part.file = name;
         }
@@ -36,6 +40,8 @@ pub(super) fn snapshots(upload: &Found) -> Vec<Found> {
             .iter()
             .any(|other| other.file == part.file);
         if starts_new_attempt {
+            // A snapshot has the latest version of every file, and is named after its first new
+            // file.
             snapshots.push(snapshot(upload, &latest_by_name, &since_last_snapshot[0]));
             since_last_snapshot.clear();
         }
@@ -142,16 +148,19 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
     remarks
 }
 
-/// Finishes the attempts of one upload, which come oldest first: drops repeats, makes their
-/// `sequence` increase, and tells the instructor if several remain.
+/// Finishes the attempts of one upload, which come oldest first. Drops consecutive ones with the
+/// same sources. If several remain, makes their `sequence` numbers increase, and adds a note for
+/// the instructor to each.
 pub(super) fn number(attempts: &mut Vec<Loaded>) {
     // Replacing a file that is not graded makes no new attempt.
     attempts.dedup_by(|later, earlier| have_same_sources(later, earlier));
 
-    // The files have been read, so the parts have served their purpose.
+    // `parts` locates the files in the download, which is not needed once they have been read.
     for (attempt, _) in attempts.iter_mut() {
         attempt.parts.clear();
     }
+
+    // `version` is a label that tells attempts apart, so a single attempt needs none.
     if let [(only, _)] = &mut attempts[..] {
         only.version.clear();
         return;
@@ -169,7 +178,8 @@ pub(super) fn number(attempts: &mut Vec<Loaded>) {
 
     let mut previous_sequence = 0_u64;
     for (attempt, _) in attempts {
-        // Versions without an order tie, so the instructor chooses unless their marks agree.
+        // A conflict note marks attempts whose order is unknown. They keep their equal numbers, so
+        // that the instructor must choose one unless their marks agree.
         let is_unordered = attempt
             .notes
             .iter()

@@ -52,6 +52,7 @@ pub(super) fn take_uploads(
     };
     entries.remove(SCORES);
 
+    // Find the prefix `CLASSROOM-ASSIGNMENT-`, from the download's name or else from the usernames.
     let clones = lowercase_folders(entries);
     if clones.is_empty() {
         return Ok(BTreeMap::new());
@@ -77,7 +78,8 @@ pub(super) fn take_uploads(
         uploads.insert(name, upload);
     }
 
-    // The remaining scores have no clone. One that failed must not make its authors look absent.
+    // The remaining scores have no clone, perhaps because cloning failed. Their authors must not
+    // look absent, so each gets an upload without parts, which later fails for having no files.
     for (name, own_scores) in scores_by_clone {
         if let Some(owner) = name.strip_prefix(&prefix) {
             let mut upload = describe_clone(&name, owner, &own_scores, None);
@@ -190,6 +192,8 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
     let of_head = scores.iter().copied().find(|score| score.is_for(head));
 
     let mut notes = Vec::new();
+
+    // Warn if the commit that is checked out has no score, or is older than the newest score.
     if let Some(newest) = newest
         && let Some(note) = check_head(head, of_head, newest)
     {

@@ -60,6 +60,8 @@ impl Input {
         let mut tree = open_tree(path, output)?;
         let mut folder = enter_class_folder(&mut tree, path, exercises)?;
 
+        // Exercise folders at the top level mean that `path` is one student's work, and not a
+        // class.
         let has_exercise_folder = exercises
             .iter()
             .any(|id| folder.entries.contains_key(id.as_str()));
@@ -77,6 +79,8 @@ impl Input {
             None => detect_platform(&folder.entries),
         };
 
+        // First take the uploads that the platform lists in a file of its own, such as
+        // `scores.csv`. Then assign the remaining entries to uploads by their names.
         let mut uploads = take_described_uploads(&tree, platform, &mut folder, scores.as_deref())
             .map_err(|error| error.at(path))?;
         let ignored = add_entries(&tree, platform, folder.entries, &mut uploads)?;
@@ -127,6 +131,9 @@ fn enter_class_folder(
     let Some(subfolder) = only_folder(&root.entries) else {
         return Ok(root);
     };
+
+    // `Folders` is detected if no name follows the pattern of an LMS. A folder whose own name does
+    // follow one is the upload of a single student.
     let is_lms_upload = detect_platform(&root.entries) != Platform::Folders;
     if is_lms_upload {
         return Ok(root);
@@ -134,7 +141,10 @@ fn enter_class_folder(
 
     let inner_entries = tree.list(subfolder)?;
     let holds_lms_download = detect_platform(&inner_entries) != Platform::Folders;
-    // Archives often wrap their contents in a folder, and so does Classroom 50.
+
+    // Archives often wrap their contents in a folder, and so does Classroom 50, whose folder has
+    // `_submissions_` in its name. Such a folder is entered unless it looks like one student's
+    // work.
     let may_be_wrapper = path.is_file() || subfolder.contains("_submissions_");
     let is_wrapper =
         holds_lms_download || (may_be_wrapper && !is_submission(&inner_entries, exercises));
@@ -233,6 +243,9 @@ fn add_entries(
             ignored.push(entry);
             continue;
         };
+
+        // `parsed` is an upload that consists of this entry alone. Merge it into the upload of the
+        // same name. Its parts are taken out first, so that a new upload does not get them twice.
         let parts = mem::take(&mut parsed.parts);
         let is_late = parsed.late;
 

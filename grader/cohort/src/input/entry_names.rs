@@ -59,10 +59,12 @@ fn parse_moodle(entry: &str, is_dir: bool) -> Option<Found> {
 /// `exampleada_LATE_101_9001_hw.zip` is the late file `hw.zip`, with the ID 9001, of the user 101.
 /// A text or a link, such as `exampleada_101_link.html`, gives an upload without parts.
 ///
-/// Names and files may contain underscores and numbers too. The likeliest reading is used, and the
-/// others become the author's alternatives.
+/// Names and files may contain underscores and numbers too. The likeliest way to split the entry
+/// is used, and the others become the author's alternatives.
 fn parse_canvas(entry: &str) -> Option<Found> {
     let words: Vec<&str> = entry.split('_').collect();
+
+    // Find the words that could be the user's ID, the likeliest first.
     let positions = user_id_positions(&words);
     let (&user_position, other_positions) = positions.split_first()?;
 
@@ -72,6 +74,8 @@ fn parse_canvas(entry: &str) -> Option<Found> {
     }
 
     let is_late = words[..user_position].contains(&"LATE");
+
+    // The user's ID is followed by the file's ID, and then by the file's name.
     let file = words[user_position + 2..].join("_");
     let mut parts = Vec::new();
     if !file.is_empty() {

@@ -114,8 +114,11 @@ fn check_history(history: &[Timestamp], active: Timestamp) -> Option<Attention> 
     Some(Attention::new(Concern::Attempts, text))
 }
 
-/// Drops the autograder's output for every attempt, which can take hundreds of megabytes, and
-/// reduces `:history` to a list of times.
+/// Returns the text of Gradescope's YAML metadata without the `:results` fields, and with each
+/// `:history` reduced to a list of times.
+///
+/// Both hold the autograder's output, which can take hundreds of megabytes, so the text is filtered
+/// line by line before it is parsed.
 fn without_results(reader: &mut dyn BufRead) -> io::Result<String> {
     let mut kept = String::new();
     // The line that started the current submission, or the current field of it.
@@ -123,6 +126,8 @@ fn without_results(reader: &mut dyn BufRead) -> io::Result<String> {
 
     for line in reader.lines() {
         let line = line?;
+
+        // A submission starts in the first column. Its fields are indented, as in `  :results:`.
         let starts_field = line.starts_with("  :") || line.starts_with(char::is_alphanumeric);
         if starts_field {
             field_line.clone_from(&line);
@@ -132,7 +137,8 @@ fn without_results(reader: &mut dyn BufRead) -> io::Result<String> {
             if starts_field {
                 kept += "  :history:\n";
             } else if let Some(time) = time_in_history(&line) {
-                // Quoted, because it may be an alias whose anchor was dropped.
+                // The value may be a YAML alias such as `*1`, whose anchor was dropped. Quoting it
+                // keeps the YAML valid.
                 kept += &format!("  - '{}'\n", time.trim().replace('\'', ""));
             }
         } else if !field_line.starts_with("  :results:") {

@@ -76,6 +76,8 @@ impl Tree {
             });
         }
 
+        // Any other archive is extracted at once, within a size limit for the whole class. The
+        // temporary folder is deleted when `_scratch` is dropped.
         let (root, scratch) = create_private_folder()?;
         let mut budget = CLASS_BUDGET;
         archive::extract(path, &root, &mut budget)?;

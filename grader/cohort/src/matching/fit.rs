@@ -50,11 +50,15 @@ pub(super) enum Claim<'a> {
     Student(&'a Student),
 }
 
-/// Returns how well `claim` fits each candidate. `has_groups` says that Moodle uploads may be by
-/// groups.
+/// Returns how well `claim`, the author of an upload or a student of another list, fits each of
+/// `candidates`, the lines of the roster.
+///
+/// Each platform writes names differently, and so has its own comparison. `has_groups` says that
+/// Moodle uploads may be by groups.
 pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: bool) -> Vec<Fit> {
     match claim {
         Claim::Author(Platform::Folders, author) => {
+            // The forms of a name are its exact, lower-case and letters-and-digits-only spellings.
             let name = Forms::of(&author.name);
             candidates
                 .iter()
@@ -69,6 +73,7 @@ pub(super) fn weigh(claim: Claim<'_>, candidates: &[Candidate<'_>], has_groups: 
                 .collect()
         }
         Claim::Author(Platform::Moodle, author) => {
+            // Moodle may write `Group-Full Name`, so the text after each dash is tried too.
             let endings = folded_endings(&author.name);
             candidates
                 .iter()

@@ -10,10 +10,11 @@ use crate::{Attention, Author, Concern, Platform, Student, Upload, safe_cell};
 /// Indices of uploads.
 pub(super) type UploadSet = BTreeSet<usize>;
 
-/// Returns the own uploads of each line, and adds what they tell about their owners to `students`,
-/// which has an element for each line.
+/// Returns, for each line of the roster, the indices of that student's own uploads. Also completes
+/// `students`, which has an element for each line, with the names and numbers in those uploads.
 ///
-/// A line whose `upload` cell is filled in gets only what that cell names.
+/// A line whose `upload` cell is filled in gets only what that cell names. Any other line gets the
+/// uploads whose author certainly matches it, according to `authorships`.
 pub(super) fn assign(
     uploads: &[Upload],
     lines: &[Line],
@@ -31,12 +32,14 @@ pub(super) fn assign(
     let named_in_roster: UploadSet = own_uploads.iter().flatten().copied().collect();
 
     for authorship in authorships {
+        // Skip doubtful matches. `basis` says whether an ID, a name or a team's name has matched.
         let Ok(basis) = authorship.decision.outcome else {
             continue;
         };
         let found = &uploads[authorship.upload].found;
 
-        // The instructor's word on the work of one person counts for more than a matching name.
+        // If an `upload` cell already assigns an upload with a single author, a mere match of names
+        // does not give it to anybody else.
         let is_overruled = basis == Basis::Name
             && found.authors.len() == 1
             && named_in_roster.contains(&authorship.upload);
@@ -55,6 +58,8 @@ pub(super) fn assign(
             if basis != Basis::Team {
                 complete_identity(student, authorship.author, found.platform);
             }
+
+            // Joint authors form a team named after their upload, unless the roster gives them one.
             if found.authors.len() > 1 && line.student.team.is_empty() {
                 student.team.clone_from(&found.name);
             }
@@ -65,6 +70,8 @@ pub(super) fn assign(
 
 /// Returns the uploads that an `upload` cell such as `hw-ada | ada` names. Names that do not exist
 /// are reported in `attention`.
+///
+/// An empty cell, or one that says `none`, names no upload.
 fn resolve_upload_cell(
     cell: &str,
     uploads: &[Upload],
@@ -114,12 +121,15 @@ fn complete_identity(student: &mut Student, author: &Author, platform: Platform)
                 .attention
                 .push(Attention::new(Concern::Roster, text));
         }
-        // A folder's name is an identifier, and Canvas's may be a group's.
+
+        // Only these platforms give a person's real name. A folder's name is an identifier, and the
+        // name in a Canvas entry may be a group's.
         if matches!(platform, Platform::Moodle | Platform::Gradescope) {
             student.name.clone_from(&author.name);
         }
     }
 
+    // Gradescope's number is the university's student number, which other lists may have too.
     let has_student_number = platform == Platform::Gradescope && !author.lms_id.is_empty();
     if has_student_number && !student.identifiers.contains(&author.lms_id) {
         student.identifiers.push(author.lms_id.clone());
@@ -128,10 +138,13 @@ fn complete_identity(student: &mut Student, author: &Author, platform: Platform)
         student.email.clone_from(&author.email);
     }
 
+    // A Canvas entry that can be split into a name and a number in several ways has alternatives.
     let is_number_certain = author.alternatives.is_empty();
     if student.lms_id.is_empty() && is_number_certain {
         student.lms_id.clone_from(&author.lms_id);
     }
+
+    // Record which platform the student's number is from. `Folders` stands for none in particular.
     let is_platform_unknown = student.lms_platform == Platform::Folders;
     if is_platform_unknown && student.lms_id == author.lms_id {
         student.lms_platform = platform;

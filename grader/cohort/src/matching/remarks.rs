@@ -13,7 +13,8 @@ const MAX_NAMED: usize = 5;
 /// Returns the remark on an upload that no line of the roster has taken, and gives the same remark
 /// to the students whose work it may be.
 ///
-/// If only one student or team fits, but not exactly, the upload also becomes their suggestion.
+/// If only one student or team fits, but not exactly, the upload is also recorded as the
+/// suggested value of their `upload` cell.
 pub(super) fn suggest_owners(
     upload: &Upload,
     authorship: &Authorship<'_>,
@@ -23,6 +24,7 @@ pub(super) fn suggest_owners(
     let name = &upload.name;
     let decision = &authorship.decision;
 
+    // Take the lines that the author fits, except those whose `upload` cell says `none`.
     let mut possible_owners = decision.lines.clone();
     possible_owners.retain(|&index| lines[index].upload != NO_UPLOAD);
     if possible_owners.is_empty() {
@@ -34,6 +36,7 @@ pub(super) fn suggest_owners(
 
     let ids = list_ids(&possible_owners, students);
     let reason = match decision.outcome {
+        // The match was certain, so only the `upload` column can have prevented it.
         Ok(_) => "the roster names other uploads".to_owned(),
         Err(doubt) => doubt.to_string(),
     };
@@ -42,6 +45,7 @@ pub(super) fn suggest_owners(
     );
     let remark = Attention::new(Concern::Doubtful, text);
 
+    // `Inexact` is the doubt for exactly one student or team that fits approximately.
     let has_single_owner = decision.outcome == Err(Doubt::Inexact);
     for index in possible_owners {
         students[index].attention.push(remark.clone());

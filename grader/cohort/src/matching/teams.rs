@@ -32,12 +32,14 @@ pub(super) fn give_attempts(
                 continue;
             }
             let student = &mut students[member];
+
+            // A placeholder in the `team` column, such as `N/A`, makes no team.
             let is_real_team = candidates[member].has_team;
             if is_real_team {
                 student.attempts.clone_from(&attempts);
                 student.submitted_at = student.submitted_at.or(team_time);
             } else if own_uploads[member].is_empty() && !attempts.is_empty() {
-                // The name looks like a placeholder, such as `N/A`.
+                // The student would have had work if this were a team, so tell the instructor.
                 let text = format!(
                     "`{team}` is not taken as a team, so its uploads are not shared; if it is one, rename it or \
                      fill in the roster's `upload` column"
@@ -61,10 +63,11 @@ fn members_by_team(lines: &[Line]) -> BTreeMap<&str, Vec<usize>> {
     teams
 }
 
-/// Returns an attempt for each upload of any of `members`, in order of arrival.
+/// Returns an attempt for each upload of any of `members`, in order of arrival. `members` are
+/// indices into `own_uploads` and `students`.
 ///
-/// If members upload separately, each attempt has the time of its authors. Otherwise none has a
-/// time yet.
+/// If members upload separately, each attempt gets the latest submission time of those who uploaded
+/// it. Otherwise none has a time yet.
 fn team_attempts(
     members: &[usize],
     own_uploads: &[UploadSet],
@@ -74,6 +77,8 @@ fn team_attempts(
     for &member in members {
         team_uploads.extend(&own_uploads[member]);
     }
+
+    // Members upload separately if one of them has some of the team's uploads, but not all.
     let upload_separately = members.iter().any(|&member| {
         let own = &own_uploads[member];
         !own.is_empty() && *own != team_uploads

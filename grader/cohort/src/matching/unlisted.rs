@@ -60,6 +60,8 @@ impl UnlistedAuthors {
     /// roster has not taken the upload, and is `None` if there is no roster.
     pub fn add(&mut self, upload: &Upload, authorship: &Authorship<'_>, remark: Option<Attention>) {
         let author = authorship.author;
+
+        // An author is recognised across uploads by their account on the platform.
         let key = (upload.found.platform as u8, Account::of(author, upload));
         let index = match self.by_account.get(&key) {
             Some(&index) => index,
@@ -75,6 +77,8 @@ impl UnlistedAuthors {
         };
 
         let student = &mut self.students[index];
+
+        // Joint authors form a team that is named after their upload.
         if upload.found.authors.len() > 1 {
             student.team.clone_from(&upload.name);
         }

@@ -152,6 +152,7 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
+    // Different work from an earlier download with the same time suggests an outdated roster.
     for other in counted.alternatives(manifest, student) {
         let arrived_earlier = other.upload.download < counted.upload.download;
         if arrived_earlier && other.attempt.submitted_at == time {

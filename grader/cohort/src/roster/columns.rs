@@ -86,9 +86,10 @@ pub(super) struct Columns {
 }
 
 impl Columns {
-    /// Reads the headings. The LMS's meaning of a heading comes before ours.
+    /// Determines the meaning of each column from its heading. If the sheet comes from an LMS, that
+    /// platform's headings take precedence over moulinette's own, which are listed in `OWN`.
     ///
-    /// Fails if one of our headings is repeated, since either column could be meant.
+    /// Fails if one of moulinette's own headings is repeated, since either column could be meant.
     pub fn of(sheet: &Sheet) -> Result<Self, RosterError> {
         let headings: Vec<String> = sheet
             .header

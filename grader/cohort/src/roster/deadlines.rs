@@ -42,10 +42,11 @@ impl Interval {
 }
 
 impl Roster {
-    /// Reports where Moodle and the course disagree on due dates or on who is late, and keeps
-    /// Moodle's due dates as personal ones only where they are not the course's.
+    /// Warns where Moodle and the course disagree on the due date, or on how late a student is.
     ///
-    /// `zone` is the time zone in which the roster was read.
+    /// Also removes Moodle's due date from each line where it equals one of the course or of the
+    /// student's section, so that only personal due dates remain. `zone` is the time zone in which
+    /// the roster was read.
     pub(super) fn check_deadlines(
         &mut self,
         rules: &CourseRules,
@@ -81,7 +82,8 @@ impl Roster {
             let last_due = section_dues.into_iter().max().unwrap_or(last_course_due);
             let problem = compare_delays(line, &last_due.to_zoned(rules.time_zone.clone()), grace);
 
-            // A line that was kept from an earlier run still has the result of that run's check.
+            // A line that was kept from an earlier run still has that run's remark on its time.
+            // Replace it.
             let attention = &mut line.student.attention;
             attention.retain(|item| item.concern != Concern::Time);
             if let Some(problem) = problem {
@@ -192,6 +194,8 @@ fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Opt
         return None;
     }
 
+    // `student` has Moodle's times where the instructor gave none. The due date is the later of the
+    // course's, with the days of extension, and the personal one.
     let student = line.to_student();
     let extension = Span::new().days(i64::from(from_instructor.extension_days));
     let mut due = course_due.saturating_add(extension).timestamp();
@@ -201,6 +205,7 @@ fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Opt
     let delay = student.submitted_at?.duration_since(due);
     let is_late = delay > grace;
 
+    // Moodle shows a rounded delay, which stands for a range. It shows none for work on time.
     let Some((least_in_moodle, greatest_in_moodle)) = status.late else {
         return is_late.then_some("on time according to Moodle, but late by the course's due date");
     };

@@ -35,7 +35,8 @@ impl RosterFiles<'_> {
             None => rules.time_zone.clone(),
         };
 
-        // A time that is read in the wrong zone could change a late deduction.
+        // A time that is read in the wrong zone could change a late deduction. So if there is a due
+        // date and no zone is configured, every time in the files must state its UTC offset.
         let is_zone_unknown = zone_name.is_none() && rules.lacks_time_zone;
         if is_zone_unknown && exercises.iter().any(|id| rules.due(id).is_some()) {
             for path in [self.roster, self.worksheet].into_iter().flatten() {
@@ -76,6 +77,7 @@ fn combine(
     };
 
     if let Some(roster) = roster {
+        // A roster with Moodle's statuses is itself a worksheet, so the other one is not needed.
         let has_moodle_statuses = roster.lines.iter().any(|line| line.moodle.is_some());
         if has_moodle_statuses {
             return Some(roster);
@@ -85,7 +87,9 @@ fn combine(
 
     match earlier {
         None => Some(worksheet),
+        // The new worksheet replaces the old one, but keeps the cells that the instructor added.
         Some(earlier) if earlier.is_worksheet() => Some(worksheet.with_additions_of(earlier)),
+        // The instructor's own roster stays, and the worksheet fills in what it lacks.
         Some(earlier) => {
             let mut roster = earlier.clone();
             roster.warnings.clear();

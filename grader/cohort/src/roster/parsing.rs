@@ -124,12 +124,13 @@ impl Cells<'_> {
             ..Student::default()
         };
 
-        // Classroom 50 has usernames in place of numbers.
+        // Classroom 50 has no numbers, so the username serves as the LMS ID.
         if self.columns.platform == Platform::Classroom50 {
             if student.lms_id.is_empty() {
                 student.lms_id = self.text(Column::Username).to_owned();
             } else {
-                // The instructor has added the numbers of another platform, which is not known.
+                // The instructor has added the numbers of another platform. `Folders` stands for an
+                // unknown one.
                 student.lms_platform = Platform::Folders;
                 student.identifiers.extend(self.all(Column::Username));
             }

@@ -15,8 +15,12 @@ use crate::{Concern, Student, StudentId, Update, safe_cell};
 
 const FILE: &str = "suggested-roster.csv";
 
-/// Copies the roster's file into the class directory, with the `upload` cells that would confirm
-/// the suggestions. Returns the copy's path, or `None` if there is nothing to suggest.
+/// Copies the roster's file into the class directory, and fills in the `upload` cell of each
+/// student whom an upload probably belongs to. The instructor confirms these suggestions by using
+/// the copy as the roster.
+///
+/// Returns the copy's path, or `None` if there is nothing to suggest or the copy is the roster in
+/// use.
 pub fn write_suggestions(
     update: &mut Update,
     files: RosterFiles<'_>,
@@ -43,6 +47,8 @@ pub fn write_suggestions(
     let Some(sheet) = filled else {
         return Ok(None);
     };
+
+    // If the instructor had edited an earlier copy, it is saved, and the note says where.
     if let Some(note) = write_export(&class.dir, FILE, &sheet.render()?)? {
         update.note(Concern::Kept, note);
     }
@@ -53,6 +59,8 @@ pub fn write_suggestions(
 /// be. Returns `None` if no line of `roster` has a suggestion.
 pub(crate) fn fill(roster: &[u8], students: &[Student]) -> Result<Option<Sheet>, RosterError> {
     let mut sheet = Sheet::parse(roster)?;
+
+    // Only the IDs of the lines are used, so the time zone does not matter.
     let lines = parse_lines(&sheet, &TimeZone::UTC)?;
     let upload_column = match Columns::of(&sheet)?.position(Column::Upload) {
         Some(column) => column,

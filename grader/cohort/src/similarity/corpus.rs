@@ -35,7 +35,9 @@ pub(super) struct Corpus {
 }
 
 impl Corpus {
-    /// Creates a corpus in a new folder below `parent`, with the starter code and the reference.
+    /// Creates the corpus of `exercise`, the set of sources to compare, in a new folder below
+    /// `parent`. It starts with the reference solution, and with the starter code, which
+    /// comparisons ignore.
     fn new(course: &Course, exercise: &ExerciseId, parent: &Path) -> Result<Self, SimilarityError> {
         let mut corpus = Self {
             exercise: exercise.clone(),
@@ -45,8 +47,9 @@ impl Corpus {
         };
         fs::create_dir_all(&corpus.folder)?;
 
-        // Students often paste the public tests into their library. Nothing in the starter is ever
-        // shown, but the reference is, so its tests must stay out of it: they may be secret.
+        // The reference's tests and `spec.rs` are treated as starter code, because students often
+        // paste tests into their library. This also keeps secret tests out of the report, which may
+        // show the reference but never shows starter code.
         let mut starter = read_starter(course, exercise)?;
         let mut reference = Document::new();
         for (path, text) in course.texts(&format!("reference/{exercise}")) {
@@ -132,7 +135,8 @@ fn digest(document: &Document) -> blake3::Hash {
     hasher.finalize()
 }
 
-/// Writes a corpus per exercise below `folder`. Also returns the uploads without stored sources.
+/// Writes the sources of the uploads that count below `folder`, as one corpus per exercise. Returns
+/// the corpora, and the authors of the uploads whose sources are not stored.
 pub(super) fn collect(
     class: &Class,
     course: &Course,

@@ -10,7 +10,7 @@ use super::corpus::{Author, Corpus};
 use moulinette_report::class::layout::{column, document, share, text};
 
 /// The number of authors named for one side of a pair.
-const NAMED: usize = 3;
+const MAX_NAMES: usize = 3;
 /// The limit with which [`names`] lists every author.
 const ALL: usize = usize::MAX;
 
@@ -104,6 +104,8 @@ fn ranking(results: &[Compared]) -> Markup {
     let mut pairs = Vec::new();
     for Compared { corpus, comparison } in results {
         for (rank, sides) in comparison.pairs.iter().enumerate() {
+            // A pair has two sides. The `share` of each is the fraction of its code that the other
+            // has too, and the similarity is their mean.
             pairs.push(RankedPair {
                 similarity: sides[0].share.midpoint(sides[1].share),
                 corpus,
@@ -127,7 +129,7 @@ fn ranking(results: &[Compared]) -> Markup {
                             (share(pair.similarity, ""))
                             td { (pair.corpus.exercise) }
                             @for side in pair.sides {
-                                td { (names(&pair.corpus.authors[side.document], NAMED)) }
+                                td { (names(&pair.corpus.authors[side.document], MAX_NAMES)) }
                             }
                             td { a href=(pair.file) { "Passages" } }
                         }
@@ -164,7 +166,7 @@ fn listing(corpus: &Corpus, side: &Side) -> io::Result<Markup> {
 
     Ok(html! {
         section {
-            h2 { (names(&corpus.authors[side.document], NAMED)) }
+            h2 { (names(&corpus.authors[side.document], MAX_NAMES)) }
             p { (format!("{:.0}%", side.share * 100.0)) " of this code " mark { "also appears on the other side" } "." }
             div.scroll { @for file in files { (file) } }
         }

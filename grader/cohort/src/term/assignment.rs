@@ -39,6 +39,8 @@ impl Graded {
     /// Reads the class in `dir`, which was graded with `course`.
     pub fn open(dir: &Path, course: &Course) -> Result<Self, CohortError> {
         let class = Class::open(dir)?;
+
+        // Use the rubrics and settings that the class was scored with, in place of the course's.
         let mut course = course.clone();
         class.manifest.rubrics.apply_all(&mut course, dir);
 

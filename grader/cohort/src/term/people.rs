@@ -34,6 +34,9 @@ type Records<'a> = Vec<Option<Record<'a>>>;
 /// has them has left the course, and gets an entry in `notes` instead.
 pub(super) fn join(classes: &[&Manifest], notes: &mut Vec<Attention>) -> Vec<Person> {
     let mut enrolled = Vec::new();
+
+    // `records` has an element per class: the person's record in it, if any. The `place` of a
+    // record is their index among the students of the class, or `None` if they were removed.
     for records in linking::link(classes) {
         if let Some(last) = records.iter().flatten().next_back()
             && last.place.is_none()
@@ -48,9 +51,11 @@ pub(super) fn join(classes: &[&Manifest], notes: &mut Vec<Attention>) -> Vec<Per
         }
     }
 
-    // If an ID has passed to another person, its last holder keeps it. So those with a record in a
-    // later class come first.
+    // Sort by how many classes ago each person was last seen. If an ID has passed to another
+    // person, its latest holder then reserves it first, and the other gets a form such as `ada-2`.
     enrolled.sort_by_key(|records| records.iter().rev().position(Option::is_some));
+
+    // For each person, this has a remark if they may be the same as somebody in another class.
     let doubts = lookalikes::find(&enrolled);
 
     let mut used_ids = BTreeSet::new();
@@ -104,7 +109,8 @@ fn merge(records: &Records<'_>) -> Student {
         ..Student::default()
     };
 
-    // A participant number that differs between the classes is no ID for the term.
+    // Moodle gives a student another participant number in each assignment. If the ID is such a
+    // number and differs between the classes, use the email address or the name instead.
     let has_several_ids = sources.iter().any(|source| source.id != best.id);
     if is_numbered(best) && has_several_ids {
         let lasting_id = if student.email.is_empty() {
@@ -115,7 +121,7 @@ fn merge(records: &Records<'_>) -> Student {
         student.id = StudentId::new(lasting_id);
     }
 
-    // Moodle's number means nothing in the worksheet of another assignment.
+    // Keep the LMS's ID for exports, except Moodle's, which is valid for only one assignment.
     if best.lms_platform != Platform::Moodle {
         student.lms_id.clone_from(&best.lms_id);
         student.lms_platform = best.lms_platform;

@@ -11,10 +11,12 @@ const FILE: &str = "course.toml";
 /// The path of [`FILE`] in a course.
 const PATH: &str = "rubrics/course.toml";
 
-/// Returns the rules of the term, with remarks on them.
+/// Returns the rules of the term, with remarks on them. `edited` is the course with the files of
+/// `--rubrics` applied.
 ///
-/// For each class, the first of these files counts: the one that `edited` has from `--rubrics`, the
-/// class's own, and the course's. They must all agree on what the total depends on.
+/// The rules of each class come from the first `course.toml` that exists of these: the one from
+/// `--rubrics`, the class's own, and the course's. Fails unless the classes agree on the settings
+/// that the total depends on.
 pub(super) fn resolve(
     assignments: &[Graded],
     edited: &Course,
@@ -150,7 +152,8 @@ fn report_ineffective_settings(rules: &CourseRules, assignments: &[Graded]) -> V
     let mut notes = Vec::new();
 
     for known in &rules.assignments {
-        // The shipped course has many assignments. Those of this term have a date or a weight.
+        // A course may define more assignments than one term uses. One is taken to belong to this
+        // term if it was given a due date, or a weight other than the default.
         let is_in_this_term = known.due.is_some() || known.weight != Weight::ONE;
         let has_class = assignments.iter().any(|graded| graded.name == known.name);
         if is_in_this_term && !has_class {

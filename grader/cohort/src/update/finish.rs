@@ -80,15 +80,20 @@ impl Update {
             announce(&description.details)?;
         }
 
+        // When an earlier state is being restored, `adjustments.toml` gets that state's text back.
         if self.is_restoring() {
             self.restore_adjustments()?;
         }
+
+        // A new class has no `class.json` yet. Write it before the first entry of the history,
+        // since a history without it would look like a class that has lost the file.
         if self.saved.is_none() {
             // A history without `class.json` would look like a class that has lost it.
             self.save()?;
         }
         self.extend_hand_marks(catalog)?;
 
+        // The marks now reflect all changed settings, so none is left to announce.
         self.class.manifest.marks = marks;
         self.class.manifest.unannounced = None;
         self.class.manifest.select_attempts();
@@ -134,6 +139,8 @@ impl Update {
 
         let mut marks = BTreeMap::new();
         let mut withdrawn = Vec::new();
+
+        // The first closure scores students in parallel, and the second gets the results in order.
         stream(
             &class.manifest.students,
             |student| -> Result<_, CohortError> {

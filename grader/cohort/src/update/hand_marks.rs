@@ -36,8 +36,10 @@ impl Update {
         Ok(())
     }
 
-    /// Adds the rows and columns that the sheet lacks. No cell of the instructor's changes: a file that
-    /// differs from the applied sheet is left alone, with a note.
+    /// Adds the rows and columns that `hand-marks.csv` lacks.
+    ///
+    /// The manifest holds the text that the marks were computed from. If the file differs from that
+    /// text, it is left alone with a note, so that no edit of the instructor's is lost.
     pub(super) fn extend_hand_marks(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
         let sheet = HandSheet::of(&self.class, catalog)?;
         let manifest = &self.class.manifest;
@@ -48,6 +50,7 @@ impl Update {
             .is_some_and(|bytes| bytes != manifest.hand_marks.as_bytes());
         if differs_from_applied {
             if self.is_restoring() {
+                // The restored state has an older sheet, which is written next to the instructor's.
                 return self.write_restored_sheet(&sheet);
             }
             let text = format!(

@@ -11,7 +11,8 @@ use crate::{announce, changes, hand_marks, storage};
 use moulinette_course::Course;
 
 impl Update {
-    /// Adds the uploads, the roster and the results of `parts`. The class may be one of them.
+    /// Adds the uploads, the roster and the results of `parts`, the class directories to merge. The
+    /// class that is being updated may be one of them.
     ///
     /// # Errors
     ///
@@ -33,10 +34,14 @@ impl Update {
             merged.removed = first.manifest.removed.clone();
         }
 
+        // Take over each part's uploads from earlier downloads, and its counts of repeated
+        // gradings.
         for part in parts {
             add_earlier_uploads(merged, &part.manifest);
             add_regrades(merged, &part.manifest);
         }
+
+        // The latest download and roster are the same in all parts, so they are added only once.
         let download = Download {
             uploads: current_uploads(&first.manifest).cloned().collect(),
             ignored: first.manifest.ignored.clone(),

@@ -111,11 +111,16 @@ impl Update {
             None => Vec::new(),
         };
 
+        // Two things need confirmation. The first is a change that undoes an earlier one, for
+        // example by returning to a `superseded` value, which the setting had before.
         self.undone = new_changes
             .iter()
             .filter(|change| change.undoes(&manifest.superseded))
             .cloned()
             .collect();
+
+        // The second is an adjustment that keeps its number although the scale of the marks
+        // changes.
         self.unconverted = match &self.saved {
             Some(saved) if !self.is_restoring() => {
                 changes::unconverted_adjustments(saved, manifest)
@@ -123,7 +128,8 @@ impl Update {
             _ => Vec::new(),
         };
 
-        // A class's own rubric is an applied change too, even on the first run.
+        // Remember each replaced value. Where a new rubric of the class departs from the course's,
+        // the course's value counts as replaced too, even on the first run.
         let departures = self.find_departures_from(course);
         for change in new_changes.iter().chain(&departures) {
             let old_value = (change.setting(), change.old.clone());

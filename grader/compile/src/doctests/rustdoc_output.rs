@@ -97,7 +97,8 @@ struct ProgramKey {
     edition: String,
 }
 
-/// Parses rustdoc's output for `library`, and returns the programs. `host` is the target's name.
+/// Parses rustdoc's output for `library`, and groups its examples into test programs. `host` is
+/// the target triple, on which some examples may be ignored.
 ///
 /// # Errors
 /// Fails on another version of the format, and on an example that cannot be graded.
@@ -117,6 +118,10 @@ pub fn parse(json: &[u8], library: &Target, host: &str) -> Result<Vec<Listed>, P
 
         let edition = attributes.edition.as_ref().unwrap_or(&library.edition);
         let code = extracted.program();
+
+        // An example that must be a crate's root gets a program of its own, keyed by its index. The
+        // others become modules of one shared program per edition. `test` is the path of the
+        // example's test function in its program.
         let (root_example, test) = if must_be_root(attributes, edition, &code) {
             (Some(index), TEST.to_owned())
         } else {

@@ -175,6 +175,7 @@ impl Build<'_> {
                     artifacts.scripts.insert(script.package_id.clone(), script);
                 }
                 Message::CompilerArtifact(artifact) => {
+                    // Report a package at its first artifact that is not a build script.
                     let mut packages = metadata.packages.iter();
                     if let Some(package) =
                         packages.find(|package| package.id == artifact.package_id)

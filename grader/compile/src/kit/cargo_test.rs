@@ -37,7 +37,9 @@ impl Kit {
         let _lock = cache::lock(&lock).map_err(file_error("lock", &lock))?;
 
         let root = tempfile::tempdir_in(&self.directory)?;
-        // Without a judge, the kit is not instrumented, so its crates can be reused.
+
+        // With the kit's cargo profile, the crates that were compiled for the kit are reused. That
+        // is not possible for an exercise with a judge, whose kit is instrumented for race checks.
         let profile = if course.has_judge(&exercise.id) {
             "test"
         } else {
@@ -63,7 +65,9 @@ impl Kit {
             .iter()
             .any(|target| target.has_doctests)
         {
-            results.doctests = cargo.list_and_run(&["--doc".to_owned()], false, &mut results)?;
+            let include_ignored = false;
+            results.doctests =
+                cargo.list_and_run(&["--doc".to_owned()], include_ignored, &mut results)?;
         }
         Ok(results)
     }
@@ -108,6 +112,7 @@ impl CargoTest<'_> {
         include_ignored: bool,
         results: &mut CargoTests,
     ) -> Result<Vec<String>, KitError> {
+        // Each test is listed on a line of the form `NAME: test`.
         let mut output = self.run(selection, &["--list"])?;
         let names = names_between(&output, "", ": test");
 
@@ -122,6 +127,7 @@ impl CargoTest<'_> {
                 .extend(names_between(&output, "test ", " ... FAILED"));
         }
 
+        // This is the output of the test run, or that of the listing if no test was listed.
         if !output.status.success() {
             results.error = Some(cargo::end_of_log(&output.stderr));
         }

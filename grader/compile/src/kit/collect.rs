@@ -23,17 +23,23 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
         artifacts: &output.artifacts,
         linked: BTreeMap::new(),
     };
+
+    // The workspace has two empty packages. One depends on the crates that a submission may use,
+    // and the other on those that only tests may use.
     let id = build.exercise;
     let allowed = dependencies(
         &output.metadata,
         collector.package(&format!("{id}-allowed"))?,
     );
     let dev = dependencies(&output.metadata, collector.package(&format!("{id}-dev"))?);
+
+    // An exercise with a judge also has a protocol crate, which defines the steps of hidden checks.
     let mut protocol = None;
     if build.has_judge {
         protocol = Some(collector.package(&format!("{id}-checks"))?);
     }
 
+    // Link these libraries and all their dependencies to where a submission's compiler reads them.
     let direct = allowed.iter().chain(dev).collect();
     let readable = collector.readable_packages(direct, protocol);
     collector.link_libraries(&readable)?;
@@ -53,6 +59,7 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
         files.extend(collector.copy_generated(destination, &mut kit)?);
     }
 
+    // Record a digest of each file, so that damage can be detected later.
     for path in files {
         let digest = cache::digest(&path).map_err(file_error("read", &path))?;
         kit.digests.insert(path, digest);

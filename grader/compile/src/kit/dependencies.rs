@@ -1,4 +1,6 @@
 //! Collects the dependencies of an exercise, as tables for a manifest one folder below the course.
+//!
+//! The *reference* is the model solution, and the *starter* is the crate that students start from.
 
 use toml::{Table, Value};
 
@@ -6,8 +8,10 @@ use moulinette_course::{Course, path_crates};
 use moulinette_model::exercise::Exercise;
 use moulinette_submission::sources::words;
 
-/// Returns the crates that a submission may use: the reference's dependencies with its features,
-/// the `crates` of the exercise, and the starter's dependencies. The first entry for a name wins.
+/// Returns the manifest tables for the crates that a submission may use.
+///
+/// They hold the reference's `[features]` and dependencies, the `crates` of the exercise, and the
+/// starter's non-optional dependencies. The first entry for a name wins.
 pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Table {
     let reference = reference_folder(exercise);
     let reference_manifest = read(course, &reference);
@@ -43,8 +47,10 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Table {
     tables
 }
 
-/// Returns the dev-dependencies of the reference and the starter that a test may name. Those of
-/// benchmarks and examples can take minutes to build.
+/// Returns the dev-dependencies of the reference and the starter, as `[dependencies]` tables.
+///
+/// Those that only benchmarks and examples use are left out, because they can take minutes to
+/// build.
 pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Table {
     let reference = reference_folder(exercise);
     let mut tests = Vec::new();
@@ -60,7 +66,8 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Table {
         tests.push(spec.into_owned());
     }
 
-    // The library of a package may have another name, so only benchmarks and examples rule one out.
+    // A package that no file mentions is kept too, because a test may import its library under a
+    // name other than the package's.
     let is_needed =
         |name: &str, _: &Value| mention(&tests, name) || !mention(&benches_and_examples, name);
     let mut tables = Table::new();
@@ -135,8 +142,11 @@ pub(super) fn read(course: &Course, folder: &str) -> Table {
     toml::from_slice(bytes.unwrap_or_default()).unwrap_or_default()
 }
 
-/// Adds the entries under `key` of the manifest in `folder` to the dependencies in `tables`, for
-/// all platforms, if `keep` accepts them and their name is new.
+/// Copies the entries of the table `key`, such as `dev-dependencies`, from the `manifest` in
+/// `folder` to the `dependencies` in `tables`. Entries for one platform stay under that platform.
+///
+/// An entry is copied only if `keep` accepts it and its name is new. Its `path` is rewritten to be
+/// relative to a folder directly below the course.
 fn add(
     tables: &mut Table,
     manifest: &Table,

@@ -1,4 +1,7 @@
 //! The kit of a handout, which is used in place and never built or repaired.
+//!
+//! A *handout* is the grader and the course as packaged for students. Its *kit* holds the files
+//! that were compiled ahead of grading.
 
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
@@ -50,7 +53,8 @@ pub(super) fn prepare(
     copy_to_mirror(handout, exercise, mirror)
 }
 
-/// Copies the exercise's files that are missing or damaged in `mirror`, and returns that kit.
+/// Returns the exercise's kit with its paths in `mirror`, a folder that holds a copy of the
+/// handout's kit. Files that are missing or damaged there are first copied from the handout.
 fn copy_to_mirror(
     handout: &Handout,
     exercise: &ExerciseId,
@@ -69,7 +73,8 @@ fn copy_to_mirror(
             .join(copy.strip_prefix(mirror).unwrap_or(&copy));
         permissions::create_dir_all(copy.parent().unwrap_or(mirror))?;
 
-        // Another exercise's compiler may be scanning the shared library directory.
+        // The file is copied elsewhere and then renamed, so that it appears all at once. Another
+        // exercise's compiler may be scanning the same directory.
         let staged = mirror.join("staged");
         fs::copy(original, &staged)?;
         fs::set_permissions(&staged, Permissions::from_mode(0o755))?;

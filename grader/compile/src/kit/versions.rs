@@ -43,7 +43,10 @@ struct Allowed {
     crates: Vec<String>,
 }
 
-/// Describes the versions and features of the crates that the runtimes and exercises use or allow.
+/// Returns a text that changes whenever the versions or features of the crates in a kit do.
+///
+/// It covers the crates that the runner, the judge and the exercises use or allow, and the
+/// workspace settings that those inherit.
 pub(super) fn describe(course: &Course) -> String {
     let Manifest { mut workspace } = parse(course, "Cargo.toml");
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
@@ -54,6 +57,7 @@ pub(super) fn describe(course: &Course) -> String {
     let mut direct: BTreeSet<&str> = roots.iter().map(String::as_str).collect();
     let mut third_party = BTreeSet::new();
     for package in used {
+        // Only the members of the workspace have no `source`.
         if package.source.is_some() {
             third_party.insert((&package.name, &package.version, &package.source));
         } else {

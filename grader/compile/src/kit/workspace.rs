@@ -1,4 +1,7 @@
 //! Writes the cargo workspaces that a kit is built from.
+//!
+//! A *kit* holds everything that is compiled ahead of grading, such as the crates that submissions
+//! may use and the judges, which run the hidden checks.
 
 use std::path::Path;
 
@@ -35,7 +38,8 @@ pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError
 /// Writes the workspace of one exercise: its judge and reference if cargo must build them, and two
 /// empty packages whose dependencies are the allowed crates and those of the tests.
 ///
-/// Returns whether either package has a dependency.
+/// `runtime` names the folder, next to `root`, with the runner and judge crates. Returns whether
+/// either empty package has a dependency.
 pub(super) fn write_exercise(
     root: &Path,
     runtime: &str,
@@ -49,6 +53,8 @@ pub(super) fn write_exercise(
     if course.has_judge(id) {
         members.push(&checks);
     }
+
+    // With `generated`, the reference has a build script whose output submissions need.
     if course.has_judge(id) || exercise.generated {
         members.push(&reference);
     }
@@ -57,6 +63,8 @@ pub(super) fn write_exercise(
 
     let allowed = dependencies::allowed(course, exercise);
     let dev = dependencies::for_tests(course, exercise);
+
+    // Every key other than `features` holds dependencies.
     let has_dependencies = allowed
         .keys()
         .chain(dev.keys())
@@ -92,18 +100,22 @@ pub(super) fn write_reference(
     let test_profile = table_at(&mut root_manifest, &["profile", "test"]);
     test_profile.insert("debug".to_owned(), false.into());
     test_profile.insert("incremental".to_owned(), false.into());
+
+    // Cargo reads profiles only from the root manifest, so the reference's own settings go there.
     let override_keys = ["profile", profile, "package", &suite.package];
     *table_at(&mut root_manifest, &override_keys) = profile_override(&own_manifest);
     write_root(root, root_manifest, course, exercise, &[&folder])?;
 
     // Add the course's tests and data, secret ones included, that the reference lacks.
-    for (path, bytes) in suite.files_for(true) {
-        let is_own = course.bytes(&format!("{folder}/{path}")).is_some();
-        if !is_own {
+    let with_secrets = true;
+    for (path, bytes) in suite.files_for(with_secrets) {
+        let is_in_reference = course.bytes(&format!("{folder}/{path}")).is_some();
+        if !is_in_reference {
             overwrite(&root.join(&folder).join(path), bytes)?;
         }
     }
 
+    // The reference becomes a member, so it loses the tables that only a workspace's root may have.
     own_manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
     dependencies::complete(&mut own_manifest, course, exercise);
     overwrite(
@@ -182,7 +194,8 @@ fn copy_member(root: &Path, course: &Course, folder: &str) -> Result<(), KitErro
 fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, KitError> {
     let mut workspace = inherited_settings(course).map_err(KitError::Manifest)?;
     if let Some(Value::Table(dependencies)) = workspace.get_mut("dependencies") {
-        // The grader's own crates are not in the kit.
+        // Of the grader's own crates, the kit has only the runner and the judge, which are added
+        // back with their paths in the kit.
         dependencies.retain(|name, _| !name.starts_with("moulinette"));
         for name in ["runner", "judge"] {
             let package = format!("moulinette-{name}");

@@ -1,4 +1,7 @@
 //! Edits all source files of one program together.
+//!
+//! The program consists of the course's checks. The edits disable those parts of it, such as
+//! functions and types, that do not compile with a submission.
 
 use std::path::{Path, PathBuf};
 
@@ -66,6 +69,7 @@ impl<'a> Editors<'a> {
             .map(|editor| editor.text.clone())
             .collect();
 
+        // A file is also disabled as a whole if no smaller edit resolves its errors.
         for editor in &mut self.editors {
             if everything {
                 editor.take_out_everything(messages);
@@ -74,9 +78,12 @@ impl<'a> Editors<'a> {
             }
         }
         if self.sources.role != Role::Driver {
-            // Disabling the users of a name may remove further names.
+            // In tests, also disable the code that would compile with another meaning now that a
+            // name is gone. That may remove further names, so repeat until nothing changes.
             while self.follow_removals() {}
         }
+
+        // Tell every editor why names were removed from other files, for the next round's errors.
         self.share_causes();
 
         let mut changed = Vec::new();
@@ -100,8 +107,8 @@ impl<'a> Editors<'a> {
         losses
     }
 
-    /// Opens the modules of the program, and any other file that has an error. Without an entry
-    /// file, opens all files.
+    /// Creates an editor for each module of the program, and for any other file that has an error.
+    /// If the crate's root file (`entry`) is unknown, creates one for every file.
     fn open_files(&mut self, messages: &[Message]) {
         if let Some(entry) = self.sources.entry {
             self.open_with_submodules(ModuleFile {
@@ -116,7 +123,8 @@ impl<'a> Editors<'a> {
                 continue;
             }
             if self.sources.entry.is_none() || self.has_error(path, text, messages) {
-                // The module of an included file is unknown, so it gets one of its own.
+                // No known `mod` item leads to this file, which may be the target of an `include!`.
+                // Its path stands in for the unknown name of its module.
                 self.open_with_submodules(ModuleFile {
                     path: path.clone(),
                     module: vec![path.clone()],
@@ -125,13 +133,14 @@ impl<'a> Editors<'a> {
             }
         }
 
+        // A file may call a macro that another one defines.
         for editor in &mut self.editors {
             editor.macros.clone_from(&self.macros);
         }
     }
 
-    /// Opens `root` and the files that its `mod name;` items lead to. Skips files that do not
-    /// exist, are already open or have a syntax error.
+    /// Creates editors for `root` and for the files that its `mod name;` items lead to, at any
+    /// depth. Skips files that do not exist, already have an editor or have a syntax error.
     fn open_with_submodules(&mut self, root: ModuleFile) {
         let mut pending = vec![root];
         while let Some(file) = pending.pop() {
@@ -152,7 +161,7 @@ impl<'a> Editors<'a> {
             };
 
             pending.extend(file.submodules(&outline));
-            // The scopes must see how names are used before edits remove those uses.
+            // Record how the file uses each name now, because later edits may remove those uses.
             self.scopes.update([&outline]);
             self.macros.extend(outline.macros);
             self.editors.push(editor);
@@ -224,6 +233,9 @@ impl ModuleFile {
     fn submodules(&self, outline: &Outline) -> Vec<Self> {
         let own_path = Path::new(&self.path);
         let own_folder = own_path.parent().unwrap_or(own_path);
+
+        // The submodules of a crate's root, a `mod.rs` or a `#[path]` file are next to it: such a
+        // file owns its folder. Those of `name.rs` are in `name/`.
         let submodule_folder: PathBuf = if self.owns_folder {
             own_folder.to_owned()
         } else {
@@ -234,15 +246,21 @@ impl ModuleFile {
         for declared in &outline.file_modules {
             let module = &declared.module;
             if let Some(path) = &declared.path_attribute {
-                candidates.push(Self::new(&own_folder.join(path), module, true));
+                let owns_folder = true;
+                candidates.push(Self::new(&own_folder.join(path), module, owns_folder));
                 continue;
             }
 
             // The declaration may be inside inline modules, each of which adds a folder.
             let relative_module = &module[self.module.len()..];
             let stem = submodule_folder.join(relative_module.join("/"));
-            candidates.push(Self::new(&stem.with_extension("rs"), module, false));
-            candidates.push(Self::new(&stem.join("mod.rs"), module, true));
+            let files = [
+                (stem.with_extension("rs"), false),
+                (stem.join("mod.rs"), true),
+            ];
+            for (path, owns_folder) in files {
+                candidates.push(Self::new(&path, module, owns_folder));
+            }
         }
         candidates
     }

@@ -35,8 +35,8 @@ impl Editor {
 
     /// Locates `message` in this file, preferring primary spans, then secondary spans, then notes.
     ///
-    /// A message whose primary span is in another check file gets no place here. Places inside the
-    /// macro `definitions` give way to the calls of those macros.
+    /// A message whose primary span is in another file of the checks gets no place here. For a span
+    /// inside one of the macro `definitions`, the place is the call of that macro.
     pub(super) fn locate<'m>(&self, message: &'m Message, definitions: &[Range<usize>]) -> Hit<'m> {
         let [primary_spans, secondary_spans, note_spans] = message.spans_by_weight();
         let secondary = self.places(&secondary_spans, definitions);
@@ -48,6 +48,9 @@ impl Editor {
             } else {
                 secondary.clone()
             };
+
+            // `place.folder` holds all files of the checks. A primary span in it must be in another
+            // of them, since none is in this file.
             let belongs_to_other_check = fallback
                 .iter()
                 .any(|place| points_into(&primary_spans, place.folder));

@@ -87,6 +87,7 @@ fn collect(stream: TokenStream, context: Context, identifiers: &mut Vec<Identifi
         let previous = word_near(&words, at, -1);
         match token {
             TokenTree::Group(group) => {
+                // The group holds the arguments of a macro such as `matches!` or `assert_matches!`.
                 let in_matches = previous == "!" && word_near(&words, at, -2).ends_with("matches");
                 let inner = Context {
                     in_pattern,
@@ -97,6 +98,8 @@ fn collect(stream: TokenStream, context: Context, identifiers: &mut Vec<Identifi
             TokenTree::Ident(ident) => identifiers.push(Identifier {
                 bytes: ident.span().byte_range(),
                 text: ident.to_string(),
+                // After these words, an identifier continues a path, or names a field, a method, a
+                // lifetime, a macro variable or a new function.
                 starts_path: !matches!(previous, "::" | "." | "'" | "$" | "fn"),
                 usage: guess_usage(&words, at, in_pattern),
             }),
@@ -136,6 +139,8 @@ fn word_near(words: &[String], at: usize, distance: isize) -> &str {
 
 /// Returns for each word whether it is part of a pattern: it follows `let`, precedes the `=>` of a
 /// match arm, or is the second argument of `matches!`.
+///
+/// There is one word for each token. A whole group in braces is the single word `{`.
 fn mark_patterns(words: &[String], context: Context) -> Vec<bool> {
     let mut is_pattern = vec![false; words.len()];
     let mut in_pattern = false;
@@ -148,6 +153,7 @@ fn mark_patterns(words: &[String], context: Context) -> Vec<bool> {
             "=" | ":" | "if" => in_pattern = false,
             "=>" => is_pattern[arm_start..at].fill(true),
             "," | ";" => {
+                // Among the arguments of `matches!`, the pattern follows the comma.
                 in_pattern = context.in_matches;
                 arm_start = at + 1;
             }

@@ -105,7 +105,10 @@ impl Import {
 }
 
 impl Node {
-    /// Reads `tree`. `prefix` is the path in front of the braces around it.
+    /// Converts `tree` to a node, with a child for each member if it ends in braces.
+    ///
+    /// If `tree` is itself inside braces, `prefix` is the path in front of them, and `comma` is the
+    /// byte range of the comma after `tree`, if there is one.
     fn of(tree: &UseTree, comma: Option<Range<usize>>, prefix: &[String]) -> Self {
         let mut path = prefix.to_vec();
         let mut end = tree;

@@ -130,7 +130,8 @@ struct Resemblance {
 }
 
 impl Disabled {
-    /// Describes a `part` of `outline` that was replaced by a stub, or else removed.
+    /// Creates the record of a disabled `part` of `outline`, such as a function or a field.
+    /// `is_replaced` says whether it got a stub or was removed, and `loss` gives the reason.
     pub(super) fn of(
         file: &str,
         outline: &Outline,
@@ -138,6 +139,7 @@ impl Disabled {
         is_replaced: bool,
         loss: &Loss,
     ) -> Self {
+        // Macros may build the names of tests from these words, so they help to find a test's part.
         let mut own_words = BTreeSet::new();
         for identifier in outline.identifiers.within(&part.whole) {
             own_words.extend(words(&identifier.text));
@@ -148,23 +150,31 @@ impl Disabled {
         };
         let is_item = part.parent.is_none();
 
+        // An item that nothing uses, such as `const _: () = ..`, is a compile-time assertion.
+        let is_assertion = is_item && !part.is_test && is_unused(outline, part);
+        // A test with a stub for its body is still in the program's list of tests.
+        let is_listed = is_item && part.is_test && is_replaced;
+
         Self {
             file: file.to_owned(),
             name: part.qualified_name.clone(),
             loss: loss.clone(),
-            is_assertion: is_item && !part.is_test && is_unused(outline, part),
-            is_listed: is_item && part.is_test && is_replaced,
+            is_assertion,
+            is_listed,
             module: part.module.clone(),
             case,
             words: own_words,
         }
     }
 
-    /// Compares this part with the path of a test, such as `stack::pushes::case_2_empty`.
+    /// Rates how likely it is that this part defined the `test`, given as a path such as
+    /// `stack::pushes::case_2_empty`. A greater result means a likelier part.
     fn resemblance_to(&self, test: &str) -> Resemblance {
         let segments: Vec<&str> = test.split("::").collect();
         let name_position = segments.iter().position(|segment| *segment == self.name);
 
+        // If this part is one case of a parameterized test, its number must follow the function's
+        // name, like the 2 in `case_2_empty`.
         let after_name = match name_position {
             Some(position) => &segments[position + 1..],
             None => &segments[..],
@@ -184,6 +194,7 @@ impl Disabled {
         let shared_words = words(test).filter(|word| self.words.contains(word)).count();
 
         Resemblance {
+            // A part without a name, such as a macro call, may define a test of any name.
             name_is_possible: name_position.is_some() || self.name.is_empty(),
             shared_modules,
             name_is_in_path: name_position.is_some(),

@@ -166,7 +166,8 @@ impl Expander<'_> {
             .filter(|definition| definition.may_be_named_by(path))
             .collect();
 
-        // Textual scope decides between several, unless the call has a path or a `#[cfg]` interferes.
+        // Of several candidates, keep those whose textual scope includes the call. Give up if the
+        // call has a path, as in `a::table!`, or if a `#[cfg]` may disable one of them.
         if candidates.len() > 1 {
             candidates.retain(|definition| definition.is_in_scope_at(self.module, self.line));
             let is_conditional = candidates

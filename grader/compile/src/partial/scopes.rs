@@ -122,6 +122,8 @@ impl Scopes {
             // The removed name is that of a macro, which any module may have called.
             return name == removed.name && identifier.usage == Usage::Macro;
         };
+
+        // A glob import was removed, such as `use Color::*`.
         if removed.name == GLOB {
             return self.may_be_pattern_from_glob(identifier, from, owner);
         }
@@ -133,18 +135,24 @@ impl Scopes {
         if !lookup.was_visible {
             return false;
         }
+
+        // A capitalized name may now be a variable in a pattern, or name an item of the prelude.
         if is_capitalized(name) {
             return true;
         }
 
+        // A call or a value still compiles only if another item of that name is in scope.
         let has_other = lookup.has_other || PRELUDE.contains(&name);
         match identifier.usage {
             Usage::Call => has_other,
             Usage::Value => has_other && !is_variable(),
-            // `format!` stays the standard macro if the removed `format` was a function.
+            // The call may now reach another macro. But if the name was also used as a function or
+            // a module, the removed item is taken to be that, and `name!` is unaffected.
             Usage::Macro => !self.not_macros.contains(name),
-            // `demo::x` still names the crate if the removed `demo` was an item in it.
+            // The path may now lead elsewhere. But if imports start with this name, as with the
+            // crate `demo`, then `demo::x` is taken to mean that crate both before and after.
             Usage::Prefix => !self.import_roots.contains(name),
+            // A lowercase name in a pattern declares a new variable, with or without the removal.
             Usage::Pattern => false,
         }
     }
@@ -173,7 +181,11 @@ impl Scopes {
             .is_some_and(|scope| scope.names.contains(name))
     }
 
-    /// Follows the glob imports of the module `from`, in search of `name`, which `owner` has lost.
+    /// Looks for `name`, which was removed from the module `owner`, in the module `from` and in
+    /// those that it reaches through glob imports.
+    ///
+    /// The result tells whether the removed item was visible in `from`, and whether another item of
+    /// that name may be visible there.
     fn lookup(&self, from: &Module, name: &str, owner: &Module) -> Lookup {
         let mut lookup = Lookup::default();
         let mut visited = BTreeSet::new();
@@ -190,7 +202,9 @@ impl Scopes {
             }
 
             lookup.was_visible |= module == *owner;
-            // An included file shares its scope with the submission, and perhaps with others.
+            // A file that is pulled in by `include!` shares its scope with the submission, which
+            // may define any name. It may also share it with another such file, like that of
+            // `owner`.
             if is_included(&module) {
                 lookup.has_other = true;
                 lookup.was_visible |= is_included(owner);

@@ -142,6 +142,9 @@ fn cause(file: &str, line: u32, message: &str) -> CompileError {
 
 /// Describes how a dependency differs from the prebuilt crate, and what to write instead.
 ///
+/// Returns `None` if no difference matters. A dependency that is not among the `allowed` crates
+/// matters only if a compiler error names it.
+///
 /// `is_in_errors` says whether a compiler error names the dependency.
 fn mismatch(
     dependency: &ActiveDependency<'_>,
@@ -161,6 +164,8 @@ fn mismatch(
             "`{package}` {wanted} is requested, but the grader has {version}; write the version \"={version}\" and adapt the code"
         ));
     }
+
+    // The entry is a table that names another source, such as `git` or `path`.
     if entry.detail().is_some() && !entry.is_crates_io() {
         return Some(format!(
             "the grader uses `{package}` from crates.io; replace this source with `version = \"={version}\"`"

@@ -31,7 +31,8 @@ struct ExampleCrate {
 }
 
 impl Builder<'_> {
-    /// Compiles the graded examples of `listed`. Each that does not compile costs only its own test.
+    /// Compiles the graded doctests of `listed` into one test program. An example that does not
+    /// compile is replaced by a test that reports the error, so the others still run.
     ///
     /// # Errors
     ///
@@ -42,7 +43,8 @@ impl Builder<'_> {
         crates: &Crates,
         listed: &Listed,
     ) -> Result<TestProgram, BuildError> {
-        let root = self.write_test_root(admitted, false)?;
+        let is_secret = false;
+        let root = self.write_test_root(admitted, is_secret)?;
         let examples: Vec<_> = listed
             .examples
             .iter()
@@ -94,6 +96,7 @@ impl Builder<'_> {
         let mut files = BTreeMap::new();
         let mut declarations = String::new();
         for example in examples {
+            // A `compile_fail` example is compiled now, and its test only reports the result.
             let text = if example.expects == Expectation::CompileFail {
                 let outcome = self.compile_alone(admitted, crates, example, root)?;
                 compile_fail_test(example, &outcome, &alias)
@@ -108,7 +111,9 @@ impl Builder<'_> {
             }
         }
 
-        // An example whose test is in no module is a crate of its own.
+        // If the test's path is just the name of its function, the example is a crate of its own
+        // and its file is the root. Otherwise, a new root file declares the modules of the
+        // examples.
         let entry = if examples[0].test == TEST {
             file(examples[0])
         } else {

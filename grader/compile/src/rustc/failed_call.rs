@@ -84,7 +84,8 @@ pub(super) fn describe(outcome: &Outcome) -> String {
         .lines()
         .filter(|line| !line.is_empty() && !line.starts_with('{'));
     let cause = if is_crash {
-        // The text of a crash has paths and thread IDs, which would vary between scorecards.
+        // Quote only an error of the operating system. The rest of a crash's text has paths and
+        // thread IDs, which would make the results differ between runs.
         plain_lines.find(|line| runner::os_error::is_mentioned(line))
     } else {
         plain_lines.next()

@@ -26,8 +26,11 @@ pub enum TestRejected {
 }
 
 impl Builder<'_> {
-    /// Compiles the crate root `root` and its `modules` against `library` and the allowed crates
-    /// named in `crates`. The inner error is the compiler's first.
+    /// Compiles a test crate against `library` and the allowed crates named in `crates`.
+    ///
+    /// `root` is the source text of its root file, and `modules` has the text of its other files by
+    /// path. If the test does not compile, the inner error holds the compiler's first error, or
+    /// else says how the compiler ended.
     pub fn integration_test(
         &self,
         root: &str,

@@ -1,4 +1,7 @@
 //! Compiles the library and the programs of a submission, with the settings of its manifest.
+//!
+//! The *policy* is the set of rules on what a submission may use. A *finding* is a remark about its
+//! files, such as a violation of the policy or a compiler warning.
 
 use std::path::{Path, PathBuf};
 
@@ -87,14 +90,17 @@ impl Builder<'_> {
             self.add_output(unit, &mut crates)?;
         }
 
+        // Shims give the checks access to private fields. The library is always the first unit.
         if crates.library.is_some() {
             self.rebuild_with_shims(admitted, units[0])?;
         }
         Ok(Compiled::Built { crates, findings })
     }
 
-    /// Lists the crates to compile: first the library, or a program if there is none, whose root
-    /// file is `entry`; then the other programs whose root files were submitted.
+    /// Lists the crates to compile, in order.
+    ///
+    /// The first is the library, or the first program if the exercise has no library. Its root file
+    /// is `entry`. The other programs follow, if their root files were submitted.
     fn units<'u>(
         &'u self,
         sources: &Sources,
@@ -158,7 +164,10 @@ impl Builder<'_> {
         })
     }
 
-    /// Compiles one crate and returns its findings. The inner error is never [`Compiled::Built`].
+    /// Compiles one crate and returns its findings.
+    ///
+    /// The inner error is [`Compiled::Refused`] if the crate reads a file outside the submission or
+    /// has forbidden unsafe code, and [`Compiled::Rejected`] if it does not compile.
     fn compile_unit(
         &self,
         admitted: &Admitted,
@@ -174,7 +183,8 @@ impl Builder<'_> {
 
         // The policy applies whether or not the crate compiles.
         let Some(files_read) = self.files_read(&outcome, root) else {
-            // The compiler's messages are dropped, because they could quote the file.
+            // The compiler read a file outside the submission. Its messages are dropped, because
+            // they could quote that file.
             return Ok(Err(Compiled::Refused(vec![outside_file(entry)])));
         };
         let mut findings = self.policy_findings(admitted, &files_read, &messages, root);
@@ -224,17 +234,20 @@ impl Builder<'_> {
         admitted.scan_code(files_read, &cfg)
     }
 
-    /// Replaces the library with one that has the [`shims`] which the submission lacks, if any.
+    /// Compiles the library again with the [`shims`] that the submission lacks, if there are any. A
+    /// shim is a `pub` or an accessor that lets the checks read a private field.
     ///
     /// A failed attempt writes no library, so the previous one stays in place.
     fn rebuild_with_shims(&self, admitted: &Admitted, unit: Unit<'_>) -> Result<(), BuildError> {
-        // With shared state, the builds with and without shims would invalidate each other.
+        // Use a separate folder for rustc's incremental state. In a shared one, the builds with and
+        // without shims would invalidate each other.
         let state = self.incremental.map(|state| state.join("shims"));
         let builder = Builder {
             incremental: state.as_deref(),
             ..*self
         };
 
+        // `shims::apply` calls this with each set of edited files, and gets `Some` if they compile.
         let compile = |files| {
             let sources = Sources {
                 files,
@@ -282,6 +295,9 @@ impl Builder<'_> {
         let mut job = self.job(&crate_name, unit.root);
         self.instrument(&mut job);
 
+        // `EAGER_CODEGEN` generates the code of each `async fn` once, in the library. Otherwise,
+        // every program that calls one, such as the runner of a judged exercise, would generate it
+        // again.
         if exercise.optimised && !self.has_debug_info {
             job.args.push(flags::OPTIMISED.into());
         } else if is_library && self.kit.judged.is_some() && is_async(admitted.sources()) {

@@ -18,8 +18,10 @@ const MAX_RETRIES: usize = 3;
 const CODEGEN_ERRORS: [&str; 3] = ["", "E0080", "E0275"];
 
 impl Builder<'_> {
-    /// Runs the compiler, and reruns it with a failing lint as a warning if the submission names
-    /// it. Returns the last outcome and its diagnostics.
+    /// Runs the compiler, and returns the last outcome and its diagnostics.
+    ///
+    /// If all errors are lints whose names occur in the submission, as in `#[allow(..)]`, compiles
+    /// again with those lints as warnings.
     ///
     /// Lint attributes and `[lints]` are disabled, so code that allows a deny-by-default lint would
     /// otherwise build with cargo but not here.
@@ -36,7 +38,8 @@ impl Builder<'_> {
             let errors = messages.iter().filter(|message| message.is_error());
             let codes: BTreeSet<&str> = errors.map(|error| error.code.as_str()).collect();
 
-            // An error of code generation may be in unused code, which cargo would not generate.
+            // `EAGER_CODEGEN` makes rustc generate unused code too, which cargo would skip. If the
+            // errors may come from generating code, try again without that flag.
             let failed_in_codegen = !outcome.termination.success()
                 && codes.iter().all(|code| CODEGEN_ERRORS.contains(code));
             let eager_flag = job

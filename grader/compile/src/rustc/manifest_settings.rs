@@ -22,12 +22,15 @@ impl Builder<'_> {
             job.args.push(format!("--cfg=feature=\"{name}\"").into());
         }
 
+        // A build for performance checks (budgets) never has debug assertions, whatever the
+        // manifest says.
         if !self.is_measured
             && let Some(is_on) = manifest.test_setting(|profile| profile.debug_assertions)
         {
             job.args.push(format!("-Cdebug-assertions={is_on}").into());
         }
-        // This applies to budgets too, since code that relies on wrapping would otherwise panic.
+        // The setting for overflow checks applies to every build, since code that relies on
+        // wrapping would otherwise panic.
         let checks_overflow = manifest
             .test_setting(|profile| profile.overflow_checks)
             .unwrap_or(true);
@@ -43,7 +46,8 @@ impl Builder<'_> {
         let allowed = &self.kit.allowed;
         let mut libraries = Vec::new();
 
-        // The crates that the course gives out are available even if the manifest does not list them.
+        // An allowed crate is available even if the manifest does not list it. The exceptions are
+        // those in `must_declare`: adding them to the manifest is part of the exercise.
         for library in allowed {
             let must_declare =
                 manifest.has_package() && self.suite.must_declare.contains(&library.name);
@@ -52,7 +56,7 @@ impl Builder<'_> {
             }
         }
 
-        // The manifest may import a package under another name.
+        // Add the allowed crates that the manifest lists, each under the name that it has there.
         let find = |name: &str| allowed.iter().find(|library| library.name == name);
         for dependency in manifest.dependencies(self.toolchain.host()) {
             if let Some(library) = find(&dependency.package).or(find(&dependency.name)) {

@@ -39,7 +39,9 @@ pub struct Executable {
 }
 
 impl Builder<'_> {
-    /// Compiles a scaffold against a submission, removing the checks that need items it lacks.
+    /// Compiles a `scaffold`, which is a generated `main.rs` with the source files of the checks,
+    /// against a submission's `crates`. Checks that need items which the submission lacks are
+    /// disabled.
     pub fn program(&self, scaffold: &Scaffold, crates: &Crates) -> Result<Program, BuildError> {
         let folder = self.directory.join(scaffold.name);
         write(&folder.join("main.rs"), &scaffold.main)?;
@@ -50,6 +52,8 @@ impl Builder<'_> {
         job.args.extend(
             ["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from),
         );
+
+        // An exercise with a judge has two more prebuilt crates, which the scaffold imports.
         let runtime = match &self.kit.judged {
             Some(judged) => vec![judged.runner.clone(), judged.protocol.clone()],
             None => Vec::new(),
@@ -86,7 +90,8 @@ impl Builder<'_> {
         }
 
         let mut editors = Editors::new(*sources);
-        // Round `MAX_ROUNDS` removes all remaining checks, and one more round compiles the rest.
+        // Round `MAX_ROUNDS` gives up on small edits, and disables everything in the files that
+        // still have errors. One more round compiles the result.
         for round in 0..=MAX_ROUNDS + 1 {
             let outcome = compile()?;
             if outcome.termination == Termination::Exited(0) {
@@ -94,9 +99,10 @@ impl Builder<'_> {
             }
 
             let messages = diagnostics::read(&outcome.stderr);
-            let changed = editors.apply(&messages, round == MAX_ROUNDS);
-            // A linker error or a crash points to no part, so nothing changes. Neither does a file
-            // that only an old edition can parse.
+            let disable_everything = round == MAX_ROUNDS;
+            let changed = editors.apply(&messages, disable_everything);
+            // No edit is possible after a linker error or a crash, which point to no source code,
+            // or in a file whose syntax is valid only in an old edition.
             if changed.is_empty() {
                 return Err(self.unfixable(&messages, &outcome, sources.root));
             }

@@ -65,6 +65,7 @@ impl Builder<'_> {
         crates: &Crates,
         target: &Target,
     ) -> Result<TestProgram, BuildError> {
+        // Tests import the grader's harness crate under this name, which no submission can shadow.
         let alias = harness::alias(admitted.sources());
         let is_secret = self.suite.secret.contains(&target.path);
         let root = self.write_test_root(admitted, is_secret)?;
@@ -79,7 +80,7 @@ impl Builder<'_> {
         ]);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
 
-        // Usually `tests`. Every Rust file in it may be edited.
+        // The top-level folder of the test, usually `tests`. Every Rust file in it may be edited.
         let folder = target.path.split('/').next().unwrap_or_default();
         let sources = Editable {
             root: &root,
@@ -90,7 +91,8 @@ impl Builder<'_> {
             role: self.test_role(),
         };
         let compiled = self.compile_editing(&sources, || self.run(&job, &output));
-        // Tests can read `root`, so this is done even if the build has failed.
+        // The submission can read `root` while tests run, so the sources of secret tests are
+        // removed even if the build has failed.
         self.remove_secret_sources(&root, is_secret)?;
 
         self.finish_test_program(&output, root, compiled?)

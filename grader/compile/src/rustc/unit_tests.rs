@@ -83,6 +83,7 @@ impl Builder<'_> {
         };
         let mut program = self.merge_and_compile(admitted, crates, target, &merge)?;
 
+        // Record why a test cannot run if the submission lacks the module that it belongs in.
         for test in &listed.tests {
             if let Some(module) = units::missing_module(merge.tests, test, &program.listed, &alias)
             {
@@ -92,7 +93,8 @@ impl Builder<'_> {
                 program.absent.insert(test.clone(), reason);
             }
         }
-        // The tests named after the harness only served to show which modules exist.
+        // The merge added an empty test named `alias` to each module with tests, to show that the
+        // module exists. Drop those markers from the list, along with the absent tests.
         program
             .listed
             .retain(|test| !test.ends_with(&alias) && !program.absent.contains_key(test));
@@ -118,13 +120,15 @@ impl Builder<'_> {
         target: &Target,
         merge: &Merge<'_>,
     ) -> Result<TestProgram, BuildError> {
-        let without_helpers = merge.apply(false);
+        let keep_helpers = false;
+        let without_helpers = merge.apply(keep_helpers);
         let error = match self.compile_merged(admitted, crates, target, merge, &without_helpers) {
             Err(error @ BuildError::Checks { .. }) => error,
             other => return other,
         };
 
-        // Such a crate has no `main` either, so only the linker complains.
+        // If a `#![cfg]` removes the whole crate, the only error is the linker's about a missing
+        // `main`. Report the real cause instead.
         let entry = merge.entry;
         if modules::is_configured_out(&merge.files[entry], merge.cfg) {
             let text = format!(
@@ -134,7 +138,8 @@ impl Builder<'_> {
         }
 
         // The submission's `cfg(test)` fields or statements may need its other test items.
-        let with_helpers = merge.apply(true);
+        let keep_helpers = true;
+        let with_helpers = merge.apply(keep_helpers);
         if with_helpers == without_helpers {
             return Err(error);
         }
@@ -142,7 +147,10 @@ impl Builder<'_> {
     }
 
     /// Compiles the `merged` sources into a test program, and disables the course's tests that do
-    /// not compile. The policy is applied to the submitted part after each compiler call.
+    /// not compile.
+    ///
+    /// After each compiler call, the submission is refused if it has included a file from outside
+    /// its folder, or if its own files have forbidden unsafe code.
     fn compile_merged(
         &self,
         admitted: &Admitted,
@@ -227,17 +235,21 @@ impl Builder<'_> {
     ) -> Job {
         let mut job = self.test_job(admitted, crates, &target.crate_name(), root);
 
-        // A program imports the library, which does not import itself.
-        let no_crates = Crates::default();
-        let imported = if target.kind == TargetKind::Lib {
-            &no_crates
+        // Link the manifest's dependencies and the submission's library, unless `target` is that
+        // library, which cannot import itself.
+        let no_own_crates = Crates::default();
+        let own_crates = if target.kind == TargetKind::Lib {
+            &no_own_crates
         } else {
             crates
         };
-        self.add_manifest_settings(&mut job, admitted.manifest(), imported);
-        self.link_crates(&mut job, &no_crates, &[&self.kit.dev]);
+        self.add_manifest_settings(&mut job, admitted.manifest(), own_crates);
 
-        // `--forbid` would apply to the course's tests too.
+        // Link the prebuilt dev-dependencies, and nothing more from the submission.
+        self.link_crates(&mut job, &no_own_crates, &[&self.kit.dev]);
+
+        // Unsafe code is only a warning here, because `--forbid` would reject it in the course's
+        // tests too. `check_submitted_part` refuses a submission whose own files get this warning.
         if !admitted.exercise().may_use(Module::Unsafe) {
             for lint in UNSAFE_LINTS {
                 job.args.push(format!("--force-warn={lint}").into());
@@ -247,8 +259,11 @@ impl Builder<'_> {
         job
     }
 
-    /// Fails if the compiler reports unsafe code outside the course's files, or a name that is
-    /// defined twice. Disabling the course's item would let the submission's take its place.
+    /// Fails if the compiler reports unsafe code in the submission's files, or a name that is
+    /// defined twice.
+    ///
+    /// A duplicate name is fatal because the usual remedy, disabling the course's item, would let
+    /// the submission's item of that name take its place.
     fn check_submitted_part(
         &self,
         outcome: &Outcome,
@@ -268,7 +283,8 @@ impl Builder<'_> {
             return Err(BuildError::Refused(findings));
         }
 
-        // Unsafe code is only a warning here and does not stop the build, so none may be overlooked.
+        // Unsafe code is only a warning in this build. If some messages could not be read, such a
+        // warning may be among them, so the build cannot be accepted.
         if outcome.termination.success() && has_unread_messages(outcome) {
             let problem = "the compiler's messages are too long to be checked";
             return Err(self.checks_error(problem, Vec::new()));

@@ -63,7 +63,7 @@ pub fn extract(
         }
     }
 
-    // A file with no module of the solution in it is copied whole.
+    // A file that holds only test modules is copied whole, with a `#[path]` on each `mod name;`.
     for Module { file, .. } in &modules {
         if !solution.contains_key(file) && !tests.modules.contains_key(file) {
             let text = patch(&sources.files[file], path_attributes(&modules, file));
@@ -71,6 +71,7 @@ pub fn extract(
         }
     }
 
+    // The macros under test are those that the tests call and the solution defines.
     let called_by_tests = macros_of(&tests).called;
     let defined_by_solution = Macros::of(solution.values()).defined;
     tests.tested_macros = &called_by_tests & &defined_by_solution;
@@ -101,6 +102,7 @@ fn copy_item(item: &Item, module: &Module, sources: &Sources, modules: &[Module]
     let file_text = &sources.files[&module.file];
     let item_start = item.bytes.start;
 
+    // Give each `mod name;` inside the item a `#[path]`, at an offset relative to the item.
     let mut insertions = Vec::new();
     for (in_file, attribute) in path_attributes(modules, &module.file) {
         if item.bytes.contains(&in_file.start) {
@@ -109,6 +111,8 @@ fn copy_item(item: &Item, module: &Module, sources: &Sources, modules: &[Module]
         }
     }
 
+    // Choose the item's place in the submission's module. The keyword `crate` marks an
+    // `extern crate` item. Macros go first, so that the tests of submodules can call them.
     let position = if item.keyword == "crate" {
         Position::ExternCrate
     } else if item.defines_macros {
@@ -149,7 +153,8 @@ fn copy_included_files(
     solution: &BTreeMap<String, String>,
     is_provided: impl Fn(&str) -> bool,
 ) -> Result<BTreeMap<String, String>, ExtractError> {
-    // A file that the solution reads too is the student's to write.
+    // Students write their own versions of the solution's files, and of the files that those
+    // include. Such files are never copied.
     let mut written_by_student: BTreeSet<String> = solution.keys().cloned().collect();
     for (file, text) in solution {
         written_by_student.extend(included_paths(file, text));

@@ -87,11 +87,14 @@ impl Merge<'_> {
     pub fn apply(&self, keep_helpers: bool) -> Merged {
         let plan = self.plan_macros();
 
+        // Copy the course's files that hold nothing but tests.
         let mut course = Files::new();
         for (file, text) in &self.tests.modules {
             course.insert(self.test_module_file(file), self.prepare(text, &plan));
         }
 
+        // For each of the submission's modules, collect the edits that swap its tests for the
+        // course's.
         let mut patches: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
         for module in modules::read(self.files, self.entry, self.cfg) {
             if !module.is_test {
@@ -103,6 +106,8 @@ impl Merge<'_> {
             }
         }
 
+        // Apply the edits, and rename the submission's macros that would shadow one that the tests
+        // call.
         let mut submitted = Files::new();
         for (file, text) in self.files {
             let merged = patch(text, patches.remove(file).unwrap_or_default());
@@ -155,7 +160,8 @@ impl Merge<'_> {
             .iter()
             .partition(|item| is_replaced(item, text, &course_items, keep_helpers));
 
-        // The tests need their import of a macro, even if the submission has an item of that name.
+        // The course's items must not import a name that the submission already binds. The macros
+        // that the tests call are exempt: their import is needed even if an item has the same name.
         let taken = &bound_names(&kept, text) - &plan.called;
         let destination = Destination {
             module,
@@ -191,13 +197,15 @@ impl Merge<'_> {
 
         let layout = lay_out(&items, module, &self.files[&module.file], taken);
         let code = self.prepare(&layout.code, plan);
-        // After the submission's items, its macros are in scope and may shadow standard ones.
+        // At the end of a module, the submission's macros are in scope. Define the standard macros
+        // that they shadow once more, so that the tests call the real ones.
         let restored_macros = match position {
             Position::End => macros::restore(plan.shadowed.iter(), self.alias),
             Position::Start | Position::ExternCrate => String::new(),
         };
 
-        let file = self.course_file(&first.file, course.len() + 1, layout.matches_submission);
+        let unique_number = course.len() + 1;
+        let file = self.course_file(&first.file, unique_number, layout.matches_submission);
         let path = self.root.join(&file);
         course.insert(file, format!("{restored_macros}{code}\n"));
         format!("::{}::std::include!({path:?}); ", self.alias)
@@ -264,7 +272,8 @@ fn module_patches(
         patches.push((item.bytes.clone(), blank(&text[item.bytes.clone()])));
     }
 
-    // Patches at the same offset would conflict, so the first addition joins any that is there.
+    // Two patches must not start at the same offset. So `additions.start` joins the patch of a
+    // blanked first item, or in an empty body the patch for the end.
     let mut end = additions.end;
     let patch_at_start = patches
         .iter_mut()
@@ -277,7 +286,7 @@ fn module_patches(
         patches.push((body.start..body.start, additions.start));
     }
 
-    // The last line of a file may be a comment.
+    // The file may end in a `//` comment, which would swallow text that is added on the same line.
     if body.end == text.len() {
         end.insert(0, '\n');
     }

@@ -15,7 +15,8 @@ const PROSE_KEYS: [&str; 5] = ["title", "summary", "requirement", "core", "invar
 
 /// Returns a digest of the files that an exercise's judge and verdicts depend on.
 ///
-/// Prose and mutants are left out, so editing or translating them rebuilds nothing.
+/// Prose and mutants (deliberate mistakes that test the checks) are left out, so editing or
+/// translating them rebuilds nothing.
 pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
     let mut hasher = blake3::Hasher::new();
 
@@ -37,6 +38,7 @@ pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
         }
     }
 
+    // These are the course's own crates, which references and starters depend on by path.
     for folder in course.path_crates() {
         for (path, bytes) in course.below(folder) {
             hash_without_prose(&mut hasher, path, bytes);

@@ -67,8 +67,8 @@ impl Package {
         })
     }
 
-    /// Reads an exercise, and stops at the first file with problems. `crates` are those that it may
-    /// allow.
+    /// Reads an exercise, and stops at the first file with problems. `crates` are the dependencies
+    /// of the course's workspace, from which the exercise may pick those that submissions can use.
     pub(super) fn read(
         course: &Course,
         id: &ExerciseId,
@@ -80,7 +80,9 @@ impl Package {
             Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
         exercise.programs = program_paths(&suite);
 
-        // A handout has no judge sources, so its manifest has the checks and the key.
+        // A handout, the course as packaged for students, lacks the sources of hidden checks. Its
+        // manifest stores what is otherwise computed from them: the list of checks, and the key (a
+        // digest) under which results are cached.
         let published = course
             .handout()
             .and_then(|handout| handout.manifest.exercises.get(id));
@@ -131,6 +133,9 @@ impl Package {
     }
 
     /// Removes every check that names an extension requirement, and rescales the rubric.
+    ///
+    /// An extension is a requirement that needs API which the course text lacks. Fails if no points
+    /// would remain.
     pub(super) fn drop_extensions(&mut self, course: &Course) -> Result<(), Invalid> {
         let mut extensions = BTreeSet::new();
         for requirement in &self.exercise.requirements {
@@ -259,7 +264,10 @@ fn read_hidden_checks(course: &Course, id: &ExerciseId) -> Result<Vec<CheckInfo>
     Ok(checks)
 }
 
-/// Records in each check the invariants that list it. Fails if one lists an unknown check.
+/// Records in each check the IDs of the invariants that list it. Fails if an invariant lists an
+/// unknown check.
+///
+/// An invariant is a safety condition that exercise.toml states, with the checks that test it.
 fn link_invariants(
     course: &Course,
     exercise: &Exercise,

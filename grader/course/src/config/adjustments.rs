@@ -79,7 +79,11 @@ struct ChoiceTable {
     rule: Option<AttemptRule>,
 }
 
-/// Returns the adjustments and choices. They may name only the given students and exercises.
+/// Parses the instructor's decisions in `text`, the contents of the file `path`: adjustments of
+/// marks, choices of the attempt that counts, and excuses.
+///
+/// They may name only the given `members` of the class and the given `exercises`. Marks must fit on
+/// the `scale`.
 pub fn adjustments(
     path: &str,
     text: &str,
@@ -170,8 +174,11 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Records the `[[choice]]` at `path`. One for a student wins over that for the student's team,
-    /// whichever comes first in the file.
+    /// Records the `[[choice]]` at `path`, which says which of a student's attempts (uploads)
+    /// counts.
+    ///
+    /// A choice for a student wins over that for the student's team, whichever comes first in the
+    /// file.
     fn add_choice(&mut self, table: &ChoiceTable, path: &str) {
         let attempt = table.attempt.map(|number| number as usize);
         let choice = match (attempt, table.rule) {

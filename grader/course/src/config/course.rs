@@ -124,8 +124,12 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
     parse(path, text, |file, source| to_rules(file, known, source))
 }
 
-/// Validates the whole file, and fills in the defaults. Returns `None` if the letters are invalid.
+/// Validates the whole file, and fills in the defaults. `known` has the IDs of the course's
+/// exercises.
+///
+/// Problems are reported to `source`. Returns `None` only if the letter grades are invalid.
 fn to_rules(file: CourseFile, known: &[String], source: &mut Source<'_>) -> Option<CourseRules> {
+    // The most points that an exercise can earn unless all its critical checks pass.
     let critical_cap = file.critical_cap.unwrap_or(Critical::default().cap);
     validate_numbers(&file, critical_cap, source);
     validate_assignment_list(&file, source);
@@ -171,7 +175,8 @@ fn to_rules(file: CourseFile, known: &[String], source: &mut Source<'_>) -> Opti
         ..CourseRules::default()
     };
 
-    // An invalid date is left out, which would put another in its place.
+    // Compare the dates only if there was no problem so far. An invalid date is dropped and a more
+    // general one applies instead, which could cause misleading errors.
     if resolver.source.is_valid() {
         resolver.check_dates(&rules);
     }
@@ -268,7 +273,7 @@ fn find_zone(name: &str, source: &mut Source<'_>) -> TimeZone {
     TimeZone::UTC
 }
 
-/// Returns the letter scale, or `None` after reporting why the letters do not form one.
+/// Returns the scale of letter grades, or `None` after reporting why the letters do not form one.
 fn parse_letters(letters: Vec<Letter>, source: &mut Source<'_>) -> Option<Letters> {
     for (index, letter) in letters.iter().enumerate() {
         source.require_line(&format!("letter.{index}.letter"), &letter.letter);

@@ -45,9 +45,10 @@ impl DateError {
     }
 }
 
-/// Parses a date in TOML's syntax. `zone` is the course's time zone, if it has one. A date without a
-/// UTC offset needs it, and one without a time stands for the `bound` of its day.
+/// Parses a date in TOML's syntax. `zone` is the course's time zone, which a date without a UTC
+/// offset needs. A date without a time stands for the start or the end of its day, as `bound` says.
 pub fn parse(text: &str, bound: Bound, zone: Option<&TimeZone>) -> Result<Timestamp, DateError> {
+    // Brackets would name a time zone, as in `[Europe/Paris]`, which TOML does not allow.
     if text.contains('[') {
         return Err(DateError::Brackets);
     }

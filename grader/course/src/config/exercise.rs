@@ -120,7 +120,10 @@ fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) 
     }
 }
 
-/// Checks the core operations and each `[[invariant]]`. The catalog checks that their checks exist.
+/// Checks `core` and each `[[invariant]]`.
+///
+/// An invariant is a safety condition with the checks that test it, and `core` lists the functions
+/// of the submission that those checks may call. The catalog later verifies that the checks exist.
 fn validate_invariants(exercise: &Exercise, source: &mut Source<'_>) {
     let invariants = &exercise.invariants;
     source.require_unique("core.*", &exercise.core);
@@ -162,6 +165,8 @@ fn is_invariant_id(id: &str) -> bool {
 }
 
 /// Checks the ID, the requirement, the workload, the limit and the sizes of each `[[budget]]`.
+///
+/// A budget is a check that limits the cost, such as the CPU time, of an operation: its workload.
 fn validate_budgets(exercise: &Exercise, source: &mut Source<'_>) {
     let ids = exercise.budgets.iter().map(|budget| &budget.id);
     source.require_unique("budget.*.id", ids);
@@ -191,7 +196,8 @@ fn validate_budgets(exercise: &Exercise, source: &mut Source<'_>) {
     }
 }
 
-/// Requires several `sizes` of a growth budget, and one `size` of any other.
+/// Checks the input sizes of a budget. A growth budget, which limits how fast the cost rises with
+/// the size, needs at least three increasing `sizes`. Any other kind needs a single `size`.
 fn validate_sizes(budget: &Budget, path: &str, source: &mut Source<'_>) {
     let allowed = 1..=u64::from(u32::MAX);
     if let Some(size) = budget.size {

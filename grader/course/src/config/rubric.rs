@@ -1,4 +1,7 @@
 //! Parses `rubrics/exNN.toml` and assigns each check to a criterion.
+//!
+//! A *criterion* is a group of checks that share a number of points. Unless every *critical* check
+//! passes, the exercise's points are limited to a *cap*. A *voided* check counts for nobody.
 
 use std::collections::{BTreeMap, BTreeSet};
 

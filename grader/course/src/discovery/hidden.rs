@@ -43,6 +43,8 @@ pub fn hidden_checks(
     modules: &BTreeMap<String, String>,
 ) -> Result<Vec<Check>, Vec<Problem>> {
     let root = parse(file, text).map_err(|problem| vec![problem])?.items;
+
+    // The file must call `judge::main!` exactly once.
     invocation(file, &root, &["judge", "main"]).map_err(|problem| vec![problem])?;
 
     let mut collector = Collector::default();
@@ -58,7 +60,7 @@ pub fn hidden_checks(
         return Err(vec![Problem::of_file(file, message)]);
     }
 
-    // IDs have no leading zeros, so the shorter one has the smaller number.
+    // Sort by length first, so that `R2` comes before `R10`. IDs have no leading zeros.
     checks.sort_by_cached_key(|check| {
         let first = check.header.requirements.first()?;
         Some((first.len(), first.clone()))
@@ -151,7 +153,11 @@ impl Collector {
 
     /// Adds the checks among the top-level `items` of a file. Every other doc comment in its `text`
     /// that starts with a requirement is reported as a check that would not run.
+    ///
+    /// `reach` says whether `judge::main!` looks for checks in this file.
     fn add_file(&mut self, file: &str, text: &str, items: &[Item], reach: Reach) {
+        // A header is a doc comment such as `/// R1: ..`. Start with the lines of all headers, and
+        // remove those that belong to a check.
         let mut unclaimed_headers = header_lines(text);
         for item in items {
             let Item::Fn(function) = item else { continue };

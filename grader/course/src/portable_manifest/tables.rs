@@ -27,7 +27,8 @@ fn is_plain(value: &Value) -> bool {
 
 /// Replaces the values that `manifest` inherits with those in its workspace's manifest, `root`.
 ///
-/// `own` rewrites the paths of dependencies that the manifest gives, and `shared` the inherited ones.
+/// The `path` of each dependency is rewritten too: by `shared` if the dependency is inherited, and
+/// otherwise by `own`.
 pub fn inherit(
     manifest: &mut Table,
     root: &Table,

@@ -63,7 +63,7 @@ fn hunks(original: &str, edited: &str) -> String {
     let mut text = String::new();
     // The index in `old` after the previous hunk.
     let mut previous_end = 0;
-    // The changes that no hunk has yet, and the index in `old` of the first.
+    // The lines of the hunk that is being built, and the index in `old` of its first change.
     let mut body = Vec::new();
     let mut body_start = 0;
     for (index, change) in changes.iter().enumerate() {
@@ -79,7 +79,9 @@ fn hunks(original: &str, edited: &str) -> String {
         let before = &old[previous_end..body_start];
         let after = &old[change.removed.end..next_change];
         let Some(hunk) = add_context(&old[previous_end..], before, &body, after) else {
-            // The hunk goes on to the next change. There is one, since the rest of a file matches once.
+            // No context makes this hunk unique, so extend it to the next change. This cannot
+            // happen at the last change: a hunk that covers the whole rest of the file matches only
+            // once.
             body.extend(context(after));
             continue;
         };
@@ -119,9 +121,11 @@ fn context<'a>(lines: &[&'a str]) -> impl Iterator<Item = Line<'a>> {
     lines.iter().copied().map(Line::Context)
 }
 
-/// Returns the shortest hunk around `body` that matches `rest`, the file after the previous hunk, only
-/// once. The context is taken from the unchanged lines `before` and `after` the body. Returns `None`
-/// if all of them are not enough.
+/// Adds as few lines of context to `body` as it needs to match `rest` exactly once. `rest` is the
+/// original file after the previous hunk.
+///
+/// The context is taken from the unchanged lines `before` and `after` the body. Returns `None` if
+/// even all of them do not make the match unique.
 fn add_context<'a>(
     rest: &[&'a str],
     before: &[&'a str],
@@ -141,7 +145,8 @@ fn add_context<'a>(
                 &after[..trailing],
             );
 
-            // Braces and blank lines alone could match by accident after an edit of the base.
+            // Require a letter or a digit in the matched lines. Braces and blank lines alone could
+            // match by accident after an edit of the base.
             if let Some(hunk) = candidate
                 && hunk.lines.iter().any(quotes_a_word)
             {

@@ -244,7 +244,8 @@ fn parse_sections<'a>(
     let mut lines = lines.peekable();
     let mut sections = Vec::new();
     while let Some((line, mut text)) = lines.next() {
-        // Without the `+++` line, `--- x` is the removal of the line `-- x`.
+        // A line `--- x` starts a file only if a `+++` line follows. Otherwise, it belongs to a
+        // hunk and removes the line `-- x`.
         if let Some(old_name) = text.strip_prefix("--- ")
             && let Some((_, header)) = lines.next_if(|(_, next)| next.starts_with("+++ b/"))
         {

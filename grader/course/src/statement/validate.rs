@@ -24,7 +24,8 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
             Line::Invalid => problems.push(format!(
                 "line {number}: invalid placeholder `{line}`; use `points`, `requirements` or `requirements R1-R3` with IDs from exercise.toml"
             )),
-            // A course without requirements may use such words for something else.
+            // Words such as `R3` are not taken for requirement IDs in a code block, or if the
+            // exercise has no requirements.
             Line::Text if is_in_code_block || requirements.is_empty() => {}
             Line::Text => {
                 for id in unknown_ids(line, requirements) {

@@ -46,6 +46,8 @@ pub(super) fn list(
         return Ok(checks);
     }
 
+    // No test is graded, so any that are listed must have `#[ignore]`. Ignored doctests are often
+    // mere fragments, and are no reason for an error.
     let has_ignored_tests = programs
         .iter()
         .any(|listed| listed.kind != TargetKind::Doc && !listed.tests.is_empty());
@@ -59,8 +61,9 @@ pub(super) fn list(
     Ok(vec![Test::compiles()])
 }
 
-/// Returns the tests to grade of the program at `index` in the listing, by line. Those without a line,
-/// which macros generate, come last.
+/// Returns the graded tests of the test program at `index` in the listing, each with its check.
+///
+/// They are sorted by line. Tests that macros generate have the line 0, and come last.
 fn list_program(
     course: &Course,
     exercise: &Exercise,
@@ -78,6 +81,8 @@ fn list_program(
             continue;
         }
 
+        // The header is the start of a test's doc comment, which may name the requirements it
+        // covers.
         let (line, header) = match find_function(&functions, name) {
             Some(function) => (function.line, function.header.clone()),
             None => (0, Header::default()),

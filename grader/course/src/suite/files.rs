@@ -22,7 +22,9 @@ pub(super) struct Crates<'a> {
 }
 
 impl<'a> Crates<'a> {
-    /// Reads both crates. Fails if the reference has a [`SPEC`] that differs from the exercise's.
+    /// Reads the files of the reference solution and of the starter crate, and adds the exercise's
+    /// `spec.rs` to the reference as [`SPEC`]. Fails if the reference has a different file at that
+    /// path.
     pub(super) fn read(course: &'a Course, exercise: &'a Exercise) -> Result<Self, Diagnostic> {
         let id = &exercise.id;
         let mut reference = crate_files(course, "reference", id);
@@ -49,8 +51,11 @@ impl<'a> Crates<'a> {
         })
     }
 
-    /// Returns the files for [`super::Suite::files`]: the starter's files other than Rust code, and
-    /// from the reference `tests/`, the roots of integration tests, and what `[tests]` names.
+    /// Returns the files for [`super::Suite::files`], by path in the crate.
+    ///
+    /// From the starter, these are all files other than Rust code. From the reference, they are the
+    /// folder `tests/`, the root files of integration tests, and the files and folders that
+    /// `secret` and `data` name under `[tests]` in exercise.toml.
     pub(super) fn select_files(
         &self,
         targets: &[Target],

@@ -75,7 +75,10 @@ pub(super) fn read(
     })
 }
 
-/// Does the work of [`read`], and refuses a package whose tests cannot be graded.
+/// Returns a suite with the names, default features and targets of the package in `files`, which is
+/// the reference (the model solution) of `exercise`.
+///
+/// Fails if the package is invalid or its tests cannot be graded.
 fn read_package(
     course: &Course,
     exercise: &Exercise,
@@ -90,6 +93,7 @@ fn read_package(
     let features = default_features(&manifest);
     let mut targets = Vec::new();
     for (kind, product) in list_products(&manifest, files) {
+        // Like cargo, skip a target that requires a feature which is off by default.
         let is_built = product
             .required_features
             .iter()
@@ -99,7 +103,8 @@ fn read_package(
         }
     }
 
-    // Without a library, the program of `entry` comes first.
+    // The first target names the solution's crate. The order is library, programs, tests, and the
+    // program whose root file is `exercise.entry` precedes the other programs.
     targets.sort_by_key(|target| {
         (
             target.kind,
@@ -152,8 +157,8 @@ fn has_tested_example(manifest: &[u8]) -> bool {
     false
 }
 
-/// Returns the library, the programs and the integration tests. [`SPEC`] is among them even if the
-/// manifest does not lead to it.
+/// Returns the library, the programs and the integration tests of a package. If the file
+/// `tests/spec.rs` ([`SPEC`]) exists, it is included even if the manifest does not list it.
 fn list_products(manifest: &Manifest, files: &CrateFiles<'_>) -> Vec<(TargetKind, Product)> {
     let mut products = Vec::new();
     if let Some(library) = &manifest.lib {

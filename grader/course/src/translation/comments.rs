@@ -42,7 +42,8 @@ pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
 
     let mut comments = Vec::new();
     let mut end = 0;
-    // Each run is either one comment, or the lines between two comments.
+    // A line's prefix is its indentation and comment marker, or `None` if it is not a comment. Each
+    // run of lines with equal prefixes is thus one comment, or the code between two comments.
     for run in lines.chunk_by(|a, b| prefix_of(a, markers) == prefix_of(b, markers)) {
         let start = end;
         end += run.len();
@@ -51,6 +52,8 @@ pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
         };
 
         let text = strip_prefixes(run, prefix);
+
+        // The key includes the name of the item that follows the comment, as in `tick-3fa2c1`.
         let name = match prefix.trim_start() {
             "//!" => "module",
             _ => item_name(&lines[end..]).unwrap_or("text"),

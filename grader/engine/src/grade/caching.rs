@@ -36,7 +36,11 @@ impl Grader {
         )
     }
 
-    /// Returns the cached results of an exercise, or runs `stages` until the request is stopped.
+    /// Returns the cached results of an exercise. If there are none, calls `stages` to build and
+    /// check it, and caches the results.
+    ///
+    /// If the request is cancelled or reaches its deadline first, the results are `Unfinished` and
+    /// are not cached.
     ///
     /// `outcome` is the result of loading the exercise, and is `None` if it was not submitted.
     pub(super) async fn cached_or<'a, F: Future<Output = Result<RunResults, RunError>>>(
@@ -98,7 +102,8 @@ impl Grader {
         cache.get(key)
     }
 
-    /// Checks the reference and calls `run`, until the request is stopped.
+    /// Validates the exercise's reference solution and then calls `run`. The results are
+    /// `Unfinished` if the request is cancelled or reaches its deadline first.
     ///
     /// Concurrent calls with the same `key` share one run. If it fails or is stopped, one of the
     /// waiting calls takes over.
@@ -109,6 +114,7 @@ impl Grader {
         request: &Request,
         run: impl FnOnce() -> F,
     ) -> Result<Obtained, RunError> {
+        // All calls with this key get the same once-cell. Without a cache, each has its own.
         let shared = match &self.cache {
             Some(cache) => cache.in_flight(key),
             None => Arc::default(),
@@ -124,7 +130,8 @@ impl Grader {
             .until_stopped(async { shared_results.await.cloned() })
             .await?;
 
-        // A call that was stopped while it waited has neither run nor received anything.
+        // The results count as cached if another call computed them. If the cell is still empty,
+        // this call was stopped while it waited, and has received nothing.
         let cached = !has_run_here && shared.initialized();
         Ok(Obtained { results, cached })
     }

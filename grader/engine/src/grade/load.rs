@@ -21,7 +21,8 @@ pub struct Loaded {
     pub submission: Submission,
 }
 
-/// Reads the submission that `request` names.
+/// Reads the submission that `request` names. Returns it with a catalog of the exercises that its
+/// scorecard will list.
 pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeError> {
     let mut submission = match &request.loaded {
         Some(submission) => Submission::clone(submission),
@@ -36,6 +37,9 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
 
     let has_assignment = catalog.rules.selected_assignment.is_some();
     let is_whole_course = !has_assignment && request.exercises.is_empty();
+
+    // A handout (the students' copy of the grader) cannot grade unpublished exercises. If the
+    // upload has any, a note explains why it seems empty or why they are missing from the course.
     if submission.is_empty || is_whole_course {
         submission.note_unpublished(&catalog.rules.unpublished);
     }
@@ -46,7 +50,8 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
         });
     }
 
-    // An assignment fixes the exercises on the scorecard. Without one, they are narrowed down.
+    // An assignment fixes the exercises on the scorecard. Without one, the folder of a single
+    // exercise is graded alone, and the whole course is limited to the exercises released so far.
     let mut catalog = Arc::clone(catalog);
     if !has_assignment && submission.is_single_exercise {
         retain_submitted(Arc::make_mut(&mut catalog), &mut submission);

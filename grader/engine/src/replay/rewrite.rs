@@ -52,8 +52,9 @@ impl Rewriter {
         patch(&reduced, patches).trim_end().to_owned() + "\n"
     }
 
-    /// Adds patches that point the paths to the three crates at the support module. For example,
-    /// `runner::trace` becomes `crate::replay_support::runner::trace`.
+    /// Adds patches that redirect paths into the driver, protocol and runner crates to their copies
+    /// in the support module. For example, `runner::trace` becomes
+    /// `crate::replay_support::runner::trace`. `origin` is the crate that the file comes from.
     ///
     /// Works on tokens, because paths also occur in the arguments of macros.
     fn redirect_paths(&mut self, stream: TokenStream, origin: Origin, patches: &mut Vec<Patch>) {
@@ -66,7 +67,8 @@ impl Rewriter {
                 continue;
             };
 
-            // The token after `runner::` is one item, or a group of them in braces.
+            // Remember which items of the runner are used, so that their modules get copied. They
+            // follow the three tokens `runner`, `:` and `:`, as one name or a group in braces.
             if target == Origin::Runner
                 && let Some(items) = tokens.get(at + 3)
             {
@@ -127,18 +129,22 @@ struct Remover<'a> {
 }
 
 impl<'ast> Visit<'ast> for Remover<'_> {
+    /// Adds a patch that deletes `item` if a student's test cannot compile it or does not need it.
+    /// Otherwise visits the items and attributes inside it.
     fn visit_item(&mut self, item: &'ast syn::Item) {
         let is_removed = match item {
             syn::Item::Mod(module) => module
                 .attrs
                 .iter()
                 .any(|attribute| &self.text[bytes(attribute)] == "#[cfg(test)]"),
-            // A driver can use serde only where the starter crate has it.
+            // The student's crate may lack serde. A driver's imports are kept, because a driver can
+            // use serde only if the starter crate depends on it.
             syn::Item::Use(import) => {
                 self.origin != Origin::Driver
                     && self.text[bytes(&import.tree)].starts_with("serde::")
             }
-            // Tests have no type `Step`, and need no text for a script's set-up.
+            // The copy of a protocol has no type `Step`. Functions that take `&[Step]` only
+            // describe a script's set-up in reports, so tests do not need them.
             syn::Item::Fn(function) => {
                 self.origin == Origin::Protocol
                     && self.text[bytes(&function.sig)].contains("&[Step]")

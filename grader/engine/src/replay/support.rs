@@ -65,8 +65,11 @@ impl Support<'_> {
         }
     }
 
-    /// Copies the runner's modules that the files so far name, and writes a root that declares them.
+    /// Copies each module of the `runner` crate that the files copied so far refer to, and writes a
+    /// `runner/mod.rs` that declares those modules.
     fn copy_runner(&mut self) {
+        // The module `aio` wraps the tokio runtime. Without tokio, an empty function stands in for
+        // the one that is always called.
         let has_tokio = self.rewriter.has_tokio;
         let mut root = include_str!("runner.rs.in").to_owned();
         if has_tokio {
@@ -77,11 +80,13 @@ impl Support<'_> {
         }
 
         let mut uncopied = self.context.env.course.texts("grader/runner/src");
+
+        // `runner.rs.in` has a replacement for `protocol.rs`, and unit tests are not needed.
         uncopied.retain(|path, _| path != "protocol.rs" && !path.ends_with("/tests.rs"));
-        // Other modules name `aio` even where the feature leaves it out.
+        // Without tokio, `aio` must not be copied, although other modules still mention it.
         uncopied.retain(|path, _| has_tokio || module_of(path) != "aio");
 
-        // A copied module may name further ones.
+        // Copy one file that is referred to at a time, because it may refer to further modules.
         while let Some((path, text)) = self.take_named(&mut uncopied) {
             self.add_rewritten(&format!("runner/{path}"), &text, Origin::Runner);
             let is_top_level = !path.contains('/');

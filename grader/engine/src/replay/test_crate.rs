@@ -38,7 +38,10 @@ pub struct TestCrate {
 }
 
 impl TestCrate {
-    /// Creates a crate with one test function per name and failure, for the library of `runner`.
+    /// Creates a crate that tests the student's library, which was built with `runner`.
+    ///
+    /// Each element of `tests` has the name of a test function and the record of a failed check.
+    /// Records whose counterexample has no test body are skipped.
     pub fn new(context: &Context, runner: &Executable, tests: &[(&str, &CheckRecord)]) -> Self {
         let mut root = format!(
             "#![allow(unused_imports, unused_must_use)]\n\n\
@@ -66,8 +69,10 @@ impl TestCrate {
         }
     }
 
-    /// Compiles the crate against the library of `runner` and the starter's dependencies only.
-    /// The inner error is the compiler's.
+    /// Compiles the tests against the student's library, which was built with `runner`. Apart from
+    /// it, they may use only the dependencies of the starter crate, as on the student's machine.
+    ///
+    /// The inner error means that the compiler rejected the tests.
     pub async fn compile(
         self,
         context: &Context,
@@ -117,8 +122,10 @@ pub struct Disagreement {
 }
 
 impl TestProgram {
-    /// Runs one test in the sandbox. It must pass if the check's `verdict` on the same library is
-    /// `passed`, and fail otherwise. The inner error has the output of a test that does not.
+    /// Runs the test `name` in the sandbox, and confirms that it agrees with `verdict`, which its
+    /// check gave to the same library: it must pass if the check passed, and fail otherwise.
+    ///
+    /// The inner error has the output of a test that disagrees.
     pub async fn confirm(
         &self,
         context: &Context,
@@ -132,6 +139,9 @@ impl TestProgram {
             _ => GENEROUS_SECONDS,
         };
         env.push(("REPLAY_TIMEOUT_SECONDS".into(), seconds.to_string().into()));
+
+        // A test repeats its script many times to provoke failures that depend on chance. A few
+        // rounds are enough if no failure is expected.
         if must_pass {
             env.push(("REPLAY_ROUNDS".into(), "3".into()));
         }

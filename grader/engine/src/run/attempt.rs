@@ -64,20 +64,26 @@ fn has_evidence(
         (Verdict::Passed | Verdict::Inconclusive | Verdict::NotCompiled | Verdict::NotRun, _) => {
             true
         }
+        // The process reported an error of the operating system, so the host may be at fault.
         _ if os_error::is_reported(&outcome.stderr) => false,
-        // A refused thread or socket can also be returned as an ordinary `Err`.
+        // If the host refuses a thread or a socket, the submission may return that as an ordinary
+        // `Err`. The text of the error then appears somewhere in the record.
         (Verdict::Failed, _) => !os_error::is_mentioned(&format!("{record:?}")),
-        // The sandbox's wall clock only ends a check whose monitor was held up.
+        // A timeout counts if the CPU clock is exact and the sandbox's wall clock did not cause it.
+        // That clock is a backstop, which expires only if the host held up the check's own monitor.
         (Verdict::TimedOut, _) => {
             outcome.termination != Termination::TimedOut(Clock::Wall)
                 && isolation::has_exact_cpu_clock(sandbox)
         }
+        // Of all crashes, only a stack overflow counts. `has_room` rules out that the host imposes
+        // a lower limit on memory or stack than the exercise does.
         (Verdict::Crashed, _) => {
             let stack_overflow = judge::Termination::StackOverflow.to_string();
             record.detail.contains(&stack_overflow) && has_room(limits)
         }
         (Verdict::Exhausted, Some(Resource::Output)) => true,
-        // A table that doubles its size needs three times its memory, so it fails at a third.
+        // Running out of memory counts if the process really used a third of its limit. A table
+        // that doubles holds its old and its new buffer at once, so it can fail that early.
         (Verdict::Exhausted, Some(Resource::Memory)) => {
             outcome.max_rss >= limits.memory / 3 && has_room(limits)
         }

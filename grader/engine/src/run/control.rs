@@ -34,7 +34,8 @@ pub(super) fn run(context: &Context) -> Result<(), RunError> {
     start(context, control)
 }
 
-/// Compiles the control program with the crates that a runner links.
+/// Compiles the control program. It links the same prebuilt crates as a submission's runner: those
+/// that the exercise allows, and the exercise's protocol if it has a judge.
 fn build(context: &Context) -> Result<Executable, BuildError> {
     let kit = &context.kit;
     let mut crates: Vec<_> = kit
@@ -56,6 +57,7 @@ fn build(context: &Context) -> Result<Executable, BuildError> {
             program,
             workdir: Arc::new(workdir),
         }),
+        // The control's source is known to be good, so a compile error is the host's fault.
         Err(BuildError::Checks { text, .. }) => {
             Err(failure(context, &format!("does not compile: {text}")))
         }
@@ -80,7 +82,8 @@ fn main_source(exercise: &Exercise) -> String {
     )
 }
 
-/// Starts the program in both ways that a runner is started: directly, and as a judge does.
+/// Runs the control program in both ways that a submission's program is started. Fails unless it
+/// succeeds and echoes `GREETING` each time.
 fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
     let exercise = &context.package.exercise;
     let workdir = context.workdir()?;
@@ -91,6 +94,7 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
         ..exercise.limits.limits()
     };
 
+    // First run it directly in the sandbox. The greeting travels over the job's channel.
     let mut job = Job::new(
         &control.program.path,
         workdir.scratch("run")?,
@@ -103,6 +107,8 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
     let outcome = sandbox.run(&job)?;
     require_pass(context, &outcome, &outcome.channel)?;
 
+    // Then run it as a judge does: through a trusted launcher command, which sets up the same
+    // sandbox. The greeting now travels over standard input and output.
     let launcher = sandbox.launcher(&job)?;
     let argv = launcher.argv();
     let mut launch = Job::new(

@@ -11,8 +11,10 @@ use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::CheckRecord;
 
 impl Checking<'_> {
-    /// Runs hidden checks in one judge process and returns their results in order. `hangs` comes
-    /// from the public checks.
+    /// Runs the hidden checks `names` in one judge process, and returns their results in order.
+    ///
+    /// `hangs` tells whether the submission hung in the public checks, which shortens the time
+    /// limits.
     ///
     /// # Errors
     ///
@@ -22,6 +24,7 @@ impl Checking<'_> {
             return Ok(Vec::new());
         }
 
+        // The judge uses this command to start the submission in the sandbox.
         let launcher = self.script_launcher()?;
         let request = Request::Check {
             launcher: judging::argv(&launcher)?,
@@ -40,6 +43,7 @@ impl Checking<'_> {
             &self.limits,
         ) {
             Ok(judged) => self.hidden_attempts(names, judged),
+            // If the submission may have killed the judge, the checks count as crashed.
             Err(error) => judging::blame_submission(error, self.sandbox, self.children, ids(names)),
         }
     }

@@ -51,7 +51,10 @@ impl CheckJob<'_> {
         Ok((records, hangs))
     }
 
-    /// Like [`attempt::settle`] for public checks, with new folders for each repetition.
+    /// Calls `run` for each of the public checks `ids`, and returns the last record of each.
+    ///
+    /// [`attempt::settle`] repeats the checks whose failure the host may have caused. Each
+    /// repetition gets new folders.
     pub(crate) fn settle_public(
         &self,
         ids: &[CheckId],
@@ -69,7 +72,8 @@ impl CheckJob<'_> {
                 tests,
                 options: self.options,
                 workdir: &self.context.workdir()?,
-                // A retry must not wait for a job that is building the reference.
+                // Building the reference's tests can wait for another job. A repetition must not do
+                // that, because all other jobs are paused while it runs.
                 may_build: is_first_attempt,
             };
             is_first_attempt = false;
@@ -86,7 +90,10 @@ impl CheckJob<'_> {
         })
     }
 
-    /// Like [`attempt::settle`] for hidden checks, with new scratch directories for each call of `run`.
+    /// Calls `run` for the hidden checks `ids`, and returns the last record of each.
+    ///
+    /// [`attempt::settle`] calls it again for the checks whose failure the host may have caused.
+    /// Each call gets new scratch directories.
     pub(crate) fn settle(
         &self,
         ids: &[CheckId],

@@ -41,11 +41,11 @@ pub(super) struct Judged {
     pub outcome: Outcome,
 }
 
-/// Returns crashes of the checks `ids` if the submission itself could have ended its judge with
-/// `error`, and otherwise returns `error`.
+/// Handles the `error` of a judge. If the submission could have killed or stopped the judge,
+/// returns a `Crashed` attempt for each of the checks `ids`. Otherwise returns `error`.
 ///
-/// A submission can do that only if the sandbox lets it send signals, which may depend on whether
-/// it may start `children`.
+/// A submission can do that only if the sandbox lets it send signals. `children` tells whether the
+/// exercise lets it start programs, which makes signals harder to confine.
 pub(super) fn blame_submission(
     error: JudgeError,
     sandbox: &dyn Sandbox,
@@ -56,6 +56,8 @@ pub(super) fn blame_submission(
         return Err(error);
     };
 
+    // The seccomp filter is enough to keep a submission from suspending the judge. Whether it can
+    // kill the judge depends on further layers of the sandbox.
     let is_protected = match termination {
         Termination::Suspended => isolation::has(sandbox, "seccomp"),
         _ => isolation::confines_signals(sandbox, children),
@@ -73,16 +75,19 @@ pub(super) fn blame_submission(
     Ok(ids.map(crash).collect())
 }
 
-/// Runs a judge on one request. `script` are the limits that it applies to the submission.
+/// Runs a judge on one request, and returns the events that it printed before its final `Done`.
+///
+/// `script_limits` are the limits that the judge applies to the submission for one script.
 pub(super) fn run(
     sandbox: &dyn Sandbox,
     judge: &Path,
     directory: &Path,
     request: &Request,
-    script: &Limits,
+    script_limits: &Limits,
 ) -> Result<Judged, JudgeError> {
-    // The time of its runners counts too, so it must outlast several of their timeouts.
-    let cpu = Limits::trusted().cpu.max(script.cpu * 15);
+    // The CPU time of the submission's processes counts towards the judge's own limit, so that
+    // limit must leave room for several scripts that time out.
+    let cpu = Limits::trusted().cpu.max(script_limits.cpu * 15);
     let limits = Limits {
         cpu,
         wall: cpu * 4,

@@ -28,7 +28,9 @@ const MALLOC_TUNABLES: &str =
 
 /// Measures the budgets `ids` on `bench`, and repeats those that the host may have disturbed.
 ///
-/// `hangs` comes from the public checks, and `env` is for the submission's bench.
+/// `bench` is the program that runs the exercise's workloads on the submission, and `env` is added
+/// to its environment. The baseline is the same program built with the reference solution. `hangs`
+/// tells whether the submission hung in the public checks, which shortens the time limits.
 ///
 /// # Errors
 ///
@@ -122,6 +124,8 @@ impl Measuring<'_> {
         let limits = exercise.limits.limits();
         let sandbox = self.context.sandbox();
 
+        // The judge gets the commands that start the submission's bench (the candidate) and the
+        // reference's bench (the baseline) in the sandbox.
         let candidate = self.launcher(&self.candidate.path, &self.candidate_scratch, self.env)?;
         let baseline = self.launcher(self.baseline, &self.baseline_scratch, &[])?;
         let request = Request::Measure {
@@ -140,6 +144,7 @@ impl Measuring<'_> {
                 .map(|record| Attempt::new(record, &outcome, &limits, sandbox))
                 .collect()),
             Err(error) => {
+                // If the submission may have killed the judge, the budgets count as crashed.
                 let ids = budgets.iter().copied().map(check_id);
                 judging::blame_submission(error, sandbox, exercise.starts_programs(), ids)
             }

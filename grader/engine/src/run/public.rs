@@ -60,8 +60,8 @@ enum Lookup<'a> {
 impl Testing<'_> {
     /// Runs one public check and updates `hangs` if it times out.
     ///
-    /// After a timeout, the reference's program calibrates reduced time limits. Without one, the
-    /// full limits apply.
+    /// Once `hangs` has recorded a hang, the time limits are reduced according to the time that the
+    /// reference solution needs for the same test. If that time is unknown, the full limits apply.
     ///
     /// # Errors
     ///
@@ -86,7 +86,9 @@ impl Testing<'_> {
         let execution = self.execute(test, program, limits)?;
         let attempt = self.attempt(test, program, &execution);
 
-        // A deadlock is found without waiting, so it is no reason to shorten later limits.
+        // Record an endless loop (`Busy`) or wait (`Idle`), unless the host may have caused it and
+        // the attempt is therefore not final. A deadlock is found without waiting, so it is no
+        // reason to shorten later limits.
         if let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang
             && attempt.is_final
         {
@@ -151,12 +153,16 @@ impl Testing<'_> {
     }
 
     /// Turns a finished process into a result whose message is fit for the student.
+    ///
+    /// The attempt is marked as not final if the host may have caused its failure, so that it is
+    /// repeated.
     fn attempt(&self, test: &Test, program: &TestProgram, execution: &Execution) -> Attempt {
         let limits = &self.context.package.exercise.limits;
         let mut record = execution.record(test.id.clone());
         record.detail = self.without_temporary_names(&record.detail, program);
 
-        // The system's error names no limit, and the same test passes under cargo.
+        // Explain the exercise's limits, because the system's error does not mention them and the
+        // same test passes under cargo.
         if record.detail.contains("failed to spawn thread") {
             record.detail += &format!(
                 "\nthis exercise allows {} threads at once, and {} MiB of memory including their stacks",
@@ -166,12 +172,13 @@ impl Testing<'_> {
 
         let sandbox = self.context.sandbox();
         let mut attempt = Attempt::new(record, &execution.outcome, &limits.limits(), sandbox);
-        // The test's own wall clock may have run out because the host is busy.
+        // The test's own `#[timeout]` may have expired only because the host is busy.
         if execution.is_overdue() {
             attempt.is_final = false;
         }
 
-        // Only now, because the real message decides whether the attempt is final.
+        // A secret test's message could quote its source. It is replaced last, because
+        // `Attempt::new` needs the real message to decide whether the attempt is final.
         if test.is_secret && attempt.record.verdict != Verdict::Passed {
             attempt.record.detail = WITHHELD.to_owned();
         }

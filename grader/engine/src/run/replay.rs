@@ -46,8 +46,10 @@ pub async fn counterexamples(
     check_job(context, programs, options, work).await
 }
 
-/// Runs a public test or a stored script, and captures prints and backtraces. A budget, or a
-/// hidden check without a script, is run as in grading.
+/// Runs the check `id` again and captures prints and backtraces. A public check (`CheckKind::Spec`)
+/// runs its test, and a hidden check runs `script`, a stored counterexample.
+///
+/// A budget, or a hidden check without a script, is run as in grading, and nothing is captured.
 ///
 /// The script is not trusted: the reference runs it in a sandbox of its own, like a submission.
 pub(crate) async fn with_output(
@@ -93,6 +95,9 @@ fn replay_script(
     let mut calls = Vec::new();
     let mut records = job.settle(&[id], |checking, _| {
         let workdir = context.workdir()?;
+
+        // The reference runs with the submission's settings, but in a folder of its own and without
+        // the extra environment variables.
         let reference = Checking {
             program: &reference_runner,
             scratch: &workdir.scratch("run")?,
@@ -146,8 +151,9 @@ pub async fn whole_check(
 impl Checking<'_> {
     /// Runs the scripts of `cases` in one judge, and returns an attempt for each.
     ///
-    /// With a `reference`, the judge starts that runner instead of calling its own copy of the
-    /// reference, and reports every call.
+    /// The judge normally calls a copy of the reference solution in its own process. With a
+    /// `reference`, it starts that sandboxed program instead, and reports every call of the
+    /// scripts. Those calls are the second value returned, which is otherwise empty.
     fn replay(
         &self,
         cases: &[(CheckId, StoredScript)],

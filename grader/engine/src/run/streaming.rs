@@ -33,7 +33,11 @@ pub struct Streaming<'a> {
 }
 
 impl Streaming<'_> {
-    /// Runs public checks on all job slots, and returns the timeouts that were seen.
+    /// Runs public checks in as many parallel jobs as the scheduler allows, and passes each result
+    /// to `self.report` as soon as it is known.
+    ///
+    /// Returns the kinds of hang that the first job with a hang has seen, if any. They shorten the
+    /// time limits of later checks.
     pub async fn public(&self, ids: &[CheckId]) -> Result<Hangs, RunError> {
         let (sender, mut receiver) = mpsc::unbounded_channel();
         // The jobs share one list, so that a slow check holds up no other.

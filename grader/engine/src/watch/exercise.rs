@@ -95,6 +95,9 @@ impl<'a> Watched<'a> {
     }
 
     /// Builds `sources` incrementally and runs all checks, the budgets last.
+    ///
+    /// Sources that break the course's policy or do not compile give results that say so, not an
+    /// error. `started` is the time at which this run began.
     async fn build_and_check(
         &self,
         sources: Sources,
@@ -110,11 +113,16 @@ impl<'a> Watched<'a> {
             Err(rejected) => return Ok(rejected),
         };
 
+        // Both calls add their results to `self.current`.
         self.run_functional(&build, started).await?;
         self.run_budgets(admitted).await?;
 
         let mut checks = self.current.take();
+
+        // If all public checks passed although `cargo test` would not compile, fail one of them.
         run::public::charge_uncompiled(&self.package.suite, &build.programs, &mut checks);
+
+        // The results arrived in any order. Restore the order in which the exercise lists them.
         let listed = &self.package.checks;
         checks.sort_by_cached_key(|record| listed.iter().position(|check| check.id == record.id));
         Ok(RunResults::Graded {
@@ -144,6 +152,9 @@ impl<'a> Watched<'a> {
     }
 
     /// Runs the public checks and the stored counterexamples, and then the hidden checks.
+    ///
+    /// The stored counterexamples are the scripts on which hidden checks failed in earlier runs.
+    /// Results are added to `self.current` as they arrive.
     async fn run_functional(&self, build: &Build, started: Instant) -> Result<(), RunError> {
         let Build { context, programs } = build;
         let options = &self.grader.options;
@@ -161,7 +172,8 @@ impl<'a> Watched<'a> {
 
         let public_records = self.current.borrow().clone();
         for record in &replayed {
-            // If the script passes now, only the whole check can tell whether another one fails.
+            // A script that still fails proves that its check fails. One that passes now proves
+            // nothing, because the check may fail on another script.
             if fails(record) {
                 self.record(record.clone());
             }

@@ -73,7 +73,10 @@ impl Dispatcher {
         })
     }
 
-    /// Waits for a slot. Lower ranks go first, and `None` before all others.
+    /// Waits for a job slot, which is the permission to use one CPU. Slots are shared with the
+    /// other graders on this host.
+    ///
+    /// Lower ranks go first, and `None` before all others. Equal ranks go in the order of arrival.
     pub(crate) async fn acquire(self: &Arc<Self>, rank: Option<u64>) -> Slot {
         let wake = Arc::new(Notify::new());
         let priority = {
@@ -86,6 +89,8 @@ impl Dispatcher {
             state.waiters.insert(priority, Arc::clone(&wake));
             priority
         };
+
+        // The guard removes this waiter from the queue on return, or if the future is dropped.
         let _waiting = Guard(Arc::clone(self), Entry::Waiter(priority));
 
         loop {
@@ -94,7 +99,8 @@ impl Dispatcher {
             } else if let Some(slot) = self.try_acquire() {
                 return slot;
             } else {
-                // Another process cannot wake us when it releases a slot.
+                // This waiter is first, but no slot is free. Poll, because another process cannot
+                // wake it when that process releases a slot.
                 let _ = tokio::time::timeout(POLL_INTERVAL, wake.notified()).await;
             }
         }

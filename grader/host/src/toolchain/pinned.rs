@@ -37,15 +37,19 @@ pub fn release(version: &str) -> &str {
     field(version, "release: ")
 }
 
-/// Locates a compiler with the release and the platform of `version`, an output of `rustc -vV`, that
-/// can read the handout's `library`. That is `explicit` if given, otherwise the default compiler or
-/// one that rustup has installed. Nothing is downloaded.
+/// Locates a compiler that can read `library`, a compiled crate of the handout (the grader as it is
+/// packaged for students). It must have the release and the platform that `version`, an output of
+/// `rustc -vV`, names.
+///
+/// If `explicit` is given, only that compiler is tried. Otherwise the default compiler is tried,
+/// and then one that rustup has installed. Nothing is downloaded.
 pub fn locate(
     version: &str,
     library: &Path,
     explicit: Option<&OsStr>,
     cache: &Path,
 ) -> Result<Toolchain, ToolchainError> {
+    // Try the first choice. If it does not fit, keep the reason for the error message.
     let first_choice = explicit.unwrap_or("rustc".as_ref());
     let unsuitable = match Toolchain::locate(first_choice, cache) {
         Ok(toolchain) => match check(&toolchain, version, library, cache) {
@@ -101,7 +105,8 @@ fn load_cached(toolchain: &Toolchain, library: &Path, cache: &Path) -> Result<()
     Ok(())
 }
 
-/// Has the compiler load `library` and the standard library that it was built with.
+/// Checks that the compiler can load `library` and the standard library that it was built with, by
+/// compiling a one-line crate that imports it.
 fn load(toolchain: &Toolchain, library: &Path) -> Result<(), LoadError> {
     let scratch = tempfile::tempdir()?;
     fs_err::write(scratch.path().join("probe.rs"), "extern crate library;")?;

@@ -73,6 +73,9 @@ where
 
 /// Builds the violation, with a timeline, for a history that is not linearizable. `order` is the
 /// longest valid order of its operations, as indices into `history`.
+///
+/// `step` is the index of the script's step at which the violation is reported, and `initial` is
+/// the state of the sequential model before the first operation.
 fn explain<S>(
     step: usize,
     initial: S,
@@ -97,7 +100,8 @@ where
         };
     }
 
-    // Only an operation that was called before any other remaining one returned could come next.
+    // An operation can come next only if it was called before any other remaining one returned.
+    // Mark those candidates whose result is impossible in the final state of the valid order.
     let remaining: Vec<usize> = (0..history.len())
         .filter(|index| !order.contains(index))
         .collect();

@@ -18,6 +18,9 @@ struct FormatString {
 impl<'a> Call<'a> {
     /// Splits `call` at its numbers, including those in string literals. Digits stay text if they
     /// are part of a name, a float or an escape, or have a leading zero.
+    ///
+    /// For example, `put("k3", 30)` has the numbers 3 and 30, and the texts `put("k`, `", ` and
+    /// `)`.
     pub(super) fn parse(call: &'a str) -> Self {
         let bytes = call.as_bytes();
         let mut texts = Vec::new();
@@ -67,12 +70,15 @@ impl<'a> Call<'a> {
     /// `put("k3", 30)`, with increments 1 and 10 and start 3, gives
     /// `put(&format!("k{i}"), 10 * i);`.
     pub(super) fn write(&self, increments: &[i128], start: i128) -> String {
+        // The call alternates between texts and numbers, and begins and ends with a text.
+        // `open_format` is the unfinished string literal, if it has received a placeholder.
         let mut code = self.texts[0].to_owned();
         let mut open_format: Option<FormatString> = None;
 
         for (index, &increment) in increments.iter().enumerate() {
             // The number becomes an expression, or a placeholder if it varies within a string.
-            let expression = write_linear(self.numbers[index] - increment * start, increment);
+            let value_at_zero = self.numbers[index] - increment * start;
+            let expression = write_linear(value_at_zero, increment);
             if increment != 0
                 && let Some(quote) = find_open_string(&code)
             {

@@ -106,11 +106,15 @@ fn increments_to_next_round(
 
 /// Writes the `lines` of a run, which were parsed to `calls`, as a loop. A loop with one call takes
 /// one line. Each call is shown with a summary of its answers in all rounds.
+///
+/// The run consists of `run.rounds` repetitions of `run.body` calls.
 fn write_loop(lines: &[Line], calls: &[&Call<'_>], run: Run) -> Vec<Line> {
+    // For each call of the body, find how much each of its numbers grows per round.
     let increments: Vec<Vec<i128>> = (0..run.body)
         .filter_map(|index| calls[index].increments_to(calls[index + run.body]))
         .collect();
 
+    // If a number grows by 1 per round, start at its first value, so that it is written as `i`.
     let start = find_counter(calls, &increments).unwrap_or(0);
     let end = start + run.rounds as i128;
     let varies = increments.iter().flatten().any(|increment| *increment != 0);

@@ -15,6 +15,8 @@ const MAX_NODES: usize = 32;
 
 /// Repeats a failing script with tracing on, and draws it up to the step with index `failed`.
 ///
+/// `subject` runs the submission, and `transcript` has its answers from the run that failed.
+///
 /// Returns `None` unless the subject answers exactly as in `transcript`, since the trace could
 /// otherwise show a run that does not fail.
 pub(crate) fn record<L: Protocol>(
@@ -24,6 +26,7 @@ pub(crate) fn record<L: Protocol>(
     transcript: &Transcript<L::Response>,
     failed: usize,
 ) -> Option<Diagram> {
+    // The run gave up polling for a result, so repeating it would be slow.
     if transcript.gave_up {
         return None;
     }
@@ -33,7 +36,8 @@ pub(crate) fn record<L: Protocol>(
     let answers = &transcript.answers[..answered_count];
     let answered_steps = script.get(..answered_count)?;
 
-    // Asking the reference first saves a process if the driver records nothing.
+    // Some exercises record no events. Tracing the reference reveals that, without the cost of
+    // starting a process for the submission.
     let (_, reference_trace) = reference.trace(answered_steps)?;
     if reference_trace.iter().all(Vec::is_empty) {
         return None;
@@ -55,8 +59,10 @@ pub(crate) fn record<L: Protocol>(
     from_trace(&calls, &trace)
 }
 
-/// Builds the diagram of `calls`, the last of which failed. Returns `None` if the trace is
-/// incomplete, or has too few or too many nodes to be worth drawing.
+/// Builds the diagram of `calls`, the last of which failed. `trace` has the events of each call.
+///
+/// Returns `None` if the trace has nothing but states, has too few or too many nodes to be worth
+/// drawing, or was cut off at the limit on events.
 pub(crate) fn from_trace(calls: &[String], trace: &Trace) -> Option<Diagram> {
     let all_events: Vec<&Traced> = trace.iter().take(calls.len()).flatten().collect();
     let names = list_nodes(&all_events);

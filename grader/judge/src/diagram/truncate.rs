@@ -46,7 +46,8 @@ fn select_lasting(omitted: Vec<Event>, kept: &[Step]) -> Vec<Event> {
         }
     }
 
-    // Going backwards, the first event of each kind is the one that is still in effect.
+    // Going backwards, the first event of each kind is the one that is still in effect. `insert`
+    // returns true only for that first event of a node.
     let mut nodes_with_state = HashSet::new();
     let mut nodes_with_status = HashSet::new();
     let mut has_network_event = false;

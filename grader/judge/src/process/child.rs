@@ -42,7 +42,10 @@ pub(crate) struct Process {
 }
 
 impl Process {
-    /// Runs `launcher` with the extra argument `mode` in a new process group, and sends the nonce.
+    /// Starts a runner, the sandboxed program that contains the submission, in a new process group.
+    /// `launcher` is its command line, to which `mode` is appended.
+    ///
+    /// The first message to the runner has a random nonce, which its replies must repeat.
     pub(crate) fn start(
         launcher: &[String],
         mode: &str,
@@ -139,7 +142,8 @@ impl Process {
         }
     }
 
-    /// Serves the pipes until a message is complete, the process ends, or `wait` finds a hang.
+    /// Reads and writes the runner's pipes until it has sent a complete message, and returns that.
+    /// Fails if the process ends first, or if `wait`, which monitors it, finds that it hangs.
     fn receive_within<T: DeserializeOwned>(&mut self, wait: &mut Wait) -> Result<T, ReceiveError> {
         loop {
             if let Some(message) = self.decode_next()? {
@@ -150,6 +154,8 @@ impl Process {
             }
 
             self.pipes.transfer(wait.interval());
+
+            // The process is inspected only once per interval, however often its pipes are ready.
             if !wait.is_due() {
                 continue;
             }
@@ -160,7 +166,8 @@ impl Process {
                 return self.decode_next()?.ok_or(ReceiveError::Hung(hang));
             }
             if self.exit_status().is_some() {
-                // A child may hold the channel open. Data already in the pipe still counts.
+                // The runner has exited, but a child of it may keep the pipe open. Read the data
+                // that is left and close the pipe, so that the next iteration returns.
                 self.pipes.read_replies();
                 self.pipes.close_replies();
             }

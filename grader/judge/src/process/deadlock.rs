@@ -36,8 +36,11 @@ struct Snapshot {
 }
 
 impl Snapshot {
-    /// Reads the threads of `processes`, given as `/proc` directories. Returns `None` unless every
-    /// thread sleeps in a known call that will not time out within `horizon`.
+    /// Takes a snapshot of the threads of `processes`, which are the `/proc` directories of a
+    /// process and its children. Returns `None` unless every thread sleeps in a known call that
+    /// will not time out within `horizon`.
+    ///
+    /// `age` is an upper bound on how long any of the threads has been asleep.
     fn take(processes: &[PathBuf], horizon: Duration, age: Duration) -> Option<Self> {
         let has_children = processes.len() > 1;
         let mut threads = Vec::new();
@@ -47,7 +50,8 @@ impl Snapshot {
             for entry in fs::read_dir(process.join("task")).ok()? {
                 let task = entry.ok()?.path();
                 if has_children && has_exited(&task) {
-                    // A wait for it would return, so its exit must change the snapshot.
+                    // An exit wakes a parent that waits for it. The marker makes this snapshot
+                    // differ from any that was taken before the exit.
                     threads.push((task, EXITED));
                     continue;
                 }

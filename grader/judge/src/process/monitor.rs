@@ -123,8 +123,12 @@ impl Wait {
     }
 
     /// Inspects the process and returns how it hangs, if it does.
+    ///
+    /// The hang is `Busy` if the process has exceeded its limit on CPU time, and `Idle` if the wait
+    /// for it has exceeded the limit on elapsed time.
     pub fn poll(&mut self) -> Option<Hang> {
-        // Measure the CPU time and the real time since the last poll.
+        // Measure the CPU time (`ran`) and the real time (`passed`) since the last poll. The latter
+        // is capped, in case the monitor itself was stalled.
         let own_cpu = self.monitor.cpu();
         self.children.update();
         let cpu = own_cpu + self.children.cpu;
@@ -133,12 +137,14 @@ impl Wait {
         self.cpu = cpu;
         self.polled = Instant::now();
 
+        // The first poll only records the CPU time from which the limit is counted.
         let Some(initial_cpu) = self.initial_cpu else {
             self.initial_cpu = Some(cpu);
             return None;
         };
 
-        // An awake process may have been waiting for the host, so only its running time counts.
+        // While all processes sleep, real time counts as waiting. If one is awake, it may have been
+        // waiting for a CPU or a disk, so only the time that it really ran counts.
         let pids = [&[self.monitor.pid], self.children.pids.as_slice()].concat();
         let is_asleep = !pids.iter().copied().any(is_awake);
         self.waited += if is_asleep { passed } else { ran.min(passed) };

@@ -80,6 +80,7 @@ impl Pipes {
 
     /// Waits up to `timeout` for a pipe to become ready, then reads and writes those that are.
     pub(super) fn transfer(&mut self, timeout: Duration) {
+        // `watch` returns the pipe's index in `watched`, or `None` if the pipe is closed.
         let mut watched = Vec::with_capacity(3);
         let replies = watch(&mut watched, self.replies.as_ref(), PollFlags::POLLIN);
         let stderr = watch(&mut watched, self.stderr.as_ref(), PollFlags::POLLIN);

@@ -192,7 +192,8 @@ impl<L: Protocol> Remote<L> {
             return transcripts;
         }
 
-        // A failure that does not reproduce counts only if it keeps happening.
+        // The failure did not recur. That is tolerated a few times. After that, the original
+        // failure is reported in place of the last transcript.
         self.unreproduced += 1;
         if self.unreproduced > MAX_UNREPRODUCED {
             transcripts.pop();
@@ -203,9 +204,12 @@ impl<L: Protocol> Remote<L> {
 }
 
 impl<L: Protocol> Subject<L> for Remote<L> {
-    /// Runs as many of `scripts` as fit in a batch, stopping at the first that ends the process.
+    /// Runs as many of `scripts` as fit in a batch, and returns a transcript for each one that ran.
+    /// Stops at the first script that crashes or hangs.
     fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
-        // Reduced limits apply to single steps, so each step must be reported.
+        // Ask for a reply after every step in two cases. After a confirmed hang, the time limits
+        // are reduced and apply to single steps. And a single script that follows a crash or a hang
+        // is likely to end the same way, so its steps are reported at once to save a repetition.
         let has_reduced_limits = self.hangs.any();
         let may_terminate_again = self.terminated && scripts.len() == 1;
         let replies = if has_reduced_limits || may_terminate_again {
@@ -222,6 +226,9 @@ impl<L: Protocol> Subject<L> for Remote<L> {
             return transcripts;
         };
 
+        // Repeat the script to find the step at fault, unless that is known or irrelevant. No step
+        // is to blame if the host failed (`self.fault`) or the whole check ran out of time
+        // (`TooSlow`).
         let is_step_known = replies == Replies::PerStep;
         let is_step_irrelevant =
             self.fault.is_some() || failure.termination == Some(Termination::TooSlow);

@@ -13,7 +13,8 @@ use crate::subject::Termination;
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Returns the verdict for a failure, which was found in the script number `found_after`.
     ///
-    /// The script is shrunk first, unless it has no `origin` or shrinking is turned off.
+    /// The script is first shrunk, that is, shortened while it still fails. This is skipped if
+    /// shrinking is turned off or there is no `origin`, which describes the scripts of the search.
     pub(super) fn conclude(
         &mut self,
         mut failure: Failure<L>,
@@ -21,6 +22,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         found_after: u32,
         property: Property<'_, L>,
     ) -> Verdict {
+        // Some faults, such as an error in the check itself, have no counterexample.
         if let Some(verdict) = verdict_without_script(&failure.fault) {
             return verdict;
         }
@@ -34,9 +36,13 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
 
         let mut counterexample = self.render(&failure, found_after, property);
-        counterexample.script = StoredScript::encode::<L>(self.parts - 1, &failure.script);
 
-        // The picture and the test cost further runs, so they are not made for every failure.
+        // A check may run several searches. A replay must know which of them found the script.
+        let search_index = self.parts - 1;
+        counterexample.script = StoredScript::encode::<L>(search_index, &failure.script);
+
+        // The diagram and the Rust test that reproduces the failure cost further runs. Both are
+        // made for a shrunk script, and the test also for a replay that reports every call.
         if is_shrunk {
             counterexample.diagram = failure.draw(self.subject, self.reference);
         }
@@ -53,14 +59,18 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
-    /// Shrinks a failure. If that leads to a script on which the reference violates the property too,
-    /// shrinks again, among the scripts on which it does not.
+    /// Returns a failure of the same kind as `original`, with a script that is as short as
+    /// possible.
+    ///
+    /// Shrinking may lead to a script on which the reference solution violates the property too,
+    /// and which therefore proves nothing. In that case it starts over and rejects such scripts.
     fn shrink_failure(
         &mut self,
         original: Failure<L>,
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Failure<L> {
+        // `begin` gives the submission a new allowance of time for each round of shrinking.
         self.subject.begin();
         let mut attempt = |script: &[L::Step]| self.attempt(script, property);
         let shrunk = shrinker::shrink(&mut attempt, original.clone(), origin);
@@ -89,7 +99,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         is_violation && !failure.compared && self.reference_fails(&failure.script, property)
     }
 
-    /// Returns the lines and the message of the counterexample for a failure.
+    /// Builds the counterexample that a student sees: the script's calls with their responses, and
+    /// a message about the fault. `found_after` is the number of scripts that were tried to find
+    /// it.
     fn render(
         &mut self,
         failure: &Failure<L>,
@@ -112,6 +124,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         if let Fault::Violation(violation) = &failure.fault {
             counterexample.describe::<L>(&failure.script, violation);
         }
+
+        // Limit the size of the counterexample, but keep the script's set-up.
         counterexample.shorten(L::setup(&failure.script));
         counterexample
     }

@@ -54,13 +54,15 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Returns the failure of a run in which a step did not return or `property` does not hold.
     ///
-    /// An undecided property is no failure, but its reason is recorded for the check's verdict.
+    /// A property can also report that it could not decide. That is no failure, but the reason is
+    /// recorded for the check's verdict.
     pub(super) fn find_failure(
         &mut self,
         script: &[L::Step],
         transcript: Transcript<L::Response>,
         property: Property<'_, L>,
     ) -> Option<Failure<L>> {
+        // If a step did not return, the property is not evaluated or compared with the reference.
         if let Some(fault) = find_unfinished_step(&transcript, script.len()) {
             return Some(Failure {
                 script: script.to_vec(),
@@ -112,10 +114,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
-    /// Returns the fault for a property that panicked on the subject's responses.
+    /// Returns the fault for a property that panicked with `message` on the submission's responses.
     ///
-    /// The subject is to blame if the property copes with the reference's responses to the same
-    /// script. Otherwise the check is faulty.
+    /// The submission is to blame (`Fault::Violation`) if the reference solution completes the same
+    /// script and the property does not panic on its responses. Otherwise the check itself is
+    /// faulty (`Fault::Internal`).
     fn attribute_panic(
         &mut self,
         script: &[L::Step],

@@ -121,13 +121,16 @@ impl<S: Clone + PartialEq> Frontier<S> {
         self.visited = 0;
     }
 
-    /// Records that a script has passed, and queues the moves from its state if that is new.
+    /// Records that the script of `case` has passed. If the state that it reaches is new, queues
+    /// the moves that `expand` returns for that state, to extend the script in the next level.
     fn visit<L: Protocol<Step = S>>(
         &mut self,
         case: &Case<'_, L>,
         expand: &dyn Fn(&Case<'_, L>) -> State<S>,
     ) {
-        // Results arrive in order. Any other script is a repeated try or a shrinking candidate.
+        // `level` has the scripts of the current depth, of which `issued` have started and
+        // `visited` have passed. Results arrive in order, so only the next of them is awaited. Any
+        // other script is a repeated run, or an attempt to shorten a failing script.
         let parent = self.visited;
         let steps = case.steps().map(|(_, step, _)| step);
         let is_awaited = parent < self.issued && steps.eq(&self.level[parent]);
@@ -175,8 +178,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         (0..count).map(|_| draw(&scripts, &mut random)).collect()
     }
 
-    /// Checks `property` on the prefixes and, breadth first, on their extensions by the moves that
-    /// `expand` returns. A failing script is shrunk as a whole, including its prefix.
+    /// Checks `property` on the starting scripts (`search.prefixes`) and, breadth first, on their
+    /// extensions. `expand` returns the state that a script has reached, with the moves that can
+    /// extend it. A failing script is shrunk as a whole, including its prefix.
     pub fn explore(
         &mut self,
         search: Search<L::Step>,
@@ -189,6 +193,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // Only a property sees the responses, so the frontier is extended from inside it.
         let check_and_expand = |case: &Case<'_, L>| {
             let result = property(case);
+
+            // A script is extended if it passed, or if the property could not decide.
             let goes_on = match &result {
                 Ok(()) => true,
                 Err(violation) => violation.undecided_reason().is_some(),
@@ -199,6 +205,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             result
         };
 
+        // `origin` limits the number of scripts, and has typical ones for shrinking a failure.
         let origin = Origin {
             cases,
             suffix: &[],

@@ -59,6 +59,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         self.run_generated(&scripts.into(), &property)
     }
 
+    /// Checks `property` on `self.cases` random scripts, each of which ends with `scripts.suffix`.
+    /// Returns the verdict for the first failure, if there is one.
     fn run_generated(
         &mut self,
         scripts: &Generated<'_, L::Step>,
@@ -71,7 +73,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             Some(script)
         };
 
-        // Samples are drawn only after a failure, from the start of the same random sequence.
+        // Shrinking a failing script needs sample scripts, from which it learns the valid
+        // arguments. They are drawn only after a failure, from the start of the same random
+        // sequence.
         let initial_random = self.random();
         let samples = || {
             let mut random = initial_random.clone();

@@ -81,8 +81,13 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         matches!(self.replaying, Some(Replaying { detailed: true, .. }))
     }
 
-    /// Checks `property` on a stored script. The script is stale if the reference fails it too.
+    /// Checks `property` on a stored script, and returns the verdict for the first run that fails.
+    ///
+    /// If the reference solution violates the property too, the script no longer fits its check,
+    /// and the verdict says that it is stale.
     pub(super) fn replay(&mut self, script: &[L::Step], property: Property<'_, L>) -> Verdict {
+        // A failure may depend on chance. The check runs each script `self.tries` times, and a
+        // detailed replay, which reports every call to the student, tries harder still.
         let rounds = if self.is_detailed_replay() {
             DETAILED_ROUNDS
         } else {
@@ -97,13 +102,17 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                 continue;
             };
 
+            // Only a violation or a panic of the property can be due to a stale script.
             let comes_from_property =
                 matches!(failure.fault, Fault::Violation(_) | Fault::Internal(_));
             if comes_from_property && self.reference_fails(script, property) {
                 return stale_verdict();
             }
+
+            // Without an origin, the script is not shrunk again.
+            let origin = None;
             let found_after = 1;
-            return self.conclude(failure, None, found_after, property);
+            return self.conclude(failure, origin, found_after, property);
         }
         Verdict::Passed
     }

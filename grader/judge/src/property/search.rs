@@ -45,14 +45,16 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
-    /// Runs batches of scripts from `next`, and returns the verdict for the first failure.
+    /// Runs up to `origin.cases` scripts from `next` in batches. Returns the verdict for the first
+    /// failure, or `Passed` if there is none.
     fn run_batches(
         &mut self,
         next: &mut dyn FnMut() -> Option<Vec<L::Step>>,
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Verdict {
-        // A batch holds `tries` consecutive copies of each case.
+        // Each script (a case) runs `tries` times, because its responses may vary between runs. A
+        // batch holds that many consecutive copies of it.
         let tries = self.tries as usize;
         let cases_per_batch = BATCH.div_ceil(tries);
 

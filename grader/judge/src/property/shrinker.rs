@@ -51,6 +51,9 @@ pub(super) struct Origin<'a, S> {
 type Attempt<'a, L> = &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Option<Failure<L>>;
 
 /// Returns the smallest script found that fails in the same way as `failure`.
+///
+/// `attempt` runs a script and returns its failure, if any. `origin` describes the scripts among
+/// which the failure was found, including the suffix of steps that every script must keep.
 pub(super) fn shrink<L: Protocol>(
     attempt: Attempt<'_, L>,
     failure: Failure<L>,
@@ -70,7 +73,8 @@ pub(super) fn shrink<L: Protocol>(
     shrinker.try_failing_step_alone();
     shrinker.remove_chunks();
 
-    // Sampling takes time, so it is skipped if no argument can be simplified.
+    // Learn from sample scripts which values the arguments may take. Sampling takes time, so it is
+    // skipped if no runs are left or if only the fixed suffix remains.
     if shrinker.runs_left > 0 && shrinker.body_len() > 0 {
         shrinker.learn_domain(&(origin.samples)(), &original);
     }
@@ -114,6 +118,8 @@ impl<L: Protocol> Shrinker<'_, L> {
         let Ok(encoded) = postcard::to_stdvec(candidate) else {
             return false;
         };
+
+        // A long script takes longer, so it counts as several runs.
         let cost = 1 + (encoded.len() / BYTES_PER_RUN) as u32;
         let is_new = self.tried.insert(encoded);
         if !is_new {
@@ -207,9 +213,12 @@ impl<L: Protocol> Shrinker<'_, L> {
         removed_any
     }
 
-    /// Infers the domain of the kinds of step that remain, from `samples` and the script that
-    /// failed first.
+    /// Learns which values the arguments of steps may take, and stores that in `self.domain`. The
+    /// values come from the generated `samples` and from `original`, the script before shrinking.
+    ///
+    /// Only the kinds of step that are still in the best script are considered.
     fn learn_domain(&mut self, samples: &[Vec<L::Step>], original: &[L::Step]) {
+        // Of consecutive equal samples, a few copies are enough.
         let mut scripts = vec![original];
         for equal_scripts in samples.chunk_by(PartialEq::eq) {
             for script in equal_scripts.iter().take(MAX_EQUAL_SAMPLES) {

@@ -136,18 +136,23 @@ impl BenchProcess {
     }
 
     /// Sends `request`, starting a process if necessary, and returns the outcome if the workload
-    /// ran. Updates `peak`. A process that gives no valid reply is killed.
+    /// ran. A process that gives no valid reply is killed.
+    ///
+    /// Also updates `self.peak`, the highest CPU time and waiting time of any request for this
+    /// workload.
     fn request(&mut self, request: &WorkRequest) -> Result<WorkOutcome, BenchError> {
         let mut process = match self.process.take() {
             Some(process) => process,
             None => Process::start(&self.launcher, "work", self.timeouts)?,
         };
 
-        // Startup is not part of the cost of a request.
+        // Wait for the process to start before reading its clocks, so that startup is not counted.
         let handshake = process.handshake();
         let cpu_before = process.cpu();
         let waited_before = process.waited();
 
+        // If the submission has hung before, the limits are reduced according to the reference's
+        // cost.
         let limits = self.hangs.timeouts(self.timeouts, self.reference);
         process.send(request);
         let received = handshake.and_then(|()| process.receive::<WorkReply>(limits));
@@ -168,6 +173,7 @@ impl BenchProcess {
                 check_outcome(outcome)
             }
             Err(termination) => {
+                // The process is not put back, so it is dropped and thereby killed.
                 self.spent += process.cpu();
                 Err(termination_error(termination, request, cpu))
             }

@@ -34,6 +34,7 @@ impl Bench {
         sizes: &[u64],
         limit: f64,
     ) -> Result<Outcome, BenchError> {
+        // Each size gets a series: a process of the submission, and the costs measured in it.
         let mut all_series = Vec::new();
         for &size in sizes {
             all_series.push(self.start_series(workload, size)?);
@@ -44,6 +45,7 @@ impl Bench {
             self.sample_exponent(workload, &mut all_series, &mut sampling)?;
         }
 
+        // Take the median cost at each size. `absorb` ends a process and accounts for its CPU time.
         let mut median_costs = Vec::new();
         for series in all_series {
             let median = stats::range(&series.costs).map_or(0.0, |range| range.median);
@@ -51,7 +53,8 @@ impl Bench {
             self.candidate.absorb(series.process);
         }
 
-        // The reference is timed only for the plot.
+        // The verdict does not depend on the reference. It is timed only after a failure, for the
+        // plot in the report.
         let outcome = sampling.outcome();
         let mut points = Vec::new();
         if let (Status::Failed, ..) = outcome {
@@ -85,6 +88,9 @@ impl Bench {
     }
 
     /// Times one batch at each size, and adds the exponent that fits these times to `sampling`.
+    ///
+    /// Each series has the process and the measured costs of one size. The CPU time of this call is
+    /// reported to `sampling` as effort, of which it allows a limited amount.
     fn sample_exponent(
         &self,
         workload: &str,
@@ -95,6 +101,8 @@ impl Bench {
         let mut effort = Duration::ZERO;
 
         for series in all_series {
+            // A workload's age is the number of iterations since its set-up. State builds up and
+            // may slow it down, so it is set up again before it gets older than `max_age` batches.
             let iterations = series.iterations;
             let age_after_batch = series.process.age + self.settings.with_warm_up(iterations);
             if age_after_batch > self.settings.max_age * iterations {

@@ -58,8 +58,10 @@ impl Bench {
 
     /// Samples the ratio of the submission's time to the reference's, and compares it with `limit`.
     ///
-    /// If the batches turn out too short, or were timed with cold caches, the samples are discarded
-    /// and taken again with larger batches, as long as the allowance of effort lasts.
+    /// A sample compares one batch of iterations of each. If the batches turn out too short, or
+    /// were timed with cold CPU caches, the samples are discarded and taken again with larger
+    /// batches. Once the allowance of time or samples is spent, the last samples decide even if
+    /// they are unreliable.
     fn measure_ratio(
         &mut self,
         workload: &str,
@@ -95,8 +97,12 @@ impl Bench {
         }
     }
 
-    /// Runs pairs of batches in A B B A order, adding each pair to `attempt` and its ratio to
-    /// `sampling`. Stops when no more samples are needed, or when cold caches call for a retry.
+    /// Times pairs of batches, one of the reference (the baseline) and one of the submission (the
+    /// candidate), which take turns going first. Adds each pair to `attempt`, and the ratio of its
+    /// times to `sampling`.
+    ///
+    /// Stops when no more samples are needed, or sets `attempt.is_cold` and stops if cold CPU
+    /// caches call for a retry with larger batches.
     fn take_samples(
         &mut self,
         workload: &str,
@@ -106,7 +112,10 @@ impl Bench {
     ) -> Result<(), BenchError> {
         let iterations = attempt.iterations;
         let may_retry = attempt.cold_retries < self.settings.cold_retries;
-        // Batches that grew because of cold caches do not let the workload grow older.
+        // A workload's age is the number of iterations since its set-up. State builds up and may
+        // slow it down, so it is set up again at `max_age`. Each retry for cold caches has
+        // multiplied the batch size by `COLD_FACTOR`, which is divided out so that the maximum age
+        // stays the same.
         let max_age = self.settings.max_age * iterations / COLD_FACTOR.pow(attempt.cold_retries);
 
         let mut caches = ColdCacheDetector::default();

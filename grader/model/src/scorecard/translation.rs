@@ -17,6 +17,7 @@ impl Scorecard {
         Cow::Owned(card)
     }
 
+    /// Replaces each text from the course with its translation into `language`, if it has one.
     fn translate(&mut self, language: Language) {
         let translate = |text: &mut String, translations: &Translations| {
             if let Some(translation) = translations.get(&language) {
@@ -41,6 +42,7 @@ impl Scorecard {
             translate(&mut concept.title, &concept.title_translations);
         }
 
+        // While results are withheld, students get this nested scorecard instead.
         if let Some(card) = &mut self.before_due {
             card.translate(language);
         }

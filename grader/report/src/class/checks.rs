@@ -101,9 +101,11 @@ impl ExerciseStats {
         }
     }
 
-    /// Records the verdicts, and returns the sorted positions of the checks that did not pass.
+    /// Records the verdicts of the student in `row` of the class table. Returns the checks that did
+    /// not pass, as sorted indices into `self.checks`.
     fn record_checks(&mut self, row: usize, exercise: &ExerciseScore) -> Vec<usize> {
-        // `verify` lets a starter pass up to a tenth of the checks.
+        // The unchanged starter code may pass up to a tenth of the checks, so only a student who
+        // passes more has certainly begun the exercise.
         let is_started = exercise.passed() * 10 > exercise.checks.len();
 
         let mut failed = Vec::new();
@@ -114,7 +116,9 @@ impl ExerciseStats {
                 failed.push(position);
             }
 
-            // Unwritten code says nothing about the fairness of a check.
+            // Attempts are used to find unfair checks, and unwritten code says nothing about that.
+            // A failure therefore counts only if the student has begun, the check ran, and it did
+            // not end in a `todo!()`.
             let is_attempt = passed
                 || (is_started
                     && check.verdict != Verdict::NotRun
@@ -169,7 +173,11 @@ impl ExerciseStats {
 }
 
 impl CheckStats {
-    /// Splits the attempts by strength. Returns `None` if there are none.
+    /// Returns how often this check is failed by strong students and by the others, or `None` if
+    /// nobody attempted it.
+    ///
+    /// A student's strength is the fraction of their other checks that they pass. They are strong
+    /// if it is in the top quarter, or at least `STRONG_SHARE`.
     fn split(&self, rows: &[Row]) -> Option<Suspect<'_>> {
         let mut strengths: Vec<f64> = self
             .attempts

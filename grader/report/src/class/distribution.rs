@@ -23,29 +23,31 @@ pub(super) fn render(page: &ClassPage) -> Markup {
         .collect();
     marks.sort_by(f64::total_cmp);
 
-    let count = marks.len();
+    let mark_count = marks.len();
     let passed = page
         .rows
         .iter()
         .filter(|row| row.mark.is_some() && row.passed)
         .count();
+
+    // A student is undecided if their mark is provisional and may still end up passing or failing.
     let undecided = page.rows.iter().filter(|row| row.is_undecided).count();
 
     html! {
         dl.figures {
             div { dt { "Students" } dd { (page.rows.len()) } }
             div { dt { "Passed" } dd { (passed) } }
-            div { dt { "Not passed" } dd { (count - passed - undecided) } }
+            div { dt { "Not passed" } dd { (mark_count - passed - undecided) } }
             @if undecided > 0 { div { dt { "Undecided" } dd { (undecided) } } }
-            div { dt { "No mark" } dd { (page.rows.len() - count) } }
-            @if count > 0 {
-                @let mean = marks.iter().sum::<f64>() / count as f64;
-                @let median = marks[(count - 1) / 2].midpoint(marks[count / 2]);
+            div { dt { "No mark" } dd { (page.rows.len() - mark_count) } }
+            @if mark_count > 0 {
+                @let mean = marks.iter().sum::<f64>() / mark_count as f64;
+                @let median = marks[(mark_count - 1) / 2].midpoint(marks[mark_count / 2]);
                 div { dt { "Mean" } dd { (format!("{mean:.1}")) } }
                 div { dt { "Median" } dd { (format!("{median:.1}")) } }
             }
         }
-        @if count > 0 {
+        @if mark_count > 0 {
             @match histogram(&marks, page.pass_mark.number(), page.scale.into()) {
                 Ok(svg) => figure {
                     div role="img" aria-label="Histogram of the marks" { (PreEscaped(svg)) }
@@ -59,7 +61,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
 
 /// Draws the number of students per range of marks as SVG, with a line at the pass mark.
 fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<dyn Error>> {
-    let width = maximum / BINS as f64;
+    let bin_width = maximum / BINS as f64;
     let mut all = [0u32; BINS];
     let mut failed = [0u32; BINS];
     for &mark in marks {
@@ -93,7 +95,7 @@ fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<
 
         // Failures are drawn over the totals, which splits a bin that contains the pass mark.
         for (counts, color) in [(all, PASSED), (failed, FAILED)] {
-            chart.draw_series(bars(counts, width, color))?;
+            chart.draw_series(bars(counts, bin_width, color))?;
         }
 
         chart.draw_series([PathElement::new(

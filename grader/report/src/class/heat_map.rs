@@ -10,12 +10,13 @@ use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
 use moulinette_model::scorecard::State;
 
-/// Renders the table with its key, a filter, and a last row with the mean of each exercise.
+/// Renders the table with its key, a search box, a row per student and a last row of means.
 pub(super) fn render(page: &ClassPage) -> Markup {
     html! {
         p.faint {
             "Click a heading to sort, or a cell to open the report. "
             "Key: – not submitted, × does not compile, ! refused, ? not graded, * provisional."
+            // Hand marks are points that an instructor gives. Checks decide the automatic part.
             @if page.rows.iter().any(|row| row.is_awaiting) {
                 " While hand marks are awaited, the exercises show their automatic part, rescaled to the maximum."
             }
@@ -54,12 +55,14 @@ fn student(page: &ClassPage, row: &Row) -> Markup {
         tr data-id=(row.student.id) {
             th scope="row" title={ (name) " (" (row.student.id) ")" } {
                 @if row.has_report { a href=(row.student.report) { (name) } } @else { (name) }
-                // Namesakes differ only in this.
+                // The ID tells students with the same name apart.
                 @if has_namesake { " " span.faint { (row.student.id) } }
             }
             @if let Some(mark) = row.mark {
+                // A failing mark is highlighted, unless it is provisional and may still pass.
                 td.bad[!row.passed && !row.is_undecided] data-value=(mark) {
                     (format!("{:.2}", mark.number()))
+                    // A provisional mark is shown as a range, such as `45.00–55.00*`.
                     @if let Some(bound) = row.student.mark_at_most { (format!("–{:.2}*", bound.number())) }
                 }
             } @else {

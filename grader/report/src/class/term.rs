@@ -89,7 +89,11 @@ impl TermPage<'_> {
         }
     }
 
-    /// Renders the row of the assignment whose entries are at index `at` of each statement.
+    /// Renders the table row of one assignment: its due date, weight, mean mark, numbers of
+    /// students by status, and the class directory that its marks were read from.
+    ///
+    /// Each student has a statement with one entry per assignment, and `at` is this assignment's
+    /// index among those entries.
     fn assignment(&self, at: usize, assignment: &TermAssignment) -> Markup {
         let mut marks = Vec::new();
         let mut missing = 0;
@@ -104,6 +108,8 @@ impl TermPage<'_> {
                 Work::Excused(_) => excused += 1,
                 Work::Pending => pending += 1,
             }
+
+            // A student's lowest marks may be dropped, so that they do not count.
             if entry.is_dropped {
                 dropped += 1;
             }
@@ -125,6 +131,8 @@ impl TermPage<'_> {
                 th scope="row" { (text(&assignment.name)) }
                 td { @if let Some(due) = assignment.due { (due.to_zoned(self.rules.time_zone.clone()).strftime("%F %R %Z")) } }
                 @for figure in &figures { td.number data-value=(figure) { (figure) } }
+
+                // `state` numbers the version of the class directory that was read.
                 td { code { (text(&assignment.class)) } " " span.faint { "state " (assignment.state) } }
             }
         }
@@ -132,6 +140,7 @@ impl TermPage<'_> {
 
     /// Renders the table of each student's total and marks. `rows` is in the order of the students.
     fn students(&self, rows: &[Row]) -> Markup {
+        // Students who share a name are shown with their IDs.
         let mut namesakes = BTreeMap::<&str, usize>::new();
         for row in rows {
             *namesakes.entry(&row.student.name).or_default() += 1;

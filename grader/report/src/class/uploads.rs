@@ -72,6 +72,7 @@ fn line(row: &Row) -> Markup {
             td { (text(&student.team)) }
             td data-value=(student.attempts.len()) {
                 @for (number, attempt) in (1..).zip(&student.attempts) {
+                    // Highlight the upload that counts for the mark.
                     div.counted[student.counted == Some(number)] {
                         (number) ". " a href=(attempt.sources) { (text(&attempt.upload)) } " "
                         span.faint { (attempt.time) }

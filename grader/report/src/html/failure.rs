@@ -17,6 +17,9 @@ pub(crate) fn anchor(exercise: &ExerciseScore, failure: &Failure<'_>) -> String 
 
 /// Renders the content of a failure's `details` element: its title, reason, measurements,
 /// counterexample, hint and replay command. `max_rows` limits a space-time diagram.
+///
+/// A failure is a group of checks with the same cause. The first check represents the group, and
+/// the others are named at the end.
 pub fn render(
     card: &Scorecard,
     exercise: &ExerciseScore,

@@ -148,15 +148,18 @@ impl Lanes<'_> {
         }
     }
 
-    /// Draws row `at`: stubs for its messages that never arrive, its event, a marker on the line of
-    /// the node where that happens, and the states that changed.
+    /// Draws `row`, whose index is `at`. Each node has a vertical line, and time runs downwards.
     fn row(&self, at: usize, row: &Row<'_>) -> Markup {
         let sent = row.sent.iter().map(|id| &self.run.messages[id]);
         html! {
+            // A message that is neither delivered nor lost by the end of the run is a short stub.
             @for message in sent.filter(|message| message.in_flight) {
                 line class={ "pending c" (self.color(message)) } x1=(self.x(message.from)) y1=(y(at))
                     x2=(self.between(message.from, message.to, IN_FLIGHT_AT)) y2=(y(at) + 16) {}
             }
+            // The event is an arrow for a message, a label for an event at one node, or a
+            // horizontal line for a note. A label takes a sender and a node, which are the same
+            // here.
             @match row.event {
                 Some(Event::Deliver { id }) => (self.arrow(at, &self.run.messages[id])),
                 Some(Event::Lose { id }) => (self.lost(at, &self.run.messages[id])),
@@ -166,6 +169,7 @@ impl Lanes<'_> {
                 Some(Event::Note { .. }) => line.note x2="100%" y1=(y(at)) y2=(y(at)) {},
                 _ => {},
             }
+            // The node where the event happens gets a square for a crash, and otherwise a dot.
             @match (row.node, row.event) {
                 (Some(node), Some(Event::Crash { .. })) => rect.crash x=(self.x(node)) y=(y(at)) width="12" height="12" {},
                 (Some(node), _) => circle cx=(self.x(node)) cy=(y(at)) r="4" {},
@@ -179,6 +183,7 @@ impl Lanes<'_> {
                 },
                 _ => {},
             }
+            // A badge is the short form of a node's new state.
             @for (node, badge) in &row.badges {
                 text.badge x=(self.x(*node)) y=(y(at) + 19) { (escape::line(badge)) }
             }

@@ -28,7 +28,8 @@ pub fn render(measurement: &Measurement) -> Markup {
     }
 }
 
-/// Renders a bar for each of the [`costs`] at `point`, in proportion to the largest.
+/// Renders three bars for the input size of `point`: the submission's cost, the limit and the
+/// reference's cost. The largest takes the full width.
 fn one_size(measurement: &Measurement, point: &MeasuredPoint) -> Markup {
     let names = series_names();
     let costs = costs(measurement, point);
@@ -56,7 +57,8 @@ fn one_size(measurement: &Measurement, point: &MeasuredPoint) -> Markup {
     }
 }
 
-/// Renders the [`costs`] by input size, as curves and as a table whose headings are their legend.
+/// Renders the submission's cost, the limit and the reference's cost by input size, as curves and
+/// as a table. The coloured headings of the table are also the legend of the curves.
 fn growth(measurement: &Measurement) -> Markup {
     html! {
         figure.plot {
@@ -127,13 +129,15 @@ fn costs(measurement: &Measurement, point: &MeasuredPoint) -> [f64; 3] {
     [point.submission, limit, point.reference]
 }
 
-/// Draws the [`costs`] against the input size as SVG, with logarithmic axes.
+/// Draws three curves against the input size as SVG, with logarithmic axes: the submission's cost,
+/// the limit and the reference's cost.
 fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
     let mut curves: [Vec<(f64, f64)>; 3] = Default::default();
     for point in &measurement.points {
         let size = point.size.max(1) as f64;
         for (curve, cost) in curves.iter_mut().zip(costs(measurement, point)) {
-            // Unlike `clamp`, `max` also replaces NaN.
+            // A logarithmic axis needs positive, finite values. Unlike `clamp`, `max` also replaces
+            // NaN.
             let positive = cost.max(MIN_COST);
             curve.push((size, positive.min(MAX_COST)));
         }
@@ -164,9 +168,13 @@ fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
             .draw()?;
 
         for (curve, color) in curves.iter().zip(COLORS) {
+            // Every line is drawn solid, and `report.css` dashes that of the limit. The dashed
+            // lines of plotters call `hypotf`, which needs glibc 2.35.
             chart.draw_series([PathElement::new(curve.clone(), color.stroke_width(2))])?;
-            // `report.css` dashes the limit. The dashes of plotters call `hypotf`, which needs glibc 2.35.
-            if color != GREY {
+
+            // Only measured values get a dot at each point.
+            let is_limit = color == GREY;
+            if !is_limit {
                 chart.draw_series(
                     curve
                         .iter()

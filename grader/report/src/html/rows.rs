@@ -67,6 +67,9 @@ pub struct Run<'d> {
 
 impl<'d> Run<'d> {
     /// Arranges `diagram` and keeps its last `max_rows` rows.
+    ///
+    /// One more row precedes them. It has no event, and holds the state that all omitted rows lead
+    /// to.
     pub fn new(diagram: &'d SpaceTime, max_rows: usize) -> Self {
         let mut run = Self {
             nodes: &diagram.nodes,
@@ -84,12 +87,14 @@ impl<'d> Run<'d> {
         for (index, step) in diagram.steps.iter().enumerate() {
             run.push_row();
             run.last().step = Some(step);
+            // The last step of a counterexample is the one that violates the property.
             run.last().violates = index + 1 == diagram.steps.len();
             for event in &step.events {
                 run.add(event);
             }
         }
 
+        // Merge into the first row those of the earlier events, and those that exceed `max_rows`.
         let last_excess_row = (run.rows.len() - 1).saturating_sub(max_rows);
         run.truncated |= last_excess_row > last_earlier_row;
         run.start_at(last_excess_row.max(last_earlier_row));
@@ -127,6 +132,9 @@ impl<'d> Run<'d> {
     }
 
     /// Records `event` in the last row or in a new one, and applies it to that row's snapshot.
+    ///
+    /// A snapshot holds the states of the nodes, the crashed nodes and the partition of the
+    /// network. `place` puts the event into a row, and returns the snapshot after that row.
     fn add(&mut self, event: &'d Event) {
         match *event {
             Event::Send {

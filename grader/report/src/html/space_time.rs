@@ -45,6 +45,8 @@ pub fn render(diagram: &SpaceTime, max_rows: usize) -> Markup {
 }
 
 /// Renders the list item of row `at`: the step that begins there, its event, and the new states.
+///
+/// Row 0 has no event. It stands for the start of the run, or for the events that were omitted.
 fn entry(run: &Run<'_>, at: usize) -> Markup {
     let row = &run.rows[at];
     let mut changed_states = Vec::new();

@@ -23,12 +23,15 @@ pub fn render(operations: &[Operation]) -> Markup {
         }
     }
 
-    // Grid lines count from 1, and the first row holds the names.
+    // Each distinct time has a row. CSS numbers the rows from 1, and the first holds the names of
+    // the clients, so the earliest time is in row 2.
     let row = |time: u64| times.range(..time).count() + 2;
     let area = |operation: &Operation| {
-        // An operation with an unknown outcome never ends, but its client goes on to the next one.
+        // An operation that never returned takes only the row of its call, so that its box does not
+        // cover the client's next operation.
         let end = row(operation.returned_at.unwrap_or(operation.called_at)) + 1;
         let column = clients.range(..=operation.client).count();
+        // The values are the first row, the column, and the row after the last one.
         format!("grid-area:{}/{column}/{end}", row(operation.called_at))
     };
 

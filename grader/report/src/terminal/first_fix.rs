@@ -47,7 +47,8 @@ pub(crate) fn write_first_fix(
     exercise: &ExerciseScore,
     failures: &[Failure<'_>],
 ) {
-    // The errors and failures may be those of the wrong file.
+    // If the work seems to be in a file that was not graded, such as `src/lib (1).rs`, say so
+    // first. The errors and failures may then come from grading the wrong file.
     let has_problems = !exercise.errors.is_empty() || !failures.is_empty();
     let misplaced = exercise
         .findings
@@ -100,7 +101,8 @@ fn further_problems(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> Vec<S
     remarks
 }
 
-/// Writes the start of a failure's message, any measurement, and its calls if they add to that.
+/// Writes the start of a failure's message and any measurement. The calls of the counterexample
+/// follow if there are only a few, or if the failure is a race between threads.
 fn write_failure(
     page: &mut Page,
     card: &Scorecard,
@@ -114,7 +116,8 @@ fn write_failure(
         return;
     }
 
-    // A labelled reason already states the rule.
+    // The summary states the rule that the check tests. A labelled reason, which has the lines
+    // `rule:`, `call:`, `expected:` and `actual:`, already includes it.
     if !failure.is_labelled() {
         page.excerpt(2, PLAIN, &check.summary, 2);
     }
@@ -124,6 +127,8 @@ fn write_failure(
     } else {
         FAILED
     };
+    // The message of a race ends with one line for each turn that a thread took. These lines are
+    // shown even beyond the limit.
     let max_wrapped_lines = if reason.len() == 1 { 3 } else { 2 };
     for (index, line) in reason.iter().enumerate() {
         if index < MAX_REASON_LINES || is_turn_of_race(line) {
@@ -134,11 +139,11 @@ fn write_failure(
         page.text(2, PLAIN, &measurement);
     }
 
-    // The message has the failing call and its values, so only a short script adds to it. The turns
-    // of a race need the step that starts its threads.
     let Some(example) = &check.counterexample else {
         return;
     };
+    // A single call is already in the message, and a long script would take too much room. A race
+    // always gets its calls, because they show how its threads were started.
     let is_short_script = (2..=MAX_CODE_LINES + 1).contains(&example.steps.len());
     let is_race = reason.iter().any(|line| is_turn_of_race(line));
     if is_short_script || is_race {

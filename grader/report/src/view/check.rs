@@ -64,6 +64,8 @@ pub fn hint(
 }
 
 /// Describes the measured value and the limit of a performance budget.
+///
+/// Returns `None` if `check` is not a budget, or was not measured.
 pub fn measurement(
     card: &Scorecard,
     exercise: &ExerciseScore,
@@ -80,6 +82,7 @@ pub fn measurement(
         "exponent" => tr!("unit-exponent"),
         other => other.to_owned(),
     };
+    // `low` and `high` bound the uncertainty of the value. They are shown only if they differ.
     let is_exact = measured.low == measured.high;
     let message = if is_exact {
         "measured"

@@ -56,15 +56,21 @@ thread_local! {
 }
 
 /// Runs two operations on two new threads, and `helper` on this one. Propagates the first panic.
+///
+/// `plan` says where the threads are preempted, and the returned record says how they actually ran.
+/// In an async race, `helper` runs the tasks of the runtime.
 pub fn run(
     plan: Plan,
     operations: [&mut (dyn FnMut() + Send); 2],
     helper: Option<&dyn Fn()>,
 ) -> Record {
+    // The state and the hooks are global, so only one race can run at a time. While the hooks are
+    // installed, atomic operations and futex calls enter the scheduler.
     let _exclusive = lock(&EXCLUSIVE);
     *lock(&STATE) = Some(State::new(plan, helper.is_some()));
     MOULINETTE_HOOKS.store(ptr::from_ref(&HOOKS).cast_mut(), SeqCst);
 
+    // `take_part` runs its work as the race thread with the given index, and stores any panic.
     let panics = Mutex::new(Vec::new());
     thread::scope(|scope| {
         let [first, second] = operations;

@@ -25,6 +25,9 @@ const THREAD_WITHOUT_STACK: &[&[u8]] = &[
 ];
 
 /// Classifies the end that the supervisor reported.
+///
+/// A Rust program that runs out of threads or memory panics or aborts. Its message in `stderr`
+/// tells these cases from other panics and aborts.
 pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u8]) -> Termination {
     match end {
         End::Exited(PANIC_STATUS) if contains(stderr, OUT_OF_TASKS) => {
@@ -40,8 +43,9 @@ pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u
         End::Signalled(libc::SIGABRT) if contains_any(stderr, OUT_OF_MEMORY) => {
             Termination::Exhausted(Resource::Memory)
         }
-        // The kernel sends SIGKILL to a program that ignores SIGXCPU. It counts in ticks, so it can
-        // be slightly early. Any earlier signal comes from a limit of the host, or from outside.
+        // At the CPU limit, the kernel sends SIGXCPU, and then SIGKILL if that is ignored. It
+        // counts in ticks and can be slightly early, so 90% of the limit is enough. An earlier
+        // signal comes from a limit of the host, or from outside.
         End::Signalled(libc::SIGXCPU | libc::SIGKILL) if cpu >= limits.cpu * 9 / 10 => {
             Termination::TimedOut(Clock::Cpu)
         }
@@ -50,8 +54,10 @@ pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u
         End::Wall => Termination::TimedOut(Clock::Wall),
         End::Suspended => Termination::Suspended,
         End::Processes => Termination::Exhausted(Resource::Processes),
-        // The caller handles the other reasons for a stop: cancellation and too much output.
+        // The grader asked for the job to be killed. The caller handles cancellation and too much
+        // output, so the remaining reason is that the job made no progress.
         End::Stopped => Termination::Stalled,
+        // The sandbox itself failed. The caller reports that as an error before it gets here.
         End::Failed(_) => Termination::Signalled(libc::SIGKILL),
     }
 }

@@ -32,6 +32,9 @@ pub(super) struct Finished {
 }
 
 /// Runs the supervisor command `argv` and blocks until it has exited.
+///
+/// `lease` is the job's reserved slot, if it has one. The report in the result is empty if the
+/// supervisor died or had to be killed.
 pub(super) fn supervise(
     job: &Job,
     argv: &[OsString],
@@ -56,7 +59,8 @@ pub(super) fn supervise(
         })
     );
     if !has_report {
-        // The supervisor is not reaped yet, so its process ID cannot have been reused.
+        // The supervisor is stuck in a stopped state, or the pipes failed, so it may never exit by
+        // itself. It is not reaped yet, so its process ID cannot have been reused.
         let _ = kill(supervisor, Signal::SIGKILL);
     }
     let status = waitpid(supervisor, None);
@@ -120,6 +124,7 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
     } else {
         Duration::from_nanos(report.wall)
     };
+    // A job that wrote too much output was killed for it, whatever end the report states.
     let termination = if overflow {
         Termination::Exhausted(Resource::Output)
     } else {

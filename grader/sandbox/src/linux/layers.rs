@@ -61,6 +61,9 @@ impl Layers {
 
     /// Records the probe's results, and returns the layers that are available and not disabled.
     /// `shared_proc` says that the namespaces work only with the host's `/proc`.
+    ///
+    /// A layer is one means of isolation, such as Landlock. `support` says which ones work on this
+    /// host, and `without` names those that are disabled.
     pub fn add_probed(
         &mut self,
         support: &Support,
@@ -77,6 +80,7 @@ impl Layers {
         };
         let isolation = Isolation {
             namespaces: owner,
+            // The supervisor sets this once it has created a job's PID namespace.
             processes: false,
             shared_proc,
             landlock: landlock == LayerState::Active,

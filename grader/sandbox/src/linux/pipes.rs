@@ -77,17 +77,19 @@ impl Pipes {
     /// stayed stopped. Asks it to kill a job that is cancelled, stalls or overflows its output.
     pub async fn communicate(mut self, job: &Job, supervisor: Pid) -> io::Result<Received> {
         let capture = RefCell::new(Capture::new(job));
+        // This token is cancelled with the job, or by an output stream that exceeds its limit.
         let stop = job.cancel.child_token();
         let (mut from_supervisor, mut to_supervisor) = self.control.split();
         let (pid_sender, pid_receiver) = oneshot::channel();
 
         let receive_report = async {
-            // The program's process ID comes first. The watchdog needs it.
+            // The program's process ID precedes the report. `wait_for_stall` needs it.
             let program = from_supervisor.read_u32().await?;
             let _ = pid_sender.send(program);
             read_report(&from_supervisor).await
         };
         let request_stop = async {
+            // Wait until the job stalls or `stop` is cancelled.
             stop.run_until_cancelled(wait_for_stall(job, pid_receiver))
                 .await;
             // End of file tells the supervisor to kill the job. It may have exited already.
@@ -106,10 +108,13 @@ impl Pipes {
                 channel_out.collect(&capture, &stop),
                 request_stop,
             );
-            // Only the supervisor can tell that the job has ended.
+            // Closed pipes do not mean that the job has ended. Never complete, so that the
+            // `select!` below waits for the supervisor.
             pending().await
         };
 
+        // `transfer` is polled only to keep the data moving. The report is empty if the supervisor
+        // died, and `None` if it stays stopped.
         let report = tokio::select! {
             biased;
             report = receive_report => Some(empty_if_disconnected(report)?),
@@ -117,6 +122,7 @@ impl Pipes {
             never = transfer => never,
         };
 
+        // Read the output that is still in the pipes.
         let mut capture = capture.into_inner();
         for output in self.outputs {
             output.drain(&mut capture)?;

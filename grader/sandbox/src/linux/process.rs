@@ -65,7 +65,9 @@ impl ProcessSandbox {
         Self::without(executable, mode, &Without::new())
     }
 
-    /// Like [`Self::new`], but disables some layers.
+    /// Like [`Self::new`], but disables the isolation layers that `without` names.
+    ///
+    /// In strict mode, this fails if a layer that the mode requires is not active.
     pub fn without(
         executable: PathBuf,
         mode: SandboxMode,
@@ -163,12 +165,16 @@ impl Drop for ProcessSandbox {
 }
 
 impl Sandbox for ProcessSandbox {
+    /// Runs `job` under a supervisor process, and returns its outcome. Fails if the job is
+    /// cancelled, if the sandbox cannot be set up, or if the supervisor is lost through no fault of
+    /// the job.
     fn run(&self, job: &Job) -> Result<Outcome, SandboxError> {
         if job.cancel.is_cancelled() {
             return Err(SandboxError::Interrupted);
         }
 
         tracing::debug!(profile = ?job.profile, dir = %job.dir.display(), "running {:?}", execute::command_line(job));
+        // The lease reserves a slot, which provides the job's user ID and control group.
         let mut lease = self.lease(job)?;
         let channel = if job.channel.is_some() {
             Channel::Inherited
@@ -204,7 +210,8 @@ impl Sandbox for ProcessSandbox {
             Termination::TimedOut(_) | Termination::Stalled
         );
         if is_timeout && self.has_coarse_cpu_clock() {
-            // Such a clock may include waiting, so the host may have caused the timeout.
+            // A coarse CPU clock may also count time spent waiting, so the host may have caused the
+            // timeout. `paused` tells the caller that the timing is unreliable.
             outcome.paused = true;
         }
         Ok(outcome)

@@ -61,15 +61,18 @@ impl<'a> Search<'a> {
             return outcome;
         };
 
+        // `graded` maps the path of each file that is part of the crate to its text.
         let graded = find_modules(sources, &entry, exercise);
         let mut reported = 0;
         for (path, text) in self.read_candidates(folder) {
             let is_used = graded.contains_key(&path) || sources.assets.contains_key(&path);
+            // An archive is listed with an empty text, which must not match an empty graded file.
             let is_archive = archive::stem(&path).is_some();
             let is_exact_copy = !is_archive && graded.values().any(|other| *other == text);
             if is_used || is_exact_copy {
                 continue;
             }
+            // Find the graded file of which this one seems to be another version.
             let Some(original) = find_original(&path, &text, &graded, &entry) else {
                 continue;
             };
@@ -151,7 +154,9 @@ fn item_name(line: &str) -> Option<&str> {
     }
 }
 
-/// Returns the loaded files that the `entry` file and the programs declare as modules or include.
+/// Returns the `entry` file, the root files of the programs, and all loaded files that these
+/// declare as modules or include, directly or indirectly. The search is textual, and may find too
+/// many.
 fn find_modules(sources: &Sources, entry: &str, exercise: &Exercise) -> Files {
     let root = Path::new(entry).parent().unwrap_or(Path::new(""));
     let mut unused = sources.files.clone();
@@ -164,9 +169,10 @@ fn find_modules(sources: &Sources, entry: &str, exercise: &Exercise) -> Files {
     // Each round adds the files that those of the earlier rounds refer to.
     loop {
         let texts: Vec<&str> = used.values().map(String::as_str).collect();
+        // Without the prefix of raw identifiers, `mod r#type;` matches the file `type.rs`.
         let code = texts.join("\n").replace("r#", "");
         let declared = declared_modules(&code);
-        // A macro can declare any module.
+        // A macro that contains `mod $name` can declare any module.
         let may_declare_any = code.contains("mod $");
 
         let newly_used: Files = unused

@@ -78,6 +78,8 @@ pub(super) fn exercise(
 
     let mut reader = Reader::new(folder, limits);
     reader.load_manifests();
+    // A submission's build script is never run. It gets a note, unless the exercise uses generated
+    // code and is expected to have one.
     if !exercise.generated && folder.join("build.rs").exists() {
         let finding = note("build-script", "build.rs", msg!("files-build-script"));
         reader.sources.findings.push(finding);
@@ -89,6 +91,7 @@ pub(super) fn exercise(
     for path in &candidates {
         match folder.join(path).symlink_metadata() {
             Ok(_) => reader.load(path),
+            // A candidate that does not exist is skipped. Only errors of the host are recorded.
             Err(error) => reader.record_host_fault(path, &error),
         }
     }
@@ -104,6 +107,8 @@ pub(super) fn exercise(
         }
     };
 
+    // A read that failed because of the host overrides the outcome, so that the submission is not
+    // blamed for it.
     match reader.fault.into_inner() {
         Some(fault) => Err(fault),
         None => Ok(outcome),
@@ -208,12 +213,16 @@ impl<'a> Reader<'a> {
 
     /// Loads files and lists folders until no loaded file names another one. The paths of the
     /// `entry` file and of the `programs` count as named from the start.
+    ///
+    /// A file or folder is named if the words of its name occur in the loaded code, as `mod clock;`
+    /// names `clock.rs`. Loading a file adds its words, which may name further files.
     fn load_named_files(&mut self, entry: &str, programs: &[String]) {
         self.add_words(entry);
         for path in programs {
             self.add_words(path);
         }
 
+        // Start with the entries of the exercise's own folder.
         let mut unnamed = self.list("");
         loop {
             let named: Vec<Listed> = unnamed
@@ -233,6 +242,7 @@ impl<'a> Reader<'a> {
             }
         }
 
+        // Record the files that differ from a named module only in case, such as `Clock.rs`.
         self.note_wrong_case(unnamed);
     }
 
@@ -259,6 +269,9 @@ impl<'a> Reader<'a> {
 
     /// Returns the sorted entries of a folder, as far as [`MAX_ENTRIES`] allows. Those whose name is
     /// not printable text are left out.
+    ///
+    /// `folder` and the returned paths are relative to the exercise's folder. The limit applies to
+    /// all calls together. An error ends the list, and is recorded if the host is to blame.
     fn list(&mut self, folder: &str) -> Vec<Listed> {
         let entries = match fs::read_dir(self.folder.join(folder)) {
             Ok(entries) => entries,

@@ -49,6 +49,7 @@ pub fn read_versions(
     times: &BTreeMap<String, u64>,
 ) -> Result<Versions, LoadError> {
     let layout = locate::locate_copies(path, &locate::sought(course), known)?;
+    // `best` has the best-ranked folder of each exercise, as an ordinary read would choose it.
     let best = read_layout(&layout, course, limits)?;
 
     let mut is_ordered = true;
@@ -63,9 +64,12 @@ pub fn read_versions(
         let preferred = &layout.exercises[id];
         let candidates = sort_latest_first(folders, preferred, times);
         let history = read_distinct(candidates, &course[id], limits, &mut passed_over)?;
+        // The order is certain only if the times of the copies are known and all differ.
         is_ordered &= has_falling_times(&history);
 
-        // Identical copies of the same rank are no longer ambiguous.
+        // The history replaces the copy in `best` if there are several distinct copies. It also
+        // does so if several folders tie for the best rank: `best` reports that tie as an error,
+        // but here the copies are either ordered or identical.
         if history.len() > 1 || preferred.len() > 1 {
             histories.insert(id, history);
         }
@@ -74,6 +78,7 @@ pub fn read_versions(
     let count = histories.values().map(Vec::len).max().unwrap_or(1).max(1);
     let misplaced = misplaced::Search::new(&layout, limits);
     let mut versions = Vec::new();
+    // Age 0 is the latest version, so the oldest comes first.
     for age in (0..count).rev() {
         versions.push(assemble(&best, &histories, age, course, &misplaced));
     }
@@ -104,6 +109,9 @@ struct LoadedCopy<'a> {
 
 /// Orders the `folders` of one exercise: the latest first, and backups last. Among those with the
 /// same time, the `preferred` ones come first, and then the name decides.
+///
+/// The `preferred` folders are those with the best rank. Any other folder is left out if it lies
+/// inside another copy. `times` has the time of each entry at the top of the upload.
 fn sort_latest_first<'a>(
     folders: &'a [Folder],
     preferred: &[Folder],
@@ -121,10 +129,12 @@ fn sort_latest_first<'a>(
             folder,
             time: times.get(top_entry).copied(),
             is_preferred,
+            // A spare copy is one that is named like a backup.
             is_spare: !is_preferred && locate::is_spare_copy(&folder.name),
         });
     }
 
+    // This sorts from the worst to the best, and is then reversed.
     candidates.sort_by_key(|candidate| {
         (
             !candidate.is_spare,
@@ -145,8 +155,11 @@ fn is_nested(folder: &Folder, folders: &[Folder]) -> bool {
         .any(|outer| outer.depth < folder.depth && folder.path.starts_with(&outer.path))
 }
 
-/// Reads the first [`MAX_VERSIONS`] candidates, and returns those that differ from all before them.
-/// The names of backups that differ, and of the candidates that were not read, go to `passed_over`.
+/// Reads the first [`MAX_VERSIONS`] candidates, which are sorted latest first, and returns the
+/// distinct copies. Of identical ones, the latest is kept.
+///
+/// Backups (`is_spare`) are never returned. The names of those that differ from the returned
+/// copies, and of the candidates that were not read, are added to `passed_over`.
 fn read_distinct<'a>(
     candidates: Vec<Candidate<'a>>,
     exercise: &Exercise,
@@ -187,6 +200,8 @@ fn has_falling_times(history: &[LoadedCopy<'_>]) -> bool {
 
 /// Returns the version that is `age` steps before the latest: `best`, with each exercise of
 /// `histories` replaced by its copy of that age, or else by its oldest.
+///
+/// Each history lists the copies of one exercise, latest first.
 fn assemble(
     best: &Submission,
     histories: &BTreeMap<&ExerciseId, Vec<LoadedCopy<'_>>>,
@@ -202,16 +217,19 @@ fn assemble(
         };
         let folder = copy.candidate.folder;
 
+        // Add findings for files that were not graded but may hold the work.
         let outcome = misplaced.annotate(copy.outcome.clone(), folder, &course[id]);
         submission.exercises.insert(id.clone(), outcome);
         submission.folders.insert(id.clone(), folder.name.clone());
 
+        // The upload itself has an empty name.
         let shown_name = if folder.name.is_empty() {
             "."
         } else {
             &folder.name
         };
         replace_folder_note(&mut submission, id, shown_name);
+        // A version lists only the folders that were chosen among several distinct copies.
         if history.len() > 1 {
             folders.push(shown_name.to_owned());
         }

@@ -39,6 +39,9 @@ pub struct Layout {
 
 impl Layout {
     /// Records the best candidates for `id`, with a note if the choice is not obvious.
+    ///
+    /// The folders that share the best rank, which is the smallest, go to `self.exercises`. All
+    /// that hold a crate of the exercise go to `self.copies`, best first.
     pub(super) fn choose(
         &mut self,
         id: &ExerciseId,
@@ -66,7 +69,8 @@ impl Layout {
         }
         crates.sort_by_key(Folder::rank);
 
-        // A tie is reported when the exercise is read. The upload itself needs no explanation.
+        // Only a single best folder gets notes, because a tie is reported when the exercise is
+        // read. The upload itself, at depth 0, is an obvious choice.
         if let [chosen] = best.as_slice()
             && chosen.depth > 0
         {

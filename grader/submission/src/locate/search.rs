@@ -161,6 +161,7 @@ impl Search {
     pub fn open(&mut self, archive: Folder) -> Result<(), LoadError> {
         self.opened += 1;
         if self.opened > MAX_ARCHIVES {
+            // Drop the archives that are still queued, so that the note is added only once.
             self.archives.clear();
             let note = msg!("note-many-archives", limit = MAX_ARCHIVES.to_string());
             self.notes.push(note);
@@ -173,6 +174,7 @@ impl Search {
             .file_name()
             .unwrap_or_default()
             .to_string_lossy();
+        // A successful extraction returns the number of entries that it rejected.
         match archive::extract(&archive.path, &destination, &mut self.budget) {
             Ok(0) => {}
             Ok(rejected) => self.notes.push(msg!(

@@ -38,6 +38,7 @@ struct Segments<'t> {
 /// Returns the paths in source order. Any word counts as a path, unless it follows a `.`.
 pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
     let mut paths = Vec::new();
+    // The braces of `use` trees that enclose the current token, innermost last.
     let mut groups: Vec<UseGroup<'_>> = Vec::new();
     let mut is_in_import = false;
     let mut at = 0;
@@ -48,7 +49,7 @@ pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
         if is_use {
             is_in_import = true;
         } else if tokens.punct(at, ';') || tokens.punct(at, '<') {
-            // `use<'a>` is a bound, not an import.
+            // A `;` ends an import. A `<` shows that this was the bound `use<'a>`, not an import.
             is_in_import = false;
         }
 
@@ -63,6 +64,8 @@ pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
         let segments = read_segments(tokens, start, prefix.unwrap_or_default());
         at = segments.end;
 
+        // In an import, either braces follow, whose paths all start with these segments, or the
+        // path ends and defines a name, its binding.
         let mut binding = None;
         if is_in_import {
             if let Some((Delimiter::Brace, close)) = tokens.group(at) {
@@ -93,6 +96,9 @@ fn segment(tokens: &Tokens, at: usize) -> Option<&str> {
 }
 
 /// Reads the segments at `start`, as a continuation of `prefix`.
+///
+/// `leading` gets the first `MAX_SEGMENTS` segments, without `self` and `*`. `last` is the final
+/// segment other than `self`. For `std::io::*`, `leading` is `["std", "io"]` and `last` is `*`.
 fn read_segments<'t>(tokens: &'t Tokens, start: usize, prefix: Vec<&'t str>) -> Segments<'t> {
     let mut last = prefix.last().copied();
     let mut leading = prefix;

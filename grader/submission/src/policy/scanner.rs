@@ -28,8 +28,10 @@ struct FullPath<'t> {
     segments: Vec<&'t str>,
 }
 
-/// Returns one finding for each restricted module in each file, and one for an unsafe attribute.
+/// Returns the findings of each file: one for each restricted module that it uses, and one if it
+/// has an unsafe attribute. Anything that the exercise allows is not reported.
 pub(super) fn scan(files: &[(&str, Tokens)], exercise: &Exercise) -> Vec<Finding> {
+    // Files that `include_str!` or `include_bytes!` reads are data, and are not scanned.
     let mut data_files = BTreeSet::new();
     for (_, tokens) in files {
         data_files.extend(included_as_data(tokens));
@@ -116,7 +118,10 @@ fn resolve_paths(tokens: &Tokens) -> Vec<FullPath<'_>> {
     expand_paths(tokens, &paths, &mut imports)
 }
 
-/// Expands the `paths` that start with one of `imports`. The names that they import are added to it.
+/// Returns the full form of those `paths` that start with a name in `imports`. After
+/// `use std::process as p;`, the path `p::exit` becomes `std::process::exit`.
+///
+/// A path that is itself an import adds the name that it defines, its binding, to `imports`.
 fn expand_paths<'t>(
     tokens: &Tokens,
     paths: &[Path<'t>],
@@ -139,7 +144,7 @@ fn expand_paths<'t>(
             Some(name) => {
                 imports.insert(name, segments.clone());
             }
-            // A single name that is not called is most likely a variable.
+            // A single name that no bracket follows is not called, and is most likely a variable.
             None if rest.is_empty() && tokens.group(path.at + 1).is_none() => continue,
             None => {}
         }

@@ -52,6 +52,8 @@ impl Manifest {
             ("CARGO_PRIMARY_PACKAGE", "1".to_owned()),
             ("CARGO", "cargo".to_owned()),
         ];
+
+        // The values are untrusted, so they are reduced to plain text of a limited length.
         variables
             .into_iter()
             .map(|(name, value)| (name, plain(&value, MAX_VARIABLE)))

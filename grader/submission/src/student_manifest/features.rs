@@ -48,7 +48,8 @@ impl Manifest {
                 pending.extend(implied.iter().map(String::as_str));
             }
 
-            // `x/y` also enables the optional dependency `x`; `x?/y` does not.
+            // `x/y` also enables `x` itself, unless `[dependencies]` lists `x` as a required
+            // dependency, which is no feature. For `x?/y`, this adds `x?`, which matches nothing.
             if let Some((dependency, _)) = value.split_once('/')
                 && parsed
                     .dependencies
@@ -76,8 +77,10 @@ impl Manifest {
             return Vec::new();
         };
 
+        let debug_assertions = true;
+        let cfg = Cfg::new(triple, &[], debug_assertions);
+
         // Each table that applies to this platform, with the TOML keys that lead to it.
-        let cfg = Cfg::new(triple, &[], true);
         let mut tables = vec![(vec!["dependencies"], &parsed.dependencies)];
         for (platform, target) in parsed.target.iter().take(MAX_ITEMS) {
             if platform == triple || cfg.matches_target(platform) {
@@ -92,6 +95,7 @@ impl Manifest {
         let mut active = Vec::new();
         for (table_keys, table) in tables {
             for (key, entry) in table {
+                // An optional dependency is linked only if a default feature enables it.
                 if !is_crate_name(key) || !is_linked(key, entry, &enabled) {
                     continue;
                 }

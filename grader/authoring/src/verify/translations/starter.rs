@@ -9,9 +9,9 @@ use moulinette_course::translation::{self, Translation, comments};
 use moulinette_model::language::Language;
 
 /// Returns a problem for each comment of the starter that lacks a translation, for each file whose
-/// code the translation changes, and for each translation that lacks a comment.
+/// code the translation changes, and for each translation of a comment that no longer exists.
 ///
-/// If the file of translations is missing, the only problem offers a draft of it.
+/// If the file of translations is needed but missing, returns a single problem with a draft of it.
 pub(super) fn check(course: &Course, id: &str, language: Language) -> Vec<Problem> {
     let translation_path = translation::path(id, language);
     let translation = match Translation::read(course, id, language) {
@@ -61,8 +61,8 @@ struct Checker {
 }
 
 impl Checker {
-    /// Reports the comments of the starter's file `path` that lack a translation, and adds them to
-    /// the draft.
+    /// Reports the comments of the starter's file `path` that lack a translation. Also adds them to
+    /// `self.draft`, the text that is proposed for a missing file of translations.
     fn find_untranslated(&mut self, path: &str, original: &str) {
         let mut missing_entries = String::new();
 

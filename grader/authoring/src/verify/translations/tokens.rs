@@ -58,7 +58,8 @@ fn flatten(stream: TokenStream, tokens: &mut Vec<String>) {
             continue;
         };
 
-        // A doc comment arrives as `#[doc = ..]` or `#![doc = ..]`, whose start is already added.
+        // The tokenizer turns a doc comment into `#[doc = ..]` or `#![doc = ..]`. Its `#` and `!`
+        // were pushed before this group, so they are removed again.
         let is_doc_comment = group.delimiter() == Delimiter::Bracket
             && group.stream().to_string().starts_with("doc =");
         if is_doc_comment {

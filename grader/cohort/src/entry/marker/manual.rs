@@ -11,8 +11,11 @@ use moulinette_model::rules::CourseRules;
 use moulinette_model::scorecard::Scorecard;
 
 impl Marker<'_> {
-    /// Scores the attempt of `automatic` again with its hand marks, or says which are missing. An
-    /// absentee gets a mark only if there are hand marks or adjustments for them.
+    /// Completes `automatic`, the entry that the checks alone give, with the points that the
+    /// instructor entered in `hand-marks.csv`.
+    ///
+    /// If some are still missing, the entry has no mark and says which. A student without an upload
+    /// gets a mark only if there are hand marks or adjustments for them.
     pub(super) fn add_hand_marks<'s>(
         &self,
         automatic: Entry<'s>,
@@ -26,6 +29,7 @@ impl Marker<'_> {
             return Ok(automatic);
         }
 
+        // Select the hand marks and adjustments that were given for the upload that counts.
         let key = match attempt {
             Some(number) => &self.class.manifest.upload_of(student.attempt(number)).key,
             None => NO_UPLOAD,
@@ -35,6 +39,7 @@ impl Marker<'_> {
             adjustments::select(self.class, &self.decisions, student, key)?;
         attention.extend(doubts_about_marks);
 
+        // List the criteria that still lack hand marks.
         let awaited = match &automatic.card {
             Some(card) => awaited_criteria(card, &marks, &applied),
             None => Vec::new(),
@@ -43,6 +48,8 @@ impl Marker<'_> {
             awaiting(automatic, &awaited)
         } else if !is_absent {
             let card = self.score_attempt_again(&automatic.row, rules, marks, &applied)?;
+
+            // The mark stays provisional if another attempt may still turn out to be the best.
             keep_doubt_about_best(Entry::marked(student, card), automatic)
         } else if marks.is_empty() && applied.is_empty() {
             automatic

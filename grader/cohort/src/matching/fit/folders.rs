@@ -12,7 +12,11 @@ pub(super) fn weigh_folder(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Fit
     }
 }
 
-/// Returns the strongest evidence that `folder` is named after the candidate.
+/// Returns the strongest evidence that `folder` is named after the candidate, a student of the
+/// roster. Names are compared exactly, in lower case, and folded (without accents and punctuation).
+///
+/// Only `Id` and `Name` are enough for a match. `Rival` is not, but puts any other match in doubt.
+/// `Similar` is weaker still.
 fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     let student = candidate.student;
     let ids = &candidate.identifiers;
@@ -39,6 +43,8 @@ fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
         return Evidence::Similar;
     }
 
+    // The weakest evidence is a name or an ID within the folder's name, as `ada` is in `hw1-ada`.
+    // The longer that part, the stronger the evidence.
     let mut longest_part = as_part_of(folder, &candidate.lower_name);
     for id in ids {
         longest_part = longest_part.max(as_part_of(folder, &id.lower));

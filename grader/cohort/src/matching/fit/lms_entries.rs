@@ -7,6 +7,9 @@ use crate::matching::candidate::Candidate;
 use crate::matching::spellings::{self, fold};
 use crate::{Author, Platform};
 
+/// The weakest evidence above none: a number is the same, but no name agrees.
+const ONLY_A_NUMBER: Evidence = Evidence::Part(0);
+
 /// Returns the folded name, and then what follows each of its dashes, because Moodle before 4.1
 /// writes `Group-Full Name` for each member. `Red-Ada Lee` gives `redadalee` and `adalee`.
 pub(super) fn folded_endings(name: &str) -> Vec<String> {
@@ -17,9 +20,12 @@ pub(super) fn folded_endings(name: &str) -> Vec<String> {
     endings
 }
 
-/// Weighs the owner of a Moodle upload, whose name has these [`folded_endings`].
+/// Returns the evidence that the `author` of a Moodle upload is the candidate, a student of the
+/// roster, and the evidence that it is the candidate's team. From strongest to weakest, that is an
+/// ID, an exact name, a similar name, or only a number.
 ///
-/// A Moodle number is a participant's or a group's, so it counts only with a name that agrees.
+/// `endings` has the author's whole name and then what follows each of its dashes, all without
+/// case, accents and punctuation. `has_groups` says that uploads may be by groups.
 pub(super) fn weigh_moodle(
     author: &Author,
     endings: &[String],
@@ -27,7 +33,8 @@ pub(super) fn weigh_moodle(
     has_groups: bool,
 ) -> Fit {
     let folded_name = &endings[0];
-    // Only the default group has no number, whatever its name in the download's language.
+
+    // Only Moodle's default group, which holds the students without a group, has no number.
     if author.lms_id.is_empty() {
         return weigh_default_group(folded_name, candidate);
     }
@@ -38,6 +45,9 @@ pub(super) fn weigh_moodle(
     let is_anonymous = endings.iter().any(|name| name == "participant");
     let needs_no_name = candidate.student.name.is_empty() && !has_groups;
 
+    // A Moodle number may be a participant's or a group's, so it identifies a person only if the
+    // name agrees. No name is needed under blind marking, where everybody is `Participant`, or if
+    // the roster has no name and there are no groups.
     let person = if is_same_number && (is_similar_name || is_anonymous || needs_no_name) {
         Evidence::Id
     } else if roster_number.is_empty() && same(&author.name, &candidate.moodle_name) {
@@ -45,7 +55,7 @@ pub(super) fn weigh_moodle(
     } else if is_similar_name {
         Evidence::Similar
     } else if is_same_number || candidate.has_id(&author.lms_id) {
-        Evidence::Part(0)
+        ONLY_A_NUMBER
     } else {
         Evidence::None
     };
@@ -88,7 +98,11 @@ struct Reading<'a> {
     is_name_on_roster: bool,
 }
 
-/// Returns the best fit of each candidate with any reading of a Canvas entry.
+/// Returns how well the `author` of a Canvas entry fits each of `candidates`, the lines of the
+/// roster.
+///
+/// An entry such as `ada_2_101_9001_hw.zip` can be split into a name and a user ID in several ways.
+/// Each is called a reading, and each candidate gets the best fit of any reading.
 pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec<Fit> {
     let folded_name = fold(&author.name);
     let is_name_on_roster = candidates.iter().any(|candidate| {
@@ -98,7 +112,8 @@ pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec
 
     let mut best_fits = vec![Fit::default(); candidates.len()];
     for possible_author in iter::once(author).chain(&author.alternatives) {
-        // The ID of anonymous grading is no user ID, but may look like one.
+        // With anonymous grading, Canvas writes `anon` and an ID that is no user ID, although it
+        // may look like one.
         if possible_author.name == "anon" {
             continue;
         }
@@ -117,7 +132,9 @@ pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec
     best_fits
 }
 
-/// Weighs one reading of a Canvas entry against one candidate.
+/// Returns the evidence that a Canvas entry is by the candidate, a student of the roster, and the
+/// evidence that it is by the candidate's team. `reading` is one way to split the entry's name into
+/// a name and a user number.
 ///
 /// A Canvas number is always a user's, even under a group's name. It is enough by itself, unless
 /// the entry has other readings or the name is on the roster. Then the name must agree too.
@@ -129,16 +146,19 @@ fn weigh_reading(reading: &Reading<'_>, candidate: &Candidate<'_>) -> Fit {
     let is_team_name = same(&author.name, &candidate.canvas_team);
     let is_number_enough = reading.is_only && !reading.is_name_on_roster;
 
+    // The cases go from the strongest evidence to the weakest.
     let person = if is_same_number && (is_similar_name || is_team_name || is_number_enough) {
         Evidence::Id
     } else if is_same_number && reading.is_only {
+        // The number is this student's, but the name is somebody else's. That is no match, but puts
+        // any other match in doubt.
         Evidence::Rival
     } else if roster_number.is_empty() && same(&author.name, &candidate.canvas_name) {
         Evidence::Name
     } else if is_same_number || is_similar_name {
         Evidence::Similar
     } else if candidate.has_id(&author.lms_id) {
-        Evidence::Part(0)
+        ONLY_A_NUMBER
     } else {
         Evidence::None
     };

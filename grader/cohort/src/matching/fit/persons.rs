@@ -24,11 +24,12 @@ pub(super) fn weigh_student(other: &Student, candidates: &[Candidate<'_>]) -> Ve
     fits
 }
 
-/// Returns the evidence that `other`, whose name folds to `folded_name`, is the candidate.
+/// Returns the evidence that `other` is the candidate, a student of the roster. `folded_name` is
+/// the name of `other` without case, accents and punctuation, and `is_name_on_roster` says whether
+/// any student of the roster has such a name.
 ///
-/// A shared address or number identifies a person unless the rest contradicts it, and is then only
-/// a [`Evidence::Rival`]. A different name that `is_name_on_roster` belongs to somebody else, and
-/// contradicts a shared number, since numbers get mistyped.
+/// A shared email address or number identifies a person, unless the rest contradicts it. It is then
+/// only a [`Evidence::Rival`], which is no match but puts any other match in doubt.
 fn compare_persons(
     other: &Student,
     folded_name: &str,
@@ -43,18 +44,23 @@ fn compare_persons(
     let shares_lms_number = same(lms_number, &other.lms_id);
     let is_similar_name = candidate.has_name_like(folded_name);
 
-    // A login says nothing against a student number, but another student number does.
+    // Different identifiers conflict only if both people have a student number. Otherwise one may
+    // be a login and the other a number of the same person.
     let student_numbers_differ =
         !shares_id && has_student_number(student) && has_student_number(other);
     let numbers_differ = student_numbers_differ || differ(lms_number, &other.lms_id);
     let emails_differ = !shares_email && differ(&student.email, &other.email);
     let names_differ = !is_similar_name && differ(&student.name, &other.name);
 
-    // Under another name, the LMS's number may be a Moodle group's or another platform's.
+    // If the names differ, an equal LMS number may be a coincidence: it may be a Moodle group's, or
+    // come from another platform. Canvas and Gradescope numbers always belong to a person.
     let is_lms_number_trusted =
         !names_differ || matches!(other.lms_platform, Platform::Canvas | Platform::Gradescope);
     let shares_number = shares_id || (shares_lms_number && is_lms_number_trusted);
 
+    // It takes both another number and another name to outweigh a shared address. Numbers get
+    // mistyped, so unless the names are similar, a shared number is outweighed by another address,
+    // or by a name that belongs to somebody else on the roster.
     let is_email_contradicted = numbers_differ && names_differ;
     let is_number_contradicted =
         !is_similar_name && (emails_differ || (names_differ && is_name_on_roster));

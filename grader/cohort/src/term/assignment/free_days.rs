@@ -9,9 +9,10 @@ use moulinette_model::attempts::AttemptRule;
 use moulinette_model::term::Work;
 
 impl Graded {
-    /// Reads the exercises and their rubrics, unless no attempt that could count was late.
+    /// Loads the exercises and their rubrics into `self.catalog` with `read`, so that late work can
+    /// be scored again. Does nothing if no student could use free late days here.
     ///
-    /// Fails if their checks are not those that the stored results come from.
+    /// Fails if the checks of an exercise are not those that the stored results come from.
     pub(crate) fn prepare_scoring(&mut self, read: &ReadCatalog<'_>) -> Result<(), CohortError> {
         let dir = &self.class.dir;
         let manifest = &self.class.manifest;
@@ -66,8 +67,10 @@ impl Graded {
         outcome.days_late > 0 || (best_attempt_counts && outcome.attempts > 1)
     }
 
-    /// Spends up to `days_left` free days on the `work` of the student at `place`. If its mark is
-    /// then undecided, makes it pending and returns the reason.
+    /// Spends up to `days_left` free late days on `work`, and updates its mark. `place` is the
+    /// student's index in the class.
+    ///
+    /// If the new mark is not final, makes the work pending, and returns a remark that says why.
     pub(crate) fn spend(
         &self,
         marker: &Marker<'_>,
@@ -76,6 +79,8 @@ impl Graded {
         work: &mut Work,
     ) -> Result<Option<Attention>, CohortError> {
         let student = &self.class.manifest.students[place];
+
+        // `before` is the mark with the whole late deduction.
         let Work::Marked { before, .. } = *work else {
             return Ok(None);
         };
@@ -94,6 +99,8 @@ impl Graded {
             return Ok(Some(self.note(Concern::Pending, &text)));
         };
 
+        // The charged days are the days late that would cost points. No more free days than that
+        // are used, and the rest of the charged days still reduce the mark.
         let charged_days = self.charged_days(&entry)?;
         let free_days = offered_days.min(charged_days);
         *work = Work::Marked {
@@ -107,11 +114,12 @@ impl Graded {
         Ok(None)
     }
 
-    /// Scores the student's work with free days. Returns the result, and the number of days that it
-    /// was offered.
+    /// Scores the student's work with free late days. Returns the result, and the number of free
+    /// days that it was scored with.
     ///
-    /// That is all of `days_left`, unless they make another attempt the best. The student then
-    /// spends more than the recorded attempt needs only as far as that raises the mark.
+    /// That is normally all of `days_left`. If they make another attempt count than the recorded
+    /// one, it is the fewest days that give the same mark, but no fewer than the recorded attempt
+    /// was late.
     fn rescore<'s>(
         &self,
         marker: &Marker<'_>,
@@ -125,6 +133,8 @@ impl Graded {
             return Ok((with_all_days, days_left));
         }
 
+        // Try each number from the days that the recorded attempt needs up to those that the best
+        // needs.
         let days_for_recorded = self.charged_days(&marker.mark_with_free_days(student, 0)?)?;
         let days_for_best = best.days_late.min(days_left);
         for days in days_for_recorded..days_for_best {

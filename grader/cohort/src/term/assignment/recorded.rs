@@ -70,6 +70,7 @@ impl Graded {
         let dir = self.class.dir.clone();
         let page = dir.join(PAGE);
 
+        // `unannounced` is set while a run has saved changes but not yet recorded their marks.
         let is_run_finished = manifest.unannounced.is_none();
         let outcome = match manifest.marks.get(&student.id) {
             Some(outcome) if is_run_finished => outcome,
@@ -83,8 +84,10 @@ impl Graded {
         }
 
         let status = outcome.status;
+
+        // Absence counts as 0, so it is not final while an upload may be this student's, or while
+        // the LMS reports a submission that was not found.
         if status == Status::Absent {
-            // Absence counts as 0, so nothing may point to work that was overlooked.
             if has_concern(student, Concern::Doubtful) {
                 return Err(NotFinal::DoubtfulUpload { page });
             }

@@ -18,12 +18,16 @@ enum Likeness {
 /// A similar name is no resemblance if the email addresses differ.
 pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
     let mut remarks = vec![None; people.len()];
+
+    // Each group has people with something in common, such as a similar name. It maps their index
+    // in `people` to their record as a student.
     for (likeness, group) in group_by_likeness(people) {
         let is_by_name = matches!(likeness, Likeness::Name(_));
 
         for (&person, student) in &group {
             for (&other_person, other) in &group {
-                // This also skips the person themselves.
+                // Two students of one class are different people. This also skips comparing a
+                // person with themselves.
                 if share_a_class(&people[person], &people[other_person]) {
                     continue;
                 }

@@ -60,6 +60,7 @@ pub(super) fn parse(stream: TokenStream, side: Side) -> Vec<Piece> {
 fn parse_first(tokens: &[TokenTree], words: &[String], side: Side) -> (Piece, usize) {
     let starts_with_dollar = words[0] == "$";
     match tokens {
+        // A variable: `$name:ident` in a matcher, or `$name` in a transcriber.
         [_, TokenTree::Ident(name), ..] if starts_with_dollar => {
             let (specifier, length) = match side {
                 // `$`, the name, `:` and the specifier.
@@ -69,6 +70,8 @@ fn parse_first(tokens: &[TokenTree], words: &[String], side: Side) -> (Piece, us
             let name = name.to_string();
             (Piece::Variable { name, specifier }, length)
         }
+
+        // A repetition: `$` and the body are two tokens, then come the separator and the operator.
         [_, TokenTree::Group(body), after_body @ ..]
             if starts_with_dollar && let Some(separator_length) = separator_length(&words[2..]) =>
         {

@@ -76,7 +76,8 @@ impl Block {
             }
         }
 
-        // Errors in the code that these two add point to the whole call.
+        // Only calls of these two macros need splitting, because errors in the code that they add
+        // point to the whole call. The divider is the text that ends one call and starts the next.
         let divider = match name.as_str() {
             "proptest" | "quickcheck" => divider(call, settings, text),
             _ => String::new(),
@@ -121,6 +122,8 @@ fn split_items(tokens: &[TokenTree], text: &str) -> Vec<BlockItem> {
             start = end + 1;
         } else if ends_with_body || words[end] == ";" || end + 1 == tokens.len() {
             let whole = tokens[start].span().byte_range().start..last.span().byte_range().end;
+
+            // This matches `#[test]`, and also attributes such as `#[tokio::test]`.
             let has_test_attribute = text[whole.clone()].replace(' ', "").contains("test]");
             items.push(BlockItem {
                 name: item_name(item_words).to_owned(),

@@ -99,7 +99,8 @@ fn lists(function: &ItemFn, text: &str) -> Vec<Vec<Entry>> {
             continue;
         };
 
-        // rstest puts the name of a case last, as in `#[case::empty(..)]`.
+        // For rstest, look at the first segment of the path, because the last one may be the name
+        // of the case, as in `#[case::empty(..)]`.
         if is_rstest && first_segment(&meta.path) == "case" {
             attribute_cases.push(Entry {
                 whole: bytes(meta),

@@ -1,4 +1,7 @@
 //! Walks the syntax tree of a source file and records its parts.
+//!
+//! A *part* is an item, a method or a field that can be disabled on its own. The file holds either
+//! tests or a *driver*, the code through which hidden checks call a submission.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -123,8 +126,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Records an `impl` block, with its methods and other members as children. Methods are
-    /// reported under the name of the trait, or without one under that of the type.
+    /// Records an `impl` block, with its methods and other members as children. In reports, a
+    /// method is named `Trait::method`, or `Type::method` if the block implements no trait.
     fn read_impl(&mut self, item: &ItemImpl) {
         let type_name = match &*item.self_ty {
             Type::Path(ty) => last_segment(&ty.path),
@@ -172,10 +175,13 @@ impl Reader<'_> {
         let is_protocol = trait_crate.ends_with("_protocol");
         let is_constructor = trait_name == "Default";
 
-        // No script can run without the driver's protocol implementation and constructor.
+        // The runner creates the `Driver` through `Default`, and calls it through the trait from
+        // the exercise's protocol crate. So these two blocks must never be removed.
         if is_protocol || is_constructor {
             self.require(index);
         }
+
+        // Remember the field initializers, so that an error in one can disable just that field.
         if is_constructor {
             self.outline.initializers.extend(initializers(item));
         }

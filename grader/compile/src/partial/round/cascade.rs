@@ -1,8 +1,11 @@
 //! Disables the users of the types that a round removes from a driver.
 //!
-//! The compiler would report them in the next round, so this only saves compilations. It goes by
-//! names alone, and is therefore limited to capitalized ones: a lowercase name in another function
-//! may be an unrelated variable.
+//! A *driver* is the code through which hidden checks call a submission. Each *round* disables the
+//! parts of it, such as items, methods and fields, that failed to compile.
+//!
+//! The compiler would report the users of a removed type in the next round, so this only saves
+//! compilations. It goes by names alone, and is therefore limited to capitalized ones: a lowercase
+//! name in another function may be an unrelated variable.
 
 use std::ops::Range;
 
@@ -46,14 +49,17 @@ impl Round<'_> {
         }
     }
 
-    /// Returns the places where the part `index` uses `name`. A function counts as a whole. Of any
-    /// other part, the children are left out, because they are disabled separately.
+    /// Returns the byte ranges where the part `index` uses `name` as the start of a path.
+    ///
+    /// All of a function is searched. In any other part, the children (its fields or methods) are
+    /// skipped, because they are disabled separately.
     fn own_uses(&self, index: usize, name: &str) -> Vec<Range<usize>> {
         let parts = &self.outline.parts;
         let part = &parts[index];
 
         let mut children = Vec::new();
         if !part.is_function() {
+            // This part is the definition of `name`, not one of its users.
             if part.name == name {
                 return Vec::new();
             }

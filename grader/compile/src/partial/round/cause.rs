@@ -24,7 +24,8 @@ impl Round<'_> {
         }
 
         let mut line = extend_to_line(self.text, place);
-        // An expanded macro call has many items on one line.
+        // A very long line is probably an expanded macro call with many unrelated items, so use
+        // only the place of the error.
         if line.len() > MAX_MESSAGE_CHARS {
             line = place.clone();
         }
@@ -38,7 +39,8 @@ impl Round<'_> {
             }
         }
 
-        // `mismatched types` does not name the API involved, but the source line does.
+        // The error has a cause of its own. If it quotes no code, like `mismatched types`, append
+        // the source line to show which API is involved.
         let loss = Loss::of(error);
         if error.text.contains('`') {
             loss

@@ -11,8 +11,10 @@ use crate::partial::outline::{Kind, Part, Stub};
 use crate::partial::{Loss, Role, count_newlines, macros};
 
 impl Round<'_> {
-    /// Disables the part `index` with the smallest possible edit. Returns `false` if no edit is
-    /// left to make.
+    /// Disables the part `index` with the smallest possible edit. `fault` describes its error, and
+    /// `loss` is the reason to report. Returns `false` if no edit is left to make.
+    ///
+    /// A part that `is_required` is one that generated code refers to, so it cannot be removed.
     pub(super) fn disable(&mut self, index: usize, fault: Fault, loss: &Loss) -> bool {
         if self.is_gone(index) {
             return true;
@@ -22,16 +24,23 @@ impl Round<'_> {
         match &part.kind {
             Kind::Function { .. } => self.disable_function(index, fault, loss),
             Kind::Field { ty } => self.disable_field(index, &ty.clone(), loss),
+            // An associated type or constant can be removed alone only if the trait does not
+            // declare it. Otherwise its whole `impl` or trait is disabled.
             Kind::Member if fault.is_undeclared_member => {
                 self.record(index, Action::Remove, loss);
                 true
             }
             Kind::Member => self.disable_parent(index, loss),
+            // A struct or enum that must stay gets `()` as the type of every field.
             Kind::Data if part.is_required => self.blank_fields(index, loss),
+            // Removing a case of a parameterized test would renumber the cases after it.
             Kind::Case(_) => {
                 self.record(index, Action::Replace, loss);
                 true
             }
+
+            // In tests, a macro call is expanded or split if possible, so that the next round can
+            // disable only a piece of it.
             Kind::Call { .. } if self.editor.role != Role::Driver => {
                 if !self.divide_call(index) {
                     self.record(index, Action::Remove, loss);

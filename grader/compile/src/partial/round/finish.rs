@@ -26,7 +26,7 @@ pub(in crate::partial) struct Edited {
 }
 
 impl Round<'_> {
-    /// Applies the recorded edits.
+    /// Applies the recorded edits, and returns the new text with a record of the disabled parts.
     pub fn finish(mut self) -> Edited {
         self.remove_tests_without_cases();
 
@@ -37,6 +37,8 @@ impl Round<'_> {
         for initializer in &self.omitted_initializers {
             patches.push(self.erase(initializer));
         }
+
+        // A division expands a macro call, or splits it into one call for each item.
         for (&index, division) in &self.divisions {
             if !self.is_gone(index) {
                 patches.extend(self.division_patches(index, division));

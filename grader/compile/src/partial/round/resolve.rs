@@ -100,7 +100,8 @@ impl Round<'_> {
         let code = hit.message.code.as_str();
         let is_in_body = part.body_contains(place.start);
 
-        // `Node { value: 1, parent: None }` may do without `parent`.
+        // If the submission's `Node` has no field `parent`, then `Node { value: 1, parent: None }`
+        // only loses that empty initializer. Strict tests (`Role::Tests`) must not be changed so.
         let may_omit_field = is_in_body && self.editor.role != Role::Tests;
         if may_omit_field
             && NO_SUCH_FIELD.contains(&code)
@@ -124,7 +125,8 @@ impl Round<'_> {
             return is_resolved;
         }
 
-        // Disabling only one field keeps the driver constructible.
+        // If the error is in a field's initializer in `impl Default for Driver`, disable only that
+        // field. The `Driver`, through which all hidden checks run, can then still be created.
         if is_in_body && let Some(field) = self.outline.driver_field_initialized_at(place) {
             return self.disable(field, Fault::DECLARATION, &loss);
         }

@@ -14,7 +14,8 @@ use moulinette_course::suite::Target;
 use moulinette_submission::policy::Admitted;
 
 impl Builder<'_> {
-    /// Returns the programs for the examples of the `reference`, whose library is `target`.
+    /// Returns the doctests of the `reference` solution, whose library is `target`. Each entry
+    /// lists the examples that are compiled into one test program.
     ///
     /// rustdoc runs outside the sandbox.
     ///
@@ -47,7 +48,8 @@ impl Builder<'_> {
         let mut programs = doctests::parse(&json, target, self.toolchain.host())
             .map_err(|problem| self.listing_error(problem))?;
 
-        let root = self.write_test_root(reference, false)?;
+        let is_secret = false;
+        let root = self.write_test_root(reference, is_secret)?;
         for listed in &mut programs {
             self.try_doubtful_examples(reference, crates, listed, &root)?;
         }
@@ -74,7 +76,7 @@ impl Builder<'_> {
             .args(["--edition", &target.edition, &target.path])
             .args(job.args.iter().filter(|flag| applies_to_rustdoc(flag)))
             .envs(job.env)
-            // The format is unstable, so its version is checked.
+            // This allows the unstable output format. The parser checks the format's version.
             .env("RUSTC_BOOTSTRAP", "1")
             .current_dir(root)
             .stdin(Stdio::null())
@@ -90,10 +92,12 @@ impl Builder<'_> {
         Ok(output.stdout)
     }
 
-    /// Compiles the examples of `listed` that may not compile even with the `reference`.
+    /// Compiles each `compile_fail` or `ignore` example of `listed` with the `reference`.
     ///
-    /// A `compile_fail` example gets the places of the unresolved names that it is meant to have.
-    /// An ignored example that does not compile is no longer a test.
+    /// For a `compile_fail` example, records the offsets of its unresolved names. Those errors are
+    /// intended, whereas any other unresolved name will mean that a submission lacks an item.
+    ///
+    /// An ignored example that does not compile is removed from the list of tests.
     fn try_doubtful_examples(
         &self,
         reference: &Admitted,

@@ -39,8 +39,10 @@ impl<'a> Subject<'a> {
         }
     }
 
-    /// Returns the IDs of the `members` that the table at `path` applies to. Reports if there are
-    /// none, or if one of them lacks the `attempt`.
+    /// Returns the IDs of the `members` that `self`, a student or a team, stands for.
+    ///
+    /// Reports a problem with the table at `path` if there are none, or if one of them has no
+    /// upload with the number `attempt`.
     pub(super) fn find<'m>(
         self,
         members: &[Member<'m>],
@@ -50,14 +52,15 @@ impl<'a> Subject<'a> {
     ) -> Vec<&'m str> {
         let mut matching = members.to_vec();
         matching.retain(|member| self.name_of(member) == self.name());
-        // Students without a team have an empty name for it, but they are no team.
+        // An empty name would match every student who has no team, so it counts as unknown.
         if matching.is_empty() || self.name().is_empty() {
             self.report_unknown(members, path, source);
             return Vec::new();
         }
 
         if let Some(number) = attempt {
-            // An attempt concerns only the members who have uploads.
+            // Leave out the members without uploads. If nobody has any, keep them all, so that the
+            // missing attempt is reported.
             if matching.iter().any(|member| member.attempts > 0) {
                 matching.retain(|member| member.attempts > 0);
             }

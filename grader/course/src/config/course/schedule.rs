@@ -162,6 +162,7 @@ impl Resolver<'_, '_> {
             percent_per_day: table.percent_per_day,
             max_days: table.max_days,
             floor: table.floor,
+            // The file has no such key. The command `term` grants free days, one student at a time.
             free_days: 0,
             due: self.resolve_due("late.due", table.due),
         }
@@ -187,8 +188,9 @@ impl Resolver<'_, '_> {
         let due = self.resolve_due(&due_path, table.due);
         self.require_order(&due_path, &table.name, release, due);
 
-        // An undated assignment has no effect until it is selected, and is checked then and by
-        // `rubric check`. A course that was cut down to a few exercises can thus keep its course.toml.
+        // Only an assignment with a date must name existing exercises here. One without dates has
+        // no effect until it is selected, and is checked then and by `rubric check`. So a course
+        // that was cut down to a few exercises can keep its course.toml.
         if release.is_some() || due.is_some() {
             self.require_exercises(index, &table.exercises);
         }
@@ -203,8 +205,10 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Returns the due date of each section of an `assignment`. A roster must be able to tell the
-    /// names apart, and each date must be after the `release`.
+    /// Returns the due date of each section (a group of students) of an `assignment`.
+    ///
+    /// Reports a date that is not after the `release`, and a name that the class roster could not
+    /// refer to: one that is empty, has spaces around it, or differs from another only in case.
     fn resolve_sections(
         &mut self,
         table_path: &str,

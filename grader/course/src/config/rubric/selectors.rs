@@ -81,8 +81,11 @@ pub(super) fn validate_selectors(
     }
 }
 
-/// Returns the checks of each criterion, and reports those in none unless they are `voided`. A tie
-/// puts a check into several, which [`super::Rubric::new`] rejects.
+/// Returns the checks of each criterion, in the order of `tables`. Reports a check that no
+/// criterion selects, unless it is `voided`, which means that it counts for nobody.
+///
+/// If several criteria select a check equally well, each gets it. [`super::Rubric::new`] rejects
+/// that later.
 pub(super) fn assign_checks<'c>(
     tables: &[CriterionTable],
     checks: &'c [CheckInfo],
@@ -99,7 +102,8 @@ pub(super) fn assign_checks<'c>(
         }
     }
 
-    // A mistyped selector already explains why its checks are left over.
+    // Report unselected checks only if there was no problem so far. After a mistyped selector, they
+    // would only repeat that error.
     let reports_leftovers = source.is_valid();
     let mut members = vec![Vec::new(); tables.len()];
     for check in checks {

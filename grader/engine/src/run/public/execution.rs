@@ -100,11 +100,13 @@ impl Execution {
                 format!("the test did not finish: {hang}"),
             );
         }
+
+        // The test process replies with the test's result, and the message and place of any panic.
         let Some(reply) = &self.reply else {
             return self.describe_crash();
         };
         if self.is_overdue() {
-            // The panic's own message has the time taken, which varies.
+            // The panic's own message is not shown, because it has the time taken, which varies.
             let detail = "the test exceeded its own `#[timeout]`";
             return (Verdict::TimedOut, detail.to_owned());
         }
@@ -113,6 +115,8 @@ impl Execution {
             "" => truncate(&reply.message),
             place => format!("{} ({})", truncate(&reply.message), truncate(place)),
         };
+
+        // A placeholder is the panic of `todo!()` or `unimplemented!()`, which proptest may quote.
         let message = reply.message.trim_start_matches(PROPTEST_FAILURE);
         let is_placeholder = PLACEHOLDERS.iter().any(|start| message.starts_with(start));
 
@@ -123,6 +127,7 @@ impl Execution {
                 format!("a placeholder is not the expected panic: {panic}"),
             ),
             TestResult::Passed => (Verdict::Passed, String::new()),
+            // The test reached code that was disabled because it does not compile.
             TestResult::Unavailable => (Verdict::NotCompiled, panic),
             TestResult::Failed => (Verdict::Failed, self.describe_failure(panic)),
         }

@@ -1,7 +1,8 @@
 //! Keeps full marks from a submission whose test programs do not compile under cargo.
 //!
-//! Partial compilation also disables code that no test runs, such as a compile-time assertion. No
-//! check stands for that code.
+//! The grader disables the parts of a test program that do not compile, so that its other tests can
+//! still run. A disabled part may be code that no test runs, such as a compile-time assertion. No
+//! check would then fail, although `cargo test` does.
 
 use super::WITHHELD;
 use moulinette_compile::programs::Programs;
@@ -13,15 +14,20 @@ use moulinette_model::verdict::Verdict;
 
 /// If all public checks passed although a test program had errors, fails one of them.
 ///
-/// It is only one, and only then, so that a further mistake never raises the mark.
+/// If a check has failed already, nothing changes. This ensures that a further mistake never raises
+/// the mark.
 pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [CheckRecord]) {
     let Some(tests) = &programs.tests else {
         return;
     };
-    if suite.optional_fields || !suite.tests.iter().all(|test| has_passed(test, checks)) {
+
+    // With the setting `optional_fields`, code that no test reaches need not compile.
+    let have_all_passed = suite.tests.iter().all(|test| has_passed(test, checks));
+    if suite.optional_fields || !have_all_passed {
         return;
     }
 
+    // Find the first program that did not compile, or lost a part that must cost a check.
     for (&index, built) in &tests.programs {
         let error = match built {
             Ok(program) => chargeable_error(suite, index, program),

@@ -44,6 +44,8 @@ struct Prefix {
 }
 
 /// Searches for a sequential order that respects real-time order and explains every result.
+///
+/// Gives up if the history has more than 64 operations, or after `max_steps` steps of the search.
 pub(super) fn linearize<S: Sequential>(
     initial: S,
     history: &[Recorded<S::Operation, S::Returned>],
@@ -56,7 +58,9 @@ pub(super) fn linearize<S: Sequential>(
 
     let mut search = Search::new(initial, history);
     while let Some(prefix) = search.pop() {
-        let explains_every_result = prefix.done & search.known == search.known;
+        // A prefix is a valid order of some operations. It is a solution once it contains every
+        // operation whose outcome is known.
+        let explains_every_result = is_subset(search.known, prefix.done);
         if explains_every_result {
             return Outcome::Linearizable;
         }
@@ -101,6 +105,8 @@ impl<'a, S: Sequential> Search<'a, S> {
         let mut by_return: Vec<usize> = (0..history.len()).collect();
         by_return.sort_by_key(|index| history[*index].returned_at);
 
+        // Collect the bit set of the operations whose outcome is known. The prerequisites of an
+        // unknown operation are the equal unknown ones that were called before it.
         let mut known = 0;
         let mut prerequisites = Vec::new();
         for (index, recorded) in history.iter().enumerate() {
@@ -110,6 +116,7 @@ impl<'a, S: Sequential> Search<'a, S> {
             prerequisites.push(earlier_equals(history, index));
         }
 
+        // The empty prefix has no operations, and the initial state has the index 0.
         let empty = Prefix {
             done: 0,
             state: 0,
@@ -152,8 +159,10 @@ impl<'a, S: Sequential> Search<'a, S> {
         !is_redundant
     }
 
-    /// Queues every valid prefix that is `prefix` followed by one more operation.
+    /// Queues every valid prefix that is `prefix` followed by one more operation. A prefix is a
+    /// valid order of some operations, and its field `done` is the bit set of those operations.
     fn expand(&mut self, prefix: Prefix) {
+        // Remember the prefix that explains the most results, for the report of a failed search.
         let parent = self.expanded.len();
         self.expanded.push(prefix);
         if self.count_known(prefix) > self.count_known(self.expanded[self.best]) {
@@ -161,9 +170,13 @@ impl<'a, S: Sequential> Search<'a, S> {
         }
 
         let deadline = self.first_pending_return(prefix);
-        // The levels are stacks, so the operation that returned first is queued last.
+        // The queues are stacks, so the operation that returned first is pushed last, to be tried
+        // first.
         for &index in self.by_return.iter().rev() {
             let recorded = &self.history[index];
+
+            // The operation must be pending, must have been called before any pending one returned,
+            // and must not overtake an equal unknown operation (its prerequisite).
             let may_be_next = !contains(prefix.done, index)
                 && recorded.called_at <= deadline
                 && is_subset(self.prerequisites[index], prefix.done);
@@ -180,6 +193,8 @@ impl<'a, S: Sequential> Search<'a, S> {
                 state,
                 parent,
             };
+
+            // `next_level` has the prefixes with one more unknown operation, which are tried later.
             if contains(self.known, index) {
                 self.level.push(longer);
             } else {

@@ -156,8 +156,11 @@ fn deliveries(count: Slot) -> Vec<Move> {
     moves
 }
 
-/// Checks that `slots` are equal after a script from `growth` followed by `moves`. A violation
-/// quotes `rule`.
+/// Checks that all `slots` hold equal states at the end of each script. A slot is a numbered place
+/// for a replica or for a copy of its state.
+///
+/// Each script consists of random steps from `growth`, followed by the copies and merges in
+/// `moves`. A violation quotes `rule`.
 fn check_equal<L: Protocol>(
     runner: &mut PropertyRunner<'_, L>,
     replicas: &Replicas<L>,
@@ -175,6 +178,7 @@ fn check_equal<L: Protocol>(
         });
     }
 
+    // Reading a slot may take several steps. Remember their range within the suffix.
     let mut reads = Vec::new();
     for slot in slots {
         let start = suffix.len();
@@ -188,8 +192,11 @@ fn check_equal<L: Protocol>(
     })
 }
 
-/// Checks that every slot gave the same responses as the first. `reads` has the steps that read
-/// each slot, as a range within the last `suffix_length` steps of `case`.
+/// Checks that reading each slot (a replica or a copy of its state) gave the same responses as
+/// reading the first slot.
+///
+/// The script of `case` ends with a suffix of `suffix_length` steps. For each slot, `reads` has the
+/// range of steps within that suffix which read it.
 fn compare_reads<L: Protocol>(
     case: &Case<'_, L>,
     suffix_length: usize,
@@ -197,7 +204,7 @@ fn compare_reads<L: Protocol>(
     rule: &str,
 ) -> Result<(), Violation> {
     let responses: Vec<&L::Response> = case.steps().map(|(_, _, response)| response).collect();
-    // Shrinking preserves the suffix.
+    // A failing script may have been shortened, but it still ends with the whole suffix.
     let suffix_start = responses.len().saturating_sub(suffix_length);
 
     for read in reads {

@@ -54,7 +54,10 @@ impl<L: Protocol> Replicas<L> {
     }
 }
 
-/// Draws a script, given the text and the effect of each step.
+/// Draws a script, given the text (`calls`) and the effect (`actions`) of each step. Actions refer
+/// to slots, each of which holds a replica or a copy of its state.
+///
+/// Returns `None` if the script is not worth drawing, for example because it has only one replica.
 fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
     let mut trace: Trace = vec![Vec::new(); actions.len()];
     // Consecutive reads of one slot together show its state.
@@ -62,7 +65,8 @@ fn draw(calls: &[String], actions: &[Action]) -> Option<Diagram> {
 
     for (step, action) in actions.iter().enumerate() {
         match action {
-            // The message is drawn when it is delivered.
+            // A copy into a slot that is never read or changed is a message in flight. It is drawn
+            // later, by the step that delivers it to a replica.
             Action::Copy { to, .. } if is_message(actions, *to) => {}
             Action::Copy { from, to } => add_message(&mut trace, actions, step, *from, *to, "copy"),
             Action::Merge { into, from } => {

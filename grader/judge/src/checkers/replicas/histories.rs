@@ -72,6 +72,9 @@ pub struct Histories {
 
 impl Histories {
     /// Checks `predicate` on the fixed histories, then on long random ones.
+    ///
+    /// `replicas`, `write` and `remove` build the exercise's own steps for the operations of a
+    /// history. The random histories run only if the fixed ones pass.
     pub fn check<L: Protocol>(
         &self,
         property: &mut PropertyRunner<'_, L>,
@@ -86,6 +89,8 @@ impl Histories {
             merge: replicas.merge,
             look: replicas.look,
         };
+
+        // Attach a diagram of the replicas to any violation.
         let predicate = illustrated(replicas, predicate);
 
         let fixed_scripts = fixed(self.similar.clone())

@@ -73,7 +73,9 @@ impl Writes {
         self.knowledge.copy(from, to);
     }
 
-    /// Checks that a read returns a causally maximal write, consistent with earlier reads.
+    /// Checks the read of `key` on `replica` in `step`, which returned `shown`. It must return a
+    /// write that no other write received by the replica causally follows, and must agree with
+    /// earlier reads about which concurrent write wins.
     pub fn read(
         &mut self,
         step: usize,
@@ -81,6 +83,8 @@ impl Writes {
         key: &str,
         shown: Option<u32>,
     ) -> Result<(), Violation> {
+        // Writes are identified by their steps. `heard` has those of `key` that reached the
+        // replica.
         let heard = self.heard(replica, key);
         let revealed = match shown {
             Some(value) => Some(self.find_winning_value(step, &heard, value)?),
@@ -90,7 +94,9 @@ impl Writes {
             return Ok(());
         };
 
-        // The winner overrides the other writes that the replica knows. No read may disagree.
+        // Record that the winner overrides each other write that the replica has received, unless
+        // the opposite order is already established. A removal of a key that may have been absent
+        // is skipped, because an implementation may ignore it.
         for loser in heard {
             if loser == winner || self.kind(loser) == Write::PerhapsRemoval {
                 continue;
@@ -111,8 +117,10 @@ impl Writes {
         Ok(())
     }
 
-    /// Returns the write of `value`, which a replica that knows the writes `heard` has shown in
-    /// `step`. Fails if the replica does not know that write, or knows a later one.
+    /// Returns the write that explains why a replica has returned `value` in `step`. Writes are
+    /// identified by their steps, and `heard` has those of the key that the replica has received.
+    ///
+    /// Fails if none of them wrote `value`, or if a causally later one has replaced it.
     fn find_winning_value(
         &self,
         step: usize,
@@ -140,8 +148,12 @@ impl Writes {
         Ok(winner)
     }
 
-    /// Returns the removal that explains why a replica that knows the writes `heard` has shown no
-    /// value in `step`, if the read identifies one. Fails if the replica must show a value.
+    /// Returns the removal that explains why a replica has returned no value in `step`. Writes,
+    /// including removals, are identified by their steps, and `heard` has those of the key that the
+    /// replica has received.
+    ///
+    /// Returns `None` if there are no writes, or if the read does not identify one removal. Fails
+    /// if all of the causally latest writes are values, so that the replica must return one.
     fn find_winning_removal(
         &self,
         step: usize,
@@ -165,7 +177,8 @@ impl Writes {
             .collect();
         match removals[..] {
             [only] if self.kind(only) == Write::Removal => Ok(Some(only)),
-            // The read does not reveal which removal won.
+            // There are several removals, or the only one may have been ignored because the key was
+            // absent. The read then does not reveal which write won.
             _ => Ok(None),
         }
     }

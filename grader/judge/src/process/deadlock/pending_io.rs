@@ -23,6 +23,7 @@ pub(super) fn is_expected(process: &Path, idle_time: Duration) -> Option<bool> {
             Some(("socket", inode)) => {
                 socket_inodes.push(inode.trim_matches(['[', ']']).to_owned())
             }
+            // These become ready only through another descriptor or another thread.
             Some(("anon_inode", "[eventpoll]" | "[eventfd]")) => {}
             // Other kinds, such as timers, may become ready by themselves.
             Some(("anon_inode", _)) => return Some(true),
@@ -30,7 +31,8 @@ pub(super) fn is_expected(process: &Path, idle_time: Duration) -> Option<bool> {
         }
     }
 
-    // Unix sockets deliver synchronously. Every tokio runtime has a pair for signals.
+    // Unix sockets deliver at once, so the kernel holds nothing back for them. They are common,
+    // because every tokio runtime has a pair for signals.
     let unix_table = read_table(process, "unix")?;
     let unix_inodes = column(&unix_table, UNIX_INODE_COLUMN);
     let has_only_unix_sockets = socket_inodes
@@ -40,6 +42,7 @@ pub(super) fn is_expected(process: &Path, idle_time: Duration) -> Option<bool> {
         return Some(false);
     }
 
+    // On network sockets, a recent packet may still arrive, and unacknowledged TCP data is resent.
     if idle_time < NETWORK_GRACE || is_sending(&read_table(process, "tcp")?) {
         return Some(true);
     }

@@ -41,8 +41,9 @@ struct Awaited<'a, S> {
 impl<L: Protocol> Remote<L> {
     /// Sends `scripts` as one batch and reads the replies, waiting up to `limits` for each.
     ///
-    /// Stops early at a script that gives up polling or does not complete. In the latter case the
-    /// runner is killed.
+    /// Stops early after a script that gave up polling for a result, which still counts as
+    /// completed. Also stops at a script that crashes, hangs or gets an invalid reply. Its
+    /// transcript is returned as the `failure`, and the runner process is killed.
     pub(super) fn exchange(
         &mut self,
         scripts: &[Vec<L::Step>],
@@ -55,6 +56,7 @@ impl<L: Protocol> Remote<L> {
         let process = match self.ensure_process() {
             Ok(process) => process,
             Err(error) => {
+                // The host could not start a runner. The caller learns the cause from `self.fault`.
                 self.fault.get_or_insert(error);
                 return Exchange {
                     completed: Vec::new(),
@@ -82,6 +84,7 @@ impl<L: Protocol> Remote<L> {
             if let Some(termination) = transcript.termination {
                 self.end_process();
                 if replies == Replies::PerStep {
+                    // The step at fault is known. If it hung, later time limits may be reduced.
                     self.record_hang(termination, steps, transcript.answers.len());
                 }
                 failure = Some(transcript);
@@ -151,6 +154,7 @@ impl<L: Protocol> Remote<L> {
         };
         let reply = match received {
             Ok(reply) => reply,
+            // Find out how the runner ended, or whether the host failed to start it.
             Err(error) => match process.diagnose(error) {
                 Ok(termination) => return Err(termination),
                 Err(host_fault) => {
@@ -160,7 +164,9 @@ impl<L: Protocol> Remote<L> {
             },
         };
 
-        // The submission controls its process, so nothing in a reply can be taken on trust.
+        // The submission controls its process, so nothing in a reply can be taken on trust. It must
+        // make progress, belong to this process and script, stay within the script's steps and the
+        // batch's size limit, and have no answer after a step that failed to return.
         let makes_progress = reply.done || !reply.answers.is_empty();
         let is_awaited = reply.nonce == process.nonce() && reply.script == script.number;
         let fits_script = answers.len() + reply.answers.len() <= script.steps.len();
@@ -179,9 +185,10 @@ impl<L: Protocol> Remote<L> {
 
     /// Waits for the next reply to `script`, of which `step` steps have been answered.
     ///
-    /// After a confirmed hang, the limits are below `full` and depend on the reference's cost of
-    /// the step. Timing the reference is only worthwhile once the shortest limits are exceeded, so
-    /// the wait has two parts.
+    /// Normally the time limits are `full`. Once the submission has been seen to hang, they are
+    /// reduced according to the time that the reference solution needs for the step. Measuring that
+    /// time is only worthwhile if the shortest possible limits are exceeded, so the wait has two
+    /// parts.
     fn receive(
         &mut self,
         script: &[L::Step],
@@ -196,12 +203,16 @@ impl<L: Protocol> Remote<L> {
             Err(ReceiveError::Hung(hang @ (Hang::Busy | Hang::Idle))) => hang,
             other => return other,
         };
+
+        // The timeout stands if the limits were not reduced, or if there is no reference to
+        // measure.
         let reference = match &self.reference {
             Some(reference) if shortest != full => reference,
             _ => return Err(ReceiveError::Hung(hang)),
         };
 
-        // Then wait for the rest of the limit that was exceeded.
+        // Then compute the real limits, and wait for the rest of the one that was exceeded: CPU
+        // time for `Busy`, and elapsed time for `Idle`.
         let mut remaining = self.hangs.timeouts(full, reference.time_step(script, step));
         if hang == Hang::Busy {
             remaining.cpu_ms -= shortest.cpu_ms;

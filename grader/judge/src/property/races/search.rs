@@ -63,7 +63,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
     }
 
-    /// Runs each race with at most one preemption, and then a sample of all schedules with two.
+    /// Runs each race under the schedules with at most one preemption, and then under a sample of
+    /// the schedules with two. Returns `Err` with the verdict as soon as a run fails.
+    ///
+    /// A race is a script in which two threads each run an operation, and a schedule says where the
+    /// threads are preempted. The `preferred` schedule is tried early.
     fn try_races(&mut self, races: &[Race<'_, L>], preferred: Option<Schedule>) -> Searched<()> {
         let mut doubles = Vec::new();
         for race in races {
@@ -76,6 +80,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             }
         }
 
+        // Choose evenly spaced indices into `doubles`, the schedules with two preemptions.
         let sample = spread(doubles.len(), MAX_DOUBLE_SCHEDULES);
         for race in races {
             let mut schedules = Vec::new();
@@ -84,14 +89,19 @@ impl<L: Protocol> PropertyRunner<'_, L> {
                     schedules.push(doubles[index].schedule);
                 }
             }
+
+            // Each race gets a new allowance of time.
             self.subject.begin();
             self.run_schedules(race, &schedules)?;
         }
         Ok(())
     }
 
-    /// Runs the two sequential orders of a race, `preferred`, and the schedules with one preemption.
-    /// Returns the schedules with two, which have not run yet.
+    /// Runs a race between two threads without preemption in both orders, then under the
+    /// `preferred` schedule, and then under the schedules with one preemption.
+    ///
+    /// Returns the schedules with two preemptions, which have not run yet. Returns `Err` with the
+    /// verdict as soon as a run fails.
     fn try_up_to_one_preemption(
         &mut self,
         race: &Race<'_, L>,
@@ -101,8 +111,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return Err(faulty_check("a script must have exactly one race step"));
         }
 
+        // `sequential(n)` runs the thread `n` to its end before the other starts.
         self.subject.begin();
         let sequential_logs = self.run_schedules(race, &[sequential(0), sequential(1)])?;
+
+        // A program that is not instrumented ignores preemptions, so races cannot be checked.
         if sequential_logs.iter().any(|log| !log.is_controlled) {
             self.record_undecided(UNCONTROLLED);
             return Ok(Vec::new());
@@ -114,22 +127,26 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         let mut doubles = Vec::new();
         for (first, log) in sequential_logs.iter().enumerate() {
+            // A thread can be preempted before each of its atomic operations, called points.
             let point_count = log.points[first] as usize;
             doubles.extend(self.try_preempting(race, first, point_count)?);
         }
         Ok(doubles)
     }
 
-    /// Runs the schedules in which the thread `first` starts and is preempted at one of its
-    /// `point_count` points. Returns, without running them, those that also preempt the other thread.
+    /// Runs the schedules in which the thread `first` (0 or 1) starts and is preempted once. That
+    /// can happen before each of its `point_count` atomic operations, which are called points.
+    ///
+    /// Returns, without running them, the schedules that also preempt the other thread.
     fn try_preempting(
         &mut self,
         race: &Race<'_, L>,
         first: usize,
         point_count: usize,
     ) -> Searched<Vec<Schedule>> {
-        // The point after the last one lets the threads switch only where they block. Late points
-        // come first, so that a report names the line that uses a stale value.
+        // One extra point is never reached, which gives a schedule in which the threads switch only
+        // where they block. Late points come first, so that the reported preemption is just before
+        // the line that uses a stale value.
         let mut singles = Vec::new();
         for point in choose_points(point_count + 1).into_iter().rev() {
             singles.push(preempt(sequential(first), first, point));
@@ -139,7 +156,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let second = 1 - first;
         let mut doubles = Vec::new();
         for (single, log) in singles.into_iter().zip(logs) {
-            // At point 0, the second thread would hand back before its first atomic operation.
+            // Skip point 0, where the second thread would yield before it has done anything.
             let points = choose_points(log.points[second] as usize);
             for point in points.into_iter().skip(1) {
                 doubles.push(preempt(single, second, point));
@@ -150,7 +167,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Runs a race under each schedule, and returns one log per schedule if none fails.
     ///
-    /// A run that stalled has left its schedule, so it is repeated alone, up to [`MAX_STALLS`] runs.
+    /// A run stalls if a thread seems blocked and loses its turn. Such a run has not followed its
+    /// schedule, so it is repeated alone. After [`MAX_STALLS`] stalls in a row, the search ends as
+    /// inconclusive.
     fn run_schedules(&mut self, race: &Race<'_, L>, schedules: &[Schedule]) -> Searched<Vec<Log>> {
         let mut logs = Vec::new();
         let mut stalls = 0;
@@ -206,8 +225,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         log.ok_or_else(|| faulty_check("the race step does not return `Raced`"))
     }
 
-    /// Returns whether a failure is real. A difference from the sequential orders may be chance; any
-    /// other failure counts at once.
+    /// Returns whether the failure of a race under `schedule` is real.
+    ///
+    /// An `Atomic` oracle requires the results of a preempted run to equal those of running the two
+    /// threads one after the other, in either order. Such a difference may be chance, since results
+    /// can be random, so it must recur. Any other failure counts at once.
     fn confirm(
         &mut self,
         race: &Race<'_, L>,

@@ -67,8 +67,11 @@ fn simplify_text(text: &str) -> Vec<Value> {
     prefixes
 }
 
-/// Returns the empty list and the two halves, then the list without each item, then the list with
-/// each item simplified.
+/// Returns simpler versions of the list `items`, in the order in which to try them: the empty list
+/// and the two halves, the list without each item, and the list with each item simplified. A long
+/// list gets only the first three.
+///
+/// `path` is the list's place within a step, under which `domain` has the values that are allowed.
 fn simplify_list(domain: &ArgumentDomain, path: &str, items: &[Value]) -> Vec<Value> {
     let mut lists = Vec::new();
     if items.len() > 1 {

@@ -61,7 +61,11 @@ impl<'a> Executor<'a> {
         }
     }
 
-    /// Runs the future of one operation on its thread.
+    /// Polls the future of one of the two racing operations on the calling thread, until it is
+    /// ready.
+    ///
+    /// The runtime's spawned tasks run on another thread. `self.changed` notifies that thread when
+    /// this operation is woken or ends.
     pub(crate) fn block_on(&self, mut future: Pin<&mut dyn Future<Output = ()>>) {
         let handle = self.runtime.handle();
         let _ended = NotifyOnDrop(&self.changed);
@@ -76,13 +80,14 @@ impl<'a> Executor<'a> {
         let mut context = Context::from_waker(&waker);
 
         loop {
-            // Only the operation's own atomic operations are points of preemption.
+            // With `true`, the scheduler may switch threads at each atomic operation inside the
+            // poll. Those of the surrounding loop do not count.
             let poll = scheduler::counted(true, || future.as_mut().poll(&mut context));
             if poll.is_ready() {
                 return;
             }
 
-            // The operation may be waiting for a task.
+            // The operation may be waiting for a spawned task, so let the tasks run before parking.
             if handle.metrics().num_alive_tasks() > 0 {
                 scheduler::run_tasks();
             }

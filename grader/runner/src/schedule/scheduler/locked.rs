@@ -71,8 +71,8 @@ impl Locked {
     /// Waits until `thread` has the turn. If it is still blocked at `deadline`, it becomes ready and
     /// goes on waiting for its turn. Returns the lock, and whether the deadline passed in that way.
     ///
-    /// While `thread` is ready, it watches the running thread, and takes the turn from it if it
-    /// stalls.
+    /// Only the thread that has the turn may run. While `thread` is ready, it watches that thread.
+    /// If it makes no progress for `STALL_POLLS` polls, its turn is taken away.
     pub(super) fn wait_for_turn_until(
         mut self,
         thread: usize,
@@ -87,6 +87,7 @@ impl Locked {
             if state.turn == Some(thread) {
                 return (self, timed_out);
             }
+            // `progress` grows whenever the running thread calls the scheduler.
             if state.progress != last_progress {
                 last_progress = state.progress;
                 polls_without_progress = 0;
@@ -108,6 +109,8 @@ impl Locked {
             match state.turn {
                 None => state.give(thread),
                 Some(running) if polls_without_progress >= STALL_POLLS => {
+                    // The running thread may be in a blocking call that the scheduler cannot see.
+                    // `Outside` is the status of a thread in such a call.
                     state.record.stalled = true;
                     self.update(|state| state.suspend(running, Status::Outside));
                 }

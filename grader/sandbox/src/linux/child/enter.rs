@@ -53,6 +53,9 @@ pub(super) fn main(policy: &Policy, command: &[OsString]) -> u8 {
 /// - The parent-death signal is set after the change of user, which clears it.
 /// - Landlock needs the final mounts.
 /// - Seccomp is last, because it denies calls that the other steps need.
+///
+/// Returns only on failure. Under a supervisor, `error_pipe` receives the pipe on which the caller
+/// reports that failure.
 fn exec_program(
     policy: &Policy,
     command: &[OsString],
@@ -60,7 +63,8 @@ fn exec_program(
 ) -> Result<Infallible> {
     let original_parent = parent_id();
     arrange_descriptors(policy, error_pipe)?;
-    // Unlike the supervisor that it may be a copy of, this process must own its files in `/proc`.
+    // A fork of the supervisor inherits its "not dumpable" flag, which makes root the owner of its
+    // files in `/proc`. This process must own them.
     prctl::set_dumpable(true)?;
     new_session()?;
     umask(Mode::from_bits_truncate(0o022));
@@ -182,7 +186,9 @@ fn enter_namespaces_and_change_user(
     let mut config = Namespaces::of(policy, allowed_paths);
 
     if policy.uid.is_some() && owner == Some(Owner::User) {
-        // The job's user makes the mounts, and may be unable to reach the tree of the program.
+        // The mounts are made after the change of user, and that user may be unable to traverse the
+        // parents of the directory tree that holds the program. Enter the tree now, so that it can
+        // be mounted as `.` later.
         config.entered = tree_of(program, allowed_paths);
         if let Some(tree) = config.entered {
             env::set_current_dir(tree)?;

@@ -33,6 +33,7 @@ impl Init {
             return Ok(None);
         };
         namespaces::separate_processes(owner)?;
+        // Keep a job of the same user from tracing this process.
         prctl::set_dumpable(false)?;
 
         let init_policy = Policy {
@@ -42,15 +43,17 @@ impl Init {
             ..policy.clone()
         };
 
+        // The init process watches the read end, and exits when the write end is closed.
         let (watched, liveness_pipe) = pipe2(OFlag::O_CLOEXEC)?;
         let null = OwnedFd::from(descriptors::null()?);
-        let mut given = vec![(watched, CONTROL)];
+        // Each descriptor is paired with the number that it gets in the child.
+        let mut inherited = vec![(watched, CONTROL)];
         for number in [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO] {
-            given.push((null.try_clone()?, number));
+            inherited.push((null.try_clone()?, number));
         }
 
         // The first child becomes PID 1 of the new namespace.
-        let pid = spawn_child(&init_policy, &given)?;
+        let pid = spawn_child(&init_policy, &inherited)?;
         Ok(Some(Self {
             pid,
             _liveness_pipe: liveness_pipe,

@@ -40,7 +40,8 @@ fn apply_rules(
         .set_compatibility(CompatLevel::BestEffort)
         .handle_access(AccessFs::from_all(NEWEST))?
         .scope(Scope::AbstractUnixSocket | Scope::Signal)?;
-    // Rules can name ports but not addresses, so they cannot restrict a job to the loopback.
+    // TCP is handled without any rule, which denies it. A job that may use the loopback is not
+    // restricted here, because rules can name ports but not addresses.
     if network == Network::None {
         rules = rules.handle_access(AccessNet::BindTcp | AccessNet::ConnectTcp)?;
     }
@@ -54,6 +55,8 @@ fn apply_rules(
         let is_directory = fs::metadata(&allowed.path).is_ok_and(|metadata| metadata.is_dir());
         let mut rights = rights(allowed.access);
         if !is_directory {
+            // A rule for a file may only have the rights that apply to files. `NEWEST` is the
+            // latest Landlock ABI in use.
             rights &= AccessFs::from_file(NEWEST);
         }
         created = created.add_rule(PathBeneath::new(fd.as_fd(), rights))?;

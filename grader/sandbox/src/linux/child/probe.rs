@@ -98,6 +98,7 @@ fn print(support: &Support) -> u8 {
 fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Owner>) -> Support {
     let allowed_paths = view::allowed_paths(policy, Path::new(PROGRAM));
     let refused_limits = try_limits(limits);
+    // Defects are basic features that work badly on this host, such as a coarse CPU clock.
     let defects = find_defects(&refused_limits);
 
     let landlock;
@@ -113,6 +114,7 @@ fn try_other_layers(policy: &Policy, limits: Vec<Rlimit>, namespaces: Result<Own
         }
     }
 
+    // `main` has removed the control group from the policy if it could not be joined.
     let group = match policy.group {
         Some(_) => Ok(()),
         None => Err("the group cannot be joined".to_owned()),

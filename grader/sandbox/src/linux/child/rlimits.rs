@@ -84,8 +84,9 @@ pub(super) fn of(policy: &Policy) -> Vec<Rlimit> {
 fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     let limits = &policy.limits;
 
-    // Private memory counts as data; shared mappings do not, so the address space is bounded as
-    // well. It has to be larger: threads reserve much that they never touch.
+    // `RLIMIT_DATA` covers private memory but not shared mappings, so `RLIMIT_AS` bounds the
+    // address space as well. That limit has to be larger, because each thread reserves much address
+    // space that it never touches.
     let data = limits.memory + limits.stacks;
     let reserved = limits.tasks.saturating_mul(RESERVED_BY_THREAD);
     let address_space = limits.memory.saturating_mul(2).saturating_add(reserved);
@@ -94,7 +95,10 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     // total.
     let cpu_seconds = limits.cpu.as_secs() + u64::from(limits.cpu.subsec_nanos() > 0);
 
+    // A task is a thread or a process. Each may have three descriptors open.
     let open_files = OPEN_FILES.max(3 * limits.tasks);
+    // `RLIMIT_NPROC` counts all tasks of a user. If the job may share its user with others, the
+    // limit must leave room for their tasks.
     let tasks = if counts_only_own_tasks(policy) {
         limits.tasks
     } else {

@@ -66,7 +66,8 @@ pub(super) fn main(policy: Policy, command: &[OsString]) -> ExitCode {
     // Without a reader the caller is gone, and nobody needs the report.
     let _ = control.write_all(&text);
 
-    // The slot stays reserved until the job has been cleaned up.
+    // The lock reserves the job's slot, which provides its user ID and control group. It is
+    // released only now, after the job has been cleaned up.
     drop(lock);
     ExitCode::SUCCESS
 }
@@ -123,6 +124,9 @@ struct Supervisor {
 
 impl Supervisor {
     /// Forks a child that enters the sandbox, and waits until it has executed the program.
+    ///
+    /// `control` is the socket to the grader. `channel` has the descriptors over which the program
+    /// exchanges messages, each with the number that it gets in the child.
     fn start(
         mut policy: Policy,
         command: &[OsString],
@@ -135,19 +139,22 @@ impl Supervisor {
         let oom_kills_before = count_oom_kills(&policy);
 
         let init = Init::start(&policy).map_err(step("create a PID namespace"))?;
+        // Tell the child whether it runs in a PID namespace.
         policy.isolation.processes = init.is_some();
 
         control.set_nonblocking(true)?;
+
+        // The child writes a setup error to this pipe. A successful `exec` closes it instead.
         let (error_reader, error_writer) = pipe2(OFlag::O_CLOEXEC)?;
         policy.stage = Stage::Supervised(getpid().as_raw());
 
         let started = Instant::now();
-        let mut given = channel;
-        given.push((error_writer, CONTROL));
-        let program = sys::fork(&given, || enter::main(&policy, command))?;
+        let mut inherited = channel;
+        inherited.push((error_writer, CONTROL));
+        let program = sys::fork(&inherited, || enter::main(&policy, command))?;
 
         // Close our copies, so that readers see end of file when the program exits.
-        drop(given);
+        drop(inherited);
         release_streams()?;
 
         let mut supervisor = Self {
@@ -204,6 +211,9 @@ impl Supervisor {
         let reaped = usage::of_reaped()?;
         let had_oom_kill = count_oom_kills(&self.policy) > self.oom_kills_before;
 
+        // Two causes replace the observed end. Processes that outlive the attempt to kill them
+        // count as exceeding the process limit. If the program ended by itself and the kernel
+        // killed a process of the job for lack of memory, the job exceeded the memory limit.
         let ended_by_itself = matches!(observed_end, End::Exited(_) | End::Signalled(_));
         let end = if !all_killed {
             End::Processes
@@ -215,6 +225,8 @@ impl Supervisor {
 
         Ok(Report {
             end,
+            // The usage of reaped processes lacks those that died with their PID namespace, so the
+            // last sample may be larger.
             cpu: nanoseconds(reaped.cpu.max(self.sampled_cpu)),
             wall: nanoseconds(wall),
             max_rss: reaped.max_rss,

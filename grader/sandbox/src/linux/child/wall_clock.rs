@@ -38,9 +38,13 @@ impl WallClock {
     /// Accounts for the time since the last sample. `cpu` is the job's total CPU time.
     pub fn sample(&mut self, processes: &[Process], cpu: Duration) {
         let stopped = processes.iter().find(|process| process.is_stopped());
+
+        // Remember any pause. `was_paused` covers the earlier ones, and a gap since the last sample
+        // that is so long that the supervisor itself must have been paused.
         self.paused = self.was_paused() || stopped.is_some();
 
-        // The bound keeps a pause of the supervisor itself from counting.
+        // Samples are normally at most `MAX_INTERVAL` apart. A much longer gap is a pause of the
+        // supervisor, and must not count in full.
         let passed = self.sampled.elapsed().min(MAX_INTERVAL * 2);
         let is_job_asleep = processes.iter().all(|process| tree::is_asleep(process.pid));
         if is_job_asleep {
@@ -51,7 +55,8 @@ impl WallClock {
             self.counted += ran.min(passed);
         }
 
-        // A process that ran between two samples differs in its CPU time.
+        // Track for how long one process has been stopped without interruption. The comparison
+        // includes its CPU time, so the duration restarts if it ran between the two samples.
         self.stopped = match (stopped, self.stopped) {
             (Some(now), Some((before, time))) if *now == before => Some((before, time + passed)),
             (Some(now), _) => Some((*now, Duration::ZERO)),

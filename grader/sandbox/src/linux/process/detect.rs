@@ -19,8 +19,11 @@ struct Probed {
 impl ProcessSandbox {
     /// Turns on every layer that the host has and `without` does not name, and records the state of
     /// all layers.
+    ///
+    /// A layer is one means of isolation, such as a separate user, Landlock or a control group. The
+    /// probe is a disposable process that tries to apply them.
     pub(super) fn detect_layers(&mut self, without: &Without) -> Result<(), SandboxError> {
-        // The probe needs a user and a group, because it takes the same steps as a job.
+        // The probe needs a user and a control group, because it takes the same steps as a job.
         let user_state = self.open_users(without);
         let mut cgroup_state = self.open_cgroups(without);
         let Probed {
@@ -40,6 +43,7 @@ impl ProcessSandbox {
         self.isolation = self.layers.add_probed(&support, shared_proc, without);
         self.layers.add("cgroup", cgroup_state);
 
+        // Jobs will skip the resource limits that the host refused to set.
         for (layer, _reason) in support.refused_limits {
             self.refused_limits.push(layer);
         }
@@ -106,12 +110,16 @@ impl ProcessSandbox {
 
     /// Probes the host with each kind of namespaces, strongest first, until one works. If none
     /// does, returns the result for the strongest.
+    ///
+    /// The strongest kind has a new `/proc`, and is owned by root if jobs have their own users. The
+    /// weaker kinds share the host's `/proc`, and are tried with each possible owner.
     fn probe(&self) -> Result<Probed, SandboxError> {
         let lease = match &self.slots {
             Some(slots) => Some(slots.lease()?),
             None => None,
         };
-        // Any directory that exists; nothing is written there.
+        // This job is never run: it only provides a policy for the probe. Its directory can be any
+        // that exists, because nothing is written there.
         let job = Job::new(
             &self.executable,
             "/usr",

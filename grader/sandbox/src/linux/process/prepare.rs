@@ -83,6 +83,10 @@ impl ProcessSandbox {
     }
 
     /// Returns the instructions for a sandbox child that plays the role `stage` for a job.
+    ///
+    /// The sandbox child is a helper process, and `stage` says whether it supervises the job,
+    /// probes the host or has another role. `lease` is the job's reserved slot, which provides its
+    /// user ID and control group. A trusted job gets no namespaces, Landlock or seccomp.
     pub(super) fn policy(
         &self,
         job: &Job,

@@ -27,6 +27,7 @@ pub(super) fn change_root(config: &Namespaces<'_>) -> Result<()> {
     change_flags("/", MsFlags::MS_REC | MsFlags::MS_PRIVATE)
         .map_err(step("make mounts private"))?;
 
+    // The new root is a small tmpfs. It is filled at `STAGING_ROOT` before the switch.
     mount(
         Some("none"),
         STAGING_ROOT,
@@ -74,7 +75,8 @@ fn mount_allowed_paths(config: &Namespaces<'_>) -> Result<()> {
             continue;
         }
 
-        // The parents of the working directory may be closed to this process.
+        // This process may lack the permission to traverse the parents of its working directory,
+        // `config.entered`. That directory is therefore mounted as `.`.
         let is_working_directory = config.entered == Some(&allowed.path);
         let source = if is_working_directory {
             Path::new(".")
@@ -84,6 +86,7 @@ fn mount_allowed_paths(config: &Namespaces<'_>) -> Result<()> {
 
         let added = add_path(source, allowed)
             .map_err(step(&format!("mount `{}`", allowed.path.display())))?;
+        // Only a real mount makes the paths below it available.
         if added == Added::Mount {
             mounted.push(allowed);
         }

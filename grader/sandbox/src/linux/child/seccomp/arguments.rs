@@ -41,6 +41,9 @@ pub(super) fn add_rules(rules: &mut Rules, rights: Rights) -> Result<()> {
 
 /// Allows `kill(pid, signal)` and `tgkill(pid, thread, signal)` for this process, and for others if
 /// the job has the right. `SIGSTOP` is never allowed, so a stop always comes from the host.
+///
+/// The number in each condition is the position of the argument: `equals(0, own_pid)` tests the
+/// first one.
 fn allow_signals(rules: &mut Rules, rights: Rights, own_pid: u64) -> Result<()> {
     allow(
         rules,
@@ -90,7 +93,8 @@ fn allow_own_settings(rules: &mut Rules, own_pid: u64) -> Result<()> {
 /// Allows the harmless operations on open files: terminal queries, flags, duplicates and locks.
 fn allow_file_operations(rules: &mut Rules, rights: Rights) -> Result<()> {
     if !rights.attributes {
-        // Without a path, this sets the times of an open file.
+        // A job with this right may set times by path. Any other may call `utimensat` only with a
+        // null path, which sets the times of an open file.
         allow(rules, libc::SYS_utimensat, [is_null(1)?])?;
     }
 

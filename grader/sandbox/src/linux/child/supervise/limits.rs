@@ -49,19 +49,23 @@ impl Supervisor {
             return Some(End::Wall);
         }
 
-        let limits_tasks = policy.confined && policy.profile != Profile::Trusted;
+        // A task is a thread or a process. Only untrusted programs in a sandbox have this limit.
+        let has_task_limit = policy.confined && policy.profile != Profile::Trusted;
         let tasks: u64 = processes.iter().map(|process| process.threads).sum();
-        if limits_tasks && tasks > limits.tasks {
+        if has_task_limit && tasks > limits.tasks {
             return Some(End::Processes);
         }
 
-        // Without a control group, only these samples limit what rlimits cannot.
+        // A control group limits the job's total memory. Without one, rlimits are not enough in two
+        // cases: they apply to each child process separately, and they are raised by the room for
+        // thread stacks. The total is then checked here.
         let can_outgrow_rlimits = policy.children || limits.stacks > 0;
-        let samples_memory = policy.confined && policy.group.is_none() && can_outgrow_rlimits;
-        if samples_memory && total_memory(processes) > limits.resident() {
+        let must_check_memory = policy.confined && policy.group.is_none() && can_outgrow_rlimits;
+        if must_check_memory && total_memory(processes) > limits.resident() {
             return Some(End::Memory);
         }
 
+        // A process has been stopped for so long that it is unlikely to be continued.
         if self.clock.is_suspended() {
             return Some(End::Suspended);
         }
