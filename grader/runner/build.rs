@@ -41,8 +41,8 @@ fn compile_callbacks(out_dir: &Path) -> io::Result<()> {
     rustc.args(["--edition=2024", "--crate-type=lib", "--emit=obj"]);
     rustc.args(["-O", "-Cpanic=abort", "--target", &target]);
 
-    // By default, atomic operations on AArch64 call helpers in `compiler_builtins`. The callbacks are
-    // linked after that archive, and GNU ld does not search it again.
+    // By default, atomic operations on AArch64 call helpers in `compiler_builtins`. The callbacks
+    // are linked after that archive, and GNU ld does not search it again.
     if target.starts_with("aarch64") {
         rustc.arg("-Ctarget-feature=-outline-atomics");
     }

@@ -1,6 +1,7 @@
 //! The feature `course` decides whether the program holds the built-in course, and nothing else.
 //!
-//! These tests run in both builds: `cargo test --no-default-features --test course_feature` is the other.
+//! These tests run in both builds: `cargo test --no-default-features --test course_feature` is the
+//! other.
 
 use std::collections::BTreeSet;
 use std::fs::{self, Permissions};

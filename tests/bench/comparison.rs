@@ -57,8 +57,8 @@ impl Results {
     }
 }
 
-/// Prints the last of `runs`, which `program` made, and compares it with the first. Each run has the
-/// results of the same submissions, in the same order.
+/// Prints the last of `runs`, which `program` made, and compares it with the first. Each run has
+/// the results of the same submissions, in the same order.
 pub fn print_last(program: &Program, runs: &[(Usage, Vec<Results>)]) -> Result<()> {
     let ((ours, our_results), (used, results)) = runs
         .first()

@@ -86,7 +86,8 @@ impl Campaign {
                 if number >= self.first + self.gradings {
                     return Ok(());
                 }
-                // The stride is prime, so a short campaign meets different faults and a long one all.
+                // The stride is prime, so a short campaign meets different faults and a long one
+                // all.
                 let fault = faults[(number * 17) as usize % faults.len()];
                 let column = trial(number, fault, &subjects)
                     .map_err(|error| format!("grading {number}: {error}"))?;

@@ -1,6 +1,7 @@
 //! Files that released versions wrote stay readable, and give the same marks.
 //!
-//! `tests/compatibility/record` writes those of a version. All students in them are invented examples.
+//! `tests/compatibility/record` writes those of a version. All students in them are invented
+//! examples.
 
 use std::fs;
 use std::process::Command;
@@ -11,8 +12,8 @@ use tempfile::TempDir;
 use crate::schema;
 use crate::support::{command, finish, moulinette, names, repository, scratch};
 
-/// Unpacks each recorded version, and returns its name and folder. One of them is this version, up to
-/// its patch number.
+/// Unpacks each recorded version, and returns its name and folder. One of them is this version, up
+/// to its patch number.
 fn versions() -> Vec<(String, TempDir)> {
     let root = repository().join("tests/compatibility");
     let mut versions = names(&root);

@@ -1,8 +1,8 @@
 //! Turns starter and solution crates into a course. See `docs/courses.md`.
 //!
 //! 1. `pairing` finds the crates, and pairs each starter with its solution. `ids` names the pairs.
-//! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory. Its `settings` are guessed
-//!    from the solution's sources.
+//! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory. Its `settings` are
+//!    guessed from the solution's sources.
 //! 3. `trial` grades the drafts in a temporary course, in rounds: a solution that fails for want of
 //!    a setting is tried again with it.
 //! 4. The drafts that pass become the course. The [`Summary`] says why the others were left out.
@@ -137,8 +137,9 @@ impl Adoption {
         Ok(Some((course, folder)))
     }
 
-    /// Grades the pending exercises, several at a time, with a `grader` of [`Self::pending_course`].
-    /// Each is then adopted, left out, or pending again with wider settings.
+    /// Grades the pending exercises, several at a time, with a `grader` of
+    /// [`Self::pending_course`]. Each is then adopted, left out, or pending again with wider
+    /// settings.
     pub async fn try_pending(&mut self, grader: &Grader) -> Result<(), AdoptError> {
         let drafts = std::mem::take(&mut self.pending);
         let trials = drafts.into_iter().map(|mut draft| async {

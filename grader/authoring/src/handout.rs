@@ -40,8 +40,8 @@ use writer::Writer;
 /// Writes the handout of `exercises` into the empty directory `root`. `program` is the executable
 /// that students get, without any course.
 ///
-/// The exercises come from [`moulinette_compile::prebuilt::prebuild`]. The manifest is written last, so
-/// an interrupted handout is recognized as incomplete.
+/// The exercises come from [`moulinette_compile::prebuilt::prebuild`]. The manifest is written
+/// last, so an interrupted handout is recognized as incomplete.
 pub fn write(
     root: &Path,
     program: &[u8],

@@ -204,7 +204,8 @@ fn write_archive(
     ))
 }
 
-/// Reads the exercises to publish. With several assignments, these are the exercises of all of them.
+/// Reads the exercises to publish. With several assignments, these are the exercises of all of
+/// them.
 fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalog, CliError> {
     if args.assignments.len() < 2 {
         return selection::named_or_released(course, &args.exercises, common);

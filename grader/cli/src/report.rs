@@ -224,7 +224,8 @@ impl Reports {
         self.format == Format::Terminal && output::streams_are_merged()
     }
 
-    /// Redacts `card` and writes every report, even if an earlier one fails. Returns the first error.
+    /// Redacts `card` and writes every report, even if an earlier one fails. Returns the first
+    /// error.
     pub(super) fn write(self, card: Scorecard, common: &Common) -> Result<(), CliError> {
         let official = card.clone().for_platform(self.audience);
         let shown = card.for_audience(self.audience);

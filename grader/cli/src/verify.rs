@@ -195,7 +195,8 @@ fn verify_generated_mutants(grader: &Grader, package: &Package) -> Result<bool, 
     Ok(generated.is_enough())
 }
 
-/// Runs each exercise on the seeds 1 to `seeds`, and prints the results. Returns whether all are right.
+/// Runs each exercise on the seeds 1 to `seeds`, and prints the results. Returns whether all are
+/// right.
 fn verify_seeds(grader: &Grader, catalog: &Catalog, seeds: u64) -> Result<bool, CliError> {
     let mut is_valid = true;
     for (id, package) in &catalog.packages {

@@ -69,8 +69,8 @@ pub(super) fn bind(class: &mut Class, scale: Scale) -> Result<(), CohortError> {
     Ok(())
 }
 
-/// Returns the key of the upload that a new judgement is about: that of the student's recorded mark,
-/// or else their last one. Returns `None` if that upload could not be read.
+/// Returns the key of the upload that a new judgement is about: that of the student's recorded
+/// mark, or else their last one. Returns `None` if that upload could not be read.
 pub(super) fn judged_upload<'a>(manifest: &'a Manifest, student: &'a Student) -> Option<&'a str> {
     if let Some(recorded) = manifest.marks.get(&student.id)
         && !recorded.upload.is_empty()

@@ -87,12 +87,14 @@ fn order_by_sequence(first: &Upload, second: &Upload) -> Ordering {
     }
 }
 
-/// Returns the time that the present roster gives for `attempt`. Valid only until [`date`] replaces it.
+/// Returns the time that the present roster gives for `attempt`. Valid only until [`date`] replaces
+/// it.
 fn roster_time(student: &Student, attempt: &Attempt) -> Option<Timestamp> {
     attempt.submitted_at.or(student.submitted_at)
 }
 
-/// Returns the time that is stored with the upload of `attempt`: a roster's, or else the download's.
+/// Returns the time that is stored with the upload of `attempt`: a roster's, or else the
+/// download's.
 fn stored_time(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> Option<Timestamp> {
     let upload = &uploads[attempt.upload];
     let from_roster = upload.roster_times.get(&student.id).copied();
@@ -186,8 +188,8 @@ fn report_unused_time(student: &mut Student, uploads: &[Upload]) {
 
 /// Adds an attempt for each earlier upload that the roster shows to be handed in once more.
 ///
-/// A student who hands in A, then B, then A again has three attempts. The third gets a copy of upload
-/// A, which belongs to this `download` and has no times yet.
+/// A student who hands in A, then B, then A again has three attempts. The third gets a copy of
+/// upload A, which belongs to this `download` and has no times yet.
 fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u32) {
     let mut repeated = BTreeSet::new();
     for student in students.iter() {
@@ -222,8 +224,8 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
     }
 }
 
-/// Returns whether the upload of `attempt` is back in the latest download after it was replaced, with
-/// a time in the roster that is later than its own and those of all the attempts after it.
+/// Returns whether the upload of `attempt` is back in the latest download after it was replaced,
+/// with a time in the roster that is later than its own and those of all the attempts after it.
 fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> bool {
     let upload = &uploads[attempt.upload];
 
@@ -255,8 +257,8 @@ fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) 
         .all(|later| stored_time(student, later, uploads).is_some_and(|time| time < new_time))
 }
 
-/// Sorts the attempts by arrival, takes out those whose upload could not be read, and reports such an
-/// upload unless a later download brought a readable one.
+/// Sorts the attempts by arrival, takes out those whose upload could not be read, and reports such
+/// an upload unless a later download brought a readable one.
 fn set_aside_unreadable(student: &mut Student, uploads: &[Upload]) {
     // `attempt.upload` is an index into `uploads`, which are in order of arrival.
     student.attempts.sort_by_key(|attempt| attempt.upload);

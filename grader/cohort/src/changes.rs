@@ -50,7 +50,8 @@ pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &Manifest) -> V
     )
 }
 
-/// Returns the changes to the roster lines, uploads and times of the students who are in both states.
+/// Returns the changes to the roster lines, uploads and times of the students who are in both
+/// states.
 fn in_students(old: &Manifest, new: &Manifest) -> Vec<Change> {
     let old_students: BTreeMap<_, _> = old
         .students

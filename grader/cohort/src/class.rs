@@ -135,7 +135,8 @@ impl Class {
         self.manifest.settings.exercises.keys().cloned().collect()
     }
 
-    /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has edited.
+    /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has
+    /// edited.
     pub(super) fn edited_rubrics(&self) -> io::Result<Vec<(&str, String)>> {
         self.manifest.rubrics.read_edits(&self.dir)
     }
@@ -196,8 +197,8 @@ impl Class {
         })
     }
 
-    /// Reads the submitted Rust files: text by path, for each exercise. Returns `None` if the stored
-    /// copy cannot be read.
+    /// Reads the submitted Rust files: text by path, for each exercise. Returns `None` if the
+    /// stored copy cannot be read.
     pub fn sources(
         &self,
         upload: &Upload,

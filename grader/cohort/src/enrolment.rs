@@ -121,8 +121,8 @@ impl Manifest {
         self.roster = Some(roster);
     }
 
-    /// Returns whether `newcomer` is the student `old` under a new ID: they have the same email address
-    /// or LMS number, or the newcomer gets all the uploads that were that student's alone.
+    /// Returns whether `newcomer` is the student `old` under a new ID: they have the same email
+    /// address or LMS number, or the newcomer gets all the uploads that were that student's alone.
     fn is_new_identity(&self, newcomer: &Student, old: &Student) -> bool {
         let has_same_email = is_same_identifier(&old.email, &newcomer.email);
         let has_same_lms_id = old.lms_platform == newcomer.lms_platform
@@ -130,7 +130,8 @@ impl Manifest {
         has_same_email || has_same_lms_id || self.inherits_uploads(newcomer, &old.id)
     }
 
-    /// Returns whether the student `old_id` has uploads, shares none of them, and `newcomer` gets them all.
+    /// Returns whether the student `old_id` has uploads, shares none of them, and `newcomer` gets
+    /// them all.
     fn inherits_uploads(&self, newcomer: &Student, old_id: &StudentId) -> bool {
         let Some(old) = self.everyone().find(|student| student.id == *old_id) else {
             return false;

@@ -126,7 +126,8 @@ impl HandSheet {
     }
 
     /// Returns the marks that apply to the student's upload with this `key`, and reports those that
-    /// were or may have been given for other work. A student's own cells come before those of the team.
+    /// were or may have been given for other work. A student's own cells come before those of the
+    /// team.
     pub fn select(
         &self,
         class: &Class,
@@ -182,7 +183,8 @@ impl HandSheet {
 }
 
 impl Line {
-    /// Returns whether this row's `points` for `criterion` apply to the student's upload with this `key`.
+    /// Returns whether this row's `points` for `criterion` apply to the student's upload with this
+    /// `key`.
     fn applies_to(
         &self,
         class: &Class,

@@ -21,7 +21,8 @@ impl Class {
         Ok(self.render_report(&card, readers, rules))
     }
 
-    /// Renders the report on the counted upload of `students`: one student, or a team with one mark.
+    /// Renders the report on the counted upload of `students`: one student, or a team with one
+    /// mark.
     pub(super) fn render_report(
         &self,
         card: &Scorecard,

@@ -1,4 +1,5 @@
-//! The names of the files in a class directory that several modules know, relative to that directory.
+//! The names of the files in a class directory that several modules know, relative to that
+//! directory.
 
 /// The current state of the class.
 pub(super) const MANIFEST: &str = "class.json";

@@ -1,9 +1,9 @@
 //! Grades a whole class: from an LMS download and a roster to marks, reports and gradebooks.
 //!
-//! Everything about one assignment is kept in a *class directory*, a [`Class`]. It stores the sources
-//! and raw results of every upload, and a [`Manifest`] with everything else that marks depend on. All
-//! outputs derive from these, so marks can be recomputed without compiling. `docs/cohort.md`
-//! describes the same from an instructor's point of view.
+//! Everything about one assignment is kept in a *class directory*, a [`Class`]. It stores the
+//! sources and raw results of every upload, and a [`Manifest`] with everything else that marks
+//! depend on. All outputs derive from these, so marks can be recomputed without compiling.
+//! `docs/cohort.md` describes the same from an instructor's point of view.
 //!
 //! # Where to start
 //!
@@ -19,8 +19,8 @@
 //! | Score the class and record its marks | [`Update::finish`] | `entry`, `announce`, [`history`] |
 //! | Write the outputs | [`Published`] | `outputs`, `grades`, `page`, `review` |
 //!
-//! Three parts only read graded classes: [`export`] fills in the files that an LMS imports, [`Term`]
-//! combines several assignments, and [`similarity`] looks for copied work.
+//! Three parts only read graded classes: [`export`] fills in the files that an LMS imports,
+//! [`Term`] combines several assignments, and [`similarity`] looks for copied work.
 
 use std::io;
 

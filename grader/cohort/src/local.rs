@@ -14,7 +14,8 @@ use moulinette_engine::grade::{Grader, Request};
 use moulinette_host::signals;
 use moulinette_model::run_results::RunResults;
 
-/// Some exercises only sleep or wait for an identical one, so more are started than there are job slots.
+/// Some exercises only sleep or wait for an identical one, so more are started than there are job
+/// slots.
 const SPARE_EXERCISES_PER_JOB: usize = 8;
 
 /// The usefulness of stored results. Results are never replaced by less useful ones.
@@ -58,8 +59,8 @@ impl FromStr for Partition {
 }
 
 impl Partition {
-    /// Returns whether `upload` is in this part. That depends only on the upload's digest, so a late
-    /// upload moves no other to a different part.
+    /// Returns whether `upload` is in this part. That depends only on the upload's digest, so a
+    /// late upload moves no other to a different part.
     pub fn contains(self, upload: &Upload) -> bool {
         let prefix = upload.key.get(..8).unwrap_or_default();
         let hash = u32::from_str_radix(prefix, 16).unwrap_or(0);

@@ -235,7 +235,8 @@ impl Sequence {
         self.fixture.write("class/adjustments.toml", &file.text());
     }
 
-    /// Runs `command` on the class and on the model, and compares them. Returns whether it was killed.
+    /// Runs `command` on the class and on the model, and compares them. Returns whether it was
+    /// killed.
     fn run(&mut self, command: &Command, kill_after: Option<usize>, tally: &mut Tally) -> bool {
         self.log
             .push(format!("{command:?}, killed after {kill_after:?}"));

@@ -51,7 +51,8 @@ fn list_attempt(marker: &Marker<'_>, attempt: &Attempt) -> class::Attempt {
     }
 }
 
-/// Returns the text of `index.html`. If there is no similarity report, also writes a page in its place.
+/// Returns the text of `index.html`. If there is no similarity report, also writes a page in its
+/// place.
 pub(super) fn render(
     class: &Class,
     mut page: ClassPage,

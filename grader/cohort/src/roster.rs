@@ -1,4 +1,5 @@
-//! Reads a roster: our own CSV columns, a Moodle worksheet, a Canvas gradebook or a Classroom 50 list.
+//! Reads a roster: our own CSV columns, a Moodle worksheet, a Canvas gradebook or a Classroom 50
+//! list.
 
 use std::path::Path;
 

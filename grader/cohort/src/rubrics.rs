@@ -50,7 +50,8 @@ impl Rubrics {
         Self(files)
     }
 
-    /// Returns the [`File::replaces`] of the file `name` when it has `text` and the course has `original`.
+    /// Returns the [`File::replaces`] of the file `name` when it has `text` and the course has
+    /// `original`.
     fn replaced_digest(&self, name: &str, text: &str, original: &str) -> Option<String> {
         if text == original {
             return None;
@@ -110,8 +111,8 @@ impl Rubrics {
         names
     }
 
-    /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has edited.
-    /// `dir` is the class directory.
+    /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has
+    /// edited. `dir` is the class directory.
     pub(super) fn read_edits(&self, dir: &Path) -> io::Result<Vec<(&str, String)>> {
         let ledger = Ledger::read(dir);
 

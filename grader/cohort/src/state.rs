@@ -1,4 +1,5 @@
-//! The contents of `class.json`: everything that a class remembers, apart from sources and verdicts.
+//! The contents of `class.json`: everything that a class remembers, apart from sources and
+//! verdicts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -124,8 +125,8 @@ impl Manifest {
         &self.uploads[attempt.upload]
     }
 
-    /// Sets each student's `upload` and `submitted_at` to those of the attempt that counts: the one of
-    /// the recorded mark, or else the last.
+    /// Sets each student's `upload` and `submitted_at` to those of the attempt that counts: the one
+    /// of the recorded mark, or else the last.
     pub(super) fn select_attempts(&mut self) {
         for student in self.students.iter_mut().chain(&mut self.removed) {
             let recorded = self

@@ -77,7 +77,8 @@ pub(super) fn remove(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Copies the file `relative` of the class in `dir` to a free place below `kept/`, which it returns.
+/// Copies the file `relative` of the class in `dir` to a free place below `kept/`, which it
+/// returns.
 pub(super) fn keep_copy(dir: &Path, relative: &str) -> io::Result<String> {
     let bytes = fs::read(dir.join(relative))?;
     let mut number = 1;
@@ -101,7 +102,8 @@ pub(super) fn read(path: &Path) -> io::Result<Option<Vec<u8>>> {
     }
 }
 
-/// Reads a JSON file that has a [`Format`], if it exists. `remedy` says what to do if it is damaged.
+/// Reads a JSON file that has a [`Format`], if it exists. `remedy` says what to do if it is
+/// damaged.
 pub(super) fn read_json<T: DeserializeOwned>(
     path: &Path,
     remedy: &str,
@@ -148,7 +150,8 @@ pub(super) fn digest(bytes: &[u8]) -> String {
     blake3::hash(bytes).to_hex()[..32].to_owned()
 }
 
-/// Creates `folder` and its missing ancestors, one at a time, so that each new name is made durable.
+/// Creates `folder` and its missing ancestors, one at a time, so that each new name is made
+/// durable.
 fn create_folder(folder: &Path) -> io::Result<()> {
     if folder.is_dir() {
         return Ok(());

@@ -125,8 +125,8 @@ impl Student {
         &self.attempts[number - 1]
     }
 
-    /// Returns the due date of `exercise` in the student's section, with any extension. A personal due
-    /// date counts only if it is later.
+    /// Returns the due date of `exercise` in the student's section, with any extension. A personal
+    /// due date counts only if it is later.
     pub(super) fn due_date(&self, rules: &CourseRules, exercise: &ExerciseId) -> Option<Timestamp> {
         let section_due = rules.section_due(&self.section, exercise)?;
         let local_due = section_due.to_zoned(rules.time_zone.clone());

@@ -7,7 +7,8 @@
 //! - [`qualify`] turns `assert_eq!(..)` in the tests into `::h::std::assert_eq!(..)`.
 //! - [`restore`] defines `assert_eq!` once more, between the submission's code and the tests.
 //! - [`import_standard`] imports the standard macros after those of the submission's crate.
-//! - [`rename`] turns the submission's `check!` into `check_h!`, if the tests call another `check!`.
+//! - [`rename`] turns the submission's `check!` into `check_h!`, if the tests call another
+//!   `check!`.
 
 use std::collections::BTreeSet;
 

@@ -159,7 +159,8 @@ impl Course {
         Ok(self)
     }
 
-    /// Returns whether the exercise has hidden checks or budgets, and so needs a judge and a runner.
+    /// Returns whether the exercise has hidden checks or budgets, and so needs a judge and a
+    /// runner.
     pub fn has_judge(&self, id: &ExerciseId) -> bool {
         defaults::needs_judge(&self.files, id)
     }
@@ -214,7 +215,8 @@ impl Course {
         Ok(self)
     }
 
-    /// Replaces the file `name` of `rubrics/` with the `text` of `source`, unless it is replaced already.
+    /// Replaces the file `name` of `rubrics/` with the `text` of `source`, unless it is replaced
+    /// already.
     pub fn offer_rubric(&mut self, name: &str, text: &str, source: PathBuf) {
         if self.has_replaced_rubric(name) {
             return;

@@ -185,8 +185,8 @@ impl Handout {
 }
 
 impl Options {
-    /// Returns the notice on what a handout with these options leaves out. `is_judged` says whether the
-    /// official mark counts hidden checks or budgets.
+    /// Returns the notice on what a handout with these options leaves out. `is_judged` says whether
+    /// the official mark counts hidden checks or budgets.
     fn notice(self, is_judged: bool) -> Option<Message> {
         if self.public_only && is_judged {
             Some(msg!("note-public-only"))

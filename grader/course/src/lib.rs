@@ -1,18 +1,18 @@
 //! Reads a course, and checks it before anything is graded.
 //!
-//! A course is what the instructor writes: exercises, reference solutions, starters and rubrics. This
-//! crate only parses files. It compiles and runs nothing, and reports a mistake as a
+//! A course is what the instructor writes: exercises, reference solutions, starters and rubrics.
+//! This crate only parses files. It compiles and runs nothing, and reports a mistake as a
 //! [`diagnostic::Diagnostic`] that names the file and a remedy.
 //!
 //! Start with these two types:
 //!
 //! 1. [`Course`] holds the files in memory. They come from a directory, from the program itself
 //!    ([`embedded`]) or from a [`handout`].
-//! 2. [`catalog::Catalog::read`] turns them into one [`catalog::Package`] for each exercise, with its
-//!    settings, checks and rubric. The rest of the grader works from those.
+//! 2. [`catalog::Catalog::read`] turns them into one [`catalog::Package`] for each exercise, with
+//!    its settings, checks and rubric. The rest of the grader works from those.
 //!
-//! The catalog is built by [`config`], which parses the TOML files, [`suite`], which finds the public
-//! checks from a [`listing`], and [`discovery`], which finds the hidden ones.
+//! The catalog is built by [`config`], which parses the TOML files, [`suite`], which finds the
+//! public checks from a [`listing`], and [`discovery`], which finds the hidden ones.
 //!
 //! The other modules produce text from a course: [`statement`], [`translation`] and
 //! [`portable_manifest`] for students, and [`samples`] and [`skeleton`] for its authors.

@@ -50,8 +50,8 @@ fn is_exercise_crate(folder: &str) -> bool {
     }
 }
 
-/// Parses the manifest in `folder`, unless it is missing, invalid or cannot have a path. The catalog
-/// or cargo reports an invalid one.
+/// Parses the manifest in `folder`, unless it is missing, invalid or cannot have a path. The
+/// catalog or cargo reports an invalid one.
 fn read_manifest_with_paths(files: &Tree, folder: &str) -> Option<Table> {
     let bytes = files.get(&join(folder, "Cargo.toml"))?;
     let text = str::from_utf8(bytes).ok()?;
@@ -61,7 +61,8 @@ fn read_manifest_with_paths(files: &Tree, folder: &str) -> Option<Table> {
     text.parse().ok()
 }
 
-/// Returns the `path` of every dependency and patch, including those of platforms and of the workspace.
+/// Returns the `path` of every dependency and patch, including those of platforms and of the
+/// workspace.
 fn dependency_paths(manifest: &Table) -> Vec<&str> {
     // The tables that can have `[dependencies]` and its siblings.
     let mut owners = subtables(manifest, "target");

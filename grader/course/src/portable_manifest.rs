@@ -45,7 +45,8 @@ impl Manifest {
         Self::parse(course, folder, &text.unwrap_or_default())
     }
 
-    /// Parses the manifest of the crate in `folder`, and fills in what it inherits from the course's.
+    /// Parses the manifest of the crate in `folder`, and fills in what it inherits from the
+    /// course's.
     fn parse(course: &Course, folder: &str, text: &str) -> Self {
         let may_inherit = text.contains("workspace");
         let root = match course.bytes("Cargo.toml") {
@@ -93,8 +94,8 @@ impl Manifest {
         );
     }
 
-    /// Adds to `[dev-dependencies]` each crate that the public tests use, and that only the `reference`
-    /// declares.
+    /// Adds to `[dev-dependencies]` each crate that the public tests use, and that only the
+    /// `reference` declares.
     fn add_crates_of_tests(&mut self, reference: &Self, suite: &Suite) {
         let mut public_code = String::new();
         let with_secrets = false;
@@ -250,7 +251,8 @@ impl Manifest {
         Ok(files)
     }
 
-    /// Returns the text of the manifest, with the paths that hold once `locate` has moved each folder.
+    /// Returns the text of the manifest, with the paths that hold once `locate` has moved each
+    /// folder.
     fn render(mut self, locate: &dyn Fn(&str) -> String) -> String {
         for (_, entry) in dependencies(&mut self.table) {
             move_path(entry, |path| relative(&locate(&self.folder), &locate(path)));

@@ -103,7 +103,8 @@ fn is_patched(path: &str) -> bool {
     path != EXPECTED && path != "Cargo.lock"
 }
 
-/// Does the work of [`files`]. `dependents` are the samples that are being expanded and need this one.
+/// Does the work of [`files`]. `dependents` are the samples that are being expanded and need this
+/// one.
 fn expand(course: &Course, sample: &str, dependents: &[&str]) -> Result<Files, SampleError> {
     let folder = format!("{FOLDER}/{sample}");
     if dependents.contains(&sample) {

@@ -56,7 +56,8 @@ impl Translation {
         Ok(Self { source, files })
     }
 
-    /// Returns the translation of a comment in the starter's file `path`, unless it is missing or blank.
+    /// Returns the translation of a comment in the starter's file `path`, unless it is missing or
+    /// blank.
     pub fn get(&self, path: &str, key: &str) -> Option<&str> {
         let text = self.files.get(path)?.get(key)?.get_ref();
         (!text.trim().is_empty()).then_some(text)
@@ -74,7 +75,8 @@ impl Translation {
         entries.into_iter()
     }
 
-    /// Returns the text of the starter's file `path`, with the comments that have a translation replaced.
+    /// Returns the text of the starter's file `path`, with the comments that have a translation
+    /// replaced.
     pub fn apply(&self, path: &str, original: &str) -> String {
         let lines: Vec<_> = original.split_inclusive('\n').collect();
 

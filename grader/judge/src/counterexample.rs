@@ -131,8 +131,8 @@ impl Counterexample {
         }
     }
 
-    /// Puts `setup` first, folds runs of like calls into loops, cuts long calls and omits the middle
-    /// of a long script.
+    /// Puts `setup` first, folds runs of like calls into loops, cuts long calls and omits the
+    /// middle of a long script.
     pub(crate) fn shorten(&mut self, setup: Vec<String>) {
         let mut lines: Vec<Line> = setup.into_iter().map(Line::without_response).collect();
         lines.append(&mut self.lines);

@@ -35,8 +35,8 @@
 //!
 //! - [`PropertyRunner::forall`] checks a property on generated scripts. The property receives a
 //!   [`Case`] and may return a [`Violation`]. [`with_suffix`] gives the scripts a fixed ending.
-//! - [`PropertyRunner::every`] checks it on listed scripts. The options in [`shrink`] limit how they
-//!   are shrunk.
+//! - [`PropertyRunner::every`] checks it on listed scripts. The options in [`shrink`] limit how
+//!   they are shrunk.
 //! - [`PropertyRunner::explore`] searches breadth first from given or generated states.
 //! - [`PropertyRunner::atomic`] and [`PropertyRunner::races`] search the thread schedules of two
 //!   concurrent operations.

@@ -110,7 +110,8 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
         verdict
     }
 
-    /// Sets the number of scripts that later calls of [`Self::forall`] generate. The default is 256.
+    /// Sets the number of scripts that later calls of [`Self::forall`] generate. The default is
+    /// 256.
     pub fn cases(&mut self, cases: u32) -> &mut Self {
         self.cases = cases;
         self

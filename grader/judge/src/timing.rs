@@ -104,7 +104,8 @@ impl Bench {
         bench
     }
 
-    /// Measures one budget and returns its event, in which a failure of the submission is a verdict.
+    /// Measures one budget and returns its event, in which a failure of the submission is a
+    /// verdict.
     pub(crate) fn grade(&mut self, budget: &Budget) -> Result<Event, InternalError> {
         let started = Instant::now();
         let cpu_before = self.candidate.cpu();

@@ -80,7 +80,8 @@ impl Change {
         match self {
             Self::Add(points) => {
                 let raised = percent.plus(&scale.percent(points));
-                // Added points stop at the full mark, but do not lower one that a bonus put above it.
+                // Added points stop at the full mark, but do not lower one that a bonus put above
+                // it.
                 let ceiling = percent.max(Exact::full());
                 raised.min(ceiling)
             }

@@ -166,7 +166,8 @@ impl ClassPage {
         self.rows.push(row);
     }
 
-    /// Fills the cells of `row`, which is about to be added, and updates each exercise's statistics.
+    /// Fills the cells of `row`, which is about to be added, and updates each exercise's
+    /// statistics.
     fn add_exercises(&mut self, row: &mut Row, card: &Scorecard) {
         let row_index = self.rows.len();
         for exercise in &card.exercises {

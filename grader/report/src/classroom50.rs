@@ -40,8 +40,8 @@ struct Test {
 }
 
 impl Submission {
-    /// Takes the fields from the variables that the service's runner sets. Those that `variable` does
-    /// not return get placeholders.
+    /// Takes the fields from the variables that the service's runner sets. Those that `variable`
+    /// does not return get placeholders.
     pub fn new(mut variable: impl FnMut(&'static str) -> Option<String>) -> Self {
         let mut field =
             |name, placeholder: &str| variable(name).unwrap_or_else(|| placeholder.to_owned());

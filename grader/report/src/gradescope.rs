@@ -1,8 +1,9 @@
 //! The `results.json` of a Gradescope autograder, with one test per exercise.
 //!
 //! Gradescope discards results without a score. An incomplete or provisional grading therefore
-//! reports the points that are certain, and adds a hidden test, which alerts the staff and hides the
-//! total from students. Withheld results go into tests that Gradescope shows after its own due date.
+//! reports the points that are certain, and adds a hidden test, which alerts the staff and hides
+//! the total from students. Withheld results go into tests that Gradescope shows after its own due
+//! date.
 
 use std::cmp::Reverse;
 

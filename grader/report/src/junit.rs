@@ -2,8 +2,8 @@
 //!
 //! Artemis expects the names of the model solution's cases from every student, and drops skipped
 //! cases. The names therefore never depend on the result or the language, and only `notes` is ever
-//! skipped. GitLab shows only the text of an element, and Artemis does so unless there is a `message`
-//! attribute, so there is none.
+//! skipped. GitLab shows only the text of an element, and Artemis does so unless there is a
+//! `message` attribute, so there is none.
 
 use std::time::Duration;
 

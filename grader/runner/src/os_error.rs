@@ -11,7 +11,8 @@ use std::sync::Once;
 /// The line that marks a run.
 pub const MARKER: &str = "note: the operating system refused a request\n";
 
-/// Returns whether `text` contains an [`io::Error`] of the system, as `Display` or `Debug` shows it.
+/// Returns whether `text` contains an [`io::Error`] of the system, as `Display` or `Debug` shows
+/// it.
 pub fn is_mentioned(text: &str) -> bool {
     text.contains("(os error ") || text.contains("Os { code: ")
 }

@@ -1,8 +1,8 @@
 //! Records the events of a distributed run, which reports draw as a space-time diagram.
 //!
 //! Drivers call these functions as they execute steps. Recording is on only while the judge repeats
-//! a final counterexample; otherwise a call costs one atomic load and formats nothing. A trace never
-//! affects a verdict.
+//! a final counterexample; otherwise a call costs one atomic load and formats nothing. A trace
+//! never affects a verdict.
 //!
 //! ```
 //! use runner::trace;

@@ -9,8 +9,8 @@ const EXPECTED: &str = "MOULINETTE_TESTS_LACKING";
 ///
 /// # Panics
 ///
-/// Panics if `MOULINETTE_TESTS_LACKING` is set and does not list the feature. CI sets it, so that no
-/// test passes there by doing nothing.
+/// Panics if `MOULINETTE_TESTS_LACKING` is set and does not list the feature. CI sets it, so that
+/// no test passes there by doing nothing.
 #[track_caller]
 pub fn skip(feature: &str) {
     assert_expected(feature, env::var(EXPECTED).ok().as_deref());

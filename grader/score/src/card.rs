@@ -125,8 +125,8 @@ fn score_in_course(
     score
 }
 
-/// Reduces a missing exercise to the IDs of its checks and the criteria that have hand marks. It has
-/// no results, and omitting its lists saves tens of kilobytes.
+/// Reduces a missing exercise to the IDs of its checks and the criteria that have hand marks. It
+/// has no results, and omitting its lists saves tens of kilobytes.
 fn drop_details_of_missing(score: &mut ExerciseScore, hand: Hand<'_>) {
     score.missing_checks = score.checks.drain(..).map(|check| check.id).collect();
     match hand {

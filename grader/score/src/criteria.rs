@@ -21,8 +21,8 @@ pub(crate) struct Marked {
 /// The hand marks of one exercise, or `None` while they are awaited.
 pub(crate) type Hand<'a> = Option<&'a BTreeMap<CriterionId, HandMark>>;
 
-/// Sums the points that each criterion `earned`. While hand marks are awaited, those of the checks are
-/// rescaled to 100, apart from bonuses.
+/// Sums the points that each criterion `earned`. While hand marks are awaited, those of the checks
+/// are rescaled to 100, apart from bonuses.
 pub(crate) fn total(rubric: &Rubric, hand: Hand<'_>, earned: Vec<Exact>) -> Exact {
     let factor = match hand {
         Some(_) => Exact::ONE,

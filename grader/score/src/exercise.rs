@@ -106,8 +106,8 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
     }
 }
 
-/// Returns the score of each criterion, and their total before the cap and the penalties. Also gives
-/// each of `checks` its criterion and its points.
+/// Returns the score of each criterion, and their total before the cap and the penalties. Also
+/// gives each of `checks` its criterion and its points.
 ///
 /// A criterion is a group of checks that share a number of points. `hand` has the points that an
 /// instructor gave by hand, or is `None` while they are awaited.

@@ -5,8 +5,8 @@
 //!
 //! # Where to start
 //!
-//! Read [`score`] in `card.rs`, which builds the scorecard. It calls `exercise.rs` for the points of
-//! each exercise, `late.rs` for the late policy, and `overall.rs` for the mean and the letter.
+//! Read [`score`] in `card.rs`, which builds the scorecard. It calls `exercise.rs` for the points
+//! of each exercise, `late.rs` for the late policy, and `overall.rs` for the mean and the letter.
 //! `docs/rubrics.md` gives the same rules from an instructor's point of view.
 //!
 //! The rest of the API starts from the same results, or from finished marks:
@@ -20,9 +20,11 @@
 //!
 //! - An exercise earns the points of its passed checks, minus penalties and the late deduction.
 //! - The mark is the weighted mean of the selected exercises, including missing ones.
-//! - An inconclusive check makes the mark provisional. It counts as failed in the mark and as passed
-//!   in the upper bound. The letter and the pass are given only if both bounds agree on them.
-//! - While hand marks are awaited, the points of the checks are rescaled to 100, and there is no letter.
+//! - An inconclusive check makes the mark provisional. It counts as failed in the mark and as
+//!   passed in the upper bound. The letter and the pass are given only if both bounds agree on
+//!   them.
+//! - While hand marks are awaited, the points of the checks are rescaled to 100, and there is no
+//!   letter.
 //! - A check without a record is `not_run`. Of duplicate records, the worst counts.
 //! - All arithmetic is exact. A mark is rounded once, on the course's scale, and the letter and the
 //!   pass follow from the rounded mark.

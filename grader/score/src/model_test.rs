@@ -42,8 +42,8 @@ fn every_combination_of_date_keys_matches_the_model() {
     let id = exercise_id("ex00");
     let first = WINTER.end - 1;
     for combination in 0..3i64.pow(6) {
-        // Each of six keys is absent or has one of two dates. The keys 0 and 2 are the releases of two
-        // assignments, 1 and 3 their due dates, 4 the course's due date, and 5 the exercise's.
+        // Each of six keys is absent or has one of two dates. The keys 0 and 2 are the releases of
+        // two assignments, 1 and 3 their due dates, 4 the course's due date, and 5 the exercise's.
         let date = |key: u32| {
             Some(first - 1 + combination / 3i64.pow(key) % 3).filter(|date| *date >= first)
         };
@@ -252,7 +252,8 @@ fn marks_match_the_model_and_halves_are_rounded_up() {
         });
         let card = score(&results, &rules, &session);
 
-        // The exact percentage is `above / below`. The mark is in hundredths, and halves are rounded up.
+        // The exact percentage is `above / below`. The mark is in hundredths, and halves are
+        // rounded up.
         let most = if limit == "exercise" {
             100 * UNIT
         } else {

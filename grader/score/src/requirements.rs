@@ -49,7 +49,8 @@ pub(crate) fn count_by_requirement(
     scores
 }
 
-/// Counts the passed checks of each concept, skipping unfinished exercises. `known` gives the titles.
+/// Counts the passed checks of each concept, skipping unfinished exercises. `known` gives the
+/// titles.
 pub(crate) fn count_by_concept(
     exercises: &[ExerciseScore],
     known: &Concepts,

@@ -21,8 +21,8 @@ struct PublicPart {
     checks: Vec<CheckInfo>,
 }
 
-/// Returns the scorecard for students, or `None` if no result is withheld. `withheld_until` gives the
-/// time until which the hidden checks of an exercise are withheld, if they are.
+/// Returns the scorecard for students, or `None` if no result is withheld. `withheld_until` gives
+/// the time until which the hidden checks of an exercise are withheld, if they are.
 ///
 /// The public results are scored again, because the mark, the cap and the counts of the full
 /// scorecard would reveal the hidden results.

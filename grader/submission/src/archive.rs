@@ -223,8 +223,8 @@ impl<'a> Extractor<'a> {
         }
     }
 
-    /// Writes the entry `name` below the destination. Skips it if a tool generated it, and counts it
-    /// as rejected unless it is a regular file with a usable path.
+    /// Writes the entry `name` below the destination. Skips it if a tool generated it, and counts
+    /// it as rejected unless it is a regular file with a usable path.
     fn write(
         &mut self,
         name: &Path,

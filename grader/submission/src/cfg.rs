@@ -98,8 +98,8 @@ impl Cfg {
         self.evaluate(tokens, name + 2, 0)
     }
 
-    /// Evaluates the predicate that starts at `at`, inside `depth` others. An operand that is nested
-    /// too deeply is false.
+    /// Evaluates the predicate that starts at `at`, inside `depth` others. An operand that is
+    /// nested too deeply is false.
     fn evaluate(&self, tokens: &Tokens, at: usize, depth: usize) -> bool {
         let Some(name) = tokens.word(at) else {
             return false;
@@ -128,8 +128,8 @@ impl Cfg {
             .any(|attribute| self.is_disabling(tokens, attribute.name, 0))
     }
 
-    /// Returns whether the attribute whose name is at `name` removes its item from the build. `depth`
-    /// is the number of `cfg_attr` around it.
+    /// Returns whether the attribute whose name is at `name` removes its item from the build.
+    /// `depth` is the number of `cfg_attr` around it.
     fn is_disabling(&self, tokens: &Tokens, name: usize, depth: usize) -> bool {
         match tokens.word(name) {
             Some("cfg") => !self.is_condition_true(tokens, name),
@@ -141,8 +141,8 @@ impl Cfg {
         }
     }
 
-    /// Removes tests and code that is configured out: items with a false `cfg`, each `cfg_attr` whose
-    /// predicate is false, and the arms of `cfg_select!` that are not chosen.
+    /// Removes tests and code that is configured out: items with a false `cfg`, each `cfg_attr`
+    /// whose predicate is false, and the arms of `cfg_select!` that are not chosen.
     pub(super) fn strip(&self, tokens: Tokens) -> Tokens {
         let mut removed = Vec::new();
         let mut at = 0;

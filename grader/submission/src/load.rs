@@ -44,7 +44,8 @@ pub struct Submission {
 }
 
 impl Submission {
-    /// Adds a note if the upload has exercises that are `unpublished`, which a handout cannot grade.
+    /// Adds a note if the upload has exercises that are `unpublished`, which a handout cannot
+    /// grade.
     pub fn note_unpublished(&mut self, unpublished: &[ExerciseId]) {
         let uploaded: Vec<&str> = unpublished
             .iter()

@@ -74,7 +74,8 @@ impl Pending {
     }
 }
 
-/// Returns the modules of the crate whose root is `entry`, when it is built with `cfg` and `--test`.
+/// Returns the modules of the crate whose root is `entry`, when it is built with `cfg` and
+/// `--test`.
 ///
 /// A module whose file is missing, or was already read as another module, is left out.
 pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Module> {
@@ -203,7 +204,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Returns the bytes for [`Module::body`]. `first_item` is the token after the inner attributes.
+    /// Returns the bytes for [`Module::body`]. `first_item` is the token after the inner
+    /// attributes.
     fn body(&self, module: &Pending, first_item: usize) -> Range<usize> {
         let tokens = &*module.tokens;
         let end = match module.open.and_then(|open| tokens.group(open)) {

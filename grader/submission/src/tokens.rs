@@ -157,7 +157,8 @@ impl Tokens {
         self.list.push(Token { kind, span });
     }
 
-    /// Adds an identifier. It absorbs a `'` or `$` before it, and `$crate` becomes the word `crate`.
+    /// Adds an identifier. It absorbs a `'` or `$` before it, and `$crate` becomes the word
+    /// `crate`.
     fn push_word(&mut self, word: &Ident) {
         let text = word.to_string();
         let raw = text.starts_with("r#");

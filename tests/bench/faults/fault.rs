@@ -78,7 +78,8 @@ impl Fault {
             .ok_or(format!("cannot {self}: none was seen"))?)
     }
 
-    /// Grades `upload` under this fault, and describes the fault. Returns `None` if it came too late.
+    /// Grades `upload` under this fault, and describes the fault. Returns `None` if it came too
+    /// late.
     pub fn inject(
         self,
         upload: &Upload<'_>,

@@ -53,8 +53,8 @@ pub fn search(root: &Path) -> BTreeSet<PathBuf> {
     found
 }
 
-/// Returns the long lines of references, judges, mutants, notes and samples that are not public. The
-/// runtimes are public, since every build of the program holds them.
+/// Returns the long lines of references, judges, mutants, notes and samples that are not public.
+/// The runtimes are public, since every build of the program holds them.
 fn private_lines() -> String {
     let is_private = |path: &str| {
         [

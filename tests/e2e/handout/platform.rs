@@ -71,7 +71,8 @@ fn a_compiler_of_the_same_release_is_accepted_if_it_reads_the_libraries() {
     let mut sysroot = Command::new("rustc");
     sysroot.args(["--print", "sysroot"]);
     let real = format!("'{}/bin/rustc'", finish(sysroot).expect(0).stdout.trim());
-    // `doctor` names the compiler that it accepted. Its later steps cannot run this script in the sandbox.
+    // `doctor` names the compiler that it accepted. Its later steps cannot run this script in the
+    // sandbox.
     let doctor = |compile: &str| {
         let home = student.home.path().display();
         let body = format!(

@@ -148,7 +148,8 @@ fn read_metadata(dir: &Path) -> Result<Metadata, AdoptError> {
     }
 }
 
-/// Returns whether `path` lies among the targets of the crate in `dir`, where a manifest is test data.
+/// Returns whether `path` lies among the targets of the crate in `dir`, where a manifest is test
+/// data.
 pub(super) fn is_target_folder(path: &Path, dir: &Path) -> bool {
     ["src", "tests", "benches", "examples"]
         .iter()

@@ -32,7 +32,8 @@ impl<'a> Existing<'a> {
         Ok(Self { root, exercises })
     }
 
-    /// Refuses a draft with the ID or the folder of an exercise, or with another version of a helper.
+    /// Refuses a draft with the ID or the folder of an exercise, or with another version of a
+    /// helper.
     pub(crate) fn admit(&self, draft: Draft) -> Result<Draft, AdoptError> {
         let Some(root) = self.root else {
             return Ok(draft);

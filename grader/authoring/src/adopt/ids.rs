@@ -77,8 +77,8 @@ fn unique_tail<'f>(folder: &'f str, starters: &[Starter<'_>]) -> &'f str {
     folder
 }
 
-/// Chooses between the name of a starter's `package` and the unique `tail` of its folder. The folder
-/// wins if several starters have that package, or if the two differ only in `-` and `_`.
+/// Chooses between the name of a starter's `package` and the unique `tail` of its folder. The
+/// folder wins if several starters have that package, or if the two differ only in `-` and `_`.
 fn preferred_name<'n>(package: &'n str, tail: &'n str, starters: &[Starter<'_>]) -> &'n str {
     if tail.is_empty() {
         return package;

@@ -296,8 +296,8 @@ fn restricted_module(finding: &Finding) -> Option<&'static str> {
         .find(|name| finding.message.text.starts_with(&format!("`{name}")))
 }
 
-/// Returns the files and folders of the `reference` that its `code` seems to read, and that students
-/// would not get otherwise.
+/// Returns the files and folders of the `reference` that its `code` seems to read, and that
+/// students would not get otherwise.
 fn guess_data(code: &Code, reference: &Files, template: &Files) -> BTreeSet<String> {
     let mut data = BTreeSet::new();
     for (path, bytes) in reference {

@@ -129,7 +129,8 @@ impl fmt::Display for Summary {
     }
 }
 
-/// Returns the first line about an exercise, such as `5 tests (and 1 ignored); the starter passes 2`.
+/// Returns the first line about an exercise, such as
+/// `5 tests (and 1 ignored); the starter passes 2`.
 fn headline(draft: &Draft, counts: &Counts) -> String {
     let mut line = match counts.tests {
         0 => "only has to compile".to_owned(),

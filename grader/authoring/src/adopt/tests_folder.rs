@@ -1,7 +1,7 @@
 //! Finds the tests of one exercise in the folder that `--tests` names.
 //!
-//! Test files replace the solution's `tests/`. If the tests are a crate, its unit tests also replace
-//! those of the solution, module by module.
+//! Test files replace the solution's `tests/`. If the tests are a crate, its unit tests also
+//! replace those of the solution, module by module.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

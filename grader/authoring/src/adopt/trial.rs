@@ -107,8 +107,8 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
     Ok(counts)
 }
 
-/// Lists the tests of `draft`, and adds that list to its files. Returns the grader's course with the
-/// list added too.
+/// Lists the tests of `draft`, and adds that list to its files. Returns the grader's course with
+/// the list added too.
 async fn add_listing(grader: &Grader, draft: &mut Draft) -> Result<Course, AdoptError> {
     let id = &draft.name.id;
     let mut course = grader.env.course.clone();
@@ -266,8 +266,8 @@ fn skip_progress(log: &str) -> &str {
     }
 }
 
-/// Returns whether cargo failed for a reason that another attempt, or another host, would not remove.
-/// A git repository counts too, since it may be gone while the registry can be reached.
+/// Returns whether cargo failed for a reason that another attempt, or another host, would not
+/// remove. A git repository counts too, since it may be gone while the registry can be reached.
 fn is_fault_of_crate(log: &str) -> bool {
     let is_git_fault = log.contains("/git/db/") && !log.contains("registry `");
     let is_crate_fault = CRATE_FAULTS.iter().any(|sign| log.contains(sign));
@@ -275,7 +275,8 @@ fn is_fault_of_crate(log: &str) -> bool {
     (is_git_fault || is_crate_fault) && !is_host_fault
 }
 
-/// Returns the first [`MAX_LINES`] lines of `reason` that are not blank, and `...` if there are more.
+/// Returns the first [`MAX_LINES`] lines of `reason` that are not blank, and `...` if there are
+/// more.
 fn shorten(reason: &str) -> String {
     let mut lines: Vec<&str> = reason
         .lines()

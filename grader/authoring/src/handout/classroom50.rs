@@ -1,6 +1,7 @@
 //! Writes the `autograder.py` with which Classroom 50 grades each submission.
 //!
-//! A handout exceeds the 10 MiB that the service allows beside the script, so the script downloads it.
+//! A handout exceeds the 10 MiB that the service allows beside the script, so the script downloads
+//! it.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -10,8 +11,8 @@ use serde_json::json;
 use super::archive;
 use moulinette_course::handout::Handout;
 
-/// Writes the script beside the `archive` of `handout`, and returns its path. The script accepts only
-/// this archive from `url`, and passes `options` to `moulinette grade`.
+/// Writes the script beside the `archive` of `handout`, and returns its path. The script accepts
+/// only this archive from `url`, and passes `options` to `moulinette grade`.
 pub fn write(
     handout: &Handout,
     archive: &Path,

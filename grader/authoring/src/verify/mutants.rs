@@ -148,7 +148,8 @@ pub fn read(course: &Course, package: &Package) -> Result<Vec<Mutant>, Vec<Probl
 }
 
 impl Declaration {
-    /// Checks that `caught_by` names existing checks, which cap the mark if and only if they should.
+    /// Checks that `caught_by` names existing checks, which cap the mark if and only if they
+    /// should.
     fn validate(&self, package: &Package) -> Result<(), InvalidMutant> {
         for id in &self.caught_by {
             let exists = package.checks.iter().any(|check| check.id == *id);

@@ -20,7 +20,8 @@ const MAX_IGNORED: usize = 50;
 /// Maximum number of checks that a warning names.
 const MAX_CHECKS: usize = 5;
 
-/// Checks every rubric and assignment, whichever is selected. Prints warnings, and returns the report.
+/// Checks every rubric and assignment, whichever is selected. Prints warnings, and returns the
+/// report.
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
     let catalog = Catalog::read(&course, &[])?;

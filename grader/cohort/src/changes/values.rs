@@ -30,8 +30,8 @@ pub(super) fn of_class(manifest: &Manifest) -> Values {
     values
 }
 
-/// Returns the filled cells of a student's roster line, under keys such as `ada team`. `upload` is the
-/// cell in the column of that name.
+/// Returns the filled cells of a student's roster line, under keys such as `ada team`. `upload` is
+/// the cell in the column of that name.
 pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
     let id = &student.id;
 
@@ -53,8 +53,8 @@ pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
     values
 }
 
-/// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Those that
-/// concern only other exercises than those of `class`, or only the term, are left out.
+/// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Those
+/// that concern only other exercises than those of `class`, or only the term, are left out.
 pub(super) fn of_rubric(text: &str, class: &Manifest) -> Values {
     let mut table: Table = text.parse().unwrap_or_default();
     if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
@@ -155,7 +155,8 @@ fn name_entry(kind: &str, entry: &Value) -> String {
     words.join(" ")
 }
 
-/// Lists the fields of an entry that affect a mark. An entry without any, such as an excuse, is `granted`.
+/// Lists the fields of an entry that affect a mark. An entry without any, such as an excuse, is
+/// `granted`.
 fn describe_effect(entry: &Value) -> String {
     let mut fields = Vec::new();
     for key in ["mark", "points", "attempt", "rule"] {
@@ -191,7 +192,8 @@ fn flatten(prefix: &str, table: &Table, values: &mut Values) {
     }
 }
 
-/// Names a table in an array. It goes by position only if it has no name, so that reordering is no change.
+/// Names a table in an array. It goes by position only if it has no name, so that reordering is no
+/// change.
 fn name_item(item: &Table, index: usize) -> String {
     for key in ["id", "name", "letter"] {
         if let Some(name) = item.get(key) {

@@ -104,7 +104,8 @@ impl<'a> Marker<'a> {
         }
     }
 
-    /// Scores attempt `number` with its adjustments. Without usable results it is pending or failed.
+    /// Scores attempt `number` with its adjustments. Without usable results it is pending or
+    /// failed.
     fn mark_attempt<'s>(
         &self,
         student: &'s Student,
@@ -219,7 +220,8 @@ fn take_best(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
     Some(best)
 }
 
-/// Returns the entry of a student who has no attempt: an absentee, unless an upload could not be read.
+/// Returns the entry of a student who has no attempt: an absentee, unless an upload could not be
+/// read.
 fn without_attempts(student: &Student) -> Entry<'_> {
     if let Some(upload) = &student.upload
         && let Some(reason) = &upload.error

@@ -27,7 +27,8 @@ pub(crate) fn stream<'a, S: Sync, T: Send, E>(
 
     let map = &map;
     thread::scope(|scope| {
-        // The students are dealt to the threads in turn, so reading the threads in turn keeps their order.
+        // The students are dealt to the threads in turn, so reading the threads in turn keeps their
+        // order.
         let mut receivers = Vec::new();
         for first in 0..threads {
             let (sender, receiver) = mpsc::sync_channel(1);

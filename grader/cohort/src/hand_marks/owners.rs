@@ -57,7 +57,8 @@ impl Owners {
         self.keys_by_alias.entry(alias).or_default().insert(key);
     }
 
-    /// Finds the owner whose key is `written`, or else the only one whose key a spreadsheet saves so.
+    /// Finds the owner whose key is `written`, or else the only one whose key a spreadsheet saves
+    /// so.
     pub fn find(&self, written: &str) -> Option<Owner<'_>> {
         if let Some((key, &attempts)) = self.attempts_by_key.get_key_value(written) {
             return Some(Owner { key, attempts });

@@ -13,7 +13,8 @@ use moulinette_model::points::Points;
 /// The number of the row of headings in a spreadsheet.
 const HEADER_ROW: usize = 1;
 
-/// Parses the sheet, which may be empty. Fails with all of its problems, in the order of their rows.
+/// Parses the sheet, which may be empty. Fails with all of its problems, in the order of their
+/// rows.
 ///
 /// `criteria` are those that are marked by hand.
 pub(super) fn parse(
@@ -127,8 +128,8 @@ impl Reader<'_> {
         unused
     }
 
-    /// Returns the rows by the key of their owner. A row for nobody in the class is skipped, and is a
-    /// problem only if it has points or comments.
+    /// Returns the rows by the key of their owner. A row for nobody in the class is skipped, and is
+    /// a problem only if it has points or comments.
     fn read_rows(&mut self, owners: &Owners) -> BTreeMap<String, Line> {
         let mut lines = BTreeMap::new();
         for (index, cells) in self.sheet.lines.iter().enumerate() {
@@ -255,7 +256,8 @@ impl Reader<'_> {
         None
     }
 
-    /// Returns the attempt that `row` names, or `None` if the cell is empty or is reported as invalid.
+    /// Returns the attempt that `row` names, or `None` if the cell is empty or is reported as
+    /// invalid.
     fn read_attempt(&mut self, row: Row<'_>, owner: Owner<'_>) -> Option<usize> {
         let column = self.sheet.column(&["attempt"])?;
         let text = row.cells[column].trim();

@@ -151,8 +151,8 @@ impl Tree {
         parse(&mut BufReader::new(contents))
     }
 
-    /// Returns, for each file at the top of an upload, a number that grows with its time in the zip.
-    /// A folder has the time of its latest entry.
+    /// Returns, for each file at the top of an upload, a number that grows with its time in the
+    /// zip. A folder has the time of its latest entry.
     ///
     /// The times of files on disk are not used, because copying changes them.
     pub(crate) fn upload_times(&self, parts: &[Part]) -> BTreeMap<String, u64> {

@@ -7,7 +7,8 @@ const PLACEHOLDERS: &str = "0 na nan nil null none no not nobody nothing tbd tba
     blank solo single alone self individual individually ungrouped default false \
     aucun aucune non neant rien vide seul seule individuel individuelle monome inconnu nd";
 
-/// A phrase that starts with one of these words and ends with one of [`NEGATED`] means "no team" too.
+/// A phrase that starts with one of these words and ends with one of [`NEGATED`] means "no team"
+/// too.
 const NEGATIONS: &str = "no not without sans pas non aucun";
 const NEGATED: &str =
     "team group groupe partner pair applicable available assigned yet equipe binome objet encore";

@@ -10,7 +10,8 @@ pub(crate) fn roster(text: &str) -> Roster {
     Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap()
 }
 
-/// Returns the upload with this entry. For Gradescope, that is `NAME=name,sid,email;name,sid,email`.
+/// Returns the upload with this entry. For Gradescope, that is
+/// `NAME=name,sid,email;name,sid,email`.
 pub(crate) fn upload(platform: Platform, entry: &str) -> Upload {
     let found = match (platform, entry.split_once('=')) {
         (Platform::Gradescope, Some((name, authors))) => Found {

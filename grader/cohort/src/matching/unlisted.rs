@@ -128,7 +128,8 @@ impl UnlistedAuthors {
         let mut number = 1;
         while !self.used_ids.insert(id.as_str().to_lowercase()) {
             number += 1;
-            // The base is shortened so that the limit on an ID's length does not cut off the number.
+            // The base is shortened so that the limit on an ID's length does not cut off the
+            // number.
             id = StudentId::new(&format!("{base:.25}-{number}"));
         }
         id

@@ -166,7 +166,8 @@ impl Fixture {
         }
     }
 
-    /// Runs `command`, and kills it after `kill_after` file operations. Also returns what it announced.
+    /// Runs `command`, and kills it after `kill_after` file operations. Also returns what it
+    /// announced.
     ///
     /// The work that `verdicts` names passes these checks instead of its own.
     pub fn run(

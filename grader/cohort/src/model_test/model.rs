@@ -225,7 +225,8 @@ impl Model {
         Some(next)
     }
 
-    /// Computes the marks, records them as state `number`, and returns the students whose mark moved.
+    /// Computes the marks, records them as state `number`, and returns the students whose mark
+    /// moved.
     pub fn record(&mut self, number: u32) -> BTreeSet<&'static str> {
         let students = self.state.enrolled.difference(&self.state.removed);
         let marks: Marks = students.map(|&id| (id, self.mark(id))).collect();

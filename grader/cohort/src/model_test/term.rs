@@ -30,7 +30,8 @@ const DELAYS: [i64; 11] = [
     8 * DAY,
 ];
 
-/// Grades the assignment `name` in a fixture of its own. Each upload is an owner and the checks that pass.
+/// Grades the assignment `name` in a fixture of its own. Each upload is an owner and the checks
+/// that pass.
 fn grade(
     course: &str,
     name: &'static str,

@@ -21,7 +21,8 @@ pub struct RosterFiles<'a> {
 }
 
 impl RosterFiles<'_> {
-    /// Reads the files, or returns `None` if there are none. `earlier` is the class's roster so far.
+    /// Reads the files, or returns `None` if there are none. `earlier` is the class's roster so
+    /// far.
     pub fn read(
         self,
         earlier: Option<&Roster>,

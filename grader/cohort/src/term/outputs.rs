@@ -44,8 +44,8 @@ enum OutputDirError {
 }
 
 impl Term {
-    /// Replaces the outputs in `dir`. Adds the files of the instructor's that were in the way to the
-    /// attention of `totals`.
+    /// Replaces the outputs in `dir`. Adds the files of the instructor's that were in the way to
+    /// the attention of `totals`.
     ///
     /// # Errors
     ///

@@ -129,7 +129,8 @@ impl Update {
         storage::write(&dir.join(MANIFEST), &bytes)
     }
 
-    /// Scores every student. Without confirmation, fails if one would lose a mark for lack of results.
+    /// Scores every student. Without confirmation, fails if one would lose a mark for lack of
+    /// results.
     fn compute_marks(
         &self,
         catalog: &Catalog,

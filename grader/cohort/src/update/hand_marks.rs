@@ -11,8 +11,8 @@ use moulinette_course::catalog::Catalog;
 const RESTORED: &str = "restored-hand-marks.csv";
 
 impl Update {
-    /// Reads the sheet into the manifest, and ties new points to the uploads that they judge. If the
-    /// file is gone, the class keeps the applied one.
+    /// Reads the sheet into the manifest, and ties new points to the uploads that they judge. If
+    /// the file is gone, the class keeps the applied one.
     pub(super) fn read_hand_marks(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
         if !self.is_restoring()
             && let Some(bytes) = storage::read(&self.class.dir.join(HAND_MARKS))?

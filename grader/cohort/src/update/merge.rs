@@ -81,7 +81,8 @@ impl Update {
         Ok(())
     }
 
-    /// Notes the adjustments and hand marks of `part` that differ from the class's, and are not merged.
+    /// Notes the adjustments and hand marks of `part` that differ from the class's, and are not
+    /// merged.
     fn note_unused_files(&mut self, part: &Class) -> io::Result<()> {
         let sheet_path = part.dir.join(HAND_MARKS);
         let their_sheet = storage::read(&sheet_path)?.unwrap_or_default();
@@ -171,8 +172,8 @@ fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result
     )))
 }
 
-/// Adds the uploads that `part` has from earlier downloads, unless `merged` has them. Their downloads
-/// get new numbers, after those of `merged`.
+/// Adds the uploads that `part` has from earlier downloads, unless `merged` has them. Their
+/// downloads get new numbers, after those of `merged`.
 fn add_earlier_uploads(merged: &mut Manifest, part: &Manifest) {
     let mut number_in_merged = merged.next_download() - 1;
     let mut number_in_part = None;
@@ -204,8 +205,8 @@ fn add_regrades(merged: &mut Manifest, part: &Manifest) {
     }
 }
 
-/// Copies the uploads of `part`, and those of its results that are valid for `merged` and improve on
-/// what it has.
+/// Copies the uploads of `part`, and those of its results that are valid for `merged` and improve
+/// on what it has.
 fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
     for upload in &part.manifest.uploads {
         if upload.error.is_some() {

@@ -1,4 +1,5 @@
-//! The first half of an update: takes over the instructor's files, and checks that the change is safe.
+//! The first half of an update: takes over the instructor's files, and checks that the change is
+//! safe.
 
 use super::Update;
 use crate::change::Change;
@@ -10,13 +11,14 @@ use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
 impl Update {
-    /// Takes over the rubrics of `course`, the assignment of `catalog`, the adjustments and the hand marks.
+    /// Takes over the rubrics of `course`, the assignment of `catalog`, the adjustments and the
+    /// hand marks.
     ///
     /// # Errors
     ///
-    /// Fails if the adjustments or hand marks are invalid, if the class was graded with other checks, if an ID
-    /// passes to another person, or if, without confirmation, an applied change would be undone or
-    /// an adjustment would be read on another scale.
+    /// Fails if the adjustments or hand marks are invalid, if the class was graded with other
+    /// checks, if an ID passes to another person, or if, without confirmation, an applied change
+    /// would be undone or an adjustment would be read on another scale.
     pub fn prepare(&mut self, course: &Course, catalog: &Catalog) -> Result<(), CohortError> {
         if !self.is_restoring()
             && let Some(saved) = &self.saved
@@ -56,7 +58,8 @@ impl Update {
         Ok(())
     }
 
-    /// Fails if an exercise has several due dates, unless no attempt has a time to compare with them.
+    /// Fails if an exercise has several due dates, unless no attempt has a time to compare with
+    /// them.
     fn require_clear_due_dates(&self, catalog: &Catalog) -> Result<(), CohortError> {
         let students = &self.class.manifest.students;
         let mut attempts = students.iter().flat_map(|student| &student.attempts);
@@ -76,7 +79,8 @@ impl Update {
         Ok(())
     }
 
-    /// Stores the rubrics of `course` in the class, and notes the course's changes that have no effect.
+    /// Stores the rubrics of `course` in the class, and notes the course's changes that have no
+    /// effect.
     fn take_over_rubrics(&mut self, course: &Course) {
         let exercises = self.class.exercises();
         let rubrics = &mut self.class.manifest.rubrics;
@@ -102,8 +106,9 @@ impl Update {
         Ok(())
     }
 
-    /// Finds the settings that differ from those in `class.json`, and which of them need confirmation.
-    /// Remembers the values that they replace, so that a later return to one is noticed.
+    /// Finds the settings that differ from those in `class.json`, and which of them need
+    /// confirmation. Remembers the values that they replace, so that a later return to one is
+    /// noticed.
     fn compare_with_saved(&mut self, course: &Course) {
         let manifest = &self.class.manifest;
         let new_changes = match &self.saved {

@@ -18,7 +18,8 @@ impl Update {
             Err(_) => recover_manifest(dir, &target)?,
         };
 
-        // The recorded marks stay the current ones, so that the step back is announced like any change.
+        // The recorded marks stay the current ones, so that the step back is announced like any
+        // change.
         let manifest = Manifest {
             revision: current.revision.clone(),
             unannounced: current.unannounced.clone(),

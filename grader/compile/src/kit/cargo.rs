@@ -28,7 +28,8 @@ pub(super) fn command(directory: &Path, toolchain: &Toolchain) -> Command {
     command
 }
 
-/// Returns whether an environment variable is a build setting. Those for downloading crates are not.
+/// Returns whether an environment variable is a build setting. Those for downloading crates are
+/// not.
 fn affects_build(variable: &str) -> bool {
     match variable.strip_prefix("CARGO_") {
         Some("HOME") => false,

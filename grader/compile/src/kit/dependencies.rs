@@ -136,7 +136,8 @@ fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
     table.and_then(Value::as_table).into_iter().flatten()
 }
 
-/// Parses the manifest in `folder`. Treats an invalid one as empty: the catalog or `verify` reports it.
+/// Parses the manifest in `folder`. Treats an invalid one as empty: the catalog or `verify` reports
+/// it.
 pub(super) fn read(course: &Course, folder: &str) -> Table {
     let bytes = course.bytes(&path_crates::join(folder, "Cargo.toml"));
     toml::from_slice(bytes.unwrap_or_default()).unwrap_or_default()

@@ -47,7 +47,8 @@ impl Kit {
             let output = platform.join(PROFILE);
             for (file_name, path) in entries(&output).chain(entries(&output.join("deps"))) {
                 let name = file_name.strip_prefix("lib").unwrap_or(&file_name);
-                // Exercise artifacts have been copied out of the target, and cargo never reuses them.
+                // Exercise artifacts have been copied out of the target, and cargo never reuses
+                // them.
                 if self.is_of_old_runtime(name, &path) || is_of_crate(name, &exercise_crates) {
                     unused.push(path);
                 }

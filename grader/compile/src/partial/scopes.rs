@@ -157,9 +157,9 @@ impl Scopes {
         }
     }
 
-    /// Returns whether `identifier`, in the module `from`, may be a constant or variant in a pattern
-    /// that came from a glob import which `owner` has lost. It would now match everything, like
-    /// `Red` without `use Color::*`.
+    /// Returns whether `identifier`, in the module `from`, may be a constant or variant in a
+    /// pattern that came from a glob import which `owner` has lost. It would now match everything,
+    /// like `Red` without `use Color::*`.
     fn may_be_pattern_from_glob(
         &self,
         identifier: &Identifier,

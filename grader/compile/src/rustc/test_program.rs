@@ -127,7 +127,8 @@ impl Builder<'_> {
     /// Returns the imports to append to the root file `text` of an integration test.
     fn root_imports(&self, text: &str, alias: &str) -> String {
         let mut imports = format!("\nextern crate {alias};\n");
-        // `#[macro_use]` would let the submission's macros replace standard ones, such as `assert!`.
+        // `#[macro_use]` would let the submission's macros replace standard ones, such as
+        // `assert!`.
         if text.contains("macro_use") {
             imports += &macros::import_standard(&self.suite.listing.tested_macros, alias);
         }

@@ -54,8 +54,8 @@ impl Builder<'_> {
     ///
     /// # Errors
     ///
-    /// Returns [`BuildError::Checks`] if no part of it compiles, and [`BuildError::Refused`] if code
-    /// of the submission that only this build compiles is against the policy.
+    /// Returns [`BuildError::Checks`] if no part of it compiles, and [`BuildError::Refused`] if
+    /// code of the submission that only this build compiles is against the policy.
     pub(crate) fn unit_test_program(
         &self,
         admitted: &Admitted,

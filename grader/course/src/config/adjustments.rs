@@ -222,7 +222,8 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Returns the IDs of the students that the table at `path` names by either `student` or `team`.
+    /// Returns the IDs of the students that the table at `path` names by either `student` or
+    /// `team`.
     fn find_students(
         &mut self,
         student: Option<&str>,

@@ -60,7 +60,8 @@ fn validate_entry(entry: &str, source: &mut Source<'_>) {
     }
 }
 
-/// Requires the crates that the exercise allows to be distinct, and among the course's `known` ones.
+/// Requires the crates that the exercise allows to be distinct, and among the course's `known`
+/// ones.
 fn validate_crates(exercise: &Exercise, known: &BTreeSet<String>, source: &mut Source<'_>) {
     source.require_unique("crates.*", &exercise.crates);
 

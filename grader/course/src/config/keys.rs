@@ -1,6 +1,7 @@
 //! Tells from the schemas where a misplaced key belongs.
 //!
-//! TOML puts a key into the last table above it, so one that is appended to a file often goes astray.
+//! TOML puts a key into the last table above it, so one that is appended to a file often goes
+//! astray.
 
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
@@ -59,8 +60,8 @@ fn undeclared_key<'d>(value: &'d DeValue<'_>, schema: &Value, offset: usize) -> 
     None
 }
 
-/// Describes the tables at or below `path` that declare `key`, as in "in `[late]`". `schema` is that
-/// of the value at `path`.
+/// Describes the tables at or below `path` that declare `key`, as in "in `[late]`". `schema` is
+/// that of the value at `path`.
 fn places(schema: &Value, path: &str, key: &str) -> Vec<String> {
     let (table, place) = match schema.get("items") {
         Some(item) => (item, format!("in `[[{path}]]`")),

@@ -71,8 +71,8 @@ pub fn parse<F: DeserializeOwned + JsonSchema, T>(
 }
 
 impl Source<'_> {
-    /// Deserializes the file, and reports its unknown keys. Returns `None` after reporting a missing
-    /// key or a value of the wrong type.
+    /// Deserializes the file, and reports its unknown keys. Returns `None` after reporting a
+    /// missing key or a value of the wrong type.
     fn deserialize<F: DeserializeOwned>(&mut self, table: Spanned<DeTable<'_>>) -> Option<F> {
         let result = serde_ignored::deserialize(Deserializer::from(table), |path| {
             // serde_ignored writes `?` for each `Option` on the path.

@@ -1,8 +1,8 @@
 //! Finds the hidden checks of a judge and reads their doc comments.
 //!
-//! A check is a top-level function of `judge.rs`, or of one of its direct modules, whose doc comment
-//! starts with a requirement. `judge::main!` compiles the same functions into the judge. Anything
-//! else that has the header or the signature of a check is an error, so that none is lost.
+//! A check is a top-level function of `judge.rs`, or of one of its direct modules, whose doc
+//! comment starts with a requirement. `judge::main!` compiles the same functions into the judge.
+//! Anything else that has the header or the signature of a check is an error, so that none is lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -17,8 +17,8 @@ const COMPILES: &str = "compiles";
 /// The test programs that have a test, by the test's path.
 type ProgramsByTest<'a> = BTreeMap<&'a str, Vec<&'a Listed>>;
 
-/// Returns the tests to grade, by program and then in the order of their source. An exercise without
-/// tests gets the check `spec/compiles`.
+/// Returns the tests to grade, by program and then in the order of their source. An exercise
+/// without tests gets the check `spec/compiles`.
 pub(super) fn list(
     course: &Course,
     exercise: &Exercise,
@@ -104,8 +104,8 @@ fn list_program(
     checks
 }
 
-/// Returns the function that a test comes from. Parameterised tests are modules with the name of their
-/// function, so `sum::case_1` leads to `sum`.
+/// Returns the function that a test comes from. Parameterised tests are modules with the name of
+/// their function, so `sum::case_1` leads to `sum`.
 fn find_function<'a>(
     functions: &'a BTreeMap<String, Documented>,
     test: &str,
@@ -119,8 +119,8 @@ fn find_function<'a>(
     }
 }
 
-/// Returns the name of the check for the test `name` of `listed`. `namesakes` are all programs with a
-/// test of that name. If there are several, a prefix tells them apart.
+/// Returns the name of the check for the test `name` of `listed`. `namesakes` are all programs with
+/// a test of that name. If there are several, a prefix tells them apart.
 fn check_name(listed: &Listed, name: &str, namesakes: &[&Listed]) -> String {
     let target = &listed.target;
     // A library and a program can both have the name of the package.

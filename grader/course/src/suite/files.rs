@@ -115,7 +115,8 @@ impl<'a> Crates<'a> {
         Ok(())
     }
 
-    /// Returns the paths of `files` that `tests.secret` covers. Fails if the starter has one of them.
+    /// Returns the paths of `files` that `tests.secret` covers. Fails if the starter has one of
+    /// them.
     pub(super) fn select_secrets(
         &self,
         files: &BTreeMap<String, Vec<u8>>,
@@ -139,7 +140,8 @@ impl<'a> Crates<'a> {
         Ok(secrets)
     }
 
-    /// Returns a digest of everything that can change the list of tests. `files` are the selected ones.
+    /// Returns a digest of everything that can change the list of tests. `files` are the selected
+    /// ones.
     pub(super) fn listing_digest(&self, files: &BTreeMap<String, Vec<u8>>) -> String {
         let kinds = &self.exercise.tests.kinds;
         let mut hasher = blake3::Hasher::new();

@@ -127,8 +127,8 @@ fn read_package(
     })
 }
 
-/// Parses the Cargo.toml of `files`, with the values that it inherits and the targets that cargo finds
-/// by itself.
+/// Parses the Cargo.toml of `files`, with the values that it inherits and the targets that cargo
+/// finds by itself.
 fn parse_manifest(course: &Course, files: &CrateFiles<'_>) -> Result<Manifest, cargo_toml::Error> {
     let bytes = files.get("Cargo.toml").copied().unwrap_or_default();
     let mut manifest = Manifest::from_slice(bytes)?;
@@ -223,8 +223,8 @@ fn to_target(
     })
 }
 
-/// Returns the dependencies of the `reference` that neither the starter nor exercise.toml has. Without
-/// a valid manifest in the starter, there are none.
+/// Returns the dependencies of the `reference` that neither the starter nor exercise.toml has.
+/// Without a valid manifest in the starter, there are none.
 fn crates_to_declare(course: &Course, exercise: &Exercise, reference: &Manifest) -> Vec<String> {
     let Some(bytes) = course.bytes(&format!("templates/{}/Cargo.toml", exercise.id)) else {
         return Vec::new();

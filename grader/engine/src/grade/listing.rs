@@ -53,7 +53,8 @@ pub async fn complete(
     Ok(())
 }
 
-/// Returns the text of `tests.lock` for a package from [`Package::unlisted`]. It is kept in the kit.
+/// Returns the text of `tests.lock` for a package from [`Package::unlisted`]. It is kept in the
+/// kit.
 pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError> {
     let env = &grader.env;
     if let Some(text) = read_kept(&env.kit, &env.course, package, env.engine_digest) {

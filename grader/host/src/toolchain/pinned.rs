@@ -1,7 +1,7 @@
 //! Finds a compiler that can read the libraries of a handout.
 //!
-//! That takes the same build of the compiler and of the standard library, whoever packaged them. The
-//! version alone does not tell, since distributions rebuild a release under the same number.
+//! That takes the same build of the compiler and of the standard library, whoever packaged them.
+//! The version alone does not tell, since distributions rebuild a release under the same number.
 
 use std::ffi::{OsStr, OsString};
 use std::io;

@@ -10,8 +10,8 @@ use std::{env, fmt, fs, io};
 
 use proc_macro::{Delimiter, LexError, TokenStream, TokenTree};
 
-/// Expands to an array of `Check { name, run }`, with an element for each function of `judge.rs` and
-/// of its direct modules whose doc comment starts with a requirement's ID.
+/// Expands to an array of `Check { name, run }`, with an element for each function of `judge.rs`
+/// and of its direct modules whose doc comment starts with a requirement's ID.
 #[proc_macro]
 pub fn list_checks(_: TokenStream) -> TokenStream {
     let code = match write_all_elements() {

@@ -26,8 +26,8 @@ pub(super) fn omit_middle(mut lines: Vec<Line>) -> Vec<Line> {
     lines
 }
 
-/// Escapes the calls and replaces the middle of each long one with a comment. Calls that differ only
-/// there are numbered, as in `put("aaa/* 700 characters, variant 2 */aaa");`.
+/// Escapes the calls and replaces the middle of each long one with a comment. Calls that differ
+/// only there are numbered, as in `put("aaa/* 700 characters, variant 2 */aaa");`.
 pub(super) fn cut_calls(mut lines: Vec<Line>) -> Vec<Line> {
     // The distinct middles that were seen between each head and tail.
     let mut middles: BTreeMap<(String, String), Vec<String>> = BTreeMap::new();

@@ -1,7 +1,8 @@
 //! Finds the processes that a monitored process has started.
 //!
 //! The monitored process leads a process group, which the sandbox lets no descendant leave. Finding
-//! its members means listing all processes of the host, so this is rarely done while there are none.
+//! its members means listing all processes of the host, so this is rarely done while there are
+//! none.
 
 use std::fs;
 use std::time::{Duration, Instant};

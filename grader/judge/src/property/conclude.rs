@@ -108,7 +108,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         found_after: u32,
         property: Property<'_, L>,
     ) -> Counterexample {
-        // After a panic or a crash, differences from the reference are shown only from that step on.
+        // After a panic or a crash, differences from the reference are shown only from that step
+        // on.
         let expectation = Expectation {
             answers: &self.expected_answers(failure, property),
             from: failure.fault.unfinished_step().unwrap_or(0),

@@ -72,8 +72,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         is_reliable.then_some(test)
     }
 
-    /// Returns a test that asserts the only correct value of the offending step. If there is no such
-    /// value, the test asserts that the results differ from those of the failing run.
+    /// Returns a test that asserts the only correct value of the offending step. If there is no
+    /// such value, the test asserts that the results differ from those of the failing run.
     fn derive_violation_test(
         &mut self,
         failure: &Failure<L>,

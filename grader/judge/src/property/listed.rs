@@ -140,7 +140,8 @@ mod tests {
         }
     }
 
-    /// Runs a check on an echo that fails above 1. Returns the verdict and the number of scripts run.
+    /// Runs a check on an echo that fails above 1. Returns the verdict and the number of scripts
+    /// run.
     fn run(check: impl FnOnce(&mut PropertyRunner<'_, Script>) -> Verdict) -> (Verdict, u32) {
         let mut subject = InProcess::<Script>::new(|| Box::new(Driver(1)));
         let mut reference = InProcess::<Script>::new(|| Box::new(Driver(u8::MAX)));

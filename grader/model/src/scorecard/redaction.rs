@@ -15,7 +15,8 @@ impl Scorecard {
         self.for_platform(audience)
     }
 
-    /// Like [`Scorecard::for_audience`], but keeps withheld results, for a platform that hides them.
+    /// Like [`Scorecard::for_audience`], but keeps withheld results, for a platform that hides
+    /// them.
     pub fn for_platform(mut self, audience: Audience) -> Self {
         if audience == Audience::Student && self.audience == Audience::Instructor {
             self.audience = Audience::Student;

@@ -79,7 +79,8 @@ impl Lanes<'_> {
         self.between(node, node, 0.0)
     }
 
-    /// Returns the horizontal position that is `share` of the way from one node's line to another's.
+    /// Returns the horizontal position that is `share` of the way from one node's line to
+    /// another's.
     fn between(&self, from: usize, to: usize, share: f64) -> String {
         let lane = from as f64 + (to as f64 - from as f64) * share;
         format!(

@@ -15,7 +15,8 @@ pub(crate) fn run(schedule: Schedule, operations: Operations<'_>) -> Log {
     run_with(schedule, operations, None)
 }
 
-/// Runs each operation on a new thread and `helper` on this one, and returns the course of the race.
+/// Runs each operation on a new thread and `helper` on this one, and returns the course of the
+/// race.
 fn run_with(schedule: Schedule, operations: Operations<'_>, helper: Option<&dyn Fn()>) -> Log {
     let plan = Plan {
         first: usize::from(schedule.is_reversed),

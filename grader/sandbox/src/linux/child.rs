@@ -5,8 +5,8 @@
 //! judge  ─────────────── enter, then the program in the same process        (Sandbox::launcher)
 //! ```
 //!
-//! *Enter* drops privileges and then executes the program. *Supervise* forks for *enter*, enforces the
-//! time limits and kills any remaining processes. The supervisor is a separate, single-threaded
+//! *Enter* drops privileges and then executes the program. *Supervise* forks for *enter*, enforces
+//! the time limits and kills any remaining processes. The supervisor is a separate, single-threaded
 //! process for four reasons:
 //!
 //! - It adopts the job's orphans, so it can find and reap all of them.

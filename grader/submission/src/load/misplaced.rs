@@ -91,8 +91,8 @@ impl<'a> Search<'a> {
         outcome
     }
 
-    /// Returns the path and text of the files in `folder`, then of those outside all exercises. Paths
-    /// are relative to `folder`, so the latter start with `../`.
+    /// Returns the path and text of the files in `folder`, then of those outside all exercises.
+    /// Paths are relative to `folder`, so the latter start with `../`.
     fn read_candidates(&self, folder: &Folder) -> impl Iterator<Item = (String, String)> {
         let inside =
             read_files(&folder.path, self.limits.depth, self.limits).take(self.limits.files);
@@ -116,8 +116,8 @@ impl<'a> Search<'a> {
 
 /// Returns the graded file of which the file at `path` may be another version.
 ///
-/// At the top of the exercise, an archive or a file with the name of the `entry` file stands for that
-/// file. Any other file must define at least half of the public items of a graded one.
+/// At the top of the exercise, an archive or a file with the name of the `entry` file stands for
+/// that file. Any other file must define at least half of the public items of a graded one.
 fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) -> Option<&'a str> {
     let is_at_top = !path.contains('/');
     let is_named_like_entry = entry

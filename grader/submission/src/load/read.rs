@@ -267,8 +267,8 @@ impl<'a> Reader<'a> {
         words(name.trim_end_matches(".rs")).all(|word| known.contains(word))
     }
 
-    /// Returns the sorted entries of a folder, as far as [`MAX_ENTRIES`] allows. Those whose name is
-    /// not printable text are left out.
+    /// Returns the sorted entries of a folder, as far as [`MAX_ENTRIES`] allows. Those whose name
+    /// is not printable text are left out.
     ///
     /// `folder` and the returned paths are relative to the exercise's folder. The limit applies to
     /// all calls together. An error ends the list, and is recorded if the host is to blame.
@@ -344,7 +344,8 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Adds a file to the sources, as code or as an asset. The words of code may name further files.
+    /// Adds a file to the sources, as code or as an asset. The words of code may name further
+    /// files.
     fn try_load(&mut self, path: &str) -> Result<(), FileError> {
         let bytes = self.read_file(path)?;
         self.reserve(bytes.len() as u64)?;
@@ -385,8 +386,9 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Returns the finding for an exercise without a crate root. It says why one of the `candidates`
-    /// could not be loaded, or else which Rust files there are in place of the expected `entry`.
+    /// Returns the finding for an exercise without a crate root. It says why one of the
+    /// `candidates` could not be loaded, or else which Rust files there are in place of the
+    /// expected `entry`.
     fn explain_missing_entry(&mut self, candidates: &[String], entry: &str) -> Finding {
         for path in candidates {
             if let Some(reason) = self.sources.skipped.get(path) {

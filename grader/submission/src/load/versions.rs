@@ -147,8 +147,8 @@ fn sort_latest_first<'a>(
     candidates
 }
 
-/// Returns whether `folder` is inside one of `folders`, and so a part of that crate. One that came in
-/// an archive of its own is not, because it was extracted elsewhere.
+/// Returns whether `folder` is inside one of `folders`, and so a part of that crate. One that came
+/// in an archive of its own is not, because it was extracted elsewhere.
 fn is_nested(folder: &Folder, folders: &[Folder]) -> bool {
     folders
         .iter()
@@ -241,7 +241,8 @@ fn assemble(
     }
 }
 
-/// Replaces the notes on the folder that [`locate`] chose for an exercise by one that names `folder`.
+/// Replaces the notes on the folder that [`locate`] chose for an exercise by one that names
+/// `folder`.
 fn replace_folder_note(submission: &mut Submission, id: &ExerciseId, folder: &str) {
     submission
         .notes

@@ -50,7 +50,8 @@ pub(super) struct Rank {
 }
 
 impl Folder {
-    /// Returns the upload itself, before it is visited. `named` is the exercise that it is named after.
+    /// Returns the upload itself, before it is visited. `named` is the exercise that it is named
+    /// after.
     pub(super) fn root(path: PathBuf, named: Option<ExerciseId>) -> Self {
         let mut root = Self {
             path,
@@ -108,7 +109,8 @@ impl Folder {
             .is_some_and(|label| label.depth == self.depth)
     }
 
-    /// Returns whether the label comes from a subfolder of the upload, and not from the upload itself.
+    /// Returns whether the label comes from a subfolder of the upload, and not from the upload
+    /// itself.
     pub(super) fn is_labelled_by_subfolder(&self) -> bool {
         self.label.as_ref().is_some_and(|label| label.depth > 0)
     }

@@ -1,4 +1,5 @@
-//! The result of searching an upload: the folders chosen for each exercise, and notes on the choices.
+//! The result of searching an upload: the folders chosen for each exercise, and notes on the
+//! choices.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -82,7 +83,8 @@ impl Layout {
         self.exercises.insert(id.clone(), best);
     }
 
-    /// Adds a note if other folders were `rejected` for the `chosen` one, or if its name is unusual.
+    /// Adds a note if other folders were `rejected` for the `chosen` one, or if its name is
+    /// unusual.
     fn explain_choice(&mut self, id: &ExerciseId, chosen: &Folder, mut rejected: Vec<Folder>) {
         let name = chosen.name.as_str();
         // The whole upload and the subfolders of the chosen one were no real alternatives.

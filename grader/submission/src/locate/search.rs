@@ -75,8 +75,8 @@ impl Search {
         Ok(())
     }
 
-    /// Labels a folder with the exercise that its Cargo.toml names, unless a folder's name is better
-    /// evidence: its own, or the exact ID as the name of one above it.
+    /// Labels a folder with the exercise that its Cargo.toml names, unless a folder's name is
+    /// better evidence: its own, or the exact ID as the name of one above it.
     fn label_by_package(&self, folder: &mut Folder) {
         // The name of an uploaded archive counts only if nothing inside identifies the code.
         let is_uploaded_archive = folder.depth == 0 && folder.archived;
@@ -97,8 +97,8 @@ impl Search {
         }
     }
 
-    /// Handles a failure to list `folder`. It is an error if that is the upload itself, or if the host
-    /// may be hiding work. Otherwise it becomes a note.
+    /// Handles a failure to list `folder`. It is an error if that is the upload itself, or if the
+    /// host may be hiding work. Otherwise it becomes a note.
     fn report_unlisted(&mut self, folder: &Folder, source: io::Error) -> Result<(), LoadError> {
         let path = folder.path.clone();
         if folder.depth == 0 {

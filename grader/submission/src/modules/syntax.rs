@@ -17,7 +17,8 @@ pub(super) struct ItemSyntax<'t> {
 }
 
 impl<'t> ItemSyntax<'t> {
-    /// Reads the item that begins at `start`. It has at least one token, even if the code is invalid.
+    /// Reads the item that begins at `start`. It has at least one token, even if the code is
+    /// invalid.
     pub(super) fn read(tokens: &'t Tokens, start: usize) -> Self {
         let attributes = tokens.attributes(start, AttributeStyle::Outer);
         let keyword_at = skip_qualifiers(tokens, attributes.end);

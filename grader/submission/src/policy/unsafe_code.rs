@@ -44,8 +44,8 @@ pub(super) fn find_in_exported_macros(file: &str, enabled: &Tokens, all: &Tokens
     findings
 }
 
-/// Returns the line and column of each `macro_rules` that follows a `macro_export`. Unlike an index,
-/// they do not change when other tokens are removed.
+/// Returns the line and column of each `macro_rules` that follows a `macro_export`. Unlike an
+/// index, they do not change when other tokens are removed.
 fn exported_macros(tokens: &Tokens) -> BTreeSet<(u32, u32)> {
     let mut positions = BTreeSet::new();
     let mut follows_export = false;
@@ -62,8 +62,8 @@ fn exported_macros(tokens: &Tokens) -> BTreeSet<(u32, u32)> {
     positions
 }
 
-/// Returns a finding for the first `unsafe` in a macro's `body`, or for an attribute that needs none
-/// in older editions.
+/// Returns a finding for the first `unsafe` in a macro's `body`, or for an attribute that needs
+/// none in older editions.
 fn find_in_body(file: &str, tokens: &Tokens, body: Range<usize>) -> Option<Finding> {
     for at in body {
         let Some(word) = tokens.keyword(at) else {

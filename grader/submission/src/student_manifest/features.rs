@@ -121,8 +121,8 @@ fn is_linked(key: &str, entry: &Dependency, enabled: &BTreeSet<&str>) -> bool {
     !entry.optional() || enabled.contains(key) || enabled.contains(format!("dep:{key}").as_str())
 }
 
-/// Returns the features of the dependency `key`: those in its `entry`, and those that `enabled` has as
-/// `key/feature` or `key?/feature`.
+/// Returns the features of the dependency `key`: those in its `entry`, and those that `enabled` has
+/// as `key/feature` or `key?/feature`.
 fn requested_features<'a>(
     key: &str,
     entry: &'a Dependency,

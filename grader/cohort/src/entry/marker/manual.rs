@@ -94,7 +94,8 @@ impl Marker<'_> {
         ))
     }
 
-    /// Scores an absentee as if all exercises were missing, so that only what the instructor gave counts.
+    /// Scores an absentee as if all exercises were missing, so that only what the instructor gave
+    /// counts.
     fn mark_absentee<'s>(
         &self,
         student: &'s Student,
@@ -139,7 +140,8 @@ fn awaited_criteria(
     names
 }
 
-/// Takes the mark away from `automatic` until the `awaited` criteria are marked. It keeps its scorecard.
+/// Takes the mark away from `automatic` until the `awaited` criteria are marked. It keeps its
+/// scorecard.
 fn awaiting<'s>(automatic: Entry<'s>, awaited: &[String]) -> Entry<'s> {
     let reason = format!(
         "awaiting hand marks: fill in {} in {HAND_MARKS}, then run `moulinette rescore --apply`",

@@ -77,7 +77,8 @@ fn repository_in(url: &str) -> &str {
     url.split('/').nth(4).unwrap_or_default()
 }
 
-/// Returns the `ID` at the end of `.../commit/ID`, of `.../compare/BASE...ID`, or of a tag `...-ID`.
+/// Returns the `ID` at the end of `.../commit/ID`, of `.../compare/BASE...ID`, or of a tag
+/// `...-ID`.
 fn commit_at_end(text: &str) -> Option<&str> {
     let last_part = text.rsplit(['/', '.', '-']).next()?;
     let is_commit = last_part.len() >= MIN_COMMIT_DIGITS

@@ -92,7 +92,8 @@ pub(super) fn link<'a>(classes: &[&'a Manifest]) -> Vec<Records<'a>> {
     linker.people
 }
 
-/// Returns the current and the removed students of a class, without the authors of unmatched uploads.
+/// Returns the current and the removed students of a class, without the authors of unmatched
+/// uploads.
 fn records_of(class: &Manifest) -> Vec<Record<'_>> {
     let mut records = Vec::new();
     for (place, student) in class.students.iter().enumerate() {

@@ -102,8 +102,8 @@ impl Round<'_> {
         *stub != Stub::Impossible && !Stub::is_stub(self.source(body), &self.editor.stub)
     }
 
-    /// Changes the type `ty` of the field `index` to `()`. Disables the whole struct or enum instead
-    /// if that is not allowed, or was done in an earlier round.
+    /// Changes the type `ty` of the field `index` to `()`. Disables the whole struct or enum
+    /// instead if that is not allowed, or was done in an earlier round.
     fn disable_field(&mut self, index: usize, ty: &Range<usize>, loss: &Loss) -> bool {
         // A test may assert that the type has a trait or a size, which depends on the field.
         let may_change_type = self.editor.role != Role::Tests;

@@ -21,7 +21,8 @@ pub(super) enum Subject<'a> {
 }
 
 impl<'a> Subject<'a> {
-    /// Returns the subject of the table at `path`, or `None` after reporting that it has none or two.
+    /// Returns the subject of the table at `path`, or `None` after reporting that it has none or
+    /// two.
     pub(super) fn from_keys(
         student: Option<&'a str>,
         team: Option<&'a str>,

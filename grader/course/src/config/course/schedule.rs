@@ -95,8 +95,8 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Returns the instant of the date at `path`. Returns `None` if it is absent, or after reporting
-    /// that it is invalid.
+    /// Returns the instant of the date at `path`. Returns `None` if it is absent, or after
+    /// reporting that it is invalid.
     fn resolve_date(
         &mut self,
         path: &str,
@@ -113,7 +113,8 @@ impl Resolver<'_, '_> {
         }
     }
 
-    /// Returns a date as it is written, without quotes. A value of another type gives an empty text.
+    /// Returns a date as it is written, without quotes. A value of another type gives an empty
+    /// text.
     fn text_of_date(&self, path: &str, value: DateValue) -> String {
         match value.0 {
             toml::Value::String(text) => text,

@@ -126,8 +126,8 @@ pub(super) fn assign_checks<'c>(
     members
 }
 
-/// Puts `members` in the order of `selectors`, if each is listed there by its ID. Any other selection
-/// keeps the order of the exercise.
+/// Puts `members` in the order of `selectors`, if each is listed there by its ID. Any other
+/// selection keeps the order of the exercise.
 fn sort_as_listed(members: &mut [&CheckInfo], selectors: &[String]) {
     let position = |check: &CheckInfo| {
         selectors
@@ -139,8 +139,8 @@ fn sort_as_listed(members: &mut [&CheckInfo], selectors: &[String]) {
     }
 }
 
-/// Returns the weight of each of the `members` of the criterion with this index. Reports a weight that
-/// selects none of them, and a member whose best selectors disagree.
+/// Returns the weight of each of the `members` of the criterion with this index. Reports a weight
+/// that selects none of them, and a member whose best selectors disagree.
 pub(super) fn assign_weights(
     index: usize,
     table: &CriterionTable,

@@ -29,7 +29,8 @@ pub struct Execution {
 }
 
 impl Execution {
-    /// Reads the `outcome` of a process that received `token`. `detected` is the watchdog's finding.
+    /// Reads the `outcome` of a process that received `token`. `detected` is the watchdog's
+    /// finding.
     pub fn new(outcome: Outcome, token: u64, detected: Option<Hang>) -> Self {
         let mut reply = None;
         let mut hang = None;

@@ -15,7 +15,8 @@ use std::collections::HashMap;
 
 use super::{Recorded, Sequential, UNKNOWN};
 
-/// Bounds the time and memory of a search. Counting steps keeps the verdict independent of the host.
+/// Bounds the time and memory of a search. Counting steps keeps the verdict independent of the
+/// host.
 pub(super) const MAX_STEPS: usize = 1 << 22;
 
 /// The number of subset tests that count as one step.

@@ -49,7 +49,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return plain_log;
         }
 
-        // A race that did not return has no log. A dry run leaves out the last preemption to get one.
+        // A race that did not return has no log. A dry run leaves out the last preemption to get
+        // one.
         let script = race.script_with(Schedule {
             locates: true,
             is_dry: plain_log.is_none(),

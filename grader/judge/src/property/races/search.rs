@@ -39,8 +39,8 @@ struct DoubleSchedule {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Checks `oracle` on the schedules of `scripts`. `preferred` is the first schedule to run after
-    /// the sequential ones.
+    /// Checks `oracle` on the schedules of `scripts`. `preferred` is the first schedule to run
+    /// after the sequential ones.
     pub(super) fn search_races(
         &mut self,
         scripts: Vec<Vec<L::Step>>,

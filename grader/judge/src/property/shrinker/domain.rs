@@ -83,7 +83,8 @@ impl Observed {
         self.distinct.contains(&value.to_string())
     }
 
-    /// Returns whether `value` was observed, or lies in the range that the values seem to come from.
+    /// Returns whether `value` was observed, or lies in the range that the values seem to come
+    /// from.
     fn allows(&self, value: &Value) -> bool {
         if self.contains(value) {
             return true;

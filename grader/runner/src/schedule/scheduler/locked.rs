@@ -68,8 +68,9 @@ impl Locked {
         locked
     }
 
-    /// Waits until `thread` has the turn. If it is still blocked at `deadline`, it becomes ready and
-    /// goes on waiting for its turn. Returns the lock, and whether the deadline passed in that way.
+    /// Waits until `thread` has the turn. If it is still blocked at `deadline`, it becomes ready
+    /// and goes on waiting for its turn. Returns the lock, and whether the deadline passed in that
+    /// way.
     ///
     /// Only the thread that has the turn may run. While `thread` is ready, it watches that thread.
     /// If it makes no progress for `STALL_POLLS` polls, its turn is taken away.

@@ -147,7 +147,8 @@ fn create_separate(mountinfo: &str, own_groups: &str) -> Result<Kind, Unusable> 
     }
 }
 
-/// Creates the parent group in the version 1 hierarchy of one controller, and returns its directory.
+/// Creates the parent group in the version 1 hierarchy of one controller, and returns its
+/// directory.
 fn create_for_controller(
     controller: &'static str,
     mountinfo: &str,
@@ -172,7 +173,8 @@ fn create_for_controller(
     }
 }
 
-/// Returns the group in a line such as `4:cpu,memory:/docker/ab`, if the line is about `controller`.
+/// Returns the group in a line such as `4:cpu,memory:/docker/ab`, if the line is about
+/// `controller`.
 fn group_for<'a>(controller: &str, line: &'a str) -> Option<&'a str> {
     let (_hierarchy, rest) = line.split_once(':')?;
     let (controllers, group) = rest.split_once(':')?;

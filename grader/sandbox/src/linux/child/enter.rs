@@ -243,7 +243,8 @@ pub(super) fn change_user(uid: u32) -> io::Result<()> {
 }
 
 /// Returns whether the supervisor or judge that started this process still runs. `original_parent`
-/// is the parent's ID when this process began, which is 0 if the parent is in another PID namespace.
+/// is the parent's ID when this process began, which is 0 if the parent is in another PID
+/// namespace.
 fn is_parent_alive(
     policy: &Policy,
     original_parent: u32,

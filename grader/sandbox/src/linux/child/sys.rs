@@ -1,4 +1,5 @@
-//! System calls for which no safe wrapper exists, besides those on [`descriptors`](super::descriptors).
+//! System calls for which no safe wrapper exists, besides those on
+//! [`descriptors`](super::descriptors).
 #![expect(unsafe_code, reason = "each use says why it is sound")]
 
 use std::io;

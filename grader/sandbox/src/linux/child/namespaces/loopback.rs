@@ -69,7 +69,8 @@ fn request() -> Vec<u8> {
     message
 }
 
-/// Returns the first field of the `struct nlmsgerr` after the header: zero, or a negated error number.
+/// Returns the first field of the `struct nlmsgerr` after the header: zero, or a negated error
+/// number.
 fn status_of(answer: &[u8]) -> Option<i32> {
     let field = answer.get(HEADER_BYTES..)?.first_chunk()?;
     Some(i32::from_ne_bytes(*field))
