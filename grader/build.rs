@@ -69,12 +69,14 @@ fn run() -> Result<()> {
         _ => packaged_files(&package)?,
     };
 
+    // The runtimes are the `judge` and `runner` crates, which every course needs.
     fs::write(out.join("runtimes.bin"), pack(&root, &RUNTIMES)?)?;
 
     let has_course = is_checkout && env::var_os("CARGO_FEATURE_COURSE").is_some();
     let course_folders: &[&str] = if has_course { &COURSE } else { &[] };
     fs::write(out.join("course.bin"), pack(&root, course_folders)?)?;
 
+    // Copy the document that `moulinette policy` prints, in each language.
     for policy in POLICIES {
         let source = root.join(policy);
         let name = source.file_name().expect("a policy is a file");

@@ -65,6 +65,7 @@ pub fn write(
     let languages = catalog::read_rules(course)?.languages;
     sources::write_shared(&mut out, course)?;
 
+    // Starters may share local crates, so their files are collected in `crates` and written once.
     let mut published = BTreeMap::new();
     let mut crates = Crates::default();
     for context in exercises {
@@ -79,7 +80,7 @@ pub fn write(
 }
 
 /// Writes the sources, tests, kit and rubric of one exercise, and adds its starter to `crates`.
-/// Returns the exercise's entry in the manifest.
+/// Returns the exercise's entry in the manifest. The kit is its precompiled libraries and programs.
 fn write_exercise(
     out: &mut Writer<'_>,
     crates: &mut Crates,
@@ -108,8 +109,9 @@ fn write_exercise(
     let rubric = rubric::to_toml(&reduced.rubric, &criteria)?;
     out.write_course_file(&format!("rubrics/{id}.toml"), rubric)?;
 
-    // `Spec` checks are the public tests. The others are hidden checks and budgets, which count
-    // for the official mark even if this handout leaves them out.
+    // An exercise is "judged" if it has hidden checks or performance checks, that is, any check
+    // other than the public tests (`Spec`). Those count for the official mark even if this handout
+    // leaves them out, so the whole exercise is consulted.
     let mut all_checks = whole.checks.iter();
     Ok(PublishedExercise {
         key: reduced.key,

@@ -184,12 +184,15 @@ impl Writer<'_> {
         for (id, folder) in folders {
             let is_member = !separate.contains(&folder);
             let is_renamed = folder != id.as_str();
+
+            // The list of members covers all numbered folders, such as `ex07`, with one glob.
             let matches_glob = id.number().is_some() && !is_renamed;
 
-            // An existing manifest covers folders such as `ex07` with a glob. A member that the
-            // glob misses must be listed, unless the student renamed it: the entry for such a
-            // folder is left to them. A separate workspace that the glob matches must be excluded.
-            if is_member && !matches_glob && !is_renamed {
+            // In an existing manifest, list each member that the glob misses, and exclude each
+            // separate workspace that it matches. If the student has renamed a folder, listing it
+            // is left to them.
+            let needs_own_entry = !matches_glob && !is_renamed;
+            if is_member && needs_own_entry {
                 self.add_to_manifest("members", &folder)?;
             } else if !is_member && matches_glob {
                 self.add_to_manifest("exclude", &folder)?;

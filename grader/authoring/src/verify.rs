@@ -135,17 +135,19 @@ pub async fn exercise(
     // 3. Run the checks that rely on a correct reference.
     let mut proven_tests = 0;
     if plan.has_reference && outcomes[REFERENCE].is_right() {
-        // Compare the public checks with `cargo test`. That builds the reference again, so if the
-        // option `--one-in N` splits the work into N shares, only one of them does it: the share
-        // with item 0.
-        if selection.is_in_share(id, 0) {
+        // Compare the public checks with `cargo test`, which builds the reference again. The option
+        // `--one-in N` deals the mutants and samples out to N runs. The comparison is needed only
+        // once, so it is left to the run that gets the first of them.
+        let gets_first_case = selection.is_in_share(id, 0);
+        if gets_first_case {
             for message in cargo_test::differences(grader, package).await? {
                 problems.push(Problem::new(&plan.cases[REFERENCE].location, message));
             }
         }
 
         // A report may offer students a test that reproduces a failure. Prove that the test for
-        // each mutant fails on that mutant and passes on the reference.
+        // each mutant fails on that mutant and passes on the reference. A `Subject` is a case with
+        // its compiled program (`version`), if step 2 left one that can be reused.
         let subject = |index: usize| Subject {
             case: &plan.cases[index],
             version: outcomes[index].version.clone(),
@@ -156,11 +158,14 @@ pub async fn exercise(
         problems.extend(proof.problems);
     }
 
+    // 4. Report the cases that did not get their expected results.
     for (case, outcome) in plan.cases.iter().zip(&outcomes) {
         for message in &outcome.differences {
             problems.push(Problem::new(&case.location, message));
         }
     }
+
+    // `plan` has the range of indices that each kind of case occupies.
     Ok(Verification {
         problems,
         mutants: Tally::of(&outcomes[plan.mutants]),
@@ -190,6 +195,9 @@ struct Plan<'p> {
 impl<'p> Plan<'p> {
     /// Reads and selects the cases, and adds the faults in their declarations to `problems`. One
     /// invalid mutant leaves out all mutants, and one invalid sample all samples.
+    ///
+    /// A case is a crate with the results that it must get. A mutant is the reference with a
+    /// deliberate mistake, and a sample is an example submission.
     fn new(
         course: &Course,
         package: &'p Package,
@@ -205,8 +213,8 @@ impl<'p> Plan<'p> {
                 // critical check.
                 problems.extend(cap::problems(course, package, rules, &mutants));
 
-                // Unless cases are selected by name, also report the hidden checks that nothing is
-                // declared to fail.
+                // A hidden check that nothing is expected to fail is itself untested. Report those
+                // checks, unless the user has selected cases by name.
                 if selection.patterns.is_empty() {
                     problems.extend(never_failed::problems(course, package, &mutants));
                 }
@@ -219,9 +227,9 @@ impl<'p> Plan<'p> {
             Err(invalid) => problems.extend(invalid),
         }
 
-        // `--one-in N` runs only a share of the mutants and samples, but never skips these three:
-        // the reference, the starter, and the reference with `todo!()` outside its core operations,
-        // which are the functions that critical checks may call.
+        // Three cases come first: the reference, the starter (template), and the "core" case, which
+        // is the reference with `todo!()` in every function that critical checks must not call.
+        // Selecting cases by name can leave them out, but `--one-in N` cannot.
         let reference = reference_and_template::reference_case(course, package, rules);
         let has_reference = selection.matches(&reference.location);
         let mut cases = vec![reference];
@@ -236,6 +244,7 @@ impl<'p> Plan<'p> {
         let mutant_cases = mutants.iter().map(Mutant::case).collect();
         let cap_cases = cap::mutant_cases(course, package, &mutants);
 
+        // Append the other cases, filtered by name and by `--one-in N`, which keeps every Nth one.
         // Each call returns the range of indices that the appended cases have in `cases`.
         let mutant_indices = append_selected(&mut cases, mutant_cases, package, selection);
         let cap_indices = append_selected(&mut cases, cap_cases, package, selection);

@@ -9,7 +9,7 @@ use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_cohort::{
-    self as cohort, Class, CohortError, Completion, Concern, Input, Partition, Platform,
+    self as cohort, Class, CohortError, Completion, Concern, Input, Partition, Platform, Roster,
     RosterFiles, Settings, Update, Upload,
 };
 use moulinette_course::Course;
@@ -55,7 +55,7 @@ pub struct CohortArgs {
     #[arg(long, value_name = "ID")]
     regrade: Vec<String>,
     #[command(flatten)]
-    update: UpdateArgs,
+    class_options: UpdateArgs,
     #[command(flatten)]
     exports: ExportArgs,
     #[command(flatten)]
@@ -72,7 +72,7 @@ pub struct MergeArgs {
     #[arg(long, short, value_name = "DIR")]
     output: PathBuf,
     #[command(flatten)]
-    update: UpdateArgs,
+    class_options: UpdateArgs,
     #[command(flatten)]
     exports: ExportArgs,
 }
@@ -89,10 +89,15 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
         )));
     }
 
-    let mut update = args.update.begin(&args.output, common)?;
+    // Lock the class directory. `update` holds the class with the changes made so far, and
+    // `update.existing()` is `None` if the class is new.
+    let mut update = args.class_options.begin(&args.output, common)?;
+
+    // A class may have rubrics of its own, which replace those of the course. The empty list
+    // is that of the classes to merge, which only `moulinette merge` has.
     let course = update.apply_rubrics(session::course(common)?, &[])?;
     let catalog = Arc::new(select(args, update.existing(), &course, common)?);
-    let mut grader = prepare_class(args, &mut update, &course, &catalog, common)?;
+    let mut grader = set_up_class(args, &mut update, &course, &catalog, common)?;
 
     if let Some(part) = args.partition {
         // With `--partition`, this run grades only a part of the class. The runs of other parts may
@@ -102,57 +107,52 @@ pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> 
     }
 
     let uploads = unfinished(&update.class, None, common);
-    let graded = args
+    let grading_result = args
         .engine
         .grade(&update.class, &uploads, &mut grader, &catalog, common);
     stop_if_interrupted(common)?;
 
-    // The marks that exist are written even if the engine failed.
-    let finished = update::finish(&mut update, &catalog, "cohort", &exports, common);
-    graded?;
-
-    // A gap is a student whose work could not be given a mark.
-    let gaps = finished?;
+    // Write the marks that exist even if grading failed, and only then report either error.
+    let writing_result = update::finish(&mut update, &catalog, "cohort", &exports, common);
+    grading_result?;
+    let students_without_mark = writing_result?;
 
     let remedy = "fix the cause and run the same command again";
-    update::require_no_gaps(gaps, &update.class, remedy)
+    update::require_no_gaps(students_without_mark, &update.class, remedy)
 }
 
-/// Saves this run's settings, uploads and roster in the class, and returns the grader for it.
-fn prepare_class(
+/// Saves this run's settings, uploads and roster (the list of students) in the class, and returns
+/// the grader to grade it with.
+///
+/// `update` is a transaction on the class directory. Changes are made to `update.class` in memory,
+/// and `update.save()` stores them.
+fn set_up_class(
     args: &CohortArgs,
     update: &mut Update,
     course: &Course,
     catalog: &Arc<Catalog>,
     common: &Common,
 ) -> Result<Grader, CliError> {
+    // This is `None` if the run creates the class.
+    let existing_class = update.existing();
+
     let exercises: Vec<_> = catalog.packages.keys().cloned().collect();
-    let seed = choose_seed(args, update.existing())?;
+    let seed = choose_seed(args, existing_class)?;
     let input = match &args.input {
         Some(path) => Some(Input::open(path, args.from, &exercises, &args.output)?),
         None => None,
     };
-
-    // Read the roster (the list of students) from the files that the arguments name. A download
-    // from Moodle or Canvas may bring its own, which is used only if neither this run nor an
-    // earlier one was given a roster.
     let files = roster_files(args, input.as_ref(), &update.class);
-    let earlier_roster = update.class.manifest.latest_roster();
-    let mut roster = files.read(earlier_roster.as_ref(), &catalog.rules, &exercises)?;
-    if roster.is_none()
-        && update.class.manifest.roster.is_none()
-        && let Some(input) = &input
-    {
-        roster = input.roster()?;
-    }
+    let new_roster = read_new_roster(files, input.as_ref(), &update.class, catalog, &exercises)?;
 
+    // Record how uploads are graded. If that has changed, the user is warned at the end.
     let grader = args.engine.grader(course.clone(), seed, common)?;
     let settings = Settings::of(&grader, catalog);
-    let changed_setting = update
-        .existing()
-        .and_then(|class| class.manifest.settings.difference(&settings));
+    let changed_setting =
+        existing_class.and_then(|class| class.manifest.settings.difference(&settings));
+    let is_new_class = existing_class.is_none();
     update.set_settings(settings)?;
-    if update.existing().is_none() {
+    if is_new_class {
         update.class.manifest.language = common.language();
     }
 
@@ -166,12 +166,17 @@ fn prepare_class(
         ),
         None => None,
     };
-    update.class.manifest.take_in(download, roster);
+    update.class.manifest.take_in(download, new_roster);
     update.class.discard_results(&args.regrade)?;
-    args.update.prepare(update, course, catalog, common)?;
+
+    // Apply `--remove`, `--reinstate` and `--lang`, and load the rubrics, the adjustments of marks
+    // and the marks given by hand.
+    args.class_options
+        .prepare(update, course, catalog, common)?;
     update.save()?;
 
-    // If the owner of an upload is only a guess, write a copy of the roster that would confirm it.
+    // If an upload was matched to a student only by a guess, write a copy of the roster with the
+    // guess filled in, for the instructor to confirm.
     if let Some(path) = cohort::write_suggestions(update, files).map_err(CohortError::Host)? {
         let path = path.display();
         let advice =
@@ -183,6 +188,28 @@ fn prepare_class(
         output::warn(&warning, common);
     }
     Ok(grader)
+}
+
+/// Returns the roster that this run gives to `class`, if any.
+///
+/// It is read from `files`. A download from Moodle or Canvas, `input`, may bring its own roster,
+/// which is used only if `files` yield none and the class has none yet.
+fn read_new_roster(
+    files: RosterFiles<'_>,
+    input: Option<&Input>,
+    class: &Class,
+    catalog: &Catalog,
+    exercises: &[ExerciseId],
+) -> Result<Option<Roster>, CliError> {
+    let earlier_roster = class.manifest.latest_roster();
+    let mut roster = files.read(earlier_roster.as_ref(), &catalog.rules, exercises)?;
+    if roster.is_none()
+        && earlier_roster.is_none()
+        && let Some(input) = input
+    {
+        roster = input.roster()?;
+    }
+    Ok(roster)
 }
 
 /// Grades the unfinished uploads of one part, without writing any grades.
@@ -213,7 +240,7 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
         parts.push(Class::open(dir)?);
     }
     let exports = args.exports.open()?;
-    let mut update = args.update.begin(&args.output, common)?;
+    let mut update = args.class_options.begin(&args.output, common)?;
 
     // Parts that name no assignment leave the class its own.
     let named_by_parts = parts
@@ -223,7 +250,7 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
 
     update.merge(&parts)?;
     let (course, catalog) = update::catalog(&update, &parts, assignment, common)?;
-    args.update
+    args.class_options
         .prepare(&mut update, &course, &catalog, common)?;
     let gaps = update::finish(&mut update, &catalog, "merge", &exports, common)?;
 

@@ -67,6 +67,7 @@ fn classify_subjects<'a>(
 
         match as_exercise {
             Some(id) if exercise.is_none() => exercise = Some(id),
+            // A subject that is not an exercise is taken for a check.
             None if check.is_none() && !subject.ends_with(".json") => check = Some(subject),
             _ => {
                 return Err(CliError::Usage(format!(

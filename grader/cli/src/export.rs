@@ -39,6 +39,7 @@ pub(super) struct Exports {
     worksheet: Option<Worksheet>,
     feedback: bool,
     gradebook: Option<Gradebook>,
+    /// The kinds of marks that are normally left out, but that `--export-anyway` asks for.
     allowed: Vec<Withheld>,
 }
 
@@ -104,7 +105,8 @@ impl Exports {
     ) -> Result<(), CliError> {
         let folder = Folder { dir, common };
 
-        // `allowed` lists the kinds of withheld marks that `--export-anyway` lets through.
+        // Some kinds of marks are left out of the exports, unless `--export-anyway` names them.
+        // `self.allowed` lists the kinds that it names.
         match &self.worksheet {
             Some(worksheet) => {
                 folder.write_sheet(WORKSHEET, worksheet.fill(rows, &self.allowed))?
@@ -117,6 +119,7 @@ impl Exports {
             }
             None => folder.warn_if_stale(GRADEBOOK),
         }
+
         if let Some(worksheet) = &self.worksheet {
             folder.warn(WORKSHEET, &worksheet.check_times(rows, &self.allowed, zone));
         }

@@ -100,12 +100,14 @@ impl GateArgs {
             results.push(gates::fail_under_each(card, percentage(threshold)));
         }
         if self.fail_on_critical {
+            // The rubric of each exercise says which of its checks are critical.
             results.push(gates::fail_on_critical(card, |id| {
                 &catalog.packages[id].rubric
             }));
         }
 
-        // The baseline is an earlier scorecard to compare with. The seed determines the test cases.
+        // The baseline is an earlier scorecard to compare with. Test cases are generated from the
+        // seed, so a baseline with another seed was graded on other cases.
         if let Some(baseline) = &self.baseline {
             let seed = baseline.card.seed;
             if seed != card.seed {

@@ -72,30 +72,36 @@ fn timestamp(text: &str) -> Result<Timestamp, &'static str> {
 
 /// Grades a submission, prints the report, and returns the exit status.
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
-    super::sample::reject_patch(&args.dir)?;
+    super::sample::reject_sample_stored_as_patch(&args.dir)?;
+
     let request = args.request();
     let course = session::course(common)?;
     let catalog = Arc::new(selection::catalog(&course, &args.exercises, common)?);
 
-    // The baseline is the earlier scorecard that `--baseline` compares with. Output files that
-    // would overwrite it are taken out of `reports`, and written only if this grading may replace
-    // it.
+    // The baseline is the earlier scorecard that `--baseline` compares with. An output file may be
+    // the baseline's own file. Such outputs are taken out of `reports`, and are handled separately.
     let mut reports = args.output.open(Some(&args.dir), common)?;
     let baseline = args.gate.baseline.as_ref();
-    let mut new_baselines = match baseline {
+    let baseline_outputs = match baseline {
         Some(baseline) => reports.withhold(baseline)?,
         None => Vec::new(),
     };
 
-    let card = grade(args, course, &catalog, &request, common)?;
-    let mark_or_error = require_mark(&card);
-    let redacted = args.output.redact(card.clone());
+    let full_card = grade(args, course, &catalog, &request, common)?;
+    let mark_or_error = require_mark(&full_card);
+    let redacted = args.output.redact(full_card.clone());
 
-    // Store the scorecard for `explain`. This empties `new_baselines` if the baseline must be kept.
-    save_last_card(&redacted, baseline, &mut new_baselines, common);
+    // A grading that failed or that leaves out exercises must not overwrite the baseline.
+    let writable = protect_baseline(&redacted, baseline, baseline_outputs, common);
+    if writable.can_save_last_card {
+        // `moulinette explain` reads this copy.
+        last_card::save(&redacted, common);
+    }
+
+    // `reports` gets the full scorecard, because it does its own redaction for each format.
     let is_report_on_stderr = reports.reach_standard_error();
-    reports.write(card, common)?;
-    for file in new_baselines {
+    reports.write(full_card, common)?;
+    for file in writable.baseline_outputs {
         file.save(&render(&redacted, Format::Json, &Options::default()))?;
     }
 
@@ -165,7 +171,8 @@ fn grade(
 
     card.gates = args.gate.apply(&card, catalog, common);
 
-    // While hidden results are withheld, students get this second scorecard instead.
+    // `before_due` is a second scorecard, which students get while the results of hidden checks
+    // are withheld. The gates are applied to it separately.
     if let Some(before_due) = &mut card.before_due {
         before_due.gates = args.gate.apply(before_due, catalog, common);
     }
@@ -190,28 +197,43 @@ fn require_mark(card: &Scorecard) -> Result<(), CliError> {
     )))
 }
 
-/// Stores `card` as the last scorecard. If the baseline must be kept, nothing replaces it: neither
-/// this, nor the files in `new_baselines`, which is then emptied.
-fn save_last_card(
+/// The places that a new scorecard may be written to without harm to the baseline.
+struct Writable {
+    /// Whether the scorecard may be stored as the last one, for `moulinette explain`.
+    can_save_last_card: bool,
+    /// The output files that replace the baseline. Empty if the baseline must be kept.
+    baseline_outputs: Vec<Destination>,
+}
+
+/// Returns the places that `card` may be written to, among the file of the last scorecard and
+/// `baseline_outputs`, which are the output files that would overwrite the baseline.
+///
+/// The baseline must be kept if `card` is incomplete, does not meet a condition such as
+/// `--fail-under`, or lacks an exercise in which the baseline passed a check. Prints a note if that
+/// prevents a write.
+fn protect_baseline(
     card: &Scorecard,
     baseline: Option<&Baseline>,
-    new_baselines: &mut Vec<Destination>,
+    baseline_outputs: Vec<Destination>,
     common: &Common,
-) {
+) -> Writable {
     if let Some(baseline) = baseline
         && let Some(reason) = baseline.reason_to_keep(card)
     {
         let last_card_is_baseline =
             last_card::path(common).is_ok_and(|path| baseline.file.is_at(&path));
-        if last_card_is_baseline || !new_baselines.is_empty() {
+        if last_card_is_baseline || !baseline_outputs.is_empty() {
             let path = baseline.path.display();
             output::note(&format!("kept the baseline `{path}` unchanged: {reason}"));
-            new_baselines.clear();
         }
-        if last_card_is_baseline {
-            return;
-        }
+        return Writable {
+            can_save_last_card: !last_card_is_baseline,
+            baseline_outputs: Vec::new(),
+        };
     }
 
-    last_card::save(card, common);
+    Writable {
+        can_save_last_card: true,
+        baseline_outputs,
+    }
 }

@@ -95,17 +95,21 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
         Some(staging) => staging.path(),
         None => args.dir.as_path(),
     };
+
+    // Students never get the zip for Gradescope, so it has the full rubrics and the secret tests.
     let options = Options {
         public_only: args.public_only,
         full_rubrics: args.full_rubrics || args.gradescope,
         secret_tests: args.gradescope,
     };
+
     // Students get a copy of this executable with its built-in course erased.
     let embedded = Program::current().embedded;
     let program = embedded.erased_program().map_err(CliError::failed)?;
     let handout = handout::write(root, &program, &env, &exercises, options).map_err(failed)?;
 
-    // Load the result as a student would, so that the instructor sees any error first.
+    // Load the result as a student would, so that the instructor sees any error first. The empty
+    // list selects all exercises.
     Catalog::read(&Course::from_handout(handout.clone().into())?, &[])?;
 
     let ids: Vec<_> = catalog.packages.keys().map(ExerciseId::as_str).collect();
@@ -187,6 +191,8 @@ fn write_archive(
     let Some(url_pattern) = &args.classroom50 else {
         return Ok(());
     };
+
+    // The URL may contain a placeholder for the name of the CPU architecture.
     let url = url_pattern.replace(ARCHITECTURE, ARCH);
     let mut options = vec![format!("--lang={}", common.language())];
     if let Some(name) = &common.assignment {

@@ -46,6 +46,8 @@ const INDENT: usize = 15;
 pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usize) -> Command {
     // The first role is that of students, who get the handout.
     let (shown, hidden) = ROLES.split_at(if is_handout { 1 } else { ROLES.len() });
+
+    // In a format string, `{header}` turns this text style on, and `{header:#}` turns it off.
     let header = *program.get_styles().get_header();
 
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();

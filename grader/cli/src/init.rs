@@ -57,11 +57,11 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let named = args.exercises.ids();
     let catalog = selection::named_or_released(&course, &named, common)?;
-    require_url_for_ci(args)?;
+    require_handout_url_for_ci(args)?;
 
-    let release = rust_release(&course);
+    let rust_version = rust_release(&course);
     let summary =
-        repository::write(&args.dir, &course, &catalog, &release, args.ci).map_err(failed)?;
+        repository::write(&args.dir, &course, &catalog, &rust_version, args.ci).map_err(failed)?;
     update_settings(args, common).map_err(failed)?;
     for warning in &summary.warnings {
         output::warn(warning, common);
@@ -77,6 +77,7 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
         }
     }
 
+    // Say how many files were written, how many existed already, and how to grade the exercises.
     let ids: Vec<&str> = catalog.packages.keys().map(ExerciseId::as_str).collect();
     let mut text = tr!(
         "init-wrote",
@@ -97,7 +98,7 @@ fn failed(error: impl Into<repository::RepositoryError>) -> CliError {
 }
 
 /// Fails if `--ci` is given, but the handout's address is neither given nor in the settings.
-fn require_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
+fn require_handout_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
     let stored = fs::read_to_string(args.dir.join(settings::PATH)).unwrap_or_default();
     let has_url = args.handout_url.is_some() || settings::is_set(&stored, "HANDOUT_URL");
     if args.ci.is_some() && !has_url {

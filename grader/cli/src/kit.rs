@@ -133,7 +133,8 @@ pub(super) fn build(
     Ok((Arc::clone(&grader.env), built))
 }
 
-/// Removes unused files from the cache, and returns the text to print.
+/// Removes from the cache the unused parts of the kit (the course's precompiled files), unused
+/// toolchains and old grading results. Returns the text to print.
 fn prune(
     args: &PruneArgs,
     machine: &Machine,
@@ -152,14 +153,16 @@ fn prune(
 
     let mut keys_in_use = Vec::new();
     for (id, package) in &catalog.packages {
-        // An exercise's kit is named after the first key. Its baseline, the reference's build for
-        // performance checks, is named after the second.
-        keys_in_use.push(exercise_key(course, id));
-        keys_in_use.push(package.key.clone());
+        // The kit names its entries by keys. The baseline, which is the reference solution's build
+        // for performance checks, has another key than the rest of the exercise's files.
+        let files_key = exercise_key(course, id);
+        let baseline_key = package.key.clone();
+        keys_in_use.extend([files_key, baseline_key]);
     }
     let mut unused = kit.unused(&keys_in_use);
     unused.extend(unused_toolchains(machine));
 
+    // `refresh` only matters when a result is looked up, which does not happen here.
     let max_age = Duration::from_hours(24 * u64::from(args.keep_days));
     let refresh = false;
     let old_results = ResultCache::new(&machine.cache, refresh).older_than(max_age);

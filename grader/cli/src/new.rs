@@ -108,11 +108,13 @@ fn write_example(root: &Path, id: &ExerciseId, mut files: Files) -> Result<Exit,
     Ok(Exit::Done)
 }
 
-/// Tries each pair of crates, writes the course of those that can be graded, and prints a summary.
+/// Turns existing crates, a starter and a solution for each exercise, into exercises of the course
+/// in `root`. Grades each pair as a trial, writes those that can be graded, and prints a summary.
 fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliError> {
     // A new course must not overwrite anything. This is checked first, because the trials can take
     // minutes.
-    if inputs.course.is_none() {
+    let is_new_course = inputs.course.is_none();
+    if is_new_course {
         let names = [
             "exercises",
             "reference",

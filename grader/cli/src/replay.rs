@@ -46,38 +46,46 @@ pub struct ReplayArgs {
     sandbox: SandboxArg,
 }
 
-/// Replays a check. Succeeds if it now passes or, with `--write-test`, if a test was written.
+/// Runs one check of a scorecard again. Succeeds if it now passes or, with `--write-test`, if a
+/// test was written. Otherwise returns `Exit::Below`, the status for work that falls short.
 pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> {
     let (card_path, dir) = args.card_and_submission();
-    super::sample::reject_patch(dir)?;
+
+    super::sample::reject_sample_stored_as_patch(dir)?;
+
     let card = read_scorecard(card_path, common)?;
-    let (exercise, stored) = find_check(&card, args)?;
+    let (exercise, stored_check) = find_check(&card, args)?;
 
     let course = session::course(common)?;
     let catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;
     let mut package = catalog.packages[&exercise.id].clone();
-    let check = current_check(&package, exercise, stored, common)?;
+    let check = current_check(&package, exercise, stored_check, common)?;
 
     // The script is the sequence of calls on which a hidden check failed. Other checks have none.
-    let script = match &stored.counterexample {
+    let script = match &stored_check.counterexample {
         Some(example) if check.id.kind() == CheckKind::Hidden => example.script.clone(),
         _ => None,
     };
+
+    // The report compares the new result with the one in the scorecard.
     let before = Before {
-        passed: stored.verdict == Verdict::Passed,
+        passed: stored_check.verdict == Verdict::Passed,
         has_script: script.is_some(),
     };
 
-    let (loaded, folder) = load_sources(args, card_path, dir, &catalog, exercise)?;
+    let (loaded, crate_folder) = load_sources(args, card_path, dir, &catalog, exercise)?;
     if args.write_test {
-        write_test::require_crate(&folder)?;
+        write_test::require_crate(&crate_folder)?;
         // Shims are edits that let checks read private fields. The written test runs under
         // `cargo test`, without them, so the replay must not use them either.
         package.exercise.shims.clear();
     }
 
     let grader = create_grader(args, course, card.seed, common)?;
-    let outcome = match loaded {
+
+    // `??` returns if the run is interrupted or the grader fails. The `Result` that remains is an
+    // error if the check never ran, and then says why.
+    let replay_or_reason = match loaded {
         LoadOutcome::Received(sources) => {
             let work = Replay::run(&grader, &package, sources, &check, script);
             session::run_interruptible(&grader, work)??
@@ -86,13 +94,12 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     };
 
     let options = for_stdout(Options::default(), common);
-    // An error means that the check never ran: either the grader could not finish, or the sources
-    // were refused or did not compile.
-    let replay = match outcome {
+    let replay = match replay_or_reason {
         Ok(replay) => replay,
         Err(RunResults::Unfinished { reason }) => return Err(CliError::Failed(reason.text)),
-        Err(results) => {
-            output::print(&rejected(&results, &options))?;
+        // The sources were refused or did not compile.
+        Err(rejection) => {
+            output::print(&rejected(&rejection, &options))?;
             return Ok(Exit::Below);
         }
     };
@@ -103,9 +110,12 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         let passes = replay.outcome.record.verdict == Verdict::Passed;
         return Ok(if passes { Exit::Done } else { Exit::Below });
     }
-    match session::run_interruptible(&grader, replay.test())?? {
+
+    // Turn the failure into a Rust test. That is not possible for every failure.
+    let test_or_reason = session::run_interruptible(&grader, replay.test())??;
+    match test_or_reason {
         Ok(test) => {
-            write_test::add(test, &folder)?;
+            write_test::add(test, &crate_folder)?;
             Ok(Exit::Done)
         }
         Err(reason) => {

@@ -246,9 +246,11 @@ impl Reports {
     }
 }
 
-/// Runs `moulinette report`.
+/// Runs `moulinette report`, which renders a stored scorecard in the requested formats.
 pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> {
     let mut card = read_scorecard(args.scorecard.as_deref(), common)?;
+
+    // The seed determines the inputs of the hidden checks, so a copy for a student omits it.
     if args.hide_seed {
         card.seed = 0;
         if let Some(before_due) = &mut card.before_due {
@@ -256,8 +258,8 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
         }
     }
 
-    // `before_due` is the scorecard that students get while hidden results are withheld. Once its
-    // date has passed, it is dropped, so that the full results are shown.
+    // `before_due` is a second scorecard, which students get while the results of hidden checks are
+    // withheld. Once its date has passed, it is dropped, so that the full results are shown.
     if let Some(before_due) = &card.before_due
         && let Some(until) = &before_due.withheld_until
         && let Ok(time) = until.parse::<jiff::Timestamp>()

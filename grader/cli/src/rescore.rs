@@ -32,27 +32,35 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     // that a mistyped path is refused instead.
     let class = Class::open(&args.dir)?;
     let exports = args.exports.open()?;
-    let mut update = if args.apply {
-        args.update.begin(&args.dir, common)?
+
+    // `pending` holds the class with the changes so far, which are recorded only by `finish`.
+    let options = &args.update;
+    let mut pending = if args.apply {
+        options.begin(&args.dir, common)?
     } else {
-        args.update.begin_preview(class)
+        options.begin_preview(class)
     };
 
-    let assignment = update.class.manifest.assignment.clone();
-    let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
-    args.update
-        .prepare(&mut update, &course, &catalog, common)?;
+    // Load the course, and the catalog of the exercises that the class was graded on.
+    let assignment = pending.class.manifest.assignment.clone();
+    let classes_to_merge: &[Class] = &[];
+    let (course, catalog) = update::catalog(&pending, classes_to_merge, assignment, common)?;
 
-    // `gaps` is the number of students whose work has no mark. The command fails if there are any.
-    let gaps = if args.apply {
-        update::finish(&mut update, &catalog, "rescore", &exports, common)?
+    // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
+    // as `--remove`.
+    options.prepare(&mut pending, &course, &catalog, common)?;
+
+    let ungraded_count = if args.apply {
+        update::finish(&mut pending, &catalog, "rescore", &exports, common)?
     } else {
-        let (text, gaps) = update.preview(&catalog)?;
+        let (text, ungraded_count) = pending.preview(&catalog)?;
         output::print(&sanitize(&text))?;
         output::print("Nothing was written. Add `--apply` to use these marks.")?;
-        gaps
+        ungraded_count
     };
-    update::require_graded(gaps, &update.class)
+
+    // Fail if the work of any student is left without a mark.
+    update::require_graded(ungraded_count, &pending.class)
 }
 
 fn recorded_marks(dir: &Path) -> Result<BTreeMap<String, Marks>, CliError> {

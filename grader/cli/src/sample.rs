@@ -36,7 +36,7 @@ pub(super) fn run(action: &SampleAction, common: &Common) -> Result<Exit, CliErr
             export(&course_with_samples(common)?, dir, samples)?
         }
         SampleAction::Diff { base, edited } => {
-            reject_patch(edited)?;
+            reject_sample_stored_as_patch(edited)?;
             let original = samples::base_files(&course_with_samples(common)?, base)
                 .map_err(CliError::usage)?;
             let edited = samples::read_crate(edited).map_err(CliError::usage)?;
@@ -64,7 +64,7 @@ pub(super) fn course_with_samples(common: &Common) -> Result<Course, CliError> {
 }
 
 /// Fails if `folder` is a sample stored as a patch, which would look like an empty submission.
-pub(super) fn reject_patch(folder: &Path) -> Result<(), CliError> {
+pub(super) fn reject_sample_stored_as_patch(folder: &Path) -> Result<(), CliError> {
     if !(folder.join(samples::PATCH).is_file() && folder.join(samples::EXPECTED).is_file()) {
         return Ok(());
     }

@@ -132,8 +132,10 @@ pub(super) fn catalog(
     Ok(catalog)
 }
 
-/// Returns `course` with current lists of tests for the `wanted` exercises, and the exercises whose
-/// `tests.lock` was out of date. Their references are compiled, unless the kit has their lists.
+/// Returns a copy of `course` in which each `wanted` exercise has a current listing, which is the
+/// list of its tests in `tests.lock`. Also returns the exercises whose listing was out of date.
+///
+/// A new listing is made by compiling the exercise's reference solution, unless it is cached.
 pub(super) fn with_listings(
     course: &Course,
     wanted: &[ExerciseId],

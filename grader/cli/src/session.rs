@@ -121,10 +121,10 @@ impl Machine {
         let executable = env::current_exe().map_err(|error| {
             CliError::Failed(format!("cannot find this program's own file: {error}"))
         })?;
-        // These are the isolation features that the user has turned off.
-        let without = common.sandbox_without.iter().copied().collect();
-        let mut sandbox =
-            ProcessSandbox::without(executable, mode, &without).map_err(CliError::failed)?;
+
+        let disabled_features = common.sandbox_without.iter().copied().collect();
+        let mut sandbox = ProcessSandbox::without(executable, mode, &disabled_features)
+            .map_err(CliError::failed)?;
         if common.allow_host_loopback {
             sandbox.allow_host_loopback().map_err(CliError::failed)?;
         }

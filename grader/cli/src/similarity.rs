@@ -33,6 +33,7 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
         return Err(handout::needs_solutions("similarity"));
     }
 
+    // Compare the class's exercises that the options select. An empty `wanted` stands for all.
     let mut exercises = class.exercises();
     let wanted = selection::exercises(&course, &args.exercises, common)?;
     if let Some(id) = wanted.iter().find(|id| !exercises.contains(id)) {
@@ -43,9 +44,11 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     }
     exercises.retain(|id| wanted.is_empty() || wanted.contains(id));
 
+    // The class may have been graded with another course. Fail if this one lacks an exercise.
+    let validated_exercises = selection::exercises(&course, &exercises, common)?;
+
     let options = Options {
-        // Fails if the class was graded with a course that has other exercises.
-        exercises: &selection::exercises(&course, &exercises, common)?,
+        exercises: &validated_exercises,
         pairs: args.pairs,
         python: args.python.as_deref(),
     };

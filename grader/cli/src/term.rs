@@ -36,16 +36,19 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     }
     let exports = args.exports.open()?;
 
-    // Load the course twice: `course` with its own rubrics, and `edited` with those of `--rubrics`.
-    // Reading the rules only checks that they are valid.
+    // Load the course twice. The classes are opened with `course`, which ignores `--rubrics`. The
+    // rules of the term come from `edited`, which includes it.
     let without_rubrics = Common {
         rubrics: None,
         ..common.clone()
     };
     let course = session::course(&without_rubrics)?;
     let edited = session::course(common)?;
+
+    // Fail early if those rules are invalid.
     read_rules(&edited)?;
 
+    // The term calls this to load exercises if late work may have to be scored again.
     let read_catalog = |course: &Course, exercises: &[ExerciseId]| {
         selection::catalog(course, exercises, common).map_err(|error| error.message().into())
     };
@@ -72,8 +75,9 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         args.output.display()
     )))?;
 
-    // The feedback that a student gets in an export is their statement, which was written above.
-    let statement = |student: &Student, _: &[&Student]| {
+    // The feedback that a student gets in an export is their statement: the page with their marks
+    // for the term, which `publish` wrote above.
+    let read_statement = |student: &Student, _readers: &[&Student]| {
         fs_err::read_to_string(args.output.join(student.statement_path()))
     };
 
@@ -82,7 +86,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         &args.output,
         &totals.rows,
         &term.rules.time_zone,
-        &statement,
+        &read_statement,
         common,
     );
     output::print(&update::attention(&totals.attention))?;

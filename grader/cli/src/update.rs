@@ -82,8 +82,11 @@ pub(super) fn catalog(
     Ok((course, catalog))
 }
 
-/// Announces and records the changes, writes the outputs and exports, and prints what needs
-/// attention. Returns the number of students whose work could not be given a mark.
+/// Completes `update`, a pending change to a class. Prints how the marks change, records them under
+/// the name of `command`, and writes the class's reports and the exports for Moodle or Canvas. Then
+/// prints the remarks that need the instructor's attention.
+///
+/// Returns the number of students whose work could not be given a mark.
 pub(super) fn finish(
     update: &mut Update,
     catalog: &Catalog,
@@ -99,8 +102,12 @@ pub(super) fn finish(
 
     let class = published.class;
     let rules = &catalog.rules;
+
+    // The times in Moodle's worksheet are in the roster's time zone, or else in the course's.
     let roster_zone = class.manifest.roster.as_ref().and_then(Roster::time_zone);
     let zone = roster_zone.as_ref().unwrap_or(&rules.time_zone);
+
+    // `readers` are all the students who get the same report, such as the members of a group.
     let report = |student: &Student, readers: &[&Student]| {
         class.render_stored_report(student, readers, rules)
     };

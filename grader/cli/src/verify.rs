@@ -54,9 +54,9 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     };
 
     // Bring each outdated `tests.lock`, the list of an exercise's tests, up to date.
-    let as_stored = super::sample::course_with_samples(common)?;
-    let selected = selection::exercises(&as_stored, &args.exercises.ids(), common)?;
-    let (course, newly_listed) = selection::with_listings(&as_stored, &selected, common)?;
+    let stored_course = super::sample::course_with_samples(common)?;
+    let selected = selection::exercises(&stored_course, &args.exercises.ids(), common)?;
+    let (course, newly_listed) = selection::with_listings(&stored_course, &selected, common)?;
     for id in newly_listed {
         save_listing(&course, &id, common)?;
     }
@@ -70,6 +70,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         args.no_cache,
     );
 
+    // With `--seeds`, the exercises are tried with that many seeds instead of the usual cases.
     let mut is_valid = match args.seeds {
         Some(seeds) => verify_seeds(&grader, &catalog, seeds.into())?,
         None => verify_exercises(&grader, &catalog, args)?,
@@ -92,6 +93,9 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
 
 /// Verifies the selected cases of each exercise, and prints the results. Returns whether all
 /// exercises are valid.
+///
+/// The cases include mutants (the reference solution with a deliberate mistake, which the checks
+/// must catch) and samples (example submissions with their expected results).
 fn verify_exercises(
     grader: &Grader,
     catalog: &Catalog,
@@ -121,6 +125,8 @@ fn verify_exercises(
         proven_tests += verification.proven_tests;
 
         output::print(&summarize(package, &verification, selection))?;
+
+        // Mention functions that look like tests, but that the compiler did not list as such.
         if let Some(unlisted) = package.suite.describe_unlisted(&grader.env.course, id) {
             output::print(&format!("  note: {unlisted}"))?;
         }
@@ -128,13 +134,14 @@ fn verify_exercises(
             output::print(&format!("  {problem}"))?;
         }
 
+        // The mutants above are written by hand. `--mutants` also tries generated ones.
         if args.mutants {
             is_valid &= verify_generated_mutants(grader, package)?;
         }
     }
 
-    // A proven test is one that a report offers to students, and that was shown to fail on the
-    // mutant and to pass on the reference. Nothing is printed if there were no mutants.
+    // A report on a failed check may offer students a Rust test. That test is proven if it fails on
+    // the mutant and passes on the reference. Nothing is printed if there were no mutants.
     if let Some(percent) = (100 * proven_tests).checked_div(mutants) {
         output::print(&format!(
             "reports offer a complete test for {proven_tests} of {mutants} mutants ({percent} %)"
@@ -158,11 +165,15 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
     };
     let mut line = format!("{} {state}: ", package.exercise.id);
 
+    // A mutant is the reference solution with a deliberate mistake. It has a proven test if the
+    // report offers a Rust test that fails on the mutant and passes on the reference.
     if verification.mutants.total > 0 {
         line += &format!("{} mutants caught, ", verification.mutants);
         line += &format!("{} with a proven test, ", verification.proven_tests);
     }
-    // These cases check that only harmful mistakes fail a critical check, which caps the points.
+
+    // Failing a critical check caps an exercise's points. The `cap_cases` are mutants that test
+    // whether harmful mistakes are capped and harmless ones are not.
     if verification.cap_cases.total > 0 {
         line += &format!("{} rightly capped or not, ", verification.cap_cases);
     }

@@ -130,14 +130,16 @@ fn list_causes(
 ) -> Vec<String> {
     let mut causes = Vec::new();
 
-    // `upload` and `results` are the keys under which those are stored. Grading a provisional
-    // result again keeps its key, so that is assumed to have happened if no setting changed.
-    let was_tried_again = old.status == Status::Provisional && changes.is_empty();
+    // Grading again usually shows in `results`, the key under which the results are stored. But a
+    // provisional result is retried under the same key, so assume a retry if no setting changed.
+    let has_new_results = old.results != new.results;
+    let was_provisional_retried = old.status == Status::Provisional && changes.is_empty();
+
     if old.attempt != new.attempt {
         causes.push(format!("attempt {attempt} counts"));
     } else if old.upload != new.upload {
         causes.push("another upload counts".to_owned());
-    } else if old.results != new.results || was_tried_again {
+    } else if has_new_results || was_provisional_retried {
         causes.push("graded again".to_owned());
     }
 

@@ -105,7 +105,7 @@ fn stored_time(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> Opti
 fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arrival) {
     for attempt in &student.attempts {
         if let Some(time) = roster_time(student, attempt)
-            && is_time_of(time, student, attempt, uploads, arrival)
+            && should_store_time(time, student, attempt, uploads, arrival)
         {
             uploads[attempt.upload]
                 .roster_times
@@ -115,8 +115,8 @@ fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arriv
 }
 
 /// Returns whether `time`, which the roster gives for the student, should be stored as the
-/// submission time of `attempt`.
-fn is_time_of(
+/// submission time of `attempt`. `arrival` describes how that roster was added to the class.
+fn should_store_time(
     time: Timestamp,
     student: &Student,
     attempt: &Attempt,
@@ -138,9 +138,10 @@ fn is_time_of(
         return true;
     };
 
-    // If the time comes from Moodle's worksheet, a later one belongs to a newer upload that has not
-    // been downloaded yet. It does not correct the time of this one.
-    if arrival.dated_by_lms.contains(&student.id) && known_time < time {
+    // Moodle's worksheet can serve as the roster, and may be newer than the download. A later time
+    // in it then belongs to an upload that has not been downloaded yet, and not to this one.
+    let is_from_worksheet = arrival.dated_by_lms.contains(&student.id);
+    if is_from_worksheet && time > known_time {
         return false;
     }
 
@@ -224,8 +225,10 @@ fn add_repeated(students: &mut [Student], uploads: &mut Vec<Upload>, download: u
     }
 }
 
-/// Returns whether the upload of `attempt` is back in the latest download after it was replaced,
-/// with a time in the roster that is later than its own and those of all the attempts after it.
+/// Returns whether the student has handed in the upload of `attempt` once more, as in A, B, A.
+///
+/// That is so if the latest download has A again in place of B, and the roster gives a time that is
+/// later than those stored for A and for all the attempts after it.
 fn is_handed_in_again(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> bool {
     let upload = &uploads[attempt.upload];
 

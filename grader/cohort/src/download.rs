@@ -92,10 +92,14 @@ impl Manifest {
         }
         let zone = self.roster.as_ref().and_then(Roster::time_zone);
 
-        // Moodle's worksheet may be newer than the download. For the students whose time comes from
-        // it, a later time therefore means another upload, and must not replace the stored time.
-        // That does not hold if times are being corrected, as they also are by a change of zone.
-        let dated_by_lms = if corrects_times || zone != earlier_zone {
+        // A roster can be Moodle's grading worksheet, which may be newer than the download. A later
+        // time in it then belongs to an upload that the class lacks. `dated_by_lms` lists the
+        // students whose stored time must therefore not be replaced by a later one.
+        //
+        // It is empty if the instructor means to change times: by giving a roster alone, or by
+        // giving it another time zone.
+        let are_times_meant_to_change = corrects_times || zone != earlier_zone;
+        let dated_by_lms = if are_times_meant_to_change {
             BTreeSet::new()
         } else {
             self.students_dated_by_worksheet()

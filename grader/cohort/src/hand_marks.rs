@@ -91,12 +91,13 @@ impl HandSheet {
     }
 
     /// Ties each filled cell of points to the upload that it judges. Returns a map from the cell's
-    /// identity, which includes its points, to the key of that upload.
+    /// ID to the key of that upload. The ID consists of the student or team, the criterion and the
+    /// points, so a cell whose points were changed counts as new.
     ///
     /// A cell that `manifest` knows already keeps its upload. A new one gets the upload that counts
-    /// now. Rows that name an attempt themselves are skipped.
+    /// now. Lines of the sheet that name an attempt themselves are skipped.
     pub fn bind(&self, manifest: &Manifest) -> BTreeMap<String, String> {
-        // A team's row is tied to the upload of the first member who is visited, so put the
+        // A team's line is tied to the upload of the first member who is visited, so put the
         // students without any upload last.
         let mut students: Vec<&Student> = manifest.everyone().collect();
         students.sort_by_key(|student| student.attempts.is_empty());
@@ -112,11 +113,12 @@ impl HandSheet {
                         continue;
                     };
                     let cell_id = line.identify(criterion, points);
-                    let known = manifest
+                    let recorded_key = manifest
                         .hand_marked_uploads
                         .get(&cell_id)
                         .map(String::as_str);
-                    if let Some(key) = known.or(judged_upload(manifest, student)) {
+                    let current_key = judged_upload(manifest, student);
+                    if let Some(key) = recorded_key.or(current_key) {
                         uploads.entry(cell_id).or_insert_with(|| key.to_owned());
                     }
                 }
@@ -134,7 +136,7 @@ impl HandSheet {
         student: &Student,
         key: &str,
     ) -> Result<(HandMarks, Vec<Attention>), CohortError> {
-        // These are the student's own row and that of the team, in this order.
+        // These are the student's own line of the sheet and that of the team, in this order.
         let lines = self.lines_of(student);
 
         let mut marks = HandMarks::new();
@@ -149,7 +151,7 @@ impl HandSheet {
                 continue;
             }
 
-            // If several attempts have the same sources and the row names none of them, the points
+            // If several attempts have the same sources and the line names none of them, the points
             // apply, but may have been meant for another one.
             if line.attempt.is_none()
                 && has_similar_attempts(class, student, &criterion.exercise, key)?
@@ -162,7 +164,7 @@ impl HandSheet {
             marks_of_exercise.insert(criterion.id.clone(), HandMark { points, comment });
         }
 
-        // Several criteria of one row give the same remark, which is needed only once.
+        // Several criteria of one line give the same remark, which is needed only once.
         attention.dedup();
         Ok((marks, attention))
     }
@@ -183,7 +185,7 @@ impl HandSheet {
 }
 
 impl Line {
-    /// Returns whether this row's `points` for `criterion` apply to the student's upload with this
+    /// Returns whether this line's `points` for `criterion` apply to the student's upload with this
     /// `key`.
     fn applies_to(
         &self,
@@ -196,7 +198,7 @@ impl Line {
         let manifest = &class.manifest;
 
         // Find the key of the upload that the points were given for: that of the attempt that the
-        // row names, or else the one that was recorded when the points were first seen.
+        // line names, or else the one that was recorded when the points were first seen.
         let given_for = if let Some(number) = self.attempt {
             // A member of a team may have fewer attempts than the others.
             let Some(attempt) = student.attempts.get(number - 1) else {

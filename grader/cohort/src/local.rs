@@ -131,9 +131,10 @@ impl Class {
             }
         }
 
-        // Results are stored under a name that includes the upload's count in `regrades`. Raise
-        // that count until no results are stored under the name. It must also be at least 1, which
-        // `is_regraded` tests, so that grading bypasses the cache.
+        // The name of an upload's results includes its count in `regrades`, so raising the count
+        // makes the results missing without deleting them. Raise it until both of these hold:
+        // - No results are stored under the name.
+        // - The upload has a count (`is_regraded`), which makes grading bypass the cache.
         for upload in uploads {
             while self.completion(&upload) != Completion::Missing || !self.is_regraded(&upload) {
                 let regrade_count = self
@@ -176,12 +177,12 @@ impl Class {
         catalog: &Arc<Catalog>,
         progress: impl Fn(usize),
     ) -> io::Result<()> {
-        // Start one upload per job slot, and enough further ones to have spare exercises for each
-        // slot, because some exercises only sleep or wait.
+        // `jobs` is the number of CPUs that may be used. Start one upload for each. Some exercises
+        // mostly sleep or wait, so start further uploads whose exercises can use the idle CPUs.
         let jobs = grader.env.scheduler.jobs();
         let exercises_per_upload = catalog.packages.len().max(1);
-        let uploads_at_once =
-            jobs + (SPARE_EXERCISES_PER_JOB * jobs).div_ceil(exercises_per_upload);
+        let spare_uploads = (SPARE_EXERCISES_PER_JOB * jobs).div_ceil(exercises_per_upload);
+        let uploads_at_once = jobs + spare_uploads;
 
         let mut gradings = stream::iter(uploads.iter().copied())
             .map(|upload| async move { (upload, self.grade_one(upload, grader, catalog).await) })
@@ -189,7 +190,8 @@ impl Class {
 
         let mut finished = 0;
         while let Some((upload, record)) = gradings.next().await {
-            // A batch system signals all processes of a job, which may have affected this result.
+            // Discard the result after a signal. A cluster's scheduler sends it to the graded
+            // programs too, which may have made their checks fail.
             if signals::received().is_some() {
                 return Err(io::ErrorKind::Interrupted.into());
             }

@@ -51,7 +51,8 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
     let candidates = candidates(lines);
     let authorships = match_authors(uploads, &candidates);
 
-    // `students` and `own_uploads` have an element for each of `lines`.
+    // Give each student their own uploads, and then those of their team, as attempts. `students`
+    // and `own_uploads` have an element for each of `lines`.
     let mut students: Vec<Student> = lines.iter().map(Line::to_student).collect();
     let own_uploads = ownership::assign(uploads, lines, &authorships, &mut students);
     teams::give_attempts(lines, &candidates, &own_uploads, &mut students);
@@ -63,6 +64,9 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
         if is_accounted_for(authorship, upload, &own_uploads, &students) {
             continue;
         }
+
+        // Tell the instructor whose upload it may be. If one student or team is the likely owner,
+        // this also records the upload as a suggestion for their `upload` cell in the roster.
         let mut remark = None;
         if roster.is_some() {
             remark = Some(remarks::suggest_owners(
@@ -75,10 +79,12 @@ pub(super) fn students(uploads: &[Upload], roster: Option<&Roster>) -> Vec<Stude
         unlisted.add(upload, authorship, remark);
     }
 
-    // A suggested `upload` cell must also name the uploads that certainly are the student's. Then
-    // check each student's uploads against their status in Moodle's worksheet.
     for (index, student) in students.iter_mut().enumerate() {
+        // An `upload` cell must name all of a student's uploads. If one was suggested above, add
+        // those that were matched with certainty.
         remarks::complete_suggestion(student, &own_uploads[index], uploads);
+
+        // If the roster is Moodle's worksheet, compare the status in it with the uploads.
         if let Some(remark) = remarks::check_moodle_status(&lines[index], student, uploads) {
             student.attention.push(remark);
         }

@@ -26,8 +26,9 @@ pub struct Published<'a> {
     pub attention: AttentionList<'a>,
 }
 
-/// Scores the class with the rubrics of `catalog`, and replaces its outputs. `notes` are remarks on
-/// this run.
+/// Scores the class with the rubrics of `catalog`, and replaces its outputs: each student's files,
+/// `grades.csv`, the class page and the copies of the applied rubrics. `notes` are remarks on this
+/// run, which are added to the list of what needs the instructor's attention.
 pub(super) fn publish<'a>(
     class: &'a Class,
     catalog: &Catalog,
@@ -36,7 +37,6 @@ pub(super) fn publish<'a>(
     let marker = Marker::new(class, catalog)?;
     let writer = begin_writing(class)?;
 
-    // Scorecards are large, so each is written and summarised at once, and only its row is kept.
     let mut rows = Vec::new();
     let mut class_page = ClassPage::default();
 

@@ -24,6 +24,8 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
     // Each of the `review_` functions gives one item or none.
     let mut items = student.attention.clone();
     items.extend(review_status(row));
+
+    // `card` is the scorecard of the attempt that counts, and `row.attempt` is its number.
     if let Some(card) = &entry.card {
         items.extend(card.exercises.iter().filter_map(review_files));
         items.extend(review_withholding(card));
@@ -32,7 +34,10 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
             items.extend(attempt::review_time(marker, student, number));
         }
     }
-    if row.attempt.is_some() && !student.unmatched {
+
+    // The section comes from the roster, which has no line for an `unmatched` upload.
+    let has_matched_work = row.attempt.is_some() && !student.unmatched;
+    if has_matched_work {
         items.extend(review_section(marker.catalog, student));
     }
     if marker.class.manifest.unlisted.contains(&student.id) {
@@ -162,6 +167,8 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
     if exercise.percentage >= Points::FULL {
         return None;
     }
+
+    // This finding reports a version of a file that is not at the path that is graded.
     let misplaced = exercise
         .findings
         .iter()

@@ -70,8 +70,10 @@ impl Sheet {
         Ok(sheet)
     }
 
-    /// Splits `text` into a header and lines. Short lines are padded with empty cells, and long
-    /// ones are cut if `extra_cells` allows what they have in excess.
+    /// Splits `text` into a header and lines. Each line gets as many cells as the header: a short
+    /// one is padded with empty cells, and a long one is cut.
+    ///
+    /// Fails if a cell would be cut whose text `extra_cells` does not allow.
     fn read(text: &str, extra_cells: ExtraCells) -> Result<Self, SheetError> {
         let delimiter = detect_delimiter(text);
         // The reader's line numbers are off by one after `\r\n`.
@@ -83,7 +85,8 @@ impl Sheet {
             .from_reader(text.as_bytes())
             .into_records();
 
-        let header = records.next().ok_or(SheetError::Empty)??;
+        let first_record = records.next().ok_or(SheetError::Empty)?;
+        let header = first_record?;
         let mut sheet = Self {
             header: header.iter().map(str::to_owned).collect(),
             lines: Vec::new(),

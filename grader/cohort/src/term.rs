@@ -77,7 +77,10 @@ impl Term {
         sort_by_due_date(&mut assignments, &rules);
 
         for graded in &mut assignments {
+            // `review` reports edits that the class's marks do not reflect, and unmatched uploads.
             notes.extend(graded.review()?);
+
+            // Free late days cancel late deductions, so late work may have to be scored again.
             if rules.term.free_late_days > 0 {
                 graded.prepare_scoring(read)?;
             }
@@ -211,6 +214,8 @@ impl Term {
             if let Some(remark) = self.assignments[index].spend(marker, place, days_left, work)? {
                 attention.push(remark);
             }
+
+            // `spend` has recorded in `work` how many free days it used.
             days_left -= work.free_days();
         }
         Ok(())

@@ -80,7 +80,7 @@ impl Context {
         static BUILDING: Mutex<()> = Mutex::const_new(());
 
         let package = Arc::new(package.clone());
-        let prepare = {
+        let validate_or_build = {
             let env = Arc::clone(env);
             let package = Arc::clone(&package);
             move || env.prepare_kit(&package)
@@ -90,10 +90,10 @@ impl Context {
         // Validating a built kit waits for a job slot like any other job. A build takes no slot,
         // because cargo schedules its own jobs.
         let kit = if is_built {
-            queue.run(Stage::Kit, prepare).await?
+            queue.run(Stage::Kit, validate_or_build).await?
         } else {
             let _building = BUILDING.lock().await;
-            queue.run_now(Stage::Kit, prepare).await?
+            queue.run_now(Stage::Kit, validate_or_build).await?
         };
 
         Ok(Self {

@@ -45,7 +45,8 @@ fn build_known_code(
     }
 
     // Success needs the policy to admit the sources, the build to succeed, and every test to
-    // compile.
+    // compile. `?` passes on a failure to carry out the build, and `Err(rejected)` means that the
+    // compiler refused the code.
     let admitted = reference::admit(&package.exercise, sources)?;
     let error = match build_checks(context, builder, workdir, &admitted, &Scope::Unmeasured)? {
         Err(rejected) => reference::rejection(&package.exercise, &rejected),

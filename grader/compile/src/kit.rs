@@ -144,15 +144,17 @@ impl Kit {
         // Another grader may have built or repaired the kit while this one waited for the lock.
         let previous = self.find(course, &exercise.id);
         if let Some(kit) = &previous {
-            let damaged = kit.damaged();
-            let Some(file) = damaged.first().cloned() else {
+            let damaged_files = kit.damaged();
+            let Some(file) = damaged_files.first().cloned() else {
                 return Ok(kit.clone());
             };
+
+            // Report the first damaged file, and delete all of them so that they are built again.
             observer.on(Event::KitDamaged {
                 exercise: exercise.id.clone(),
                 file,
             });
-            repair::remove(&damaged, &self.directory)?;
+            repair::remove(&damaged_files, &self.directory)?;
         }
 
         let mut kit = self.build(course, exercise, toolchain, observer)?;
@@ -198,9 +200,9 @@ impl Kit {
         if has_judge || has_dependencies || exercise.generated {
             let build = cargo_build::Build {
                 has_judge,
-                // The first flag says that the toolchain lets the runner control thread schedules.
-                // The second says that the exercise has checks that race threads.
+                // Instrumented code lets the runner control the order in which threads run.
                 is_instrumented: has_judge && instrumentation::is_supported(toolchain, &runtime)?,
+                // This says whether the exercise has checks that look for races between threads.
                 has_races: has_races(course, id),
                 workspace: &folder,
                 target: &self.directory.join("target"),

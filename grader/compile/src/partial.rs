@@ -200,11 +200,13 @@ impl Editor {
             return Progress::Stuck(errors.into_iter().cloned().collect());
         };
 
+        // A hit is an error together with the bytes of this file that it is about.
         let hits = self.locate_all(&errors, &outline);
         if hits.is_empty() {
             return Progress::Nothing;
         }
 
+        // Plan an edit for each hit. `resolve` returns `false` if no edit can remove the error.
         let mut round = Round::new(self, &mut outline);
         let mut unresolved = Vec::new();
         for hit in &hits {
@@ -212,11 +214,16 @@ impl Editor {
                 unresolved.push(hit.message.clone());
             }
         }
+
+        // Plan the further edits that `extent` asks for.
         match extent {
             Extent::Affected => round.disable_users_of_lost_types(),
             Extent::Everything => round.disable_everything(),
         }
-        if self.commit(round.finish()) {
+
+        // `commit` takes over the edited text, unless the edits move lines or break the syntax.
+        let has_changed = self.commit(round.finish());
+        if has_changed {
             return Progress::Edited;
         }
 

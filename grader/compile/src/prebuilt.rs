@@ -100,8 +100,8 @@ fn build_runner(
     })
 }
 
-/// Stores the program that `build` makes from the reference in the kit, unless an intact copy is
-/// there. Returns its path.
+/// Returns the path of the program `name` in the kit. Unless an intact copy is there, compiles the
+/// reference solution, passes it and its crates to `build`, and stores the resulting program.
 fn build_once(
     context: &Context,
     name: &str,
@@ -129,8 +129,8 @@ fn build_once(
         ..context.builder(&workdir)
     };
     let sources = reference::sources(&context.env.course, &context.package);
-    let (admitted, crates) = reference::crates(&builder, &context.package.exercise, sources)?;
-    let built = build(&builder, &admitted, &crates)?;
+    let (solution, crates) = reference::crates(&builder, &context.package.exercise, sources)?;
+    let built = build(&builder, &solution, &crates)?;
 
     install(&built, &path).map_err(file_error("write", &path))?;
     Ok(path)

@@ -99,9 +99,10 @@ fn build_all(
     admitted: &Admitted,
     scope: &Scope,
 ) -> Result<Built<Programs>, PrepareError> {
-    let has_functional_checks =
+    // Public checks have the kind `Spec`.
+    let has_public_or_hidden_checks =
         needs(context, scope, CheckKind::Spec) || needs(context, scope, CheckKind::Hidden);
-    let mut programs = if has_functional_checks {
+    let mut programs = if has_public_or_hidden_checks {
         match build_in_new_dir(context, admitted, scope, DebugInfo::Without)? {
             Ok(programs) => programs,
             Err(rejected) => return Ok(Err(rejected)),
@@ -113,6 +114,7 @@ fn build_all(
         }
     };
 
+    // The build above has set `bench` if its runner can measure the budgets.
     if programs.bench.is_none() && needs(context, scope, CheckKind::Budget) {
         let bench = build_bench(context, admitted)?;
         programs.bench = Some(bench.map_err(bench_error));
@@ -183,6 +185,8 @@ fn checks_are_valid(
     if sources.files.is_empty() {
         return Ok(true);
     }
+
+    // If the submission is the reference itself, the build would only fail again.
     if is_reference(context, admitted) {
         return Ok(false);
     }
@@ -197,7 +201,9 @@ fn checks_are_valid(
         scope,
     ) {
         Err(BuildError::Checks { .. }) => Ok(false),
-        built => Ok(built?.is_ok()),
+        Err(other) => Err(other.into()),
+        // The inner result is an error if the reference itself is refused or does not compile.
+        Ok(programs) => Ok(programs.is_ok()),
     }
 }
 
@@ -213,16 +219,21 @@ pub(super) fn build_checks(
     let package = &context.package;
     // Turn debug assertions off if the exercise has budgets and the submission behaves the same
     // without them. This ignores `scope`, so that selecting other checks cannot change a verdict.
-    let measured = Builder {
-        is_measured: package.workload.is_some() && can_be_measured(admitted),
+    let is_measured = package.workload.is_some() && can_be_measured(admitted);
+
+    // This builder compiles the submission's crates and the runner. The test programs are never
+    // measured, so they are compiled with the unchanged `builder`.
+    let runner_builder = Builder {
+        is_measured,
         ..*builder
     };
+
     let selected_tests = suite::selected(&package.suite, scope);
     let has_hidden_checks = needs(context, scope, CheckKind::Hidden);
-    let builds_bench = needs(context, scope, CheckKind::Budget) && measured.is_measured;
+    let builds_bench = needs(context, scope, CheckKind::Budget) && is_measured;
 
-    // Unit tests compile their crate again from source. If nothing else is selected, this first
-    // build only needs to check the code, like `cargo check`.
+    // The unit tests of the first crate, usually the library, compile it again from source. If
+    // nothing else is selected, the build here only needs to check the code, like `cargo check`.
     let needs_code = has_hidden_checks
         || builds_bench
         || !are_tests_of_first_crate(&package.suite, &selected_tests);
@@ -231,14 +242,14 @@ pub(super) fn build_checks(
     } else {
         Emit::Metadata
     };
-    let (crates, findings) = match measured.crates(admitted, emit)? {
+    let (crates, findings) = match runner_builder.crates(admitted, emit)? {
         Ok(built) => built,
         Err(rejected) => return Ok(Err(rejected)),
     };
 
     let runners = Runners {
         context,
-        builder: &measured,
+        builder: &runner_builder,
         workdir,
         crates: &crates,
     };
@@ -260,6 +271,7 @@ pub(super) fn build_checks(
         None => Some(runners.build(Parts::Driver)?),
     };
 
+    // Build the test programs for the public checks, which have the kind `Spec`.
     let mut tests = None;
     if needs(context, scope, CheckKind::Spec) {
         let programs = match suite::build(context, builder, admitted, &crates, &selected_tests) {

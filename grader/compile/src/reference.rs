@@ -13,7 +13,7 @@ use moulinette_submission::policy::{self, Admission, Admitted};
 use moulinette_submission::student_manifest;
 
 /// The top-level entries of a crate that are left out when it is treated as a submission.
-const UNUSED: [&str; 5] = ["Cargo.lock", "benches", "build.rs", "examples", "tests"];
+const SKIPPED_ENTRIES: [&str; 5] = ["Cargo.lock", "benches", "build.rs", "examples", "tests"];
 
 /// Returns the reference solution as a submission. It has no files if the course omits references.
 pub fn sources(course: &Course, package: &Package) -> Sources {
@@ -31,7 +31,7 @@ fn sources_below(course: &Course, root: &str) -> Sources {
     for (full_path, bytes) in course.below(root) {
         let path = &full_path[root.len()..];
         let top_level = path.split('/').next().unwrap_or(path);
-        if UNUSED.contains(&top_level) {
+        if SKIPPED_ENTRIES.contains(&top_level) {
             continue;
         }
 

@@ -88,15 +88,17 @@ impl Builder<'_> {
         job.args = vec!["--crate-name".into(), name.into()];
         self.add_codegen_flags(&mut job);
 
-        // The value is `ROOT/=`, which strips `root` from the start of paths.
+        // This flag takes `FROM=TO`. Joining `=` gives `ROOT/=`, whose empty `TO` strips `root`
+        // from the start of paths.
         job.args.push(flag("--remap-path-prefix=", &root.join("=")));
 
         if self.kit.is_instrumented
             && let Some(judged) = &self.kit.judged
         {
-            // Instrumented libraries call the runner at each atomic operation, so every program
-            // must link the runner's library. A program that does not import the runner gets only
-            // those callbacks.
+            // The kit (the prebuilt crates) has the `judged` parts if the exercise has hidden
+            // checks or budgets. Its instrumented crates call into the `runner` library at each
+            // atomic operation, so that thread schedules can be controlled. Every program must
+            // therefore link that library, even if it uses nothing else from it.
             job.args.push(LINKER_FLAG.into());
             job.args.push(flag("-Clink-arg=", &judged.runner.path));
         }

@@ -32,14 +32,19 @@ pub struct Scaffold {
 /// Generates the sources of a runner with the driver, the workloads or both, as `parts` says.
 pub fn runner(package: &Package, parts: Parts) -> Scaffold {
     let protocol = format!("{}_protocol", package.exercise.id.crate_name());
-    // Load the protocol crate even without a driver. rustc reuses generic code from loaded crates,
-    // so a runner must load the same ones as the reference's runner that it is measured against.
+    // The protocol crate defines the steps of scripts. Load it even without a driver: rustc reuses
+    // generic code from loaded crates, so a runner must load the same ones as the reference's
+    // runner that it is measured against.
     let mut main = format!("use {protocol} as _;\n");
     let mut checks = Vec::new();
 
-    // `scripts` and `works` are the source text of the two fields of `runner::Runner`.
+    let has_driver = parts != Parts::Workloads;
+    let has_workloads = parts != Parts::Driver;
+
+    // `scripts` and `works` are the source text of the two fields of `runner::Runner`: the function
+    // that starts the driver, and the list of workloads.
     let mut scripts = "None".to_owned();
-    if parts != Parts::Workloads {
+    if has_driver {
         main += "mod driver;\n";
         scripts = format!(
             "Some(|| {protocol}::serve(|| Box::new(<driver::Driver as Default>::default())))"
@@ -48,9 +53,7 @@ pub fn runner(package: &Package, parts: Parts) -> Scaffold {
     }
 
     let mut works = "&[]";
-    if parts != Parts::Driver
-        && let Some(workload) = &package.workload
-    {
+    if has_workloads && let Some(workload) = &package.workload {
         main += "mod workload;\n";
         works = "workload::WORKLOADS";
         checks.push(("workload.rs".to_owned(), workload.clone()));
@@ -59,6 +62,7 @@ pub fn runner(package: &Package, parts: Parts) -> Scaffold {
         }
     }
 
+    // `main` seeds the module `hash_keys`, which gives each `HashMap` the same order in every run.
     let run = format!("runner::run(&runner::Runner {{ scripts: {scripts}, works: {works} }})");
     main +=
         &format!("fn main() -> std::process::ExitCode {{ hash_keys::seed(\"runner\"); {run} }}\n");

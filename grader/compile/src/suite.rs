@@ -141,10 +141,10 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
     let workdir = context.build_dir()?;
     let builder = context.builder(&workdir);
     let sources = reference::sources(&context.env.course, package);
-    let (admitted, crates) = reference::crates(&builder, &package.exercise, sources)?;
+    let (solution, crates) = reference::crates(&builder, &package.exercise, sources)?;
 
-    let code = &admitted.sources().files;
-    let may_have_unit_tests = code.values().any(|text| text.contains("test"));
+    let solution_files = &solution.sources().files;
+    let may_have_unit_tests = solution_files.values().any(|text| text.contains("test"));
     let mut programs = Vec::new();
     for target in suite.targets.iter().filter(|target| target.has_tests) {
         let is_integration_test = target.kind == TargetKind::Test;
@@ -152,7 +152,7 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
             continue;
         }
 
-        let listed = list_target(&builder, &admitted, &crates, target)?;
+        let listed = list_target(&builder, &solution, &crates, target)?;
         // Keep a program that has test code but no tests, because that code must still compile.
         let has_test_code = is_integration_test || !listed.unit_tests.items.is_empty();
         if has_test_code || !listed.tests.is_empty() {
@@ -163,13 +163,13 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
     if let Some(library) = suite.library()
         && library.has_doctests
     {
-        programs.extend(builder.list_doctests(&admitted, &crates, library)?);
+        programs.extend(builder.list_doctests(&solution, &crates, library)?);
     }
 
     Ok(Listing {
         digest: suite.listing.digest.clone(),
         // If the reference redefines a standard macro, the tests must call the student's version.
-        tested_macros: Macros::of(code.values()).redefined(),
+        tested_macros: Macros::of(solution_files.values()).redefined(),
         programs,
     })
 }
@@ -184,16 +184,16 @@ fn list_target(
     let exercise = solution.exercise();
     // The tests of a library or a program are unit tests. `Test` is an integration test.
     let has_unit_tests = target.kind != TargetKind::Test;
-    let mut listed = Listed {
+    let mut listing_entry = Listed {
         kind: target.kind,
         target: target.name.clone(),
         ..Listed::default()
     };
     if has_unit_tests {
-        listed.unit_tests = builder.extract_unit_tests(solution, target)?;
+        listing_entry.unit_tests = builder.extract_unit_tests(solution, target)?;
     }
 
-    let program = match build_one(builder, solution, crates, &listed) {
+    let program = match build_one(builder, solution, crates, &listing_entry) {
         Ok(program) => program,
         Err(BuildError::Refused(findings)) => {
             return Err(reference::rejection(
@@ -204,17 +204,18 @@ fn list_target(
         Err(error) => return Err(error),
     };
     if has_unit_tests {
-        units::check_complete(&listed.unit_tests, &program.listed)
+        // Fail if the program has a test that was not extracted, since submissions would lack it.
+        units::check_complete(&listing_entry.unit_tests, &program.listed)
             .map_err(|problem| reference::invalid(exercise, problem))?;
     }
 
     // Fail if disabling code that does not compile may have removed tests from the list.
     check_no_test_is_lost(solution, &program)?;
 
-    listed.ignored = builder.list_tests(&program.path, &["--ignored"])?;
-    listed.ignored.dedup();
-    listed.tests = program.listed.into_iter().collect();
-    Ok(listed)
+    listing_entry.ignored = builder.list_tests(&program.path, &["--ignored"])?;
+    listing_entry.ignored.dedup();
+    listing_entry.tests = program.listed.into_iter().collect();
+    Ok(listing_entry)
 }
 
 /// Fails if a part of the reference's `program` was disabled that may have been the source of

@@ -119,7 +119,7 @@ impl Handout {
     /// instructor's: the handout leaves out some hidden checks, budgets or secret tests. The result
     /// is empty if nothing is left out.
     pub fn notices<'a>(&self, exercises: impl Iterator<Item = &'a ExerciseId>) -> Vec<Message> {
-        let mut is_judged = false;
+        let mut is_any_judged = false;
         let mut with_omitted_tests = Vec::new();
         for id in exercises {
             let Some(exercise) = self.manifest.exercises.get(id) else {
@@ -127,14 +127,15 @@ impl Handout {
             };
 
             // An exercise is judged if its official mark counts hidden checks or budgets.
-            is_judged |= exercise.is_judged;
+            is_any_judged |= exercise.is_judged;
             if exercise.omitted_tests > 0 {
                 with_omitted_tests.push(id.as_str());
             }
         }
 
         let mut notices = Vec::new();
-        if let Some(general) = self.manifest.options.notice(is_judged) {
+        // The general notice depends on the options that the handout was packaged with.
+        if let Some(general) = self.manifest.options.notice(is_any_judged) {
             notices.push(general);
         }
         if !with_omitted_tests.is_empty() {

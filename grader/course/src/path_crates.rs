@@ -64,25 +64,27 @@ fn read_manifest_with_paths(files: &Tree, folder: &str) -> Option<Table> {
 /// Returns the `path` of every dependency and patch, including those of platforms and of the
 /// workspace.
 fn dependency_paths(manifest: &Table) -> Vec<&str> {
-    // The tables that can have `[dependencies]` and its siblings.
-    let mut owners = subtables(manifest, "target");
+    // `[dependencies]`, `[dev-dependencies]` and the like can be in each `[target.*]`, in
+    // `[workspace]`, and at the top level.
+    let mut parent_tables = subtables(manifest, "target");
     if let Some(Value::Table(workspace)) = manifest.get("workspace") {
-        owners.push(workspace);
+        parent_tables.push(workspace);
     }
-    owners.push(manifest);
+    parent_tables.push(manifest);
 
-    let mut lists = subtables(manifest, "patch");
-    for owner in owners {
+    // Each `[patch.*]` is itself a table of dependencies.
+    let mut dependency_tables = subtables(manifest, "patch");
+    for parent in parent_tables {
         for key in DEPENDENCY_TABLES {
-            if let Some(Value::Table(list)) = owner.get(key) {
-                lists.push(list);
+            if let Some(Value::Table(dependencies)) = parent.get(key) {
+                dependency_tables.push(dependencies);
             }
         }
     }
 
     let mut paths = Vec::new();
-    for entry in lists.into_iter().flat_map(Table::values) {
-        if let Some(Value::String(path)) = entry.get("path") {
+    for dependency in dependency_tables.into_iter().flat_map(Table::values) {
+        if let Some(Value::String(path)) = dependency.get("path") {
             paths.push(path.as_str());
         }
     }

@@ -83,8 +83,9 @@ fn test_notes(package: &Package) -> Vec<String> {
 
         if test.is_secret {
             secret_count += 1;
-        } else if let Some(index) = test.program {
-            has_ignored |= suite.listing.programs[index].ignored.contains(&test.name);
+        } else if let Some(program_index) = test.program {
+            let ignored_tests = &suite.listing.programs[program_index].ignored;
+            has_ignored |= ignored_tests.contains(&test.name);
         }
     }
 

@@ -178,6 +178,7 @@ impl Suite {
     /// did not list, if there are any.
     pub fn describe_unlisted(&self, course: &Course, id: &ExerciseId) -> Option<String> {
         let mut unlisted = BTreeSet::new();
+        // The starter is in the folder `templates`.
         for folder in ["reference", "templates"] {
             let read_file = |path: &str| {
                 course
@@ -186,9 +187,9 @@ impl Suite {
             };
 
             for target in self.targets.iter().filter(|target| target.has_tests) {
-                for (path, function) in discovery::functions(&target.path, &read_file) {
-                    if function.looks_like_test && !self.lists_function(&path) {
-                        unlisted.insert(format!("`{path}`"));
+                for (name, function) in discovery::functions(&target.path, &read_file) {
+                    if function.looks_like_test && !self.lists_function(&name) {
+                        unlisted.insert(format!("`{name}`"));
                     }
                 }
             }

@@ -132,6 +132,8 @@ impl Replay {
         let record = &self.outcome.record;
         let name = record.id.name();
 
+        // A test needs a body, which the judge writes for a counterexample. It also needs the
+        // runner, the program that was built from the submission, whose library it links.
         let has_test_body = record
             .counterexample
             .as_ref()
@@ -142,6 +144,7 @@ impl Replay {
         };
         let tests = TestCrate::new(context, runner, &[(name, record)]);
 
+        // The student could not compile a test that uses crates which their manifest lacks.
         let missing = self.missing_dependencies(&tests);
         if !missing.is_empty() {
             return Ok(Err(NoTest::Dependencies(missing.join("\n"))));
@@ -153,6 +156,7 @@ impl Replay {
             Err(rejected) => return Ok(Err(NoTest::Rejected(rejected))),
         };
 
+        // Run the test, and offer it only if it fails as the check did.
         let extra_env = Vec::new();
         let confirmed = program
             .confirm(context, name, record.verdict, extra_env)

@@ -190,7 +190,8 @@ impl<'a> Watch<'a> {
         while let Some(id) = progress.due.front().cloned() {
             let package = &self.catalog.packages[&id];
 
-            // `watched` holds the state that each exercise keeps between runs.
+            // `watched` holds the state that each exercise keeps between runs. A new state starts
+            // from any cached results for the sources as they were when watching began.
             let initial = progress.initial.exercises.get(&id);
             let exercise = progress
                 .watched
@@ -198,11 +199,11 @@ impl<'a> Watch<'a> {
                 .or_insert_with(|| Watched::new(self.grader, package, initial, self.show));
 
             (self.show)(Update::Started(&id, package.checks.len()));
-            let loaded = progress.current.exercises.get(&id).cloned();
+            let current_sources = progress.current.exercises.get(&id).cloned();
             let outcome = tokio::select! {
                 biased;
                 _ = latest.changed() => return Ok(()),
-                outcome = exercise.run(loaded) => outcome,
+                outcome = exercise.run(current_sources) => outcome,
             };
             progress.due.pop_front();
 

@@ -115,16 +115,17 @@ impl Toolchain {
         }
 
         // Look for a part of the installed compiler's path that other users may not access.
-        let Some(closed) = closed_to_others(&self.trusted) else {
+        let installed_rustc = &self.trusted;
+        let Some(inaccessible) = closed_to_others(installed_rustc) else {
             return Ok(self);
         };
 
-        // Mounting the sysroot into a job's view needs namespaces. It bypasses a closed folder
-        // above the sysroot but not one inside it, and the sysroot must hold all that the compiler
-        // needs.
+        // The sandbox can give jobs access by mounting the sysroot, under three conditions. It must
+        // have namespaces. The inaccessible part must be above the sysroot, because a mount does
+        // not change the permissions inside. And the sysroot must hold all that the compiler needs.
         let sysroot = self.root();
         let can_be_mounted = isolation::has(sandbox, "namespaces")
-            && !closed.starts_with(sysroot)
+            && !inaccessible.starts_with(sysroot)
             && mirror::is_self_contained(sysroot, &self.host);
         if can_be_mounted {
             return Ok(self);

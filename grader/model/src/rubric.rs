@@ -240,14 +240,15 @@ impl Rubric {
     pub fn without(&self, dropped: &[CheckId]) -> Option<Self> {
         // `factor` multiplies a criterion's points. Scale it by the fraction of the checks' total
         // weight that remains.
+        let all_checks = |_: &CheckId| true;
         let mut criteria = self.criteria.clone();
         for criterion in &mut criteria {
             if criterion.manual {
                 continue;
             }
-            let weight_before = criterion.weight(|_| true);
+            let weight_before = criterion.weight(all_checks);
             criterion.checks.retain(|(id, _)| !dropped.contains(id));
-            let weight_after = criterion.weight(|_| true);
+            let weight_after = criterion.weight(all_checks);
             criterion.factor = criterion.factor.times(&weight_after).over(&weight_before);
         }
         criteria.retain(|criterion| criterion.manual || !criterion.checks.is_empty());
@@ -265,6 +266,8 @@ impl Rubric {
             }
         }
 
+        // The dropped checks also leave the critical checks, which cap the points unless they pass,
+        // and the voided ones, which are excluded from the mark.
         let mut critical = self.critical.clone();
         critical.checks.retain(|id| !dropped.contains(id));
         let mut voided = self.voided.clone();
@@ -342,7 +345,7 @@ fn automatic_points(criteria: &[Criterion]) -> Exact {
 fn validate_criteria(criteria: &[Criterion]) -> Vec<RubricError> {
     let mut errors = Vec::new();
     let mut ids = BTreeSet::new();
-    let mut owners: BTreeMap<&CheckId, &CriterionId> = BTreeMap::new();
+    let mut criterion_by_check: BTreeMap<&CheckId, &CriterionId> = BTreeMap::new();
 
     for (index, criterion) in criteria.iter().enumerate() {
         errors.extend(validate_criterion(index, criterion));
@@ -356,12 +359,12 @@ fn validate_criteria(criteria: &[Criterion]) -> Vec<RubricError> {
         }
 
         for (at, (check, _)) in criterion.checks.iter().enumerate() {
-            if let Some(owner) = owners.insert(check, &criterion.id) {
+            if let Some(earlier_criterion) = criterion_by_check.insert(check, &criterion.id) {
                 errors.push(RubricError::OwnedTwice {
                     criterion: index,
                     at,
                     check: check.clone(),
-                    owner: owner.clone(),
+                    owner: earlier_criterion.clone(),
                 });
             }
         }

@@ -59,9 +59,9 @@ impl Submission {
     }
 }
 
-/// Renders `result.json`, with the mark converted to a score out of `max_score`, rounded up to a
-/// whole maximum. Each exercise is listed as a test, and a last test without points shows the
-/// overall result.
+/// Renders `result.json`. The maximum is `max_score` rounded up to a whole number, and the mark is
+/// converted to a whole score out of that. Each exercise is listed as a test, and a last test
+/// without points shows the overall result.
 ///
 /// A scorecard without a mark scores 0 of 0, as the service does for its own errors.
 pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> String {
@@ -95,8 +95,8 @@ pub fn render(card: &Scorecard, max_score: Points, submission: &Submission) -> S
 /// Returns one test per exercise, with whole points. Their maxima add up to `maximum`, and their
 /// scores to `score`.
 fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
-    // Divide the maximum by weight. A `Share` has an exercise's exact part and the most that it may
-    // get, and `apportion` rounds the parts to whole numbers that keep the total.
+    // Divide `maximum` among the exercises by weight. A `Share` has an exercise's unrounded points
+    // and the most that it may get. `apportion` turns them into whole numbers with the given sum.
     let per_weight = Exact::from(maximum).over(&view::total_weight(card));
     let mut by_weight = Vec::new();
     for exercise in &card.exercises {
@@ -105,11 +105,13 @@ fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
     }
     let maxima = apportion(maximum, &by_weight);
 
-    // Divide the score likewise. `exercise.exact` is the exercise's unrounded points out of 100.
+    // Divide `score` likewise. Ideally, each exercise gets its percentage of its own maximum.
     let mut by_mark = Vec::new();
-    for (exercise, &limit) in card.exercises.iter().zip(&maxima) {
-        let ideal = exercise.exact.times(&limit.into()).over(&Exact::full());
-        by_mark.push(Share::new(&ideal, limit));
+    for (exercise, &max_score) in card.exercises.iter().zip(&maxima) {
+        let percentage = &exercise.exact;
+        let hundred = Exact::full();
+        let ideal = percentage.times(&max_score.into()).over(&hundred);
+        by_mark.push(Share::new(&ideal, max_score));
     }
     let scores = apportion(score, &by_mark);
 

@@ -94,10 +94,8 @@ pub fn explained_classes(
         id, before, after, ..
     } in &changes
     {
-        let mut line = format!("{id:width$}  {}", overall(before, after));
-
-        // Append the exercises whose marks changed.
-        line += &exercises(before, after);
+        let mut line = format!("{id:width$}  {}", describe_mark_change(before, after));
+        line += &list_changed_exercises(before, after);
         if let Some(reason) = reasons.get(id) {
             line += &format!("  because: {reason}");
         }
@@ -144,15 +142,15 @@ fn totals(changes: &[MarkChange<'_>], class_size: usize) -> String {
 
 /// Lists the marks, verdicts, deductions and adjustments that differ. Timings are ignored.
 pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
-    let before = Marks::from(old);
-    let after = Marks::from(new);
+    let old_marks = Marks::from(old);
+    let new_marks = Marks::from(new);
     let mut lines = line_changes(&overall::adjustments(old), &overall::adjustments(new));
 
-    let of_either = old.exercises.iter().chain(&new.exercises);
-    let ids: BTreeSet<_> = of_either.map(|exercise| &exercise.id).collect();
+    let all_exercises = old.exercises.iter().chain(&new.exercises);
+    let ids: BTreeSet<_> = all_exercises.map(|exercise| &exercise.id).collect();
     for id in ids {
-        let old_mark = before.exercises.get(id).copied();
-        let new_mark = after.exercises.get(id).copied();
+        let old_mark = old_marks.exercises.get(id).copied();
+        let new_mark = new_marks.exercises.get(id).copied();
         let details = match (old.exercise(id), new.exercise(id)) {
             (Some(old), Some(new)) => details(old, new),
             (Some(_), None) => vec!["  only in the old scorecard".to_owned()],
@@ -164,14 +162,15 @@ pub fn scorecards(old: &Scorecard, new: &Scorecard) -> String {
         }
     }
 
-    if lines.is_empty() && before == after {
+    if lines.is_empty() && old_marks == new_marks {
         return "No differences in marks or verdicts.".to_owned();
     }
     if old.seed != new.seed {
         lines.push("The seeds differ.".to_owned());
     }
 
-    let text = format!("Mark: {}\n{}", overall(&before, &after), lines.join("\n"));
+    let mark_change = describe_mark_change(&old_marks, &new_marks);
+    let text = format!("Mark: {mark_change}\n{}", lines.join("\n"));
     sanitize(&text)
 }
 
@@ -254,7 +253,7 @@ fn differences<'a, K: Ord, V: PartialEq>(
 }
 
 /// Describes the change of the overall mark, as in `48.00 -> 52.00 (+4.00), F -> E, NOW PASSES`.
-fn overall(old: &Marks, new: &Marks) -> String {
+fn describe_mark_change(old: &Marks, new: &Marks) -> String {
     let mut text = transition(old.overall, new.overall);
     match (old.at_most, new.at_most) {
         (_, Some(bound)) => text += &format!(", provisional up to {:.2}", bound.number()),
@@ -275,7 +274,7 @@ fn overall(old: &Marks, new: &Marks) -> String {
 }
 
 /// Names the exercises whose marks changed, or counts them if there are many.
-fn exercises(old: &Marks, new: &Marks) -> String {
+fn list_changed_exercises(old: &Marks, new: &Marks) -> String {
     let ids: Vec<_> = old.changed_exercises(new).map(ExerciseId::as_str).collect();
     match ids.len() {
         0 => String::new(),

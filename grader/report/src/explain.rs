@@ -269,8 +269,9 @@ fn write_steps(page: &mut Page, check: &CheckScore) {
     }
 
     if lines.len() > max_lines {
-        let final_lines = MAX_STEP_LINES - SETUP_LINES;
-        let omitted = SETUP_LINES..lines.len() - final_lines;
+        let kept_at_start = SETUP_LINES;
+        let kept_at_end = MAX_STEP_LINES - kept_at_start;
+        let omitted = kept_at_start..lines.len() - kept_at_end;
         let note = format!("// {}", tr!("lines-omitted", count = omitted.len()));
         lines.splice(omitted, [note]);
     }

@@ -1,7 +1,8 @@
 //! GitHub Actions annotations.
 //!
-//! The runner keeps ten annotations per level and step. Exercises therefore take turns, and the
-//! last annotation of a full level summarises those that did not fit.
+//! GitHub keeps only ten annotations of each level (error, warning or notice) per workflow step.
+//! Exercises therefore take turns, and the last annotation of a full level summarises those that
+//! did not fit.
 
 use std::collections::BTreeMap;
 
@@ -46,10 +47,10 @@ struct Annotation {
 pub fn render(card: &Scorecard, directory: &str) -> String {
     // Three groups are about the whole submission, and one follows for each exercise. An annotation
     // whose message is empty is dropped by `take_turns`.
-    let missing = Vec::from_iter(overall::missing(card));
+    let missing_exercises = Vec::from_iter(overall::missing(card));
     let mut groups = vec![
         vec![overall_result(card)],
-        vec![general("error", &tr!("github-missing"), missing)],
+        vec![general("error", &tr!("github-missing"), missing_exercises)],
         vec![general(
             "warning",
             &tr!("github-notes"),
@@ -145,7 +146,11 @@ fn summarize(level: &'static str, omitted: &[&Annotation]) -> Annotation {
     general(level, &tr!("github-summary"), message)
 }
 
-/// Returns the annotations of an exercise, most important first.
+/// Returns the annotations of an exercise, most important first: a cap on its points, its lateness,
+/// compiler errors, failed checks, and findings, which are remarks about the submitted files.
+///
+/// `directory` is the submission's path in the repository. The default `Location` stands for the
+/// exercise's entry file, such as `src/lib.rs`.
 fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<Annotation> {
     let mut annotations = Vec::new();
     let mut add = |level, title: &str, location: Location<'_>, message| {

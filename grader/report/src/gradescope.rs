@@ -47,22 +47,27 @@ pub fn render(card: &Scorecard, max_score: Points) -> String {
         .mark
         .map(|mark| card.scale.convert(mark, card.pass_mark, &maximum));
 
-    // An adjustment of the overall mark belongs to no exercise, so the tests cannot add up to it.
+    // The scores of the tests are rounded so that they add up to the overall score. That is not
+    // possible if the overall mark was adjusted, since such an adjustment belongs to no exercise.
     let is_adjusted = card
         .adjustments
         .iter()
         .any(|applied| applied.exercise.is_none());
-    let total_of_tests = if is_adjusted { None } else { overall_score };
-    let mut tests = weighted_tests(card, &maximum, total_of_tests);
+    let required_sum = if is_adjusted { None } else { overall_score };
+    let mut tests = weighted_tests(card, &maximum, required_sum);
     let score = match overall_score {
         Some(score) => score,
         None => tests.iter().map(|test| test.score).sum(),
     };
 
-    // While hidden checks are withheld, students see `before_due`, a scorecard without them.
+    // If hidden checks are withheld, hide the tests above until the due date. Until then, students
+    // see the results in `before_due`, a scorecard without those checks.
     if let Some(before_due) = &card.before_due {
         withhold_until_due(&mut tests, card, before_due);
     }
+
+    // Alert the staff if the grading is incomplete or provisional, or if `card` itself omits the
+    // hidden checks.
     if !is_final(card) {
         let name = tr!("gradescope-regrade");
         let status = "failed";
@@ -152,7 +157,7 @@ fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> V
         let is_perfect = exercise.percentage == Points::FULL;
         (!is_perfect, Reverse(&exercise.exact))
     });
-    let with_points = best_first
+    let count_with_points = best_first
         .iter()
         .filter(|exercise| exercise.exact > Exact::ZERO)
         .count();
@@ -171,8 +176,9 @@ fn weighted_tests(card: &Scorecard, maximum: &Exact, total: Option<Points>) -> V
         earned = earned.plus(&worth.times(&exercise.exact).over(&Exact::full()));
         possible = possible.plus(&worth);
 
-        // The last exercise with points takes whatever is left of `total`.
-        let no_points_follow = index + 1 >= with_points;
+        // The running total must not exceed `total`, and must equal it from the last exercise with
+        // points on. The exercises without points come after that one, and so score zero.
+        let no_points_follow = index + 1 >= count_with_points;
         let earned_rounded = match total {
             Some(total) if no_points_follow => total,
             Some(total) => total.min(earned.round()),

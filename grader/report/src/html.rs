@@ -39,7 +39,9 @@ pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     let sections: Vec<Section<'_>> = view::submitted(card)
         .map(|exercise| (exercise, failures::by_priority(exercise)))
         .collect();
-    // To bound the size of the page, each space-time diagram shows at most this many rows.
+
+    // A failure may have a space-time diagram, which shows the messages between nodes with one row
+    // per event. To bound the size of the page, each diagram shows at most this many rows.
     let max_rows = max_rows(&sections);
 
     // Browsers run no script but ours, even if some text were not escaped.
@@ -153,8 +155,8 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
                     td { a href={ "#" (exercise.id) } { (view::name(exercise)) } }
                     td.number.(mark_class(card, exercise)) {
                         (view::mark(card, exercise))
-                        // A critical check that does not pass caps the points. The cap is undecided
-                        // if such checks were only inconclusive.
+                        // The points are limited (capped) if a critical check did not pass. That is
+                        // not stated while it is undecided because the check was inconclusive.
                         @if exercise.cap.is_some() && !exercise.is_cap_undecided() { " " (tr!("is-capped")) }
                         @if exercise.provisional { " " (tr!("provisional")) }
                         div.meter style=(format!("--mark:{:.0}%", exercise.percentage.number())) {}

@@ -27,7 +27,8 @@ pub fn headline(card: &Scorecard) -> String {
         };
     };
 
-    // While hand marks are awaited, the mark covers only the automatic checks.
+    // Hand marks are points that an instructor gives. While they are awaited, the mark covers only
+    // the automatic checks.
     let label = if card.automatic_only {
         "mark-automatic"
     } else {
@@ -40,12 +41,13 @@ pub fn headline(card: &Scorecard) -> String {
         parts.push(tr!("mark-letter", letter = letter));
     }
 
-    // Passing is not mentioned either while hidden checks are withheld or hand marks are awaited,
-    // because the mark is only partial.
-    let unmet_gates = gates::verdict(card);
+    // Say whether the mark passes, unless a gate is unmet or the mark is only partial. It is
+    // partial while hidden checks are withheld or hand marks are awaited.
+    let unmet_gates_text = gates::verdict(card);
+    let has_unmet_gates = unmet_gates_text.is_some();
     if card.withheld_until.is_some() {
         parts.push(tr!("without-hidden"));
-    } else if unmet_gates.is_none() && !card.automatic_only {
+    } else if !has_unmet_gates && !card.automatic_only {
         let outcome = if card.passed {
             "mark-passed"
         } else if card.is_pass_undecided() {
@@ -59,8 +61,8 @@ pub fn headline(card: &Scorecard) -> String {
     if card.provisional {
         parts.push(tr!("provisional"));
     }
-    if let Some(verdict) = unmet_gates {
-        parts.push(verdict);
+    if let Some(text) = unmet_gates_text {
+        parts.push(text);
     }
     parts.join(", ")
 }

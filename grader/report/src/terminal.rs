@@ -25,7 +25,7 @@ const STATE_COLUMNS: usize = 19;
 /// With more exercises to fix than this, each gets only a heading.
 const MAX_DETAILED: usize = 6;
 
-/// Renders the summary.
+/// Renders the table of submitted exercises, the things to fix, the notices and the overall result.
 pub fn render(card: &Scorecard, options: &Options) -> String {
     let mut page = Page::new(options);
     let submitted: Vec<&ExerciseScore> = view::submitted(card).collect();
@@ -46,6 +46,8 @@ pub fn render(card: &Scorecard, options: &Options) -> String {
     for notice in overall::notices(card) {
         page.text(0, WARNING, &notice);
     }
+    // A scorecard for instructors also totals the points by where they were measured: inside the
+    // submission's process, or outside it.
     if let Some(trust) = overall::trust(card) {
         page.text(0, DIM, &trust);
     }

@@ -46,7 +46,8 @@ impl Log {
                 replayed,
                 elapsed,
             } => {
-                // Only a few checks of each kind are listed. That count starts again here.
+                // At most `MAX_LISTED` checks are listed for each kind of change, such as "fixed".
+                // The checks after the first results are counted from zero again.
                 self.phase_start = self.checked.len();
                 write_first_results(&mut page, public, replayed, elapsed);
             }
@@ -90,7 +91,7 @@ impl Log {
         // A run has two phases, before and after the line with the first results. Count the results
         // of the current phase that have the same kind of change.
         let phase = &self.checked[self.phase_start..];
-        let earlier_alike = phase.iter().filter(|(_, other)| *other == change).count();
+        let earlier_with_same_change = phase.iter().filter(|(_, other)| *other == change).count();
         self.checked.push((record.id.to_string(), change));
 
         let (style, label) = match change {
@@ -100,14 +101,14 @@ impl Log {
             Change::None => return,
         };
         let column = format!("  {label:8}");
-        if earlier_alike < MAX_LISTED {
+        if earlier_with_same_change < MAX_LISTED {
             page.row(&[(style, &column), (PLAIN, &record.id.to_string())]);
-        } else if earlier_alike == MAX_LISTED {
+        } else if earlier_with_same_change == MAX_LISTED {
             page.row(&[(style, &column), (DIM, "...")]);
         }
 
         // Only the first check that broke, and the first that still fails, show their reason.
-        let is_first_failure = change != Change::Fixed && earlier_alike == 0;
+        let is_first_failure = change != Change::Fixed && earlier_with_same_change == 0;
         if is_first_failure {
             let reason = failures::reason_lines(&record.detail);
             for line in reason.iter().take(MAX_REASON_LINES) {
@@ -138,8 +139,8 @@ impl Log {
         self.write_changed(page, Change::Fixed, PASSED, "watch-all-fixed");
         self.write_changed(page, Change::Broke, FAILED, "watch-all-broke");
         // The points are capped if a critical check did not pass.
-        if let Some(cap) = view::cap(exercise) {
-            page.text(0, WARNING, &cap);
+        if let Some(cap_warning) = view::cap(exercise) {
+            page.text(0, WARNING, &cap_warning);
         }
 
         let all_pass =

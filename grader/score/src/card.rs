@@ -87,26 +87,28 @@ fn score_in_course(
     rules: &CourseRules,
     session: &Session,
 ) -> ExerciseScore {
-    // Hand marks are the points that an instructor gives. `None` means that they are awaited. Once
-    // the session has any, an exercise without them gets an empty map instead.
+    // Hand marks are the points that an instructor gives. `None` means that they are still awaited
+    // for the whole submission. Otherwise, an exercise that has none gets an empty map.
     let no_marks = BTreeMap::new();
-    let hand = session
+    let hand_marks = session
         .hand_marks
         .as_ref()
         .map(|marks| marks.get(&result.exercise.id).unwrap_or(&no_marks));
 
-    let mut score = exercise::score(result, hand);
+    let mut score = exercise::score(result, hand_marks);
     score.weight = rules.weight(&score.id);
 
     if score.state == State::Missing {
-        // This keeps only the criteria that have a hand mark.
-        drop_details_of_missing(&mut score, hand);
+        // An exercise that was not submitted can still get points by hand. This call keeps only the
+        // criteria that have a hand mark. If none remains, there are no points to adjust.
+        drop_details_of_missing(&mut score, hand_marks);
         let has_hand_marks = !score.criteria.is_empty();
         if !has_hand_marks {
             return score;
         }
     }
 
+    // `score.exact` is the percentage before rounding.
     let percent = limit_bonus(&score.exact, rules);
     if let Some(submitted_at) = session.submitted_at {
         score.late = late::assess(rules, &score.id, &percent, submitted_at);

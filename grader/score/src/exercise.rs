@@ -34,8 +34,12 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         .collect();
     let verdict_of = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
 
+    // A criterion is a group of checks that share a number of points. This call also writes the
+    // criterion and the points of each check into `checks`.
     let (criteria, earned) = score_criteria(rubric, hand, verdict_of, &mut checks);
-    // There is a cap only if it lowers the points, so its limit can replace them.
+
+    // The cap is `Some` only if a critical check did not pass and `earned` exceeds the limit that
+    // the rubric sets for that case.
     let cap = critical_cap(&checks, &earned, rubric.critical().cap);
     let capped = match &cap {
         Some(cap) => Exact::from(cap.limit),
@@ -53,6 +57,7 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         .map(|penalty| Exact::from(penalty.lost))
         .sum();
 
+    // The percentage before rounding. `less` subtracts, and stops at zero.
     let exact = capped.less(&lost);
     let provisional = checks
         .iter()
@@ -85,6 +90,7 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         weight: Weight::ONE,
         provisional,
         criteria,
+        // The points, grouped by how far the verdicts of their checks can be trusted.
         trust: Some(trust::sum_by_level(rubric, result.exercise, verdict_of)),
         penalties,
         late: None,
@@ -141,6 +147,7 @@ fn score_criteria(
         }
     }
 
+    // While points given by hand are awaited, `total` rescales the points of the checks to 100.
     (scores, criteria::total(rubric, hand, earned))
 }
 
@@ -184,8 +191,8 @@ fn describe_criterion(
 
 /// Returns the points before penalties if every inconclusive check passed.
 ///
-/// The cap still applies if a critical check has definitely not passed. `hand` has the points that
-/// an instructor gave by hand, or is `None` while they are awaited.
+/// The points are still limited to the rubric's cap if a critical check has definitely not passed.
+/// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
 fn best_case(
     rubric: &Rubric,
     hand: Hand<'_>,

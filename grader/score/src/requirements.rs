@@ -30,6 +30,8 @@ pub(crate) fn count_by_requirement(
             continue;
         }
 
+        // A `Text` has one version for each language. `base` is the main version, and `unwrapped`
+        // joins lines that were wrapped in the source file.
         let text = Text::from_fn(|language| requirement.summary(language));
         let hint = match &requirement.hint {
             Some(hint) if passed < total => hint.unwrapped(),

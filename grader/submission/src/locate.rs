@@ -91,16 +91,18 @@ fn find(
 
     let recognised: Vec<ExerciseId> = course.keys().chain(known).cloned().collect();
     let mut graded: Vec<ExerciseId> = course.keys().cloned().collect();
-    if !wanted.is_empty() {
+    let has_selection = !wanted.is_empty();
+    if has_selection {
         graded.retain(|id| wanted.contains(id));
     }
 
-    // If the upload itself is a folder that is named after an exercise, such as `ex03/`, it selects
-    // that exercise, unless the caller made a selection.
-    let named = exercise_of_upload(&path, course, &recognised);
-    let name_selects = wanted.is_empty() && named.is_some() && path.is_dir();
+    // The upload itself may be named after an exercise, as `ex03/` and `ex03.zip` are.
+    let upload_exercise = exercise_of_upload(&path, course, &recognised);
+    let is_exercise_folder = upload_exercise.is_some() && path.is_dir();
 
-    let root = Folder::root(path, named.clone());
+    // List the folders, and assign them to exercises by their names. The course can set the name of
+    // an exercise's folder, and that setting takes precedence.
+    let root = Folder::root(path, upload_exercise.clone());
     let mut search = explore(root, &recognised, &graded, open_archives)?;
     apply_folder_settings(&mut search.folders, course);
     // If only one exercise is wanted, code that no folder name identifies is taken to be that one.
@@ -108,25 +110,29 @@ fn find(
         assume_exercise(&mut search.folders, only_wanted);
     }
 
+    // A candidate is a folder that may hold the exercise to which it is assigned.
     let mut candidates: Vec<&Folder> = search
         .folders
         .iter()
         .filter(|folder| folder.is_candidate())
         .collect();
-    let others = exercises_outside(course, &candidates);
-    // Drop the candidates of exercises that are not graded, so that they are reported as ignored.
-    // If the caller made a selection, such folders are expected, and stay to avoid that report.
-    if wanted.is_empty() {
+    let other_exercises = exercises_outside(course, &candidates);
+
+    // Folders that are not candidates are reported as ignored. That is right for an exercise that
+    // is not graded, unless the caller selected exercises and so expects to leave some out.
+    if !has_selection {
         candidates.retain(|folder| graded.iter().any(|id| folder.holds(id)));
     }
+    // A wrapper has no code and contains another candidate, as `ex00-ex01/` does.
     remove_wrappers(&mut candidates);
 
     let mut layout = Layout {
         unassigned: unassigned(&search.folders),
         ignored: ignored(&search.folders, &candidates),
-        others,
+        others: other_exercises,
         notes: search.notes,
         is_empty: candidates.is_empty(),
+        // The extracted archives are deleted when this field is dropped.
         _scratch: search.scratch,
         ..Layout::default()
     };
@@ -134,8 +140,11 @@ fn find(
         layout.choose(id, &candidates, &recognised);
     }
 
-    // The upload is a single exercise if its name selects one, and exactly that one was found.
-    layout.is_single_exercise = name_selects && layout.exercises.keys().eq(&named);
+    // A folder such as `ex03/` that holds only that exercise is an upload of a single exercise,
+    // unless the caller made its own selection.
+    let found_only_that_exercise = layout.exercises.keys().eq(&upload_exercise);
+    layout.is_single_exercise = is_exercise_folder && found_only_that_exercise && !has_selection;
+
     if layout.is_empty {
         layout.explain_emptiness(&graded);
     }
@@ -189,13 +198,13 @@ fn has_real_crate(folders: &[Folder], id: &ExerciseId) -> bool {
     })
 }
 
-/// Assigns each crate that a `folder` setting names to that exercise. Folders whose names merely
-/// resemble its ID then no longer count.
+/// Applies the `folder` settings of the course, each of which gives the name of an exercise's
+/// folder. A crate in a folder of that name is assigned to the exercise.
 ///
-/// An exercise's `folder` setting gives the name of its folder. A label is the exercise to which a
-/// folder is assigned.
+/// Other folders that were assigned to the same exercise only by a guess then lose their label,
+/// which records the exercise of a folder and how it was matched.
 fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
-    let mut settled = BTreeSet::new();
+    let mut found_by_setting = BTreeSet::new();
     for folder in folders.iter_mut() {
         if folder.contents != Contents::Crate {
             continue;
@@ -209,7 +218,7 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
             &folder.path
         };
         if let Some(id) = identify::by_folder(path, course) {
-            settled.insert(id);
+            found_by_setting.insert(id);
             folder.assign(id.clone(), Match::Exact);
         }
     }
@@ -219,11 +228,13 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
             continue;
         };
 
-        // A greater `Match` is a worse one, such as `ex03-paxos` or `ex3` for `ex03`.
+        // `Match` is ordered from best to worst. For `ex03`, the name `EX03` is `OtherCase`, and
+        // `ex03-paxos` and `ex3` are worse.
         let is_inexact = label.quality > Match::OtherCase;
+        // `label.depth` is the depth of the folder whose name gave the label.
         let is_inherited_from_parent = label.depth < folder.depth;
         let is_guess = is_inexact || is_inherited_from_parent;
-        if is_guess && settled.contains(&label.id) {
+        if is_guess && found_by_setting.contains(&label.id) {
             folder.label = None;
         }
     }

@@ -57,7 +57,7 @@ struct Pending {
     file: String,
     tokens: Rc<Tokens>,
     /// The index of the opening brace, for an inline module.
-    open: Option<usize>,
+    opening_brace: Option<usize>,
     /// The folder of its submodules' files.
     folder: String,
     is_test: bool,
@@ -66,7 +66,7 @@ struct Pending {
 impl Pending {
     /// Reads the inner attributes at the start of the module.
     fn inner_attributes(&self) -> Attributes {
-        let start = match self.open {
+        let start = match self.opening_brace {
             Some(brace) => brace + 1,
             None => 0,
         };
@@ -164,7 +164,7 @@ impl<'a> Reader<'a> {
             path,
             file,
             tokens: Rc::new(Tokens::read(text)),
-            open: None,
+            opening_brace: None,
             folder,
             is_test: false,
         })
@@ -208,7 +208,7 @@ impl<'a> Reader<'a> {
     /// attributes.
     fn body(&self, module: &Pending, first_item: usize) -> Range<usize> {
         let tokens = &*module.tokens;
-        let end = match module.open.and_then(|open| tokens.group(open)) {
+        let end = match module.opening_brace.and_then(|open| tokens.group(open)) {
             Some((_, close)) => tokens.bytes(close).start,
             None => self.files[&module.file].len(),
         };
@@ -258,11 +258,11 @@ impl<'a> Reader<'a> {
             let disables_itself = self.cfg.disables(&child.tokens, &child.inner_attributes());
             // A private module named `test` or `tests` is test code. One with a qualifier such as
             // `pub` may have that name for another reason.
-            let is_named_as_test =
+            let is_private_test_module =
                 !syntax.has_qualifiers() && self.test_names.contains(syntax.name());
-            item.is_test |= disables_itself || is_named_as_test;
+            item.is_test |= disables_itself || is_private_test_module;
 
-            let has_own_file = child.open.is_none();
+            let has_own_file = child.opening_brace.is_none();
             if has_own_file {
                 item.file = Some(child.file.clone());
             }
@@ -283,14 +283,15 @@ impl<'a> Reader<'a> {
         declaration: &ItemSyntax<'_>,
     ) -> Option<Pending> {
         let name = declaration.name();
-        let path = match module.path.as_str() {
+        let module_path = match module.path.as_str() {
             "" => name.to_owned(),
             outer => format!("{outer}::{name}"),
         };
 
-        // `folder` is the path of the submodule without `.rs`, or the value of `#[path]`, followed
-        // by `/`. Outside inline modules, `#[path]` is relative to the file that has the attribute.
-        let is_parent_inline = module.open.is_some();
+        // `folder` is the submodule's place on disk, followed by `/`. For `mod clock;` in
+        // `src/lib.rs`, it is `src/clock/`. With `#[path = "time.rs"]`, it is `src/time.rs/`.
+        // Outside inline modules, `#[path]` is relative to the file that has the attribute.
+        let is_parent_inline = module.opening_brace.is_some();
         let explicit_path = declaration.path_attribute();
         let folder = match explicit_path {
             Some(explicit) if !is_parent_inline => {
@@ -299,18 +300,19 @@ impl<'a> Reader<'a> {
             Some(explicit) => format!("{}{explicit}/", module.folder),
             None => format!("{}{name}/", module.folder),
         };
-        if path.len() > MAX_PATH_BYTES || folder.len() > MAX_PATH_BYTES {
+        if module_path.len() > MAX_PATH_BYTES || folder.len() > MAX_PATH_BYTES {
             return None;
         }
 
+        // An inline module, `mod name { .. }`, has braces two tokens after its keyword.
         let after_name = declaration.keyword_at + 2;
         let is_inline = module.tokens.group(after_name).is_some();
         if is_inline {
             return Some(Pending {
-                path,
+                path: module_path,
                 file: module.file.clone(),
                 tokens: Rc::clone(&module.tokens),
-                open: Some(after_name),
+                opening_brace: Some(after_name),
                 folder,
                 is_test: false,
             });
@@ -321,13 +323,13 @@ impl<'a> Reader<'a> {
         if explicit_path.is_some() {
             // The attribute names the file itself, and its submodules are next to it.
             let own_folder = parent(&location).to_owned();
-            return self.open(path, location, own_folder);
+            return self.open(module_path, location, own_folder);
         }
 
         let candidates = [format!("{location}.rs"), format!("{location}/mod.rs")];
         let file = candidates
             .into_iter()
             .find(|file| self.files.contains_key(file))?;
-        self.open(path, file, folder)
+        self.open(module_path, file, folder)
     }
 }

@@ -32,27 +32,27 @@ fn find_edits(tokens: &Tokens) -> Vec<Edit> {
     // The index of the name of each attribute that is still to be looked at.
     let mut pending = Vec::new();
     for at in 0..tokens.len() {
-        if let Some((name, _)) = tokens.attribute(at) {
-            pending.push(name);
+        if let Some((name_at, _)) = tokens.attribute(at) {
+            pending.push(name_at);
         }
     }
 
     let mut edits = Vec::new();
-    while let Some(name) = pending.pop() {
+    while let Some(name_at) = pending.pop() {
         // If brackets follow the name, this has their delimiter and the index of the closing one.
-        let arguments = tokens.group(name + 1);
-        match (tokens.word(name), arguments) {
+        let arguments = tokens.group(name_at + 1);
+        match (tokens.word(name_at), arguments) {
             // The first argument is the predicate, and the others are attributes.
-            (Some("cfg_attr"), _) => pending.extend(tokens.list_items(name + 1).skip(1)),
+            (Some("cfg_attr"), _) => pending.extend(tokens.list_items(name_at + 1).skip(1)),
             (Some("allow" | "expect" | "warn" | "deny" | "forbid"), Some((_, close))) => {
                 edits.push(Edit {
-                    bytes: tokens.bytes(name).start..tokens.bytes(close).end,
+                    bytes: tokens.bytes(name_at).start..tokens.bytes(close).end,
                     replacement: NO_EFFECT,
                 });
             }
-            (Some("doc"), None) if tokens.word(name + 2) == Some("include_str") => {
+            (Some("doc"), None) if tokens.word(name_at + 2) == Some("include_str") => {
                 edits.push(Edit {
-                    bytes: tokens.bytes(name + 2),
+                    bytes: tokens.bytes(name_at + 2),
                     replacement: "stringify",
                 });
             }

@@ -61,6 +61,8 @@ impl Draft {
         } = pair;
         let (mut template, mut reference) = read_pair(pair)?;
 
+        // `--tests` names a folder whose tests replace those of the solution. Without it, the list
+        // of kinds is empty, and exercise.toml keeps its default.
         let test_kinds = match inputs.tests {
             Some(tests_root) => replace_tests(&mut reference, tests_root, pair)?,
             None => Vec::new(),
@@ -139,12 +141,14 @@ impl Draft {
             let problem = format!("its dependency `{}` does not exist", path.display());
             return Err(AdoptError::Input(problem));
         };
+        // A crate that depends on itself needs no second copy.
         if dir == user.dir {
             return Ok(".".to_owned());
         }
 
-        // A dependency on a solution is replaced by its starter, so that students never get the
-        // solution. That starter is "unsolved" if its sources differ from the solution's.
+        // `helper` is the crate to copy. If `dir` holds the solution of an exercise, it is the
+        // starter of that exercise instead, so that students never get the solution. Such a starter
+        // is recorded as "unsolved" if its sources differ from the solution's.
         let (helper, name) = helpers.resolve(&dir)?;
         if helpers.is_unsolved(&dir) {
             self.unsolved.push(name.clone());
@@ -279,6 +283,7 @@ fn replace_tests(
     reference
         .files
         .extend(tests_folder::read(tests_root, pair)?);
+    // The `[[test]]` targets of the manifest describe the files that were just replaced.
     reference.manifest.table.remove("test");
 
     // Tests that were written for the starter import the crate by the starter's name. The reference
@@ -292,7 +297,8 @@ fn replace_tests(
         reference.manifest.rename(&pair.starter.package.name);
     }
 
-    // Tests in a crate also bring unit tests, dev-dependencies and `[[test]]` targets.
+    // If the given tests are a whole crate, take its unit tests, dev-dependencies and `[[test]]`
+    // targets too.
     if let Some(tests_crate) = &pair.tests {
         kinds.extend(tests_folder::take_unit_tests(
             tests_crate,

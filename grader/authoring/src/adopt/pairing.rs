@@ -139,12 +139,13 @@ fn search(
         }
 
         let folder = relative(&path, root);
+        let is_root = folder.is_empty();
         match cargo.describe(&dir) {
             Ok(described) => crates.push(Crate {
                 folder,
                 ..described
             }),
-            Err(AdoptError::Input(reason)) if !folder.is_empty() => {
+            Err(AdoptError::Input(reason)) if !is_root => {
                 summary.leave_out(&folder, reason);
             }
             Err(error) => return Err(error),
@@ -167,6 +168,8 @@ fn is_virtual(manifest: &str) -> bool {
 /// `summary` as left out.
 fn make_pairs(candidates: &Candidates, helpers: &mut Helpers, summary: &mut Summary) -> Vec<Pair> {
     let helper_folders = HelperFolders::of(candidates);
+
+    // Both lists have one entry for each starter: its partner, or `None`.
     let solutions = find_partners(&candidates.starters, &candidates.solutions, &helper_folders);
     let test_crates = find_partners(&candidates.starters, &candidates.tests, &helper_folders);
 
@@ -180,8 +183,9 @@ fn make_pairs(candidates: &Candidates, helpers: &mut Helpers, summary: &mut Summ
             continue;
         };
 
-        // Students must not get a solution or its tests as a dependency, so the starter replaces
-        // them there. A starter is already solved if its `src/` equals the solution's.
+        // Another crate may depend on this solution or on its crate of tests. Students must not get
+        // those, so `helpers` is told to use the starter in their place. A starter counts as
+        // already solved if its `src/` equals the solution's.
         let is_solved = starter.has_sources_of(solution);
         helpers.substitute(&solution.dir, &starter.dir, is_solved);
         if let Some(tests) = test_crates[index] {
@@ -223,8 +227,11 @@ fn unpaired<'c>(crates: &'c [Crate], partners: &[Option<&Crate>]) -> Vec<&'c Cra
 }
 
 /// Returns, for each of the `starters`, its partner among the `others`, which are solutions or
-/// crates of tests. The keys are tried in order. A key pairs two crates only if they are the only
-/// unpaired starter and the only unpaired other crate with that value.
+/// crates of tests.
+///
+/// A key is a property that partners share, such as the package name. The keys are tried in order.
+/// A key pairs two crates only if they are the only unpaired starter and the only unpaired other
+/// crate with that value.
 fn find_partners<'c>(
     starters: &[Crate],
     others: &'c [Crate],
@@ -243,6 +250,7 @@ fn find_partners<'c>(
     let mut partners: Vec<Option<&Crate>> = vec![None; starters.len()];
     let mut is_taken = vec![false; others.len()];
     for key in keys {
+        // Group the indices of the unpaired crates by their value for this key.
         let mut groups: BTreeMap<String, Group> = BTreeMap::new();
         for (index, starter) in starters.iter().enumerate() {
             if partners[index].is_none()

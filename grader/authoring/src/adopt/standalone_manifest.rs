@@ -21,9 +21,9 @@ pub(super) struct Manifest {
 
 impl Manifest {
     /// Reads the manifest of a crate, and adds all that its workspace gives it.
-    pub fn read(of: &Crate) -> Result<Self, AdoptError> {
-        let (text, original) = parse(&of.dir)?;
-        let (_, workspace_root) = parse(&of.workspace)?;
+    pub fn read(source: &Crate) -> Result<Self, AdoptError> {
+        let (text, original) = parse(&source.dir)?;
+        let (_, workspace_root) = parse(&source.workspace)?;
 
         // Cargo reads these tables only at the root of a workspace, so the crate's own are dropped.
         // The patches and profiles of the workspace's root are added below.
@@ -34,8 +34,8 @@ impl Manifest {
 
         // Fill in the values marked `workspace = true`, and make the paths of dependencies
         // absolute. A path is relative to the manifest that declares it.
-        let from_crate = |path: &str| absolute(&of.dir, path);
-        let from_workspace = |path: &str| absolute(&of.workspace, path);
+        let from_crate = |path: &str| absolute(&source.dir, path);
+        let from_workspace = |path: &str| absolute(&source.workspace, path);
         inherit(&mut table, &workspace_root, from_crate, from_workspace);
 
         if let Some(patch) = workspace_root.get("patch") {
@@ -47,7 +47,7 @@ impl Manifest {
             move_path(entry, from_workspace);
         }
 
-        let profiles = profiles(&workspace_root, &of.package.name);
+        let profiles = profiles(&workspace_root, &source.package.name);
         if !profiles.is_empty() {
             table.insert("profile".to_owned(), profiles.into());
         }

@@ -160,7 +160,8 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
             "`{path}` is not graded, because only the starter has it"
         ));
     }
-    // This remark names the test functions that the compiler did not list.
+    // `unlisted` is a complete warning about the test functions that are in the sources, but not in
+    // the compiler's list of tests.
     if let Some(unlisted) = &counts.unlisted {
         warnings.push(unlisted.clone());
     }
@@ -180,7 +181,8 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
         ));
     }
 
-    if differences.changes_tests && !differences.changes_code {
+    let differs_only_in_tests = differences.changes_tests && !differences.changes_code;
+    if differs_only_in_tests {
         let warning =
             "the starter already has the solution's code, and work inside tests is not graded";
         warnings.push(warning.to_owned());

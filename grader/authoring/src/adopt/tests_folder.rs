@@ -84,6 +84,7 @@ pub(super) fn take_unit_tests(
     let given = rust_texts(&tests.files()?);
     let solution = rust_texts(reference);
 
+    // Collect the edits for each library and program of `tests`, starting from its root file.
     let mut changes = Changes::default();
     for root in tests.roots() {
         changes.add_target(&root, &given, &solution)?;
@@ -123,7 +124,8 @@ struct Changes {
 
 impl Changes {
     /// Adds the changes for the library or program whose root file is `root`, given the files of
-    /// the tests' crate and of the solution. Fails if the solution lacks a module that has tests.
+    /// the tests' crate (`given`) and of the solution. The changes replace the solution's unit
+    /// tests with the given ones. Fails if the solution lacks a module that has tests.
     fn add_target(
         &mut self,
         root: &str,
@@ -132,7 +134,8 @@ impl Changes {
     ) -> Result<(), AdoptError> {
         let mut items_by_module = self.collect_tests(root, given);
 
-        // In each ordinary module of the solution, the given test items replace its own.
+        // In each module of the solution that is not itself test code, the given test items, such
+        // as `#[cfg(test)] mod tests`, replace its own.
         for module in modules::read(solution, root, &host_cfg()) {
             if !module.is_test {
                 let new_items = items_by_module.remove(&module.path).unwrap_or_default();

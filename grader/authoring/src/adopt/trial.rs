@@ -86,6 +86,8 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
 
     let solution_sources = reference::sources(&course, package);
     let solution_results = grader.check(package, solution_sources, &Scope::All).await?;
+    // If the solution fails a check, this widens the settings of `draft` for the next attempt, and
+    // returns an error.
     let checks = judge_solution(finished(solution_results)?, draft)?;
 
     // `starter_passes` is the number of checks that the starter passes, or `None` if it does not
@@ -176,6 +178,7 @@ fn count_tests(
             continue;
         };
         tests += 1;
+        // Unit tests are those that are compiled into the library or into a binary.
         if matches!(programs[program].kind, TargetKind::Lib | TargetKind::Bin) {
             unit_tests += 1;
         }

@@ -22,12 +22,15 @@ pub(super) fn write(
     let built = without_secret_tests(whole_kit, package);
     let layout = Layout::new(id, &built, out);
 
+    // The index is the description of the kit, with each path replaced by its place in the handout.
     let mut index = built.clone().map_paths(|path| layout.locate(path));
-    // Stripping changes a program, so the digests are those of the written files.
+
+    // `write_program` strips the symbols of a program, which changes its digest. So the digests are
+    // cleared here, and filled in below with those that `out` records for the files that it writes.
     index.digests.clear();
 
+    // Copy the files that grading uses, such as libraries. They are the keys of `built.digests`.
     let judge = built.judged.as_ref().map(|judged| &judged.judge);
-    // Copy the files that the kit has a digest of, such as its libraries.
     for source in built.digests.keys() {
         // The judge, which decides the hidden checks, is one of `layout.programs` below.
         if Some(source) == judge {
@@ -40,8 +43,9 @@ pub(super) fn write(
             .insert(PathBuf::from(&path), out.digests[&path].clone());
     }
 
-    // The programs are the judge and those built from the reference. A handout that has only the
-    // public tests goes without them.
+    // The programs are the judge and three kinds that are built from the reference solution: its
+    // benchmark (`baseline`), its runner and its tests. A handout that has only the public tests
+    // includes none of them.
     if options.public_only {
         index.baseline = None;
         index.reference_runner = None;
@@ -96,6 +100,8 @@ impl<'a> Layout<'a> {
             destination: PathBuf::from(format!("kit/{id}/{name}")),
         };
 
+        // The judge decides the hidden checks. The other programs are built from the reference
+        // solution: its benchmark (`baseline`), its runner for hidden checks, and its tests.
         let mut programs = Vec::new();
         if let Some(judged) = &kit.judged {
             programs.push(in_own_folder(&judged.judge, "judge"));

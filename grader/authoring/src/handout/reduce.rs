@@ -17,8 +17,8 @@ use moulinette_model::rules::CourseRules;
 pub(super) fn package(whole: &Package, options: Options) -> Result<Package, HandoutError> {
     let mut dropped = Vec::new();
     for check in &whole.checks {
-        // `public_only` keeps only the `Spec` checks, which are the tests that cargo would run. Of
-        // those, the secret ones may be omitted too.
+        // `public_only` keeps only the `Spec` checks, which are the tests that cargo would run.
+        // Tests that are marked secret are omitted too, unless `secret_tests` is set.
         let is_omitted_kind = options.public_only && check.id.kind() != CheckKind::Spec;
         if is_omitted_kind || is_omitted_test(whole, &check.id, options) {
             dropped.push(check.id.clone());

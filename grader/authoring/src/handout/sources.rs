@@ -99,14 +99,14 @@ impl Crates {
         let folder = format!("templates/{id}");
         let manifest = Manifest::starter(course, id, &package.suite);
 
-        // The export has the starter's rewritten manifest and the files of its path crates. Those
-        // keep their folders, so the function that relocates them changes nothing.
-        let mut exported = manifest.export(course, &str::to_owned)?;
+        // `export` returns the starter's rewritten manifest and the files of its path crates. It
+        // takes a function that chooses a new folder for each path crate. Here they do not move.
+        let same_folder = str::to_owned;
+        let mut exported = manifest.export(course, &same_folder)?;
         let own_manifest = exported.remove_entry(&format!("{folder}/Cargo.toml"));
 
-        // A path crate may also be the starter of another exercise, whose own manifest is more
-        // complete. That one must be kept whichever exercise is added first, so the files of path
-        // crates never replace a file.
+        // Add the files of the path crates, but never replace a file. A path crate may also be the
+        // starter of another exercise, and the manifest that it has as a starter is more complete.
         for (path, bytes) in exported {
             self.files.entry(path).or_insert(bytes);
         }

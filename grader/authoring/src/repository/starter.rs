@@ -32,12 +32,14 @@ pub(super) fn files(
         let path = format!("{id}/{name}");
         // `files` already has the tests and their data as they are graded. If the starter's version
         // of such a file differs, the graded one is kept.
-        let has_other_version = files.get(&path).is_some_and(|graded| graded != original);
-        if !has_other_version {
+        let conflicts_with_graded = files.get(&path).is_some_and(|graded| graded != original);
+        if !conflicts_with_graded {
             files.insert(path, translate(&translation, name, original));
         }
     }
-    // `lockfile::update` writes the lockfile where cargo reads it.
+
+    // The starter's lockfile is not copied. `lockfile::update` later writes one at the root of the
+    // workspace, where cargo reads it.
     files.remove(&format!("{id}/Cargo.lock"));
 
     let statement = statement::render(course, package, language);

@@ -58,7 +58,8 @@ impl<'a> Batches<'a> {
     /// first member that is left, and so on. A member that resembles no other is in no batch.
     ///
     /// A member is a case to compile. It is a variant of a base if it differs from the base only in
-    /// function bodies.
+    /// function bodies. A large group is split into several batches, and a group that is too small
+    /// to save any work gets none.
     pub fn group(
         grader: &'a Grader,
         package: &'a Package,
@@ -69,11 +70,11 @@ impl<'a> Batches<'a> {
         let mut base = reference;
         let mut remaining = members;
         loop {
-            // `versions` has only the members that are variants of `base`.
-            let versions = combine(base, package, &remaining);
+            // `variants` has only the members that are variants of `base`.
+            let variants = combine(base, package, &remaining);
             let (alike, others): (Vec<_>, Vec<_>) = remaining
                 .iter()
-                .partition(|member| versions.has(member.number));
+                .partition(|member| variants.has(member.number));
 
             for group in alike.chunks(MAX_MEMBERS) {
                 if group.len() >= MIN_MEMBERS {
@@ -163,17 +164,18 @@ impl<'a> Batch<'a> {
         let Some(binary) = self.binary.get_or_try_init(|| self.build()).await? else {
             return Ok(None);
         };
-        // The member may have been left out to make the binary compile.
+        // A member whose code did not compile with the others was left out of the binary.
         if !binary.versions.has(member.number) {
             return Ok(None);
         }
 
-        // Findings, such as warnings, must come from the member's own sources. The result is `None`
-        // if those are refused or do not compile alone.
+        // Findings, such as warnings, must come from the member's own sources, not the combined
+        // ones. `lint_alone` returns `None` if the grader refuses them or they do not compile.
         let Some(findings) = binary.lint_alone(member).await? else {
             return Ok(None);
         };
 
+        // An environment variable makes the shared binary run the code of this member.
         let options = RunOptions {
             seed,
             env: select_version(member.number),
@@ -202,6 +204,8 @@ impl<'a> Batch<'a> {
         let mut versions = combine(self.base, self.package, &self.members);
 
         while versions.len() >= MIN_MEMBERS {
+            // `?` returns the errors of the grader itself. The inner `Err` holds the results of
+            // sources that were refused or did not compile.
             match stage
                 .build(versions.sources(), BuildMode::Clean(&scope))
                 .await?

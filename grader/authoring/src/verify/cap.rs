@@ -129,6 +129,8 @@ pub(super) fn mutant_cases<'p>(
             // declared to catch the mutant is run.
             let mut first_critical = mutant.critical_checks(package);
             first_critical.truncate(1);
+
+            // Take the case that expects this check to fail, and give it the stubbed sources.
             cases.push(VerifyCase {
                 location: format!("{location} with `todo!()` outside the core operations"),
                 sources: core_api::stub_others(&mutant.sources, &starter, core),

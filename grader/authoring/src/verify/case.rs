@@ -236,6 +236,7 @@ impl SplitScope {
         let functional = match scope {
             // `Unmeasured` selects every check except the budgets.
             Scope::All | Scope::Unmeasured => Some(Scope::Unmeasured),
+            // The scope lists nothing but budgets.
             _ if has_budgets && functional_ids.is_empty() => None,
             Scope::Only(_) => Some(Scope::Only(functional_ids)),
             Scope::FailFast(_) => Some(Scope::FailFast(functional_ids)),

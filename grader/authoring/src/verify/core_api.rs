@@ -131,8 +131,8 @@ fn methods_of_impl(block: &ItemImpl) -> Vec<Function> {
     let Type::Path(self_type) = &*block.self_ty else {
         return Vec::new();
     };
-    let owner = last_segment(&self_type.path);
-    let of_trait = block
+    let type_name = last_segment(&self_type.path);
+    let trait_name = block
         .trait_
         .as_ref()
         .and_then(|(path, _)| last_segment(path));
@@ -140,11 +140,11 @@ fn methods_of_impl(block: &ItemImpl) -> Vec<Function> {
     let mut methods = Vec::new();
     for item in &block.items {
         if let ImplItem::Fn(method) = item
-            && (of_trait.is_some() || is_public(&method.vis))
+            && (trait_name.is_some() || is_public(&method.vis))
         {
             methods.push(Function::new(
-                owner.as_deref(),
-                of_trait.as_deref(),
+                type_name.as_deref(),
+                trait_name.as_deref(),
                 &method.sig,
                 &method.block,
             ));

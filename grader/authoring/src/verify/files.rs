@@ -216,19 +216,19 @@ fn check_public_items(course: &Course, package: &Package) -> Vec<Problem> {
         }
     }
 
-    let mut users = Vec::new();
+    let mut calling_sources = Vec::new();
     for (_, text) in &package.driver {
-        users.push(text.clone());
+        calling_sources.push(text.clone());
     }
     for bytes in package.suite.files.values() {
-        users.push(String::from_utf8_lossy(bytes).into_owned());
+        calling_sources.push(String::from_utf8_lossy(bytes).into_owned());
     }
     if let Some(workload) = &package.workload {
-        users.push(workload.clone());
+        calling_sources.push(workload.clone());
     }
 
     let mut problems = Vec::new();
-    for name in api::unused(&reference, &users) {
+    for name in api::unused(&reference, &calling_sources) {
         let message = format!(
             "no public check, step or workload uses `{name}`; use it in one, or make it private"
         );

@@ -23,9 +23,9 @@ use moulinette_submission::load::Sources;
 /// The share of mutants that must be caught, not counting unviable ones and allowed survivors.
 const MIN_CAUGHT_SHARE: f64 = 0.9;
 
-/// The message of [`judge`] for a mutant that does not compile.
+/// The message of [`expect_caught`] for a mutant that does not compile.
 const UNVIABLE: &str = "unviable";
-/// The message of [`judge`] for a mutant that passes every check.
+/// The message of [`expect_caught`] for a mutant that passes every check.
 const SURVIVES: &str = "survives";
 
 /// The results for the generated mutants of one exercise.
@@ -125,7 +125,8 @@ impl Generated {
 
 impl fmt::Display for Generated {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // A mutant is viable if it compiles.
+        // A mutant is viable if it compiles. A viable mutant is caught if it fails a check, and
+        // otherwise survives.
         let viable = self.viable();
         let percent = if viable == 0 {
             100.0
@@ -154,11 +155,15 @@ impl fmt::Display for Generated {
 
 /// Lists and grades the generated mutants of one exercise.
 pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, GeneratedError> {
-    // cargo-mutants reads the reference in the kit's folder, so the kit must be built.
+    // cargo-mutants reads the reference from the folder of the kit, which holds the exercise's
+    // precompiled files. Asking for the context builds that kit if necessary.
     BuildStage::new(grader, package).context().await?;
-    let cases = to_cases(grader, package, list(grader, package)?)?;
+
+    let listed_mutants = list(grader, package)?;
+    let cases = to_cases(grader, package, listed_mutants)?;
     let outcomes = case::run(grader, package, &cases).await?;
 
+    // In mutants.toml, the author may explain why a mutant passes every check.
     let reasons = mutants::survivor_reasons(&grader.env.course, &package.exercise.id);
     let mut generated = Generated {
         exercise: package.exercise.id.clone(),
@@ -207,14 +212,14 @@ fn to_cases(
             sources,
             scope: Scope::FailFast(functional_checks.clone()),
             compiles: true,
-            judge: Box::new(judge),
+            judge: Box::new(expect_caught),
         });
     }
     Ok(cases)
 }
 
 /// Returns [`SURVIVES`] or [`UNVIABLE`], or nothing for a mutant that is caught.
-fn judge(results: &RunResults) -> Vec<String> {
+fn expect_caught(results: &RunResults) -> Vec<String> {
     match results {
         RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
             vec![SURVIVES.to_owned()]

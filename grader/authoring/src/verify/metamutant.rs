@@ -109,6 +109,8 @@ impl<'r> Metamutant<'r> {
         let mut blames = Vec::new();
 
         for (file, text) in &mut sources.files {
+            // Each change is a version's number with its replacement for one function body. Group
+            // the changes that replace the same body.
             let changes = self.changes_in(file);
             let changes_by_body =
                 changes.chunk_by(|(_, one), (_, other)| one.location == other.location);
@@ -163,6 +165,7 @@ fn append_match(
     base_body: &str,
     alternatives: &[VersionChange<'_>],
 ) -> Vec<Blame> {
+    // All alternatives replace the same body, so the first gives the file and location for all.
     let (_, first) = alternatives[0];
     let blame = |version, lines| Blame {
         version,
@@ -174,7 +177,8 @@ fn append_match(
     *out += "{ match crate::moulinette_version() {\n";
     for (version, change) in alternatives {
         let arm = match_arm(&first.location, &version.to_string(), &change.body);
-        blames.push(blame(*version, append_lines(out, &arm)));
+        let arm_lines = append_lines(out, &arm);
+        blames.push(blame(*version, arm_lines));
     }
 
     // An error in the base's arm rules out every version that changes this function.

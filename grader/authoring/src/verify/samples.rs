@@ -197,7 +197,8 @@ fn judge(
 ) -> Vec<String> {
     let mut messages = results::differences(results, wanted, MISMATCH);
 
-    // Budgets (performance checks) that were not measured count with their expected verdicts.
+    // Budgets (performance checks) are not always measured. For the mark, those that were not are
+    // given their expected verdicts.
     let score = score_results(package, rules, &with_budgets(results, wanted));
     let mark = score.percentage.number();
 

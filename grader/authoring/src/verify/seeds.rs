@@ -56,6 +56,7 @@ pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedR
         Ok(mutants) => {
             for mutant in mutants {
                 if mutant.declared.safety {
+                    // This case expects at least one of the critical checks to fail.
                     cases.push(mutant.case_for_any(mutant.critical_checks(package)));
                 }
             }
@@ -64,7 +65,7 @@ pub async fn run(grader: &Grader, package: &Package, seeds: u64) -> Result<SeedR
     }
     let mutant_count = cases.len();
 
-    // Only hidden checks use the seed.
+    // The correct samples run only the hidden checks, because no other check uses the seed.
     cases.extend(samples::correct_cases(course, package, |id| {
         id.kind() == CheckKind::Hidden
     }));
@@ -92,6 +93,7 @@ pub async fn run_cases(
         members.push(Member {
             number,
             sources: &case.sources,
+            // `None` stands for all checks.
             checks: match &case.scope {
                 Scope::Only(ids) => Some(ids),
                 _ => None,
@@ -146,6 +148,7 @@ async fn grade_on_seeds(
             };
             match own_build.get_or_try_init(compile).await? {
                 Ok(build) => build.run_checks(&case.scope, &options).await,
+                // The sources were refused or did not compile. That is the result for every seed.
                 Err(rejected) => Ok(rejected.clone()),
             }
         }

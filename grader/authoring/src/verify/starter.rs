@@ -49,6 +49,7 @@ fn compare(
     let Some(workspace) = root.workspace else {
         return Ok(messages);
     };
+
     // All three tables are compared, because even a dev-dependency can add features to a crate that
     // the library uses.
     for table in [

@@ -62,6 +62,9 @@ struct Trial<'a> {
 
 /// Proves the test that a report would offer for each mutant, if it offers one. Returns the number
 /// of proven tests and the problems with the others. Proofs are cached.
+///
+/// When a hidden check fails, a report may offer the student a `#[test]` that reproduces the
+/// failure. A mutant is the reference solution with a deliberate mistake.
 pub(super) async fn prove(
     grader: &Grader,
     package: &Package,
@@ -72,7 +75,7 @@ pub(super) async fn prove(
     let mut unproven = Vec::new();
     for mutant in mutants {
         // A cached count is 1 if the mutant's test was proven, and 0 if no test is offered.
-        match recall(grader, package, mutant.case) {
+        match cached_proof_count(grader, package, mutant.case) {
             Some(cached_count) => proof.proven += cached_count,
             None => unproven.push(mutant),
         }
@@ -86,6 +89,7 @@ pub(super) async fn prove(
     if offers.is_empty() {
         return Ok(proof);
     }
+    // A reference that does not compile is reported elsewhere.
     let Some(reference_version) = prover.build(reference).await? else {
         return Ok(proof);
     };
@@ -96,7 +100,7 @@ pub(super) async fn prove(
         let is_wrong = problems.any(|problem| problem.location == offer.case.location);
         if !is_wrong {
             proof.proven += 1;
-            remember(grader, package, offer.case, Some(offer.record));
+            cache_proof(grader, package, offer.case, Some(offer.record));
         }
     }
 
@@ -109,7 +113,7 @@ pub(super) async fn prove(
 }
 
 /// Caches the check whose test was proven for a mutant, or that no test is offered.
-fn remember(
+fn cache_proof(
     grader: &Grader,
     package: &Package,
     case: &VerifyCase<'_>,
@@ -124,8 +128,8 @@ fn remember(
     }
 }
 
-/// Returns the number of proven tests, 0 or 1, that [`remember`] has cached for a mutant.
-fn recall(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Option<usize> {
+/// Returns the number of proven tests, 0 or 1, that [`cache_proof`] has cached for a mutant.
+fn cached_proof_count(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Option<usize> {
     let cache = grader.cache.as_ref()?;
     match cache.get(proof_key(grader, package, case))? {
         RunResults::Graded { checks, .. } => Some(checks.len()),
@@ -212,9 +216,12 @@ impl<'p> Prover<'p> {
     ) -> Result<Option<Offer<'a>>, RunError> {
         let case = mutant.case;
         let Some(version) = self.build(mutant).await? else {
-            remember(self.grader, self.package, case, None);
+            cache_proof(self.grader, self.package, case, None);
             return Ok(None);
         };
+
+        // The runner is the compiled program that hidden checks call. It may contain several
+        // mutants, and the environment of `version` selects this one.
         let programs = Programs {
             runner: Some(Arc::clone(&version.runner)),
             ..Programs::default()
@@ -247,7 +254,7 @@ impl<'p> Prover<'p> {
             );
         }
 
-        remember(self.grader, self.package, case, None);
+        cache_proof(self.grader, self.package, case, None);
         Ok(None)
     }
 
@@ -257,6 +264,8 @@ impl<'p> Prover<'p> {
         offers: &[Offer<'_>],
         reference: &Version,
     ) -> Result<Vec<Problem>, RunError> {
+        // A trial runs one test on one version of the code. `verdict` is the outcome that it must
+        // agree with, and `fault` is the message if it does not.
         let mut trials = Vec::new();
         for offer in offers {
             trials.push(Trial {
@@ -285,6 +294,9 @@ impl<'p> Prover<'p> {
 
     /// Compiles the tests of `trials` against the library of `runner`, runs them, and returns the
     /// problems.
+    ///
+    /// A trial is one run of a test, on its mutant or on the reference. `runner` is the compiled
+    /// program that contains the code under test for all of `trials`.
     async fn run_trials(
         &self,
         runner: &Arc<Executable>,

@@ -208,6 +208,7 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
     let mut warnings = Vec::new();
     for (id, package) in &catalog.packages {
         for criterion in package.rubric.criteria() {
+            // A check's share is the part of the criterion's points that it is worth.
             let mut worthless = Vec::new();
             for ((check, _), share) in criterion.checks.iter().zip(score::shares(criterion)) {
                 if share == Points::ZERO {
@@ -243,17 +244,17 @@ fn date_warnings(rules: &CourseRules) -> Vec<String> {
         let mut assignments = Vec::from_iter(&rules.assignments);
         assignments.retain(|assignment| assignment.exercises.contains(id));
 
-        let mut names = Vec::new();
+        let mut names_with_due_date = Vec::new();
         for assignment in &assignments {
             if assignment.due.is_some() {
-                names.push(assignment.name.as_str());
+                names_with_due_date.push(assignment.name.as_str());
             }
         }
-        if names.len() > 1 {
+        if names_with_due_date.len() > 1 {
             warnings.push(format!(
                 "`[late.exercises]` replaces the due date of {id} in all of `{}`; to move only one, give {id} an \
                  assignment of its own",
-                names.join("`, `")
+                names_with_due_date.join("`, `")
             ));
         }
 

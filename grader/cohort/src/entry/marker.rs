@@ -60,7 +60,8 @@ impl<'a> Marker<'a> {
         self.add_hand_marks(automatic, &rules)
     }
 
-    /// Selects the attempt that counts, and scores it without hand marks.
+    /// Selects the attempt that counts, and scores it without the points that the instructor gives
+    /// by hand.
     fn mark_automatically<'s>(
         &self,
         student: &'s Student,
@@ -80,15 +81,15 @@ impl<'a> Marker<'a> {
             return Ok(candidates.swap_remove(unmarked));
         }
 
-        // If the order of the attempts is unknown, several may be the latest. That is a conflict
-        // only if their marks differ.
+        // The rule "latest" has several candidates if the order of the attempts is unknown. That is
+        // a conflict only if their marks differ.
         if choice == Choice::Rule(AttemptRule::Latest) && !have_same_marks(&candidates) {
             let reason = self.describe_conflict(student, &candidates);
             return Ok(Entry::unmarked(student, Status::Conflict, reason));
         }
 
-        match take_best(candidates) {
-            Some(best) => Ok(best),
+        match take_highest_mark(candidates) {
+            Some(entry) => Ok(entry),
             None => Ok(without_attempts(student)),
         }
     }
@@ -202,7 +203,7 @@ fn have_same_marks(entries: &[Entry<'_>]) -> bool {
 
 /// Returns the candidate with the highest mark; of equal ones, the last. It becomes provisional if
 /// the upper bound of another candidate is higher still.
-fn take_best(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
+fn take_highest_mark(candidates: Vec<Entry<'_>>) -> Option<Entry<'_>> {
     let highest_bound = candidates
         .iter()
         .filter_map(|entry| entry.row.mark_at_most)

@@ -183,17 +183,21 @@ fn plan_for_group<'a>(
         return Err(GroupError::MissingMarks);
     }
 
-    // The author is the name and the number in the Moodle name of the upload that counts.
+    // Moodle names each upload after its author, a student or a group, with that author's number.
+    // The uploads that count for the members must all have the same author.
     let author = moodle_author(marked_rows[0]);
     if marked_rows.iter().any(|row| moodle_author(row) != author) {
         return Err(GroupError::DifferentUploads);
     }
 
-    // The worksheet lacks the group's number, so it must come from an upload in the group's name.
+    // The feedback file's name needs the group's number, which the worksheet lacks. The author's
+    // number can be used only if the author is the group, and not one of its members.
     let Some(author) = author else {
         return Err(GroupError::UnknownNumber);
     };
-    if author.lms_id.is_empty() || !worksheet.is_member(member_lines[0], author) {
+    let has_number = !author.lms_id.is_empty();
+    let is_author_the_group = worksheet.is_member(member_lines[0], author);
+    if !has_number || !is_author_the_group {
         return Err(GroupError::UnknownNumber);
     }
 

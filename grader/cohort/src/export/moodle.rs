@@ -99,15 +99,19 @@ impl Worksheet {
     pub fn fill(&self, rows: &[Row<'_>], allowed: &[Withheld]) -> io::Result<Filled> {
         let table = &self.table;
 
-        // Find, for each line, the row whose mark it gets, or the reason why it gets none.
+        // A line is a participant in Moodle's worksheet, and a row is a student in the class's
+        // grades. Find, for each line, the row whose mark it gets, or the reason why it gets none.
         let mut recipients = self.recipients(rows, allowed);
         self.refuse_locked_lines(&mut recipients);
 
         let mut sheet = table.sheet.clone();
         let mut warnings = Vec::new();
+
+        // `entered` records facts about the grades, on which the advice for the import depends.
         let mut entered = Entered::default();
         for (line, recipient) in recipients.rows.iter().enumerate() {
-            let cell = &mut sheet.lines[table.positions[line]][self.grade_column];
+            let sheet_index = table.positions[line];
+            let cell = &mut sheet.lines[sheet_index][self.grade_column];
             let old_grade = mem::take(cell);
             let Ok(row) = recipient else { continue };
             let Some(mark) = row.mark else { continue };

@@ -128,8 +128,10 @@ impl Reader<'_> {
         unused
     }
 
-    /// Returns the rows by the key of their owner. A row for nobody in the class is skipped, and is
-    /// a problem only if it has points or comments.
+    /// Parses each row of the sheet into a `Line`. Returns the lines by the key of their owner,
+    /// the student or team that they are for: a student's ID, or `team NAME`.
+    ///
+    /// A row for nobody in the class is skipped. It is a problem only if it has points or comments.
     fn read_rows(&mut self, owners: &Owners) -> BTreeMap<String, Line> {
         let mut lines = BTreeMap::new();
         for (index, cells) in self.sheet.lines.iter().enumerate() {

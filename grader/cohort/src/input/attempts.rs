@@ -151,6 +151,8 @@ fn remarks_on_versions(all: &Versions) -> Vec<Attention> {
 /// Finishes the attempts of one upload, which come oldest first. Drops consecutive ones with the
 /// same sources. If several remain, makes their `sequence` numbers increase, and adds a note for
 /// the instructor to each.
+///
+/// Each element is the description of an attempt, paired with the result of reading its files.
 pub(super) fn number(attempts: &mut Vec<Loaded>) {
     // Replacing a file that is not graded makes no new attempt.
     attempts.dedup_by(|later, earlier| have_same_sources(later, earlier));

@@ -72,6 +72,8 @@ pub(super) fn take_uploads(
 
         let mut upload =
             describe_clone(&name, owner, &own_scores, read_head(tree, &name).as_deref());
+
+        // Warn if the owner also has scores from another clone.
         if let Some(note) = check_repositories(&name, &own_scores, &clones) {
             upload.notes.push(note);
         }
@@ -185,17 +187,20 @@ fn check_repositories(
 
 /// Makes an upload of the clone `name` from the `scores` of its authors, which come newest first.
 ///
-/// Its time is that of the score for the commit `head`, which is checked out, or else that of the
-/// newest score.
+/// A score is a line of `scores.csv`, which records the commit and the time of one submission.
+/// `owner` is the user or group at the end of the clone's name.
+///
+/// The upload's time is that of the score for the commit `head`, which is checked out, or else that
+/// of the newest score.
 fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>) -> Found {
     let newest = scores.iter().copied().find(|score| score.time.is_some());
-    let of_head = scores.iter().copied().find(|score| score.is_for(head));
+    let head_score = scores.iter().copied().find(|score| score.is_for(head));
 
     let mut notes = Vec::new();
 
     // Warn if the commit that is checked out has no score, or is older than the newest score.
     if let Some(newest) = newest
-        && let Some(note) = check_head(head, of_head, newest)
+        && let Some(note) = check_head(head, head_score, newest)
     {
         notes.push(note);
     }
@@ -214,7 +219,7 @@ fn describe_clone(name: &str, owner: &str, scores: &[&Score], head: Option<&str>
         }],
         ..Found::default()
     };
-    if let Some(score) = of_head.or(newest) {
+    if let Some(score) = head_score.or(newest) {
         upload.submitted_at = score.time;
         upload.late = score.is_late;
     }

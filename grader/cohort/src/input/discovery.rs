@@ -69,6 +69,7 @@ impl Input {
             return Err(LayoutError::OneSubmission.at(path));
         }
 
+        // A download of Classroom 50 is recognised by its `scores.csv`, whose text is `scores`.
         let scores = match platform {
             None | Some(Platform::Classroom50) => classroom50::read_scores(&tree),
             Some(_) => None,
@@ -230,7 +231,8 @@ fn add_entries(
 ) -> io::Result<Vec<String>> {
     let mut ignored = Vec::new();
 
-    // Of the names that start with a dot, only Moodle's can be uploads, as that of a group `.NET`.
+    // `entries` lacks the hidden names, which start with a dot. They are ignored except in a Moodle
+    // download, where a group called `.NET` would have such a name.
     let hidden = tree.list_hidden()?;
     if platform == Platform::Moodle {
         entries.extend(hidden);

@@ -69,6 +69,7 @@ fn parse_submission(folder: String, fields: &Yaml) -> Result<Found, MetadataErro
     }
     other_times.sort();
 
+    // The export has the files of one attempt only. Warn if the history has a later one.
     let mut notes = Vec::new();
     if let Some(note) = check_history(&other_times, submitted_at) {
         notes.push(note);

@@ -64,6 +64,7 @@ impl Roster {
             zone.iana_name().unwrap_or("the course's")
         );
 
+        // Warn once for the whole class if no line of the worksheet has the course's due date.
         if let Some(moodle_due) = self.conflicting_due(rules, exercises, last_course_due) {
             self.warnings.push(describe_conflict(
                 moodle_due,
@@ -194,18 +195,20 @@ fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Opt
         return None;
     }
 
-    // `student` has Moodle's times where the instructor gave none. The due date is the later of the
-    // course's, with the days of extension, and the personal one.
-    let student = line.to_student();
+    // `to_student` fills in Moodle's times where the instructor gave none.
+    let with_moodle_times = line.to_student();
+
+    // The due date is the later of the course's, plus the days of extension, and the personal one.
     let extension = Span::new().days(i64::from(from_instructor.extension_days));
     let mut due = course_due.saturating_add(extension).timestamp();
-    if let Some(personal_due) = student.due {
+    if let Some(personal_due) = with_moodle_times.due {
         due = due.max(personal_due);
     }
-    let delay = student.submitted_at?.duration_since(due);
+    let delay = with_moodle_times.submitted_at?.duration_since(due);
     let is_late = delay > grace;
 
-    // Moodle shows a rounded delay, which stands for a range. It shows none for work on time.
+    // Moodle shows a rounded delay, which stands for a range. It shows none for work on time. Its
+    // times also lack their seconds, which `TOLERANCE` allows for.
     let Some((least_in_moodle, greatest_in_moodle)) = status.late else {
         return is_late.then_some("on time according to Moodle, but late by the course's due date");
     };
@@ -213,9 +216,11 @@ fn compare_delays(line: &Line, course_due: &Zoned, grace: SignedDuration) -> Opt
         return Some("later by the course's due date than according to Moodle");
     }
 
-    // The instructor's own extension explains a shorter delay.
+    // Report a delay that is clearly shorter than Moodle's, unless the instructor's own extension
+    // explains it, or Moodle's may be within the grace period too.
     let is_extended = from_instructor.extension_days > 0 || from_instructor.due.is_some();
-    if !is_extended && least_in_moodle > grace && delay < least_in_moodle - 2 * TOLERANCE {
+    let is_late_in_moodle = least_in_moodle > grace;
+    if !is_extended && is_late_in_moodle && delay < least_in_moodle - 2 * TOLERANCE {
         return Some("later according to Moodle than by the course's due date");
     }
     None

@@ -17,7 +17,7 @@ const FILE: &str = "suggested-roster.csv";
 
 /// Copies the roster's file into the class directory, and fills in the `upload` cell of each
 /// student whom an upload probably belongs to. The instructor confirms these suggestions by using
-/// the copy as the roster.
+/// the copy as the roster. `update` is the change to the class that is under way.
 ///
 /// Returns the copy's path, or `None` if there is nothing to suggest or the copy is the roster in
 /// use.
@@ -48,7 +48,8 @@ pub fn write_suggestions(
         return Ok(None);
     };
 
-    // If the instructor had edited an earlier copy, it is saved, and the note says where.
+    // If the instructor has edited the file that this replaces, `write_export` backs it up first,
+    // and returns a note that says where.
     if let Some(note) = write_export(&class.dir, FILE, &sheet.render()?)? {
         update.note(Concern::Kept, note);
     }

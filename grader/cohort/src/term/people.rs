@@ -95,24 +95,26 @@ fn reserve_id(wanted: &StudentId, used_ids: &mut BTreeSet<String>) -> StudentId 
 }
 
 /// Returns the identity that one person's records give. Each of the name, address and section comes
-/// from the most reliable record that has it, and the rest from the most reliable of all.
+/// from the most reliable record that has it, and the rest from the most reliable of all, the
+/// primary record.
 fn merge(records: &Records<'_>) -> Student {
     let sources = by_reliability(records);
-    let best = sources[0];
+    let primary = sources[0];
     let mut student = Student {
-        id: best.id.clone(),
+        id: primary.id.clone(),
         name: first_value(&sources, |source| &source.name),
         email: first_value(&sources, |source| &source.email),
         section: first_value(&sources, |source| &source.section),
-        identifiers: best.identifiers.clone(),
-        on_roster: best.on_roster,
+        identifiers: primary.identifiers.clone(),
+        on_roster: primary.on_roster,
         ..Student::default()
     };
 
     // Moodle gives a student another participant number in each assignment. If the ID is such a
     // number and differs between the classes, use the email address or the name instead.
-    let has_several_ids = sources.iter().any(|source| source.id != best.id);
-    if is_numbered(best) && has_several_ids {
+    let has_several_ids = sources.iter().any(|source| source.id != primary.id);
+    let is_id_a_moodle_number = is_numbered(primary);
+    if is_id_a_moodle_number && has_several_ids {
         let lasting_id = if student.email.is_empty() {
             &student.name
         } else {
@@ -122,10 +124,10 @@ fn merge(records: &Records<'_>) -> Student {
     }
 
     // Keep the LMS's ID for exports, except Moodle's, which is valid for only one assignment.
-    if best.lms_platform != Platform::Moodle {
-        student.lms_id.clone_from(&best.lms_id);
-        student.lms_platform = best.lms_platform;
-        student.upload.clone_from(&best.upload);
+    if primary.lms_platform != Platform::Moodle {
+        student.lms_id.clone_from(&primary.lms_id);
+        student.lms_platform = primary.lms_platform;
+        student.upload.clone_from(&primary.upload);
     }
 
     if sources.iter().copied().any(has_draft) {

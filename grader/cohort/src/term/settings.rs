@@ -26,6 +26,7 @@ pub(super) fn resolve(
     for (index, graded) in assignments.iter().enumerate() {
         require_new_assignment(graded, &assignments[..index])?;
 
+        // `apply_own` puts the class's own files into `course`, but keeps those from `--rubrics`.
         let mut course = edited.clone();
         graded
             .class
@@ -33,7 +34,8 @@ pub(super) fn resolve(
             .rubrics
             .apply_own(&mut course, &graded.class.dir);
         let rules = read_rules(&course).map_err(|error| CohortError::Input(error.to_string()))?;
-        check_class(graded, &rules, &course.label(PATH))?;
+        let course_toml_label = course.label(PATH);
+        require_class_fits_rules(graded, &rules, &course_toml_label)?;
 
         notes.extend(report_unapplied_changes(graded, &course));
         rules_by_class.push(rules);
@@ -58,7 +60,11 @@ fn require_new_assignment(graded: &Graded, earlier: &[Graded]) -> Result<(), Coh
 }
 
 /// Fails if the marks of a class cannot enter a total with these `rules`, which come from `file`.
-fn check_class(graded: &Graded, rules: &CourseRules, file: &str) -> Result<(), CohortError> {
+fn require_class_fits_rules(
+    graded: &Graded,
+    rules: &CourseRules,
+    file: &str,
+) -> Result<(), CohortError> {
     let dir = graded.class.dir.display();
 
     let names_an_assignment = graded.class.manifest.assignment.is_some();

@@ -88,15 +88,19 @@ impl Update {
         // A new class has no `class.json` yet. Write it before the first entry of the history,
         // since a history without it would look like a class that has lost the file.
         if self.saved.is_none() {
-            // A history without `class.json` would look like a class that has lost it.
             self.save()?;
         }
+
+        // Add the missing rows and columns to the sheet in which the instructor enters marks.
         self.extend_hand_marks(catalog)?;
 
         // The marks now reflect all changed settings, so none is left to announce.
         self.class.manifest.marks = marks;
         self.class.manifest.unannounced = None;
+
+        // Set each student's upload and submission time to those of the attempt that was marked.
         self.class.manifest.select_attempts();
+
         if self.has_unsaved_changes() {
             self.record_state(command, description)?;
         }
@@ -129,8 +133,10 @@ impl Update {
         storage::write(&dir.join(MANIFEST), &bytes)
     }
 
-    /// Scores every student. Without confirmation, fails if one would lose a mark for lack of
-    /// results.
+    /// Scores every student, and returns their outcomes by ID.
+    ///
+    /// Without `--confirm`, fails if a recorded mark would be withdrawn: the work had a mark, and
+    /// now has none because its results are missing.
     fn compute_marks(
         &self,
         catalog: &Catalog,

@@ -87,13 +87,13 @@ impl Update {
         let sheet_path = part.dir.join(HAND_MARKS);
         let their_sheet = storage::read(&sheet_path)?.unwrap_or_default();
         let is_filled_in = !hand_marks::values(&String::from_utf8_lossy(&their_sheet)).is_empty();
-        let is_sheet_unused =
+        let has_unmerged_marks =
             is_filled_in && storage::read(&self.class.dir.join(HAND_MARKS))? != Some(their_sheet);
 
         let adjustments_path = part.dir.join(ADJUSTMENTS);
-        let own_adjustments = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
+        let our_adjustments = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
         if let Some(their_adjustments) = storage::read(&adjustments_path)?
-            && their_adjustments != own_adjustments
+            && their_adjustments != our_adjustments
         {
             let text = format!(
                 "`{}` is not used; move its entries to the {ADJUSTMENTS} of the merged class",
@@ -102,7 +102,7 @@ impl Update {
             self.note(Concern::Ignored, text);
         }
 
-        if is_sheet_unused {
+        if has_unmerged_marks {
             let text = format!(
                 "`{}` is not used; copy its rows to that of the merged class",
                 sheet_path.display()

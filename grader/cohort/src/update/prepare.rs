@@ -106,9 +106,11 @@ impl Update {
         Ok(())
     }
 
-    /// Finds the settings that differ from those in `class.json`, and which of them need
-    /// confirmation. Remembers the values that they replace, so that a later return to one is
-    /// noticed.
+    /// Compares the class's new settings with those that are saved in `class.json`.
+    ///
+    /// Stores the changes in `self.changes`, and those that need `--confirm` in `self.undone` and
+    /// `self.unconverted`. Adds the replaced values to the manifest's `superseded`, so that a later
+    /// return to one of them is noticed.
     fn compare_with_saved(&mut self, course: &Course) {
         let manifest = &self.class.manifest;
         let new_changes = match &self.saved {
@@ -125,7 +127,7 @@ impl Update {
             .collect();
 
         // The second is an adjustment that keeps its number although the scale of the marks
-        // changes.
+        // changes, say from 100 to 20. A restored state brings its own scale and adjustments.
         self.unconverted = match &self.saved {
             Some(saved) if !self.is_restoring() => {
                 changes::unconverted_adjustments(saved, manifest)
@@ -133,10 +135,10 @@ impl Update {
             _ => Vec::new(),
         };
 
-        // Remember each replaced value. Where a new rubric of the class departs from the course's,
-        // the course's value counts as replaced too, even on the first run.
-        let departures = self.find_departures_from(course);
-        for change in new_changes.iter().chain(&departures) {
+        // Remember each replaced value. If the class is given a rubric that differs from the
+        // course's, the course's values count as replaced too, even on the first run.
+        let changes_from_course = self.find_departures_from(course);
+        for change in new_changes.iter().chain(&changes_from_course) {
             let old_value = (change.setting(), change.old.clone());
             self.class.manifest.superseded.insert(old_value);
         }

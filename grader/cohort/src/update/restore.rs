@@ -9,23 +9,25 @@ use crate::{Class, CohortError, Concern, Manifest, history, state_numbers, stora
 
 impl Update {
     /// Locks the class in `dir`, and begins to return it to state `number`. This adds a state to
-    /// the history, and works even if `class.json` is lost.
+    /// the history, and works even if `class.json` is lost. Calls `on_wait` if another process has
+    /// the lock.
     pub fn restore(dir: &Path, number: u32, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
-        let target = history::read(dir, number)?;
+        let earlier = history::read(dir, number)?;
         let lock = Class::lock(dir, on_wait)?;
         let current = match Class::open(dir) {
             Ok(class) => class.manifest,
-            Err(_) => recover_manifest(dir, &target)?,
+            Err(_) => recover_manifest(dir, &earlier)?,
         };
 
-        // The recorded marks stay the current ones, so that the step back is announced like any
-        // change.
+        // Take the contents of the class from the earlier state, but keep the current record of its
+        // marks and changes. The restored marks are later computed and compared with that record,
+        // so that they are announced like any other change.
         let manifest = Manifest {
             revision: current.revision.clone(),
             unannounced: current.unannounced.clone(),
             marks: current.marks.clone(),
             superseded: current.superseded.clone(),
-            ..target
+            ..earlier
         };
         let class = Class {
             dir: dir.to_owned(),

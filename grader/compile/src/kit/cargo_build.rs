@@ -102,7 +102,7 @@ impl Build<'_> {
 
         let pid = Pid::from_raw(i32::try_from(child.id()).expect("process ids are small"));
         let kill_on_cancel = scheduler::on_cancel(move || {
-            // It may have ended by itself.
+            // Ignore an error, since cargo may have exited already.
             let _ = kill(pid, Signal::SIGTERM);
         });
 
@@ -111,14 +111,14 @@ impl Build<'_> {
         let mut stderr = child.stderr.take().expect("piped");
         let log_reader = thread::spawn(move || {
             let mut text = Vec::new();
-            // A log that breaks off only shortens the message.
+            // Ignore a read error, since the text is only used to describe a failed build.
             let _ = stderr.read_to_end(&mut text);
             text
         });
         let artifacts = self.read_messages(stdout, metadata, observer);
 
-        // Wait without reaping, so that the process ID is not reused while it can still be
-        // signalled.
+        // Wait for cargo to exit, but reap it only after dropping `kill_on_cancel`. Otherwise its
+        // process ID could be reused, and a cancellation could kill an unrelated process.
         let ended = waitid(Id::Pid(pid), WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT);
         drop(kill_on_cancel);
         ended.map_err(|errno| KitError::NoCargo(io::Error::from(errno)))?;

@@ -55,16 +55,15 @@ impl Kit {
         };
         let mut results = CargoTests::default();
 
+        // `list_and_run` returns the names of the tests, and records any failures in `results`.
         let selection = select_tests(package);
         if !selection.is_empty() {
-            results.tests = cargo.list_and_run(&selection, exercise.tests.ignored, &mut results)?;
+            let include_ignored = exercise.tests.ignored;
+            results.tests = cargo.list_and_run(&selection, include_ignored, &mut results)?;
         }
-        if package
-            .suite
-            .targets
-            .iter()
-            .any(|target| target.has_doctests)
-        {
+
+        let targets = &package.suite.targets;
+        if targets.iter().any(|target| target.has_doctests) {
             let include_ignored = false;
             results.doctests =
                 cargo.list_and_run(&["--doc".to_owned()], include_ignored, &mut results)?;

@@ -14,8 +14,8 @@ use super::cargo_build::{Artifacts, Build, Output};
 use super::{ExerciseKit, Judged, KitError, Library, file_error};
 use moulinette_host::cache;
 
-/// Links or copies the `output` of `build` to its destinations, and describes the result. The kit
-/// has no harness yet.
+/// Links or copies the files that cargo produced to the folders that `build` names, and returns the
+/// kit that lists them. The caller adds the harness, which cargo does not build.
 pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<ExerciseKit, KitError> {
     let mut collector = Collector {
         build,
@@ -50,11 +50,16 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
         ..ExerciseKit::default()
     };
     let mut files: Vec<PathBuf> = collector.linked.values().cloned().collect();
+
+    // `judged` copies the judge program, and returns its path with the protocol and runner crates.
     if let Some(protocol) = protocol {
         let judged = collector.judged(protocol)?;
         files.push(judged.judge.clone());
         kit.judged = Some(judged);
     }
+
+    // Copy the output of the reference's build script. This also stores the script's `cfg` options
+    // and environment variables in `kit`.
     if let Some(destination) = &build.generated {
         files.extend(collector.copy_generated(destination, &mut kit)?);
     }

@@ -19,12 +19,13 @@ pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Table {
     if let Some(features) = reference_manifest.get("features") {
         tables.insert("features".to_owned(), features.clone());
     }
+    let keep_all = |_: &str, _: &Value| true;
     add(
         &mut tables,
         &reference_manifest,
         &reference,
         "dependencies",
-        &|_, _| true,
+        &keep_all,
     );
 
     for name in &exercise.crates {
@@ -66,8 +67,8 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Table {
         tests.push(spec.into_owned());
     }
 
-    // A package that no file mentions is kept too, because a test may import its library under a
-    // name other than the package's.
+    // Keep a package that the tests mention. Also keep one that no file mentions, because a test
+    // may import its library under a name other than the package's.
     let is_needed =
         |name: &str, _: &Value| mention(&tests, name) || !mention(&benches_and_examples, name);
     let mut tables = Table::new();
@@ -155,7 +156,8 @@ fn add(
     key: &str,
     keep: &dyn Fn(&str, &Value) -> bool,
 ) {
-    // Each section pairs the keys of a table in `tables` with the entries that go there.
+    // Pair each destination in `tables` with the table of `manifest` that is copied there. For
+    // example, `[target.'cfg(unix)'.dev-dependencies]` goes to `[target.'cfg(unix)'.dependencies]`.
     let mut sections = Vec::new();
     for (platform, table) in entries(manifest.get("target")) {
         sections.push((vec!["target", platform, "dependencies"], table.get(key)));

@@ -50,10 +50,13 @@ struct Allowed {
 pub(super) fn describe(course: &Course) -> String {
     let Manifest { mut workspace } = parse(course, "Cargo.toml");
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
+
+    // The roots are the crates that a kit builds directly. `used` also has all their dependencies.
     let roots = root_crates(course, &locked);
     let used = reachable(&roots, &locked);
 
-    // Entries of `[workspace.dependencies]` only affect the direct dependencies of members.
+    // Collect the versions of the third-party crates, and the names in `direct`: those of the roots
+    // and of the crates that a workspace member depends on directly.
     let mut direct: BTreeSet<&str> = roots.iter().map(String::as_str).collect();
     let mut third_party = BTreeSet::new();
     for package in used {
@@ -61,14 +64,14 @@ pub(super) fn describe(course: &Course) -> String {
         if package.source.is_some() {
             third_party.insert((&package.name, &package.version, &package.source));
         } else {
-            direct.extend(
-                package
-                    .dependencies
-                    .iter()
-                    .map(|dependency| split(dependency).0),
-            );
+            for dependency in &package.dependencies {
+                let (name, _version) = split(dependency);
+                direct.insert(name);
+            }
         }
     }
+
+    // No other entry of `[workspace.dependencies]` can affect a kit.
     workspace
         .dependencies
         .retain(|name, _| direct.contains(name));

@@ -94,7 +94,7 @@ pub(super) fn write_reference(
         exercise, suite, ..
     } = package;
     let folder = format!("reference/{}", exercise.id);
-    let mut own_manifest = dependencies::read(course, &folder);
+    let mut reference_manifest = dependencies::read(course, &folder);
 
     let mut root_manifest = manifest(course, &[&folder], "")?;
     let test_profile = table_at(&mut root_manifest, &["profile", "test"]);
@@ -103,7 +103,7 @@ pub(super) fn write_reference(
 
     // Cargo reads profiles only from the root manifest, so the reference's own settings go there.
     let override_keys = ["profile", profile, "package", &suite.package];
-    *table_at(&mut root_manifest, &override_keys) = profile_override(&own_manifest);
+    *table_at(&mut root_manifest, &override_keys) = profile_override(&reference_manifest);
     write_root(root, root_manifest, course, exercise, &[&folder])?;
 
     // Add the course's tests and data, secret ones included, that the reference lacks.
@@ -116,11 +116,11 @@ pub(super) fn write_reference(
     }
 
     // The reference becomes a member, so it loses the tables that only a workspace's root may have.
-    own_manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
-    dependencies::complete(&mut own_manifest, course, exercise);
+    reference_manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
+    dependencies::complete(&mut reference_manifest, course, exercise);
     overwrite(
         &root.join(folder).join("Cargo.toml"),
-        own_manifest.to_string().as_bytes(),
+        reference_manifest.to_string().as_bytes(),
     )
 }
 

@@ -77,9 +77,11 @@ impl<'a> Editors<'a> {
                 editor.take_out_everything(messages);
             }
         }
-        if self.sources.role != Role::Driver {
-            // In tests, also disable the code that would compile with another meaning now that a
-            // name is gone. That may remove further names, so repeat until nothing changes.
+
+        // In tests, also disable the code that would compile with another meaning now that a name
+        // is gone. That may remove further names, so repeat until nothing changes.
+        let is_test_program = self.sources.role != Role::Driver;
+        if is_test_program {
             while self.follow_removals() {}
         }
 
@@ -109,6 +111,8 @@ impl<'a> Editors<'a> {
 
     /// Creates an editor for each module of the program, and for any other file that has an error.
     /// If the crate's root file (`entry`) is unknown, creates one for every file.
+    ///
+    /// A file with `owns_folder` has its submodules next to it, as `lib.rs` and `mod.rs` do.
     fn open_files(&mut self, messages: &[Message]) {
         if let Some(entry) = self.sources.entry {
             self.open_with_submodules(ModuleFile {
@@ -133,7 +137,8 @@ impl<'a> Editors<'a> {
             }
         }
 
-        // A file may call a macro that another one defines.
+        // Opening the files has collected their macros in `self.macros`. Give each editor all of
+        // them, because a file may call a macro that another one defines.
         for editor in &mut self.editors {
             editor.macros.clone_from(&self.macros);
         }
@@ -156,11 +161,13 @@ impl<'a> Editors<'a> {
                 continue;
             }
             let editor = Editor::new(&self.sources, &file.path, text, file.module.clone());
+
+            // The outline lists the file's items. There is none if the file has a syntax error.
             let Some(outline) = editor.outline() else {
                 continue;
             };
-
             pending.extend(file.submodules(&outline));
+
             // Record how the file uses each name now, because later edits may remove those uses.
             self.scopes.update([&outline]);
             self.macros.extend(outline.macros);

@@ -49,12 +49,12 @@ impl Editor {
                 secondary.clone()
             };
 
-            // `place.folder` holds all files of the checks. A primary span in it must be in another
-            // of them, since none is in this file.
-            let belongs_to_other_check = fallback
+            // No primary span is in this file. If one is below `place.folder`, the folder of all
+            // the checks, the error is in another of their files, and is handled there.
+            let is_in_other_file = fallback
                 .iter()
                 .any(|place| points_into(&primary_spans, place.folder));
-            if !belongs_to_other_check {
+            if !is_in_other_file {
                 places = fallback;
             }
         }

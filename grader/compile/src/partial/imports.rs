@@ -117,6 +117,7 @@ impl Node {
             end = &segment.tree;
         }
 
+        // `name` is the name that is imported. It stays empty for braces, a glob and `as _`.
         let mut name = String::new();
         let mut children = Vec::new();
         match end {
@@ -140,6 +141,7 @@ impl Node {
                     children.push(Self::of(member.value(), member_comma, &path));
                 }
             }
+            // Only a glob is left, since the loop above has skipped every `Path`.
             _ => path.push("*".to_owned()),
         }
 

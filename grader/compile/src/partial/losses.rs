@@ -144,10 +144,14 @@ impl Disabled {
         for identifier in outline.identifiers.within(&part.whole) {
             own_words.extend(words(&identifier.text));
         }
+
+        // A case is one input of a parameterized test, such as a `#[case(..)]` of rstest.
         let case = match &part.kind {
             Kind::Case(case) => Some(case.number),
             _ => None,
         };
+
+        // Methods, fields and cases have a parent: the item that contains them.
         let is_item = part.parent.is_none();
 
         // An item that nothing uses, such as `const _: () = ..`, is a compile-time assertion.

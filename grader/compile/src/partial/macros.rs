@@ -158,7 +158,8 @@ impl Expander<'_> {
         patch(&text[whole], patches)
     }
 
-    /// Returns the definition that a call of `path` means, or `None` if that is not certain.
+    /// Returns the definition that a call of `path` means, or `None` if that is not certain. The
+    /// call is in `self.module`, at `self.line`.
     fn find_definition(&self, path: &syn::Path) -> Option<&Definition> {
         let mut candidates: Vec<&Definition> = self
             .definitions
@@ -183,13 +184,14 @@ impl Expander<'_> {
             .iter()
             .max_by_key(|definition| (definition.module.len(), definition.line))?;
 
-        // Lines of different modules may be in different files, so it is unknown which of several
-        // definitions in an outer module precede the call.
+        // Give up if that definition is in an outer module, and is one of several there. The call
+        // may be in another file, so line numbers cannot tell which of them precede it.
         let definitions_in_its_module = candidates
             .iter()
             .filter(|definition| definition.module == innermost.module)
             .count();
-        if innermost.module != *self.module && definitions_in_its_module > 1 {
+        let is_in_outer_module = innermost.module != *self.module;
+        if is_in_outer_module && definitions_in_its_module > 1 {
             return None;
         }
         Some(innermost)

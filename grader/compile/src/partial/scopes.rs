@@ -108,8 +108,10 @@ impl Scopes {
         }
     }
 
-    /// Returns whether `identifier`, in the module `from`, may compile without the `removed` name
-    /// that it stood for. `is_variable` tells whether the surrounding item binds the name itself.
+    /// Returns whether `identifier`, in the module `from`, may still compile but mean something
+    /// else now that the `removed` name is gone.
+    ///
+    /// `is_variable` tells whether the surrounding item declares a variable of that name.
     pub(crate) fn may_change(
         &self,
         removed: &Removed,
@@ -118,20 +120,20 @@ impl Scopes {
         is_variable: impl Fn() -> bool,
     ) -> bool {
         let name = identifier.text.as_str();
-        let Some(owner) = &removed.module else {
-            // The removed name is that of a macro, which any module may have called.
+        let Some(removed_from) = &removed.module else {
+            // Only a macro is recorded without a module, since any module may have called it.
             return name == removed.name && identifier.usage == Usage::Macro;
         };
 
         // A glob import was removed, such as `use Color::*`.
         if removed.name == GLOB {
-            return self.may_be_pattern_from_glob(identifier, from, owner);
+            return self.may_be_pattern_from_glob(identifier, from, removed_from);
         }
         if name != removed.name {
             return false;
         }
 
-        let lookup = self.lookup(from, name, owner);
+        let lookup = self.lookup(from, name, removed_from);
         if !lookup.was_visible {
             return false;
         }
@@ -146,11 +148,11 @@ impl Scopes {
         match identifier.usage {
             Usage::Call => has_other,
             Usage::Value => has_other && !is_variable(),
-            // The call may now reach another macro. But if the name was also used as a function or
-            // a module, the removed item is taken to be that, and `name!` is unaffected.
+            // `name!` may now call another macro. But if the tests also have `name()` or `name::x`,
+            // the removed item is assumed to be that function or module, and not the macro.
             Usage::Macro => !self.not_macros.contains(name),
-            // The path may now lead elsewhere. But if imports start with this name, as with the
-            // crate `demo`, then `demo::x` is taken to mean that crate both before and after.
+            // `name::x` may now lead to another item. But if an import starts with `name`, it is
+            // assumed to be a crate, which the removal does not affect.
             Usage::Prefix => !self.import_roots.contains(name),
             // A lowercase name in a pattern declares a new variable, with or without the removal.
             Usage::Pattern => false,
@@ -158,20 +160,20 @@ impl Scopes {
     }
 
     /// Returns whether `identifier`, in the module `from`, may be a constant or variant in a
-    /// pattern that came from a glob import which `owner` has lost. It would now match everything,
-    /// like `Red` without `use Color::*`.
+    /// pattern that came from a glob import which `removed_from` has lost. It would now match
+    /// everything, like `Red` without `use Color::*`.
     fn may_be_pattern_from_glob(
         &self,
         identifier: &Identifier,
         from: &Module,
-        owner: &Module,
+        removed_from: &Module,
     ) -> bool {
         let name = identifier.text.as_str();
         let is_constant_pattern =
             identifier.usage == Usage::Pattern && is_capitalized(name) && name != "None";
         is_constant_pattern
             && !self.has_name(from, name)
-            && self.lookup(from, name, owner).was_visible
+            && self.lookup(from, name, removed_from).was_visible
     }
 
     /// Returns whether `module` declares `name`, or imports it by name.
@@ -181,15 +183,15 @@ impl Scopes {
             .is_some_and(|scope| scope.names.contains(name))
     }
 
-    /// Looks for `name`, which was removed from the module `owner`, in the module `from` and in
-    /// those that it reaches through glob imports.
+    /// Looks for `name` in the module `start` and in those that it reaches through glob imports.
+    /// An item of that name was removed from the module `removed_from`.
     ///
-    /// The result tells whether the removed item was visible in `from`, and whether another item of
-    /// that name may be visible there.
-    fn lookup(&self, from: &Module, name: &str, owner: &Module) -> Lookup {
+    /// The result tells whether the removed item was visible in `start`, and whether another item
+    /// of that name may be visible there.
+    fn lookup(&self, start: &Module, name: &str, removed_from: &Module) -> Lookup {
         let mut lookup = Lookup::default();
         let mut visited = BTreeSet::new();
-        let mut pending = vec![from.clone()];
+        let mut pending = vec![start.clone()];
 
         while let Some(module) = pending.pop() {
             if self.has_name(&module, name) {
@@ -201,20 +203,21 @@ impl Scopes {
                 continue;
             }
 
-            lookup.was_visible |= module == *owner;
-            // A file that is pulled in by `include!` shares its scope with the submission, which
-            // may define any name. It may also share it with another such file, like that of
-            // `owner`.
+            lookup.was_visible |= module == *removed_from;
+
+            // A test file that is pulled in by `include!` is part of one of the submission's
+            // modules, which may define any name. If the item was removed from such a file too,
+            // both files may be in the same module, so the item counts as visible.
             if is_included(&module) {
                 lookup.has_other = true;
-                lookup.was_visible |= is_included(owner);
+                lookup.was_visible |= is_included(removed_from);
             }
 
             let Some(scope) = self.modules.get(&module) else {
                 continue;
             };
             for glob in &scope.globs {
-                match self.resolve(&module, glob, owner) {
+                match self.resolve(&module, glob, removed_from) {
                     Some(target) => pending.push(target),
                     // A glob from outside the program, such as `std::cmp::*`, may import anything.
                     None => lookup.has_other = true,
@@ -225,13 +228,14 @@ impl Scopes {
     }
 
     /// Returns the module of the program that `path` names, relative to `from` or else to the
-    /// crate's root. `owner` counts as a module even if it is empty by now.
-    fn resolve(&self, from: &Module, path: &str, owner: &Module) -> Option<Module> {
+    /// crate's root. `removed_from` counts as a module even if it is empty by now.
+    fn resolve(&self, from: &Module, path: &str, removed_from: &Module) -> Option<Module> {
         for start in [from.clone(), Module::new()] {
             let Some(module) = join(start, path) else {
                 continue;
             };
-            if self.modules.contains_key(&module) || module == *owner || is_included(&module) {
+            if self.modules.contains_key(&module) || module == *removed_from || is_included(&module)
+            {
                 return Some(module);
             }
         }

@@ -17,6 +17,9 @@ const MAX_CAUSES: usize = 5;
 const MAX_MESSAGE: usize = 600;
 
 /// Returns the skipped files and the manifest lines that may have caused the errors in `messages`.
+///
+/// A skipped file is one that was submitted but not loaded. `allowed` are the prebuilt crates that
+/// the submission may use, and the target `triple` selects its platform-specific dependencies.
 pub(super) fn find(
     admitted: &Admitted,
     allowed: &[Library],

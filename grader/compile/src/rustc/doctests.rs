@@ -18,7 +18,7 @@ use moulinette_submission::policy::Admitted;
 mod listing;
 
 /// The name that rustdoc gives the crate of an example.
-const CRATE: &str = "rust_out";
+const EXAMPLE_CRATE_NAME: &str = "rust_out";
 
 /// The sources of a test program in which each example is a test.
 struct ExampleCrate {
@@ -55,8 +55,9 @@ impl Builder<'_> {
         };
         let sources = self.example_crate(admitted, crates, &examples, &root)?;
 
+        // Name the program after the source file of its first example, as in `doc-List.push.1.rs`.
         let output = self.out().join(file(first).replace('/', "-"));
-        let mut job = self.test_job(admitted, crates, CRATE, &root);
+        let mut job = self.test_job(admitted, crates, EXAMPLE_CRATE_NAME, &root);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
         job.args.extend([
             format!("--edition={}", first.edition).into(),
@@ -66,13 +67,13 @@ impl Builder<'_> {
         ]);
         self.compile_replacing(sources, &examples, &root, || self.run(&job, &output))?;
 
+        // Move the executable to a folder that no sandboxed job can write to.
+        let path = self.keep(&output, "debug/deps")?;
+        let test_names = examples.iter().map(|example| example.test.clone());
         Ok(TestProgram {
-            path: self.keep(&output, "debug/deps")?,
+            path,
             root,
-            listed: examples
-                .iter()
-                .map(|example| example.test.clone())
-                .collect(),
+            listed: test_names.collect(),
             ..TestProgram::default()
         })
     }
@@ -85,6 +86,9 @@ impl Builder<'_> {
     }
 
     /// Returns a crate with one file for each of the `examples`, of which there is at least one.
+    ///
+    /// Each file has a test function `doctest`, the value of [`TEST`]. `example.test` is the path
+    /// of that function: `MODULE::doctest` if examples share a crate, or else just `doctest`.
     fn example_crate(
         &self,
         admitted: &Admitted,
@@ -92,6 +96,7 @@ impl Builder<'_> {
         examples: &[&Example],
         root: &Path,
     ) -> Result<ExampleCrate, BuildError> {
+        // Tests import the grader's harness crate under this name.
         let alias = harness::alias(admitted.sources());
         let mut files = BTreeMap::new();
         let mut declarations = String::new();
@@ -111,10 +116,10 @@ impl Builder<'_> {
             }
         }
 
-        // If the test's path is just the name of its function, the example is a crate of its own
-        // and its file is the root. Otherwise, a new root file declares the modules of the
-        // examples.
-        let entry = if examples[0].test == TEST {
+        // The file of a standalone example is the crate's root, and is already in `files`.
+        // Otherwise, a new root file declares the modules of the examples.
+        let is_standalone = examples[0].test == TEST;
+        let entry = if is_standalone {
             file(examples[0])
         } else {
             "doc/main.rs".to_owned()
@@ -136,7 +141,8 @@ impl Builder<'_> {
         root: &Path,
         compile: impl Fn() -> Result<Outcome, BuildError>,
     ) -> Result<(), BuildError> {
-        let mut unreplaced: Vec<String> = examples.iter().map(|example| file(example)).collect();
+        let mut unreplaced_paths: Vec<String> =
+            examples.iter().map(|example| file(example)).collect();
         loop {
             self.write_example_crate(&sources, root)?;
             let outcome = compile()?;
@@ -146,11 +152,11 @@ impl Builder<'_> {
 
             let messages = error_messages(&outcome);
             let mut without_errors = Vec::new();
-            for path in &unreplaced {
-                match messages
+            for path in &unreplaced_paths {
+                let error_in_file = messages
                     .iter()
-                    .find(|error| offset_in(error, path).is_some())
-                {
+                    .find(|error| offset_in(error, path).is_some());
+                match error_in_file {
                     Some(error) => {
                         let replacement = unavailable_test(&error.text, &sources.alias);
                         sources.files.insert(path.clone(), replacement);
@@ -160,11 +166,11 @@ impl Builder<'_> {
             }
 
             // If no example was replaced, the next call would fail in the same way.
-            if without_errors.len() == unreplaced.len() {
+            if without_errors.len() == unreplaced_paths.len() {
                 let errors = errors(&messages, &outcome, root, &sources.entry);
                 return Err(self.checks_error(&describe(&outcome), errors));
             }
-            unreplaced = without_errors;
+            unreplaced_paths = without_errors;
         }
     }
 
@@ -209,7 +215,7 @@ impl Builder<'_> {
 
     /// Returns a job with the crates, features and variables of examples, without `--test`.
     fn example_job(&self, admitted: &Admitted, crates: &Crates, root: &Path) -> Job {
-        let mut job = self.test_job(admitted, crates, CRATE, root);
+        let mut job = self.test_job(admitted, crates, EXAMPLE_CRATE_NAME, root);
         job.args.retain(|argument| argument != "--test");
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
         job

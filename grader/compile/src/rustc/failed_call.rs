@@ -71,6 +71,8 @@ pub(super) fn errors(
 }
 
 /// Describes how the compiler ended, with the cause if it printed one outside its diagnostics.
+///
+/// The text starts with "it", for the compiler, and is meant to continue the caller's sentence.
 pub(super) fn describe(outcome: &Outcome) -> String {
     let termination = outcome.termination;
     let is_crash = match termination {

@@ -26,22 +26,24 @@ pub enum TestRejected {
 }
 
 impl Builder<'_> {
-    /// Compiles a test crate against `library` and the allowed crates named in `crates`.
+    /// Compiles a test crate against `library` and the allowed crates named in `dependency_names`.
     ///
-    /// `root` is the source text of its root file, and `modules` has the text of its other files by
-    /// path. If the test does not compile, the inner error holds the compiler's first error, or
-    /// else says how the compiler ended.
+    /// `root_source` is the text of its root file, and `modules` has the text of its other files by
+    /// path. The crate is always named `replay`.
+    ///
+    /// If the test does not compile, the inner error holds the compiler's first error, or else says
+    /// how the compiler ended.
     pub fn integration_test(
         &self,
-        root: &str,
+        root_source: &str,
         modules: &BTreeMap<String, String>,
         library: &Path,
-        crates: &[String],
+        dependency_names: &[String],
         edition: &str,
     ) -> Result<Result<Program, TestRejected>, BuildError> {
         let folder = self.directory.join("tests");
         let root_file = folder.join("replay.rs");
-        write(&root_file, root)?;
+        write(&root_file, root_source)?;
         for (path, text) in modules {
             write(&folder.join(path), text)?;
         }
@@ -52,7 +54,7 @@ impl Builder<'_> {
             .extend(["--test", "--edition", edition].map(OsString::from));
         job.args.push(extern_flag(&self.suite.crate_name, library));
         for prebuilt in &self.kit.allowed {
-            if crates.contains(&prebuilt.name) {
+            if dependency_names.contains(&prebuilt.name) {
                 job.args.push(extern_flag(&prebuilt.name, &prebuilt.path));
             }
         }

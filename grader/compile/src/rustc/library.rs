@@ -74,6 +74,9 @@ impl Builder<'_> {
             .manifest()
             .entry(admitted.sources(), expected_entry);
         let entry = moved_entry.as_deref().unwrap_or(expected_entry);
+
+        // A unit is one crate to compile: the library or a program. `crates` collects their output,
+        // so that the programs can import the library.
         let units = self.units(admitted.sources(), entry, &root, emit);
 
         let mut crates = Crates::default();
@@ -178,6 +181,8 @@ impl Builder<'_> {
         let output = self.output(unit);
         let job = self.unit_job(admitted, unit, crates);
         let (outcome, mut messages) = self.run_lowering_lints(job, admitted.sources(), &output)?;
+
+        // Drop the warnings that the exercise tolerates.
         let allowed_lints = &admitted.exercise().allowed_lints;
         messages.retain(|message| message.is_error() || !allowed_lints.contains(&message.code));
 
@@ -188,10 +193,10 @@ impl Builder<'_> {
             return Ok(Err(Compiled::Refused(vec![outside_file(entry)])));
         };
         let mut findings = self.policy_findings(admitted, &files_read, &messages, root);
-        if findings
+        let has_forbidden_unsafe = findings
             .iter()
-            .any(|finding| finding.rule == rules::UNSAFE.id)
-        {
+            .any(|finding| finding.rule == rules::UNSAFE.id);
+        if has_forbidden_unsafe {
             return Ok(Err(Compiled::Refused(findings)));
         }
 
@@ -241,9 +246,9 @@ impl Builder<'_> {
     fn rebuild_with_shims(&self, admitted: &Admitted, unit: Unit<'_>) -> Result<(), BuildError> {
         // Use a separate folder for rustc's incremental state. In a shared one, the builds with and
         // without shims would invalidate each other.
-        let state = self.incremental.map(|state| state.join("shims"));
+        let incremental_folder = self.incremental.map(|folder| folder.join("shims"));
         let builder = Builder {
-            incremental: state.as_deref(),
+            incremental: incremental_folder.as_deref(),
             ..*self
         };
 
@@ -295,12 +300,15 @@ impl Builder<'_> {
         let mut job = self.job(&crate_name, unit.root);
         self.instrument(&mut job);
 
-        // `EAGER_CODEGEN` generates the code of each `async fn` once, in the library. Otherwise,
-        // every program that calls one, such as the runner of a judged exercise, would generate it
-        // again.
-        if exercise.optimised && !self.has_debug_info {
+        // Optimise if the exercise asks for it, except in a build for debugging.
+        let is_optimised = exercise.optimised && !self.has_debug_info;
+        // An exercise with hidden checks or budgets has a runner, a program that calls the library.
+        let has_runner = self.kit.judged.is_some();
+        if is_optimised {
             job.args.push(flags::OPTIMISED.into());
-        } else if is_library && self.kit.judged.is_some() && is_async(admitted.sources()) {
+        } else if is_library && has_runner && is_async(admitted.sources()) {
+            // Generate the code of each `async fn` once, in the library. Otherwise, the runner and
+            // every other program that calls one would generate it again.
             job.args.push(flags::EAGER_CODEGEN.into());
         }
 
@@ -316,6 +324,7 @@ impl Builder<'_> {
                 &format!("--emit=dep-info=-,{output_kind}="),
                 &self.output(unit),
             ),
+            // Missing documentation is reported as a finding.
             "--force-warn=missing_docs".into(),
         ]);
         if !exercise.may_use(Module::Unsafe) {

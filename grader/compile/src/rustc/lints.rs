@@ -23,8 +23,9 @@ impl Builder<'_> {
     /// If all errors are lints whose names occur in the submission, as in `#[allow(..)]`, compiles
     /// again with those lints as warnings.
     ///
-    /// Lint attributes and `[lints]` are disabled, so code that allows a deny-by-default lint would
-    /// otherwise build with cargo but not here.
+    /// The reason is that the grader ignores a submission's lint attributes and the `[lints]` of
+    /// its manifest. Code that allows a deny-by-default lint would otherwise build with cargo but
+    /// not here.
     pub(super) fn run_lowering_lints(
         &self,
         mut job: Job,
@@ -36,29 +37,30 @@ impl Builder<'_> {
             let outcome = self.run(&job, output)?;
             let messages = diagnostics::read(&outcome.stderr);
             let errors = messages.iter().filter(|message| message.is_error());
-            let codes: BTreeSet<&str> = errors.map(|error| error.code.as_str()).collect();
+            let error_codes: BTreeSet<&str> = errors.map(|error| error.code.as_str()).collect();
 
             // `EAGER_CODEGEN` makes rustc generate unused code too, which cargo would skip. If the
             // errors may come from generating code, try again without that flag.
             let failed_in_codegen = !outcome.termination.success()
-                && codes.iter().all(|code| CODEGEN_ERRORS.contains(code));
-            let eager_flag = job
+                && error_codes.iter().all(|code| CODEGEN_ERRORS.contains(code));
+            let eager_flag_position = job
                 .args
                 .iter()
                 .position(|flag| flag == flags::EAGER_CODEGEN);
-            if failed_in_codegen && let Some(index) = eager_flag {
+            if failed_in_codegen && let Some(index) = eager_flag_position {
                 job.args.remove(index);
                 continue;
             }
 
+            // The code of a lint's error is the name of the lint.
             let may_retry = retries < MAX_RETRIES
-                && !codes.is_empty()
-                && codes.iter().all(|code| may_lower(code, sources));
+                && !error_codes.is_empty()
+                && error_codes.iter().all(|code| may_lower(code, sources));
             if !may_retry {
                 return Ok((outcome, messages));
             }
 
-            for lint in codes {
+            for lint in error_codes {
                 job.args.push(format!("--force-warn={lint}").into());
             }
             retries += 1;

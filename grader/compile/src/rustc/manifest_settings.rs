@@ -37,6 +37,7 @@ impl Builder<'_> {
         job.args
             .push(format!("-Coverflow-checks={checks_overflow}").into());
 
+        // Let the job import the submission's own library, from `crates`, and its dependencies.
         self.link_crates(job, crates, &[&self.importable_libraries(manifest)]);
     }
 
@@ -47,7 +48,8 @@ impl Builder<'_> {
         let mut libraries = Vec::new();
 
         // An allowed crate is available even if the manifest does not list it. The exceptions are
-        // those in `must_declare`: adding them to the manifest is part of the exercise.
+        // those in `must_declare`: adding them to the manifest is part of the exercise. They are
+        // still available to a submission that has no valid manifest.
         for library in allowed {
             let must_declare =
                 manifest.has_package() && self.suite.must_declare.contains(&library.name);

@@ -53,7 +53,8 @@ impl Builder<'_> {
             ["--crate-type=bin", "--edition=2024", "--cap-lints=allow"].map(OsString::from),
         );
 
-        // An exercise with a judge has two more prebuilt crates, which the scaffold imports.
+        // If the exercise has hidden checks or budgets, the scaffold imports two more prebuilt
+        // crates: the runner's library, and the protocol that defines the steps of the checks.
         let runtime = match &self.kit.judged {
             Some(judged) => vec![judged.runner.clone(), judged.protocol.clone()],
             None => Vec::new(),
@@ -63,6 +64,8 @@ impl Builder<'_> {
             .extend([flag("-o", &output), folder.join("main.rs").into()]);
         job.reads.push(folder);
 
+        // Compile, and disable the parts of the checks that have errors. A disabled function calls
+        // the `stub` in place of its body. `lost` lists the disabled parts.
         let sources = Editable {
             root: self.directory,
             folder: scaffold.name,
@@ -100,13 +103,13 @@ impl Builder<'_> {
 
             let messages = diagnostics::read(&outcome.stderr);
             let disable_everything = round == MAX_ROUNDS;
-            let changed = editors.apply(&messages, disable_everything);
+            let changed_files = editors.apply(&messages, disable_everything);
             // No edit is possible after a linker error or a crash, which point to no source code,
             // or in a file whose syntax is valid only in an old edition.
-            if changed.is_empty() {
+            if changed_files.is_empty() {
                 return Err(self.unfixable(&messages, &outcome, sources.root));
             }
-            for (name, text) in &changed {
+            for (name, text) in &changed_files {
                 write(&folder.join(name), text)?;
             }
         }

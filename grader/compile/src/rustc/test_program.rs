@@ -80,7 +80,8 @@ impl Builder<'_> {
         ]);
         self.link_crates(&mut job, crates, &[&self.kit.allowed, &self.kit.dev]);
 
-        // The top-level folder of the test, usually `tests`. Every Rust file in it may be edited.
+        // For `tests/list.rs`, the folder is `tests` and the entry is `list.rs`. Any Rust file in
+        // the folder may be edited. A disabled function calls the `stub` in place of its body.
         let folder = target.path.split('/').next().unwrap_or_default();
         let sources = Editable {
             root: &root,
@@ -90,12 +91,13 @@ impl Builder<'_> {
             stub: &format!("::{alias}::unavailable"),
             role: self.test_role(),
         };
-        let compiled = self.compile_editing(&sources, || self.run(&job, &output));
+        let disabled_parts = self.compile_editing(&sources, || self.run(&job, &output));
+
         // The submission can read `root` while tests run, so the sources of secret tests are
         // removed even if the build has failed.
         self.remove_secret_sources(&root, is_secret)?;
 
-        self.finish_test_program(&output, root, compiled?)
+        self.finish_test_program(&output, root, disabled_parts?)
     }
 
     /// Returns the course's Rust files in `folder`, by path relative to it. The root file of
@@ -219,9 +221,10 @@ impl Builder<'_> {
         job.args = vec!["--list".into(), "--format=terse".into()];
         job.args.extend(arguments.iter().map(OsString::from));
 
-        let is_done = |outcome: &Outcome| outcome.termination.success();
-        let outcome = self.with_retries(|| Ok(self.sandbox.run(&job)?), is_done)?;
-        if !is_done(&outcome) {
+        // A failure may be a fault of the host, so the job may be repeated.
+        let has_succeeded = |outcome: &Outcome| outcome.termination.success();
+        let outcome = self.with_retries(|| Ok(self.sandbox.run(&job)?), has_succeeded)?;
+        if !has_succeeded(&outcome) {
             let text = format!(
                 "the test program cannot list its tests: it {}",
                 outcome.termination

@@ -69,6 +69,7 @@ impl Builder<'_> {
             return Err(self.checks_error(&format!("the file `{entry}` is missing"), Vec::new()));
         }
 
+        // Tests import the grader's harness crate under this name, which no submission can shadow.
         let alias = harness::alias(admitted.sources());
         let root = self
             .directory
@@ -83,7 +84,9 @@ impl Builder<'_> {
         };
         let mut program = self.merge_and_compile(admitted, crates, target, &merge)?;
 
-        // Record why a test cannot run if the submission lacks the module that it belongs in.
+        // `listed.tests` are the tests that the course expects, and `program.listed` are those that
+        // the built program has. Mark an expected test as absent, with the reason, if the
+        // submission lacks the module that it belongs in.
         for test in &listed.tests {
             if let Some(module) = units::missing_module(merge.tests, test, &program.listed, &alias)
             {
@@ -149,6 +152,9 @@ impl Builder<'_> {
     /// Compiles the `merged` sources into a test program, and disables the course's tests that do
     /// not compile.
     ///
+    /// `merged` is the result of applying `merge`. It has the submission's files, which now
+    /// `include!` the course's tests, and the files with those tests.
+    ///
     /// After each compiler call, the submission is refused if it has included a file from outside
     /// its folder, or if its own files have forbidden unsafe code.
     fn compile_merged(
@@ -167,8 +173,8 @@ impl Builder<'_> {
             ..admitted.sources().clone()
         };
         write_sources(root, &submitted, admitted.exercise())?;
-        let data = self.course_data(admitted, &submitted, merge.tests);
-        for (path, bytes) in &data {
+        let data_files = self.course_data(admitted, &submitted, merge.tests);
+        for (path, bytes) in &data_files {
             write(&root.join(path), bytes)?;
         }
 
@@ -179,17 +185,21 @@ impl Builder<'_> {
             flag("--out-dir=", &self.out()),
             root.join(entry).into(),
         ]);
+
         let is_from_course =
-            |file: &str| merged.course.contains_key(file) || data.contains_key(file);
+            |file: &str| merged.course.contains_key(file) || data_files.contains_key(file);
         let compile = || {
             let outcome = self.run(&job, &output)?;
-            if self.files_read(&outcome, root).is_none() {
+            let has_read_outside_file = self.files_read(&outcome, root).is_none();
+            if has_read_outside_file {
                 return Err(BuildError::Refused(vec![outside_file(entry)]));
             }
             self.check_submitted_part(&outcome, root, is_from_course)?;
             Ok(outcome)
         };
 
+        // Only the course's files are edited. A disabled function calls the `stub` in place of its
+        // body.
         let (folder, files) = editable_files(merged);
         let editable = Editable {
             root,
@@ -199,8 +209,8 @@ impl Builder<'_> {
             stub: &format!("::{alias}::unavailable"),
             role: self.test_role(),
         };
-        let lost = self.compile_editing(&editable, compile)?;
-        self.finish_test_program(&output, root.to_owned(), lost)
+        let disabled_parts = self.compile_editing(&editable, compile)?;
+        self.finish_test_program(&output, root.to_owned(), disabled_parts)
     }
 
     /// Returns the course's files that are written next to the `submitted` ones: test data, files

@@ -56,6 +56,7 @@ pub fn extract(
     let modules = modules::read(&sources.files, entry, cfg);
     let solution = solution_without_tests(sources, &modules);
 
+    // Copy the test-only items of ordinary modules, such as a `#[cfg(test)] mod tests { .. }`.
     let mut tests = UnitTests::default();
     for module in modules.iter().filter(|module| !module.is_test) {
         for item in module.items.iter().filter(|item| item.is_test) {
@@ -65,7 +66,9 @@ pub fn extract(
 
     // A file that holds only test modules is copied whole, with a `#[path]` on each `mod name;`.
     for Module { file, .. } in &modules {
-        if !solution.contains_key(file) && !tests.modules.contains_key(file) {
+        let holds_only_tests = !solution.contains_key(file);
+        let is_copied = tests.modules.contains_key(file);
+        if holds_only_tests && !is_copied {
             let text = patch(&sources.files[file], path_attributes(&modules, file));
             tests.modules.insert(file.clone(), text);
         }

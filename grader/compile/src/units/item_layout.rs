@@ -36,8 +36,8 @@ pub(super) fn lay_out(
     text: &str,
     taken: &BTreeSet<String>,
 ) -> Layout {
-    // If the submission has all items unchanged and in order, each goes on its line there.
-    // Otherwise, each goes on its line in the reference.
+    // If the student's file has all these items unchanged and in order, each keeps the line number
+    // that it has there. Otherwise this is `None`, and each keeps its line number in the reference.
     let submitted_lines = lines_in_submission(items, module, text);
 
     let mut code = String::new();

@@ -85,12 +85,16 @@ impl Merge<'_> {
     /// Merges the sources. With `keep_helpers`, the submission's `#[cfg(test)]` items stay, unless
     /// they are tests or the course has them too.
     pub fn apply(&self, keep_helpers: bool) -> Merged {
-        let plan = self.plan_macros();
+        // Find the macros of the submission that could replace those that the course's tests call.
+        let macro_plan = self.plan_macros();
 
         // Copy the course's files that hold nothing but tests.
-        let mut course = Files::new();
+        let mut course_files = Files::new();
         for (file, text) in &self.tests.modules {
-            course.insert(self.test_module_file(file), self.prepare(text, &plan));
+            course_files.insert(
+                self.test_module_file(file),
+                self.qualify_macros_and_paths(text, &macro_plan),
+            );
         }
 
         // For each of the submission's modules, collect the edits that swap its tests for the
@@ -98,7 +102,8 @@ impl Merge<'_> {
         let mut patches: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
         for module in modules::read(self.files, self.entry, self.cfg) {
             if !module.is_test {
-                let module_patches = self.merge_module(&module, keep_helpers, &plan, &mut course);
+                let module_patches =
+                    self.merge_module(&module, keep_helpers, &macro_plan, &mut course_files);
                 patches
                     .entry(module.file)
                     .or_default()
@@ -111,10 +116,13 @@ impl Merge<'_> {
         let mut submitted = Files::new();
         for (file, text) in self.files {
             let merged = patch(text, patches.remove(file).unwrap_or_default());
-            let renamed = macros::rename(&merged, &plan.clashing, self.alias);
+            let renamed = macros::rename(&merged, &macro_plan.clashing, self.alias);
             submitted.insert(file.clone(), renamed);
         }
-        Merged { submitted, course }
+        Merged {
+            submitted,
+            course: course_files,
+        }
     }
 
     /// Compares the macros of the tests with those of the submission.
@@ -140,13 +148,13 @@ impl Merge<'_> {
     }
 
     /// Returns the patches that put the course's tests into the submission's `module` in place of
-    /// its own. Adds the files that the module then includes to `course`.
+    /// its own. Adds the files that the module then includes to `course_files`.
     fn merge_module(
         &self,
         module: &Module,
         keep_helpers: bool,
-        plan: &MacroPlan,
-        course: &mut Files,
+        macro_plan: &MacroPlan,
+        course_files: &mut Files,
     ) -> Vec<Patch> {
         let text = &self.files[&module.file];
         let course_items: Vec<&TestItem> = self
@@ -162,27 +170,29 @@ impl Merge<'_> {
 
         // The course's items must not import a name that the submission already binds. The macros
         // that the tests call are exempt: their import is needed even if an item has the same name.
-        let taken = &bound_names(&kept, text) - &plan.called;
+        let taken = &bound_names(&kept, text) - &macro_plan.called;
         let destination = Destination {
             module,
             course_items,
             taken,
         };
 
-        let start = self.include(&destination, Position::Start, plan, course);
-        let mut end = self.include(&destination, Position::End, plan, course);
+        // Build the text for both ends of the module. The closing items are the marker test and the
+        // `extern crate` items.
+        let start = self.add_included_file(&destination, Position::Start, macro_plan, course_files);
+        let mut end = self.add_included_file(&destination, Position::End, macro_plan, course_files);
         end += &self.closing_items(module, &destination.course_items);
         module_patches(module, text, &replaced, Additions { start, end })
     }
 
-    /// Adds a file to `course` with the course's items that belong at `position` of a module.
+    /// Adds a file to `course_files` with the course's items that belong at `position` of a module.
     /// Returns the `include!` of that file, or an empty string if there are no such items.
-    fn include(
+    fn add_included_file(
         &self,
         destination: &Destination<'_>,
         position: Position,
-        plan: &MacroPlan,
-        course: &mut Files,
+        macro_plan: &MacroPlan,
+        course_files: &mut Files,
     ) -> String {
         let Destination {
             module,
@@ -196,18 +206,21 @@ impl Merge<'_> {
         };
 
         let layout = lay_out(&items, module, &self.files[&module.file], taken);
-        let code = self.prepare(&layout.code, plan);
+        let code = self.qualify_macros_and_paths(&layout.code, macro_plan);
+
         // At the end of a module, the submission's macros are in scope. Define the standard macros
         // that they shadow once more, so that the tests call the real ones.
         let restored_macros = match position {
-            Position::End => macros::restore(plan.shadowed.iter(), self.alias),
+            Position::End => macros::restore(macro_plan.shadowed.iter(), self.alias),
             Position::Start | Position::ExternCrate => String::new(),
         };
 
-        let unique_number = course.len() + 1;
+        // The file is named after the one that the items came from. The name also records whether
+        // the submission has the same code on the same lines, which decides how messages show it.
+        let unique_number = course_files.len() + 1;
         let file = self.course_file(&first.file, unique_number, layout.matches_submission);
         let path = self.root.join(&file);
-        course.insert(file, format!("{restored_macros}{code}\n"));
+        course_files.insert(file, format!("{restored_macros}{code}\n"));
         format!("::{}::std::include!({path:?}); ", self.alias)
     }
 
@@ -233,7 +246,7 @@ impl Merge<'_> {
 
     /// Makes a piece of the course's code ready to compile: qualifies its calls of standard macros,
     /// and points each `#[path = "$crate/.."]` to the copy of that file.
-    fn prepare(&self, code: &str, plan: &MacroPlan) -> String {
+    fn qualify_macros_and_paths(&self, code: &str, plan: &MacroPlan) -> String {
         let mut prepared = macros::qualify(code, &plan.standard, self.alias);
         for file in self.tests.modules.keys() {
             let path = self.root.join(self.test_module_file(file));
@@ -272,8 +285,9 @@ fn module_patches(
         patches.push((item.bytes.clone(), blank(&text[item.bytes.clone()])));
     }
 
-    // Two patches must not start at the same offset. So `additions.start` joins the patch of a
-    // blanked first item, or in an empty body the patch for the end.
+    // Insert `additions.start` at the start of the body. Two patches must not start at the same
+    // offset, so if another patch starts there, the text is prepended to that one instead. This
+    // happens if the first item is blanked, or if the body is empty and so ends where it starts.
     let mut end = additions.end;
     let patch_at_start = patches
         .iter_mut()

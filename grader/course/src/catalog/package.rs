@@ -88,6 +88,7 @@ impl Package {
             .and_then(|handout| handout.manifest.exercises.get(id));
         let checks = match published {
             Some(published) => {
+                // A handout may leave out budgets (performance checks). Drop their settings too.
                 retain_listed_budgets(&mut exercise, &published.checks);
                 published.checks.clone()
             }
@@ -110,6 +111,7 @@ impl Package {
         let rubric_digest =
             blake3::hash(rubric_text.as_bytes()).to_hex()[..RUBRIC_DIGEST_DIGITS].to_owned();
 
+        // The driver calls the submission for hidden checks, and the workload does so for budgets.
         let driver = read_driver(course, id)?;
         let workload = if exercise.budgets.is_empty() {
             None
@@ -155,6 +157,8 @@ impl Package {
             return Ok(());
         }
 
+        // Drop the settings of the removed budgets (performance checks). The workload is the code
+        // that budgets measure, so it is not needed without them.
         self.exercise
             .budgets
             .retain(|budget| !extensions.contains(&budget.requirement));

@@ -124,11 +124,15 @@ pub fn course(path: &str, text: &str, known: &[String]) -> Result<CourseRules, V
     parse(path, text, |file, source| to_rules(file, known, source))
 }
 
-/// Validates the whole file, and fills in the defaults. `known` has the IDs of the course's
-/// exercises.
+/// Validates the whole file, and fills in the defaults. `exercise_ids` lists the exercises of the
+/// course.
 ///
 /// Problems are reported to `source`. Returns `None` only if the letter grades are invalid.
-fn to_rules(file: CourseFile, known: &[String], source: &mut Source<'_>) -> Option<CourseRules> {
+fn to_rules(
+    file: CourseFile,
+    exercise_ids: &[String],
+    source: &mut Source<'_>,
+) -> Option<CourseRules> {
     // The most points that an exercise can earn unless all its critical checks pass.
     let critical_cap = file.critical_cap.unwrap_or(Critical::default().cap);
     validate_numbers(&file, critical_cap, source);
@@ -137,9 +141,10 @@ fn to_rules(file: CourseFile, known: &[String], source: &mut Source<'_>) -> Opti
     let letters = parse_letters(file.letter, source);
     let zone = file.time_zone.map(|name| find_zone(&name, source));
 
+    // The resolver turns dates into timestamps, and checks that the named exercises exist.
     let mut resolver = Resolver {
         source,
-        known,
+        known: exercise_ids,
         zone: zone.clone(),
     };
     for id in file.weights.keys() {
@@ -155,7 +160,10 @@ fn to_rules(file: CourseFile, known: &[String], source: &mut Source<'_>) -> Opti
     }
 
     let rules = CourseRules {
-        exercises: known.iter().filter_map(|name| name.parse().ok()).collect(),
+        exercises: exercise_ids
+            .iter()
+            .filter_map(|name| name.parse().ok())
+            .collect(),
         languages,
         scale: file.scale,
         bonus_limit: file.bonus_limit,
@@ -284,7 +292,7 @@ fn parse_letters(letters: Vec<Letter>, source: &mut Source<'_>) -> Option<Letter
         );
     }
 
-    let last = letters.len().saturating_sub(1);
+    let last_index = letters.len().saturating_sub(1);
     let errors = match Letters::new(letters) {
         Ok(scale) => return Some(scale),
         Err(errors) => errors,
@@ -300,7 +308,7 @@ fn parse_letters(letters: Vec<Letter>, source: &mut Source<'_>) -> Option<Letter
                 "order the letters from the highest mark down",
             ),
             LettersError::NoLast => (
-                format!("letter.{last}.from"),
+                format!("letter.{last_index}.from"),
                 "add a `[[letter]]` with `from = 0`",
             ),
         };

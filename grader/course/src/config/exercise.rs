@@ -28,6 +28,7 @@ pub fn exercise(
         source.require_text("title", &exercise.title);
         source.require_text("summary", &exercise.summary);
         validate_entry(&exercise.entry, source);
+        // The enums here and below are cast to numbers only so that duplicates can be found.
         let allowed_modules = exercise.allows.iter().map(|module| *module as u8);
         source.require_unique("allows.*", allowed_modules);
         validate_crates(&exercise, crates, source);
@@ -95,6 +96,9 @@ fn validate_limits(exercise: &Exercise, source: &mut Source<'_>) {
 }
 
 /// Checks the ID, the texts and the concept codes of each `[[requirement]]`.
+///
+/// A requirement is a numbered part of the exercise's statement, and a concept code names an item
+/// of the syllabus that it covers.
 fn validate_requirements(requirements: &[Requirement], source: &mut Source<'_>) {
     let ids = requirements.iter().map(|requirement| &requirement.id);
     source.require_unique("requirement.*.id", ids);

@@ -117,12 +117,14 @@ pub fn rubric(
             source.report("exercise", "the ID differs from the file name", &remedy);
         }
         for (index, table) in file.criterion.iter().enumerate() {
+            // The points of a manual criterion are given by hand, not by checks.
             if table.manual {
                 validate_manual(index, table, source);
             }
         }
 
         let criteria = build_criteria(file.criterion, checks, &file.void, source);
+        // The rubric's own penalties and cap override the defaults of the course.
         let penalties = file.penalties.apply(&rules.penalties);
         let critical = Critical {
             checks: select_critical(&file.critical, checks, source),
@@ -159,13 +161,13 @@ fn build_criteria(
     voided: &BTreeMap<CheckId, Text>,
     source: &mut Source<'_>,
 ) -> Vec<Criterion> {
-    let members = assign_checks(&tables, checks, voided, source);
+    let checks_by_criterion = assign_checks(&tables, checks, voided, source);
 
     let mut criteria = Vec::new();
     for (index, table) in tables.into_iter().enumerate() {
         source.require_text(&format!("criterion.{index}.title"), &table.title);
         criteria.push(Criterion {
-            checks: assign_weights(index, &table, &members[index], source),
+            checks: assign_weights(index, &table, &checks_by_criterion[index], source),
             id: table.id,
             title: table.title,
             points: table.points,
@@ -269,10 +271,10 @@ fn void_checks(
         }
     }
 
-    let remaining = rubric.void(voided);
-    if remaining.is_none() {
+    let voided_rubric = rubric.void(voided);
+    if voided_rubric.is_none() {
         let remedy = "void fewer checks, or leave the exercise out";
         source.report("void", "no points remain", remedy);
     }
-    remaining
+    voided_rubric
 }

@@ -118,6 +118,9 @@ impl Collector {
     }
 
     /// Returns `NAME.rs` for each `mod NAME;` in `root`, and reports those that `modules` lacks.
+    ///
+    /// `root` has the items of the judge's main `file`, and `modules` has the files below the
+    /// folder `judge/`. A module in `NAME/mod.rs` is not reported, but still yields `NAME.rs`.
     fn declared_modules(
         &mut self,
         file: &str,

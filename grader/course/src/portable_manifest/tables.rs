@@ -27,17 +27,20 @@ fn is_plain(value: &Value) -> bool {
 
 /// Replaces the values that `manifest` inherits with those in its workspace's manifest, `root`.
 ///
-/// The `path` of each dependency is rewritten too: by `shared` if the dependency is inherited, and
-/// otherwise by `own`.
+/// The `path` of each dependency is rewritten too. An inherited path is relative to the workspace,
+/// and is passed to `map_workspace_path`. Any other path is relative to the crate, and is passed to
+/// `map_crate_path`.
 pub fn inherit(
     manifest: &mut Table,
     root: &Table,
-    own: impl Fn(&str) -> String,
-    shared: impl Fn(&str) -> String,
+    map_crate_path: impl Fn(&str) -> String,
+    map_workspace_path: impl Fn(&str) -> String,
 ) {
     if let Some(Value::Table(package)) = manifest.get_mut("package") {
         package.remove("workspace");
-        // These name files of the workspace, which are not copied.
+
+        // An inherited `readme` or `license-file` names a file of the workspace. Remove the key,
+        // because that file is not copied.
         package.retain(|key, value| {
             !(matches!(key, "readme" | "license-file") && is_inherited(value))
         });
@@ -53,11 +56,11 @@ pub fn inherit(
 
     for (name, entry) in dependencies(manifest) {
         match workspace_value(root, &["dependencies", name]) {
-            Some(base) if is_inherited(entry) => {
-                *entry = inherit_dependency(entry, base);
-                move_path(entry, &shared);
+            Some(workspace_entry) if is_inherited(entry) => {
+                *entry = inherit_dependency(entry, workspace_entry);
+                move_path(entry, &map_workspace_path);
             }
-            _ => move_path(entry, &own),
+            _ => move_path(entry, &map_crate_path),
         }
     }
 }

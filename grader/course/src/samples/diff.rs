@@ -73,11 +73,13 @@ fn hunks(original: &str, edited: &str) -> String {
         body.extend(removal(&old[change.removed.clone()]));
         body.extend(new[change.added.clone()].iter().copied().map(Line::Added));
 
-        let next_change = changes
+        let next_change_start = changes
             .get(index + 1)
             .map_or(old.len(), |next| next.removed.start);
+
+        // The unchanged lines on both sides of the body can serve as its context.
         let before = &old[previous_end..body_start];
-        let after = &old[change.removed.end..next_change];
+        let after = &old[change.removed.end..next_change_start];
         let Some(hunk) = add_context(&old[previous_end..], before, &body, after) else {
             // No context makes this hunk unique, so extend it to the next change. This cannot
             // happen at the last change: a hunk that covers the whole rest of the file matches only
@@ -87,6 +89,8 @@ fn hunks(original: &str, edited: &str) -> String {
         };
 
         text += &render(&hunk, &old, body_start);
+
+        // `hunk.end` counts from the end of the previous hunk, and includes the trailing context.
         previous_end += hunk.end;
         body.clear();
     }
@@ -132,7 +136,7 @@ fn add_context<'a>(
     body: &[Line<'a>],
     after: &[&'a str],
 ) -> Option<Hunk<'a>> {
-    let longest = unique_hunk(rest, before, body, after)?;
+    let with_full_context = unique_hunk(rest, before, body, after)?;
 
     for total in 0..=before.len() + after.len() {
         // Try each way to share `total` lines between the two sides.
@@ -148,13 +152,15 @@ fn add_context<'a>(
             // Require a letter or a digit in the matched lines. Braces and blank lines alone could
             // match by accident after an edit of the base.
             if let Some(hunk) = candidate
-                && hunk.lines.iter().any(quotes_a_word)
+                && hunk.lines.iter().any(matches_letter_or_digit)
             {
                 return Some(hunk);
             }
         }
     }
-    Some(longest)
+
+    // No unique hunk has a letter or a digit to match, so use all of the context.
+    Some(with_full_context)
 }
 
 /// Returns `body` with exactly this context, if that matches `rest` exactly once.
@@ -177,7 +183,7 @@ fn unique_hunk<'a>(
     }
 }
 
-fn quotes_a_word(line: &Line<'_>) -> bool {
+fn matches_letter_or_digit(line: &Line<'_>) -> bool {
     match line {
         Line::Context(text) | Line::Removed(text) => text.contains(char::is_alphanumeric),
         Line::Omitted(_) | Line::Added(_) => false,

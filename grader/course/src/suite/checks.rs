@@ -24,6 +24,8 @@ pub(super) fn list(
     exercise: &Exercise,
     suite: &Suite,
 ) -> Result<Vec<(Test, CheckInfo)>, Diagnostic> {
+    // Several test programs can have a test of the same name. Find them, so that the checks of such
+    // tests can be given distinct names.
     let programs = &suite.listing.programs;
     let mut programs_by_test = ProgramsByTest::new();
     for listed in programs {
@@ -64,6 +66,8 @@ pub(super) fn list(
 /// Returns the graded tests of the test program at `index` in the listing, each with its check.
 ///
 /// They are sorted by line. Tests that macros generate have the line 0, and come last.
+///
+/// `programs_by_test` has, for each test name, all programs with a test of that name.
 fn list_program(
     course: &Course,
     exercise: &Exercise,
@@ -77,7 +81,8 @@ fn list_program(
 
     let mut checks = Vec::new();
     for name in &listed.tests {
-        if listed.ignored.contains(name) && !exercise.tests.ignored {
+        let grades_ignored_tests = exercise.tests.ignored;
+        if listed.ignored.contains(name) && !grades_ignored_tests {
             continue;
         }
 
@@ -87,7 +92,9 @@ fn list_program(
             Some(function) => (function.line, function.header.clone()),
             None => (0, Header::default()),
         };
-        let unique_name = check_name(listed, name, &programs_by_test[name.as_str()]);
+
+        let programs_with_name = &programs_by_test[name.as_str()];
+        let unique_name = check_name(listed, name, programs_with_name);
         let test = Test {
             id: CheckId::new(CheckKind::Spec, unique_name),
             program: Some(index),

@@ -51,16 +51,21 @@ impl<'a> Crates<'a> {
         })
     }
 
-    /// Returns the files for [`super::Suite::files`], by path in the crate.
+    /// Returns the integration tests and data files for [`super::Suite::files`], by path in the
+    /// crate.
     ///
     /// From the starter, these are all files other than Rust code. From the reference, they are the
     /// folder `tests/`, the root files of integration tests, and the files and folders that
-    /// `secret` and `data` name under `[tests]` in exercise.toml.
+    /// `secret` and `data` name under `[tests]` in exercise.toml. `Cargo.lock` is never included.
+    ///
+    /// Fails if a path in `secret` or `data` does not exist, or contains code of the solution.
     pub(super) fn select_files(
         &self,
         targets: &[Target],
     ) -> Result<BTreeMap<String, Vec<u8>>, Diagnostic> {
         let settings = &self.exercise.tests;
+
+        // A place is the path of a file or a folder to take from the reference.
         let mut places = Vec::new();
         for place in settings.secret.iter().chain(&settings.data) {
             self.check_place(place)?;

@@ -103,21 +103,21 @@ fn read_package(
         }
     }
 
-    // The first target names the solution's crate. The order is library, programs, tests, and the
-    // program whose root file is `exercise.entry` precedes the other programs.
+    // Sort by kind: the library, then the programs, then the tests. Within a kind, the target whose
+    // root file is `exercise.entry` comes first.
     targets.sort_by_key(|target| {
-        (
-            target.kind,
-            target.path != exercise.entry,
-            target.name.clone(),
-        )
+        let is_entry = target.path == exercise.entry;
+        (target.kind, !is_entry, target.name.clone())
     });
+
+    // The solution's crate is the library, or the first program if there is no library.
     let crate_name = match targets.first() {
         Some(first) if first.kind != TargetKind::Test => first.crate_name(),
         _ => return Err(PackageError::NoSolution),
     };
 
     Ok(Suite {
+        // Students must add the dependencies that only the reference has to their own manifest.
         must_declare: crates_to_declare(course, exercise, &manifest),
         package: package.name.clone(),
         crate_name,
@@ -186,8 +186,8 @@ fn list_products(manifest: &Manifest, files: &CrateFiles<'_>) -> Vec<(TargetKind
     products
 }
 
-/// Describes one crate of the `package`. Its tests are graded if the manifest enables them, and the
-/// exercise lists their kind in `tests.kinds`.
+/// Describes one crate of the `package`, given its entry in the manifest, `product`. Its tests are
+/// graded if the manifest enables them, and the exercise lists their kind in `tests.kinds`.
 fn to_target(
     kind: TargetKind,
     product: &Product,

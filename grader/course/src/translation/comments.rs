@@ -37,6 +37,7 @@ impl Comment<'_> {
 
 /// Returns the comments of a Rust, Protocol Buffers or TOML file. A Markdown file is one comment.
 pub fn find<'a>(path: &str, file: &'a str) -> Vec<Comment<'a>> {
+    // The marker of Markdown is the empty string, so each of its lines counts as a comment.
     let markers = comment_markers(path);
     let lines: Vec<&str> = file.lines().collect();
 

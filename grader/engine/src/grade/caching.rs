@@ -50,6 +50,7 @@ impl Grader {
         request: &Request,
         stages: impl FnOnce(Sources, Queue) -> F,
     ) -> Result<Graded<'a>, RunError> {
+        // The exercise's jobs go through this queue, which measures their time for `Graded::timed`.
         let queue = self.env.scheduler.queue();
         let sources = match outcome {
             Some(LoadOutcome::Received(sources)) => sources,
@@ -71,6 +72,8 @@ impl Grader {
                 cached: true,
             },
             None => {
+                // Concurrent requests with the same key share one run. Its results count as
+                // `cached` for the requests that only waited for it.
                 let run = || stages(sources.clone(), queue.clone());
                 self.run_once(package, key, request, run).await?
             }

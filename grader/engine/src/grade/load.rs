@@ -38,8 +38,9 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
     let has_assignment = catalog.rules.selected_assignment.is_some();
     let is_whole_course = !has_assignment && request.exercises.is_empty();
 
-    // A handout (the students' copy of the grader) cannot grade unpublished exercises. If the
-    // upload has any, a note explains why it seems empty or why they are missing from the course.
+    // A handout (the students' copy of the grader) cannot grade unpublished exercises, so add a
+    // note if the submission has any. It matters in two cases: they may be the reason why the
+    // submission seems empty, and a scorecard of the whole course is expected to list them.
     if submission.is_empty || is_whole_course {
         submission.note_unpublished(&catalog.rules.unpublished);
     }

@@ -131,14 +131,17 @@ struct Remover<'a> {
 impl<'ast> Visit<'ast> for Remover<'_> {
     /// Adds a patch that deletes `item` if a student's test cannot compile it or does not need it.
     /// Otherwise visits the items and attributes inside it.
+    ///
+    /// `self.origin` is the crate that the file comes from: the driver, which executes a script's
+    /// steps by calling the submission, the protocol, which defines those steps, or the runner.
     fn visit_item(&mut self, item: &'ast syn::Item) {
         let is_removed = match item {
             syn::Item::Mod(module) => module
                 .attrs
                 .iter()
                 .any(|attribute| &self.text[bytes(attribute)] == "#[cfg(test)]"),
-            // The student's crate may lack serde. A driver's imports are kept, because a driver can
-            // use serde only if the starter crate depends on it.
+            // Remove imports of serde, which the student's crate may lack. The driver is exempt: it
+            // can use serde only if the starter crate, and thus the student's, depends on it.
             syn::Item::Use(import) => {
                 self.origin != Origin::Driver
                     && self.text[bytes(&import.tree)].starts_with("serde::")

@@ -68,15 +68,17 @@ impl Support<'_> {
     /// Copies each module of the `runner` crate that the files copied so far refer to, and writes a
     /// `runner/mod.rs` that declares those modules.
     fn copy_runner(&mut self) {
-        // The module `aio` wraps the tokio runtime. Without tokio, an empty function stands in for
-        // the one that is always called.
+        let mut mod_rs = include_str!("runner.rs.in").to_owned();
+
+        // Every test calls `enter_fallback`, which enters a tokio runtime and is defined in the
+        // module `aio`. If the starter crate lacks tokio, an empty function takes its place.
         let has_tokio = self.rewriter.has_tokio;
-        let mut root = include_str!("runner.rs.in").to_owned();
         if has_tokio {
+            // Mark `aio` as referred to, so that the loop below copies it.
             self.rewriter.runner_items.insert("aio".to_owned());
-            root += "pub(crate) use aio::{block_on, enter_fallback};\n\n";
+            mod_rs += "pub(crate) use aio::{block_on, enter_fallback};\n\n";
         } else {
-            root += "pub fn enter_fallback() {}\n\n";
+            mod_rs += "pub fn enter_fallback() {}\n\n";
         }
 
         let mut uncopied = self.context.env.course.texts("grader/runner/src");
@@ -86,19 +88,19 @@ impl Support<'_> {
         // Without tokio, `aio` must not be copied, although other modules still mention it.
         uncopied.retain(|path, _| has_tokio || module_of(path) != "aio");
 
-        // Copy one file that is referred to at a time, because it may refer to further modules.
-        while let Some((path, text)) = self.take_named(&mut uncopied) {
+        // Copy one file at a time, because each copy may refer to further modules.
+        while let Some((path, text)) = self.take_referenced(&mut uncopied) {
             self.add_rewritten(&format!("runner/{path}"), &text, Origin::Runner);
             let is_top_level = !path.contains('/');
             if is_top_level {
-                root += &format!("pub mod {};\n", module_of(&path));
+                mod_rs += &format!("pub mod {};\n", module_of(&path));
             }
         }
-        self.add("runner/mod.rs", root.trim_end().to_owned() + "\n");
+        self.add("runner/mod.rs", mod_rs.trim_end().to_owned() + "\n");
     }
 
     /// Removes and returns the first of the runner's `files` whose module a copied file names.
-    fn take_named(&self, files: &mut BTreeMap<String, String>) -> Option<(String, String)> {
+    fn take_referenced(&self, files: &mut BTreeMap<String, String>) -> Option<(String, String)> {
         let named = &self.rewriter.runner_items;
         let path = files
             .keys()

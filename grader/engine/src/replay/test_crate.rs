@@ -38,7 +38,8 @@ pub struct TestCrate {
 }
 
 impl TestCrate {
-    /// Creates a crate that tests the student's library, which was built with `runner`.
+    /// Creates a crate that tests the student's library. `runner` is the program that was built
+    /// from that library and the driver.
     ///
     /// Each element of `tests` has the name of a test function and the record of a failed check.
     /// Records whose counterexample has no test body are skipped.
@@ -82,9 +83,13 @@ impl TestCrate {
         let runner = Arc::clone(runner);
         let job = move |context: &Context| {
             let workdir = context.build_dir()?;
+
+            // The compiled library is still in the directory in which the runner was built.
             let library = context.builder(&runner.workdir).library();
-            let starter = starter_manifest::starter_dependencies(context);
-            let crates: Vec<String> = starter.keys().map(|name| name.replace('-', "_")).collect();
+            let crates: Vec<String> = starter_manifest::starter_dependencies(context)
+                .keys()
+                .map(|name| name.replace('-', "_"))
+                .collect();
 
             let builder = context.builder(&workdir);
             let compiled =

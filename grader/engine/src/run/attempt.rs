@@ -52,8 +52,8 @@ impl Attempt {
     }
 }
 
-/// Returns whether the verdict stands without a repetition: it is no failure at run time, or one
-/// that the host cannot have caused.
+/// Returns whether the verdict in `record` stands without a repetition. That is so if the check did
+/// not fail at run time, or if the host cannot have caused its failure.
 fn has_evidence(
     record: &CheckRecord,
     outcome: &Outcome,
@@ -69,30 +69,30 @@ fn has_evidence(
         // If the host refuses a thread or a socket, the submission may return that as an ordinary
         // `Err`. The text of the error then appears somewhere in the record.
         (Verdict::Failed, _) => !os_error::is_mentioned(&format!("{record:?}")),
-        // A timeout counts if the CPU clock is exact and the sandbox's wall clock did not cause it.
-        // That clock is a backstop, which expires only if the host held up the check's own monitor.
+        // A busy host can cause a timeout in two ways. It can delay the check until the sandbox's
+        // generous wall-clock limit expires, or its CPU clock can count time spent waiting.
         (Verdict::TimedOut, _) => {
-            outcome.termination != Termination::TimedOut(Clock::Wall)
-                && isolation::has_exact_cpu_clock(sandbox)
+            let hit_wall_limit = outcome.termination == Termination::TimedOut(Clock::Wall);
+            !hit_wall_limit && isolation::has_exact_cpu_clock(sandbox)
         }
-        // Of all crashes, only a stack overflow counts. `has_room` rules out that the host imposes
-        // a lower limit on memory or stack than the exercise does.
+        // Of all crashes, only a stack overflow counts, and only if the host grants as much memory
+        // and stack as the exercise allows.
         (Verdict::Crashed, _) => {
             let stack_overflow = judge::Termination::StackOverflow.to_string();
-            record.detail.contains(&stack_overflow) && has_room(limits)
+            record.detail.contains(&stack_overflow) && host_grants(limits)
         }
         (Verdict::Exhausted, Some(Resource::Output)) => true,
         // Running out of memory counts if the process really used a third of its limit. A table
         // that doubles holds its old and its new buffer at once, so it can fail that early.
         (Verdict::Exhausted, Some(Resource::Memory)) => {
-            outcome.max_rss >= limits.memory / 3 && has_room(limits)
+            outcome.max_rss >= limits.memory / 3 && host_grants(limits)
         }
         (Verdict::Exhausted, _) => false,
     }
 }
 
 /// Returns false if jobs inherit a memory or stack limit that may be lower than their own.
-fn has_room(limits: &Limits) -> bool {
+fn host_grants(limits: &Limits) -> bool {
     use resource::Resource::{RLIMIT_AS, RLIMIT_DATA, RLIMIT_STACK};
 
     let allows = |resource, needed| getrlimit(resource).is_ok_and(|(_, hard)| hard >= needed);

@@ -72,8 +72,9 @@ impl CheckJob<'_> {
                 tests,
                 options: self.options,
                 workdir: &self.context.workdir()?,
-                // Building the reference's tests can wait for another job. A repetition must not do
-                // that, because all other jobs are paused while it runs.
+                // The reference's tests are built on demand, to derive time limits after a hang.
+                // That build may have to wait for another job. A repetition must not start it,
+                // because all other jobs are paused while the repetition runs.
                 may_build: is_first_attempt,
             };
             is_first_attempt = false;

@@ -44,12 +44,12 @@ pub(super) struct Judged {
 /// Handles the `error` of a judge. If the submission could have killed or stopped the judge,
 /// returns a `Crashed` attempt for each of the checks `ids`. Otherwise returns `error`.
 ///
-/// A submission can do that only if the sandbox lets it send signals. `children` tells whether the
-/// exercise lets it start programs, which makes signals harder to confine.
+/// A submission can do that only if the sandbox lets it send signals. These are harder to confine
+/// if the submission `may_start_programs`.
 pub(super) fn blame_submission(
     error: JudgeError,
     sandbox: &dyn Sandbox,
-    children: bool,
+    may_start_programs: bool,
     ids: impl Iterator<Item = CheckId>,
 ) -> Result<Vec<Attempt>, JudgeError> {
     let JudgeError::Interrupted { termination, .. } = error else {
@@ -58,11 +58,11 @@ pub(super) fn blame_submission(
 
     // The seccomp filter is enough to keep a submission from suspending the judge. Whether it can
     // kill the judge depends on further layers of the sandbox.
-    let is_protected = match termination {
+    let is_judge_protected = match termination {
         Termination::Suspended => isolation::has(sandbox, "seccomp"),
-        _ => isolation::confines_signals(sandbox, children),
+        _ => isolation::confines_signals(sandbox, may_start_programs),
     };
-    if is_protected {
+    if is_judge_protected {
         return Err(error);
     }
 

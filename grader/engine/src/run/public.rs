@@ -73,14 +73,14 @@ impl Testing<'_> {
         };
 
         // After a hang, the limits depend on the time that the reference needs for this test.
-        let full = self.full_timeouts();
-        let mut cost = None;
+        let full_limits = self.full_timeouts();
+        let mut reference_time = None;
         if hangs.any() {
-            cost = self.reference_cost(test, full)?;
+            reference_time = self.reference_cost(test, full_limits)?;
         }
-        let limits = match cost {
-            Some(cost) => hangs.timeouts(full, cost),
-            None => full,
+        let limits = match reference_time {
+            Some(time) => hangs.timeouts(full_limits, time),
+            None => full_limits,
         };
 
         let execution = self.execute(test, program, limits)?;
@@ -92,11 +92,12 @@ impl Testing<'_> {
         if let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang
             && attempt.is_final
         {
-            if cost.is_none() {
-                cost = self.reference_cost(test, full)?;
+            // The reference's time is needed to tell an endless loop from a test that is just slow.
+            if reference_time.is_none() {
+                reference_time = self.reference_cost(test, full_limits)?;
             }
-            if let Some(cost) = cost {
-                hangs.record(hang, full, cost);
+            if let Some(time) = reference_time {
+                hangs.record(hang, full_limits, time);
             }
         }
         Ok(attempt)

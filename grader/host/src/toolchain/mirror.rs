@@ -71,16 +71,19 @@ pub(super) fn is_self_contained(sysroot: &Path, host: &str) -> bool {
     parts(sysroot, host).is_ok_and(|parts| parts.iter().all(is_usable))
 }
 
-/// Lists the compiler, its libraries, and the host's standard library and linkers.
+/// Lists the files of `sysroot` that a mirror needs: the compiler, its libraries, and the standard
+/// library and linkers for the target triple `host`.
+///
+/// Each part has its path relative to `sysroot`, and its real path with symlinks resolved.
 fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
-    let target = sysroot.join("lib/rustlib").join(host);
+    let host_folder = sysroot.join("lib/rustlib").join(host);
     let mut walks = vec![
         WalkDir::new(sysroot.join("bin/rustc")),
         WalkDir::new(sysroot.join("lib")).max_depth(1),
-        WalkDir::new(target.join("lib")),
+        WalkDir::new(host_folder.join("lib")),
     ];
     // Not every toolchain brings linkers.
-    let linkers = target.join("bin");
+    let linkers = host_folder.join("bin");
     if linkers.exists() {
         walks.push(WalkDir::new(linkers));
     }
@@ -90,14 +93,14 @@ fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
     for walk in walks {
         for entry in walk.sort_by_file_name() {
             let entry = entry?;
-            let file = resolver.resolve(&entry)?;
-            let metadata = fs::metadata(&file)?;
+            let real_path = resolver.resolve(&entry)?;
+            let metadata = fs::metadata(&real_path)?;
             if metadata.is_file() {
                 let name = entry
                     .path()
                     .strip_prefix(sysroot)
                     .expect("the walk starts in it");
-                parts.push(Part::new(name, file, &metadata)?);
+                parts.push(Part::new(name, real_path, &metadata)?);
             }
         }
     }

@@ -51,10 +51,10 @@ pub fn locate(
 ) -> Result<Toolchain, ToolchainError> {
     // Try the first choice. If it does not fit, keep the reason for the error message.
     let first_choice = explicit.unwrap_or("rustc".as_ref());
-    let unsuitable = match Toolchain::locate(first_choice, cache) {
+    let reason = match Toolchain::locate(first_choice, cache) {
         Ok(toolchain) => match check(&toolchain, version, library, cache) {
             Ok(()) => return Ok(toolchain),
-            Err(unsuitable) => unsuitable,
+            Err(reason) => reason,
         },
         Err(ToolchainError::NoRustc { .. } | ToolchainError::NotRustc { .. }) => {
             Unsuitable::Missing
@@ -75,7 +75,7 @@ pub fn locate(
     Err(ToolchainError::Mismatch {
         required: identity(version),
         release: release(version).to_owned(),
-        found: unsuitable.to_string(),
+        found: reason.to_string(),
     })
 }
 

@@ -100,8 +100,7 @@ where
         };
     }
 
-    // An operation can come next only if it was called before any other remaining one returned.
-    // Mark those candidates whose result is impossible in the final state of the valid order.
+    // Of the operations that the order leaves out, find the one that returned first.
     let remaining: Vec<usize> = (0..history.len())
         .filter(|index| !order.contains(index))
         .collect();
@@ -110,6 +109,9 @@ where
         .copied()
         .min_by_key(|index| history[*index].returned_at)
         .unwrap_or_default();
+
+    // An operation can come next only if it was called before that one returned. Mark it as
+    // impossible if the model rejects its result in the final state, so that `step` returns `None`.
     for index in remaining {
         let recorded = &history[index];
         let could_be_next = recorded.called_at <= history[first_to_return].returned_at;
@@ -122,6 +124,8 @@ where
         }
     }
 
+    // The message names the remaining operation that returned first, which has to be placed before
+    // any operation that was called after its return.
     let stuck = &timeline[first_to_return];
     let expected = format!(
         "an order of the {} operations that explains every result",

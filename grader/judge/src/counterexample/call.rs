@@ -71,14 +71,19 @@ impl<'a> Call<'a> {
     /// `put(&format!("k{i}"), 10 * i);`.
     pub(super) fn write(&self, increments: &[i128], start: i128) -> String {
         // The call alternates between texts and numbers, and begins and ends with a text.
-        // `open_format` is the unfinished string literal, if it has received a placeholder.
         let mut code = self.texts[0].to_owned();
+
+        // This is `Some` while `code` ends inside a string literal that has placeholders. It holds
+        // the position of the opening quote, and the arguments that `format!` will need.
         let mut open_format: Option<FormatString> = None;
 
         for (index, &increment) in increments.iter().enumerate() {
-            // The number becomes an expression, or a placeholder if it varies within a string.
+            // Express the number as `value_at_zero + increment * i`, in its simplest form.
             let value_at_zero = self.numbers[index] - increment * start;
             let expression = write_linear(value_at_zero, increment);
+
+            // A number that varies inside a string literal becomes a placeholder. Any other number
+            // is replaced by the expression itself.
             if increment != 0
                 && let Some(quote) = find_open_string(&code)
             {
@@ -96,7 +101,8 @@ impl<'a> Call<'a> {
                 code += &expression;
             }
 
-            // If the following text ends a string with placeholders, wrap that in `format!`.
+            // Append the text after the number. If it closes a string literal that has
+            // placeholders, wrap that literal and its arguments in `&format!(...)`.
             let following = self.texts[index + 1];
             if let Some(&closing_quote) = find_quotes(following).first()
                 && let Some(format) = open_format.take()

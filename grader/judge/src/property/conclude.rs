@@ -11,10 +11,11 @@ use crate::replay::StoredScript;
 use crate::subject::Termination;
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Returns the verdict for a failure, which was found in the script number `found_after`.
+    /// Returns the verdict for a failure that was found after trying `found_after` scripts.
     ///
-    /// The script is first shrunk, that is, shortened while it still fails. This is skipped if
-    /// shrinking is turned off or there is no `origin`, which describes the scripts of the search.
+    /// The script is first shrunk, that is, shortened while it still fails. That needs `origin`,
+    /// which provides sample scripts and the steps that every script must keep. Shrinking is
+    /// skipped if `origin` is `None` or `self.shrinks` is off.
     pub(super) fn conclude(
         &mut self,
         mut failure: Failure<L>,
@@ -37,7 +38,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         let mut counterexample = self.render(&failure, found_after, property);
 
-        // A check may run several searches. A replay must know which of them found the script.
+        // Store the script for a replay, which must know the search that found it. A check may run
+        // several searches, and `self.parts` counts those that have begun, including this one.
         let search_index = self.parts - 1;
         counterexample.script = StoredScript::encode::<L>(search_index, &failure.script);
 
@@ -108,8 +110,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         found_after: u32,
         property: Property<'_, L>,
     ) -> Counterexample {
-        // After a panic or a crash, differences from the reference are shown only from that step
-        // on.
+        // Responses that differ from the reference's are shown with the expected value. If a step
+        // did not return, as after a panic or a crash, this is not done for the steps before it.
         let expectation = Expectation {
             answers: &self.expected_answers(failure, property),
             from: failure.fault.unfinished_step().unwrap_or(0),
@@ -122,12 +124,15 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             found_after,
         );
 
+        // A violation of the property replaces the message, and may supply the expected value of
+        // its step.
         if let Fault::Violation(violation) = &failure.fault {
             counterexample.describe::<L>(&failure.script, violation);
         }
 
-        // Limit the size of the counterexample, but keep the script's set-up.
-        counterexample.shorten(L::setup(&failure.script));
+        // Put the lines of set-up code before the calls, and limit the size of the result.
+        let setup_lines = L::setup(&failure.script);
+        counterexample.shorten(setup_lines);
         counterexample
     }
 

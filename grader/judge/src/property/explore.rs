@@ -121,20 +121,26 @@ impl<S: Clone + PartialEq> Frontier<S> {
         self.visited = 0;
     }
 
-    /// Records that the script of `case` has passed. If the state that it reaches is new, queues
-    /// the moves that `expand` returns for that state, to extend the script in the next level.
+    /// Records that the script of `case` has passed, and queues its extensions for the next level
+    /// of the search.
+    ///
+    /// `expand` returns the state that the script has reached, with its moves. A move is a list of
+    /// steps to append to the script. Nothing is queued if the state has been seen before, or if
+    /// the search has reached its limit on depth or on the number of scripts.
     fn visit<L: Protocol<Step = S>>(
         &mut self,
         case: &Case<'_, L>,
         expand: &dyn Fn(&Case<'_, L>) -> State<S>,
     ) {
-        // `level` has the scripts of the current depth, of which `issued` have started and
-        // `visited` have passed. Results arrive in order, so only the next of them is awaited. Any
-        // other script is a repeated run, or an attempt to shorten a failing script.
-        let parent = self.visited;
-        let steps = case.steps().map(|(_, step, _)| step);
-        let is_awaited = parent < self.issued && steps.eq(&self.level[parent]);
-        if !is_awaited {
+        // `self.level` has the scripts of the current depth, of which the first `self.issued` have
+        // started and the first `self.visited` have passed. Results arrive in that order.
+        let next_index = self.visited;
+        let has_next_started = next_index < self.issued;
+        let case_steps = case.steps().map(|(_, step, _)| step);
+        let is_next_script = has_next_started && case_steps.eq(&self.level[next_index]);
+
+        // Any other script is a repeated run, or an attempt to shorten a failing script.
+        if !is_next_script {
             return;
         }
         self.visited += 1;
@@ -148,7 +154,10 @@ impl<S: Clone + PartialEq> Frontier<S> {
         let is_new = self.seen.insert(state.fingerprint);
         if is_new {
             for steps in state.moves {
-                self.successors.push(Successor { parent, steps });
+                self.successors.push(Successor {
+                    parent: next_index,
+                    steps,
+                });
             }
         }
     }

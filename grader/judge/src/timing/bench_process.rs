@@ -147,13 +147,18 @@ impl BenchProcess {
         };
 
         // Wait for the process to start before reading its clocks, so that startup is not counted.
+        // A failed handshake is handled below, like a failure to receive the reply.
         let handshake = process.handshake();
         let cpu_before = process.cpu();
         let waited_before = process.waited();
 
-        // If the submission has hung before, the limits are reduced according to the reference's
-        // cost.
-        let limits = self.hangs.timeouts(self.timeouts, self.reference);
+        // If the submission has hung before, the limits are reduced according to the time that the
+        // reference solution needs for this workload.
+        let reference_cost = self.reference;
+        let limits = self.hangs.timeouts(self.timeouts, reference_cost);
+
+        // A valid reply repeats the nonce, which identifies the process. If no reply arrives,
+        // `diagnose` tells how the process ended, and fails only if the host is at fault.
         process.send(request);
         let received = handshake.and_then(|()| process.receive::<WorkReply>(limits));
         let answer = match received {
@@ -173,7 +178,8 @@ impl BenchProcess {
                 check_outcome(outcome)
             }
             Err(termination) => {
-                // The process is not put back, so it is dropped and thereby killed.
+                // The process is not put back, so it is dropped and thereby killed. `self.spent`
+                // totals the CPU time of the processes that have ended.
                 self.spent += process.cpu();
                 Err(termination_error(termination, request, cpu))
             }

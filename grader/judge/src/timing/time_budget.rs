@@ -112,6 +112,7 @@ impl Bench {
     ) -> Result<(), BenchError> {
         let iterations = attempt.iterations;
         let may_retry = attempt.cold_retries < self.settings.cold_retries;
+
         // A workload's age is the number of iterations since its set-up. State builds up and may
         // slow it down, so it is set up again at `max_age`. Each retry for cold caches has
         // multiplied the batch size by `COLD_FACTOR`, which is divided out so that the maximum age
@@ -120,7 +121,9 @@ impl Bench {
 
         let mut caches = ColdCacheDetector::default();
         while sampling.needs_samples() && !attempt.is_cold {
-            let age_after_round = self.candidate.age + self.settings.with_warm_up(2 * iterations);
+            // In one round, each process runs two batches: one going first and one going second.
+            let round_iterations = self.settings.with_warm_up(2 * iterations);
+            let age_after_round = self.candidate.age + round_iterations;
             if age_after_round > max_age {
                 let setup_cost = self.prepare_again(workload, size)?;
                 sampling.spend(setup_cost);
@@ -132,7 +135,9 @@ impl Bench {
                 let candidate = pair.candidate.cpu;
                 let ratio = candidate.as_secs_f64() / baseline.as_secs_f64().max(1e-9);
 
-                sampling.add(ratio, baseline + candidate);
+                // The time of both batches counts against the effort that `sampling` allows.
+                let effort = baseline + candidate;
+                sampling.add(ratio, effort);
                 caches.add(order, baseline, candidate);
                 attempt.pairs.push(pair);
             }

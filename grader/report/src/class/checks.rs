@@ -10,7 +10,7 @@ use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::Verdict;
 
 /// A student who passes this share of the other checks is strong, as is the top quarter.
-const STRONG_SHARE: f64 = 0.9;
+const STRONG_PASS_RATE: f64 = 0.9;
 /// A suspect check is failed by at least this many strong students.
 const MIN_FAILURES: usize = 3;
 /// A suspect check is failed by at least this share of strong students.
@@ -154,7 +154,7 @@ impl ExerciseStats {
         let mut all: Vec<_> = self
             .checks
             .iter()
-            .filter_map(|check| check.split(rows))
+            .filter_map(|check| check.failure_rates(rows))
             .collect();
 
         let failures: usize = all.iter().map(|check| check.strong.count).sum();
@@ -174,11 +174,12 @@ impl ExerciseStats {
 
 impl CheckStats {
     /// Returns how often this check is failed by strong students and by the others, or `None` if
-    /// nobody attempted it.
+    /// nobody attempted it. The result also lists the strong students who fail it, as indices into
+    /// `rows`, the table of the class. The caller decides whether the check is really suspect.
     ///
     /// A student's strength is the fraction of their other checks that they pass. They are strong
-    /// if it is in the top quarter, or at least `STRONG_SHARE`.
-    fn split(&self, rows: &[Row]) -> Option<Suspect<'_>> {
+    /// if it is in the top quarter, or at least `STRONG_PASS_RATE`.
+    fn failure_rates(&self, rows: &[Row]) -> Option<Suspect<'_>> {
         let mut strengths: Vec<f64> = self
             .attempts
             .iter()
@@ -186,9 +187,9 @@ impl CheckStats {
             .collect();
         strengths.sort_by(f64::total_cmp);
         let upper_quartile = strengths.get(strengths.len() * 3 / 4)?;
-        let threshold = upper_quartile.min(STRONG_SHARE);
+        let threshold = upper_quartile.min(STRONG_PASS_RATE);
 
-        let mut split = Suspect {
+        let mut rates = Suspect {
             check: self,
             strong: Ratio::default(),
             others: Ratio::default(),
@@ -197,15 +198,15 @@ impl CheckStats {
         for attempt in &self.attempts {
             let failed = !attempt.passed;
             if attempt.strength(rows) >= threshold {
-                split.strong.record(failed);
+                rates.strong.record(failed);
                 if failed {
-                    split.rows.push(attempt.row);
+                    rates.rows.push(attempt.row);
                 }
             } else {
-                split.others.record(failed);
+                rates.others.record(failed);
             }
         }
-        Some(split)
+        Some(rates)
     }
 }
 

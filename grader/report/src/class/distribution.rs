@@ -60,6 +60,8 @@ pub(super) fn render(page: &ClassPage) -> Markup {
 }
 
 /// Draws the number of students per range of marks as SVG, with a line at the pass mark.
+///
+/// The range from zero to `maximum`, the highest mark of the scale, is divided into `BINS` bins.
 fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<dyn Error>> {
     let bin_width = maximum / BINS as f64;
     let mut all = [0u32; BINS];
@@ -69,7 +71,7 @@ fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<
         all[bin] += 1;
         failed[bin] += u32::from(mark < pass_mark);
     }
-    let top = all.into_iter().max().unwrap_or_default() + 1;
+    let y_axis_end = all.into_iter().max().unwrap_or_default() + 1;
 
     let mut svg = String::new();
     {
@@ -78,7 +80,7 @@ fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<
             .margin(14)
             .x_label_area_size(42)
             .y_label_area_size(52)
-            .build_cartesian_2d(0.0..maximum, 0..top)?;
+            .build_cartesian_2d(0.0..maximum, 0..y_axis_end)?;
         chart
             .configure_mesh()
             .disable_x_mesh()
@@ -99,7 +101,7 @@ fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<
         }
 
         chart.draw_series([PathElement::new(
-            [(pass_mark, 0), (pass_mark, top)],
+            [(pass_mark, 0), (pass_mark, y_axis_end)],
             GREY.stroke_width(2),
         )])?;
         area.present()?;

@@ -33,7 +33,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
                     th { "Mean of submitted work" } td {}
                     @for id in page.exercises.keys() {
                         @if let Some(mean) = mean(page, id) {
-                            td class=(shade(mean, page.scale)) { (abridge(mean, page.scale)) }
+                            td class=(shade(mean, page.scale)) { (round_for_cell(mean, page.scale)) }
                         } @else { td {} }
                     }
                 } }
@@ -86,7 +86,7 @@ fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
         State::Missing if cell.mark == Points::ZERO => return html! { td data-value="" { "–" } },
         State::Refused if cell.mark == Points::ZERO => "!".to_owned(),
         State::BuildFailed if cell.mark == Points::ZERO => "×".to_owned(),
-        _ => abridge(cell.mark, scale).to_string(),
+        _ => round_for_cell(cell.mark, scale).to_string(),
     };
     html! { td class=(shade(cell.mark, scale)) data-value=(cell.mark) { (link(&text)) } }
 }
@@ -100,7 +100,7 @@ fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
 }
 
 /// Drops the decimals that a cell has no room for. Rounds down, so that only full marks look full.
-fn abridge(mark: Points, scale: Scale) -> Points {
+fn round_for_cell(mark: Points, scale: Scale) -> Points {
     let step = if scale.maximum() < Points::FULL {
         10
     } else {

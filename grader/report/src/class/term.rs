@@ -138,12 +138,16 @@ impl TermPage<'_> {
         }
     }
 
-    /// Renders the table of each student's total and marks. `rows` is in the order of the students.
+    /// Renders the table of each student's total and marks. `rows` has the totals, in the order of
+    /// `self.students`.
+    ///
+    /// A student's statement is their record for the term, with one entry per assignment. Free days
+    /// are days of lateness that a student may use without a deduction.
     fn students(&self, rows: &[Row]) -> Markup {
         // Students who share a name are shown with their IDs.
-        let mut namesakes = BTreeMap::<&str, usize>::new();
+        let mut name_counts = BTreeMap::<&str, usize>::new();
         for row in rows {
-            *namesakes.entry(&row.student.name).or_default() += 1;
+            *name_counts.entry(&row.student.name).or_default() += 1;
         }
         html! {
             p.faint {
@@ -161,7 +165,7 @@ impl TermPage<'_> {
                     tr id={ "student-" (student.id) } data-id=(student.id) {
                         th scope="row" title={ (escape::line(&student.name)) " (" (student.id) ")" } {
                             a href=(student.report) { (text(&student.name)) }
-                            @if namesakes[student.name.as_str()] > 1 { " " span.faint { (student.id) } }
+                            @if name_counts[student.name.as_str()] > 1 { " " span.faint { (student.id) } }
                         }
                         @if let Some(total) = row.mark {
                             td.bad[!row.passed] data-value=(total) { (decimal(total)) }

@@ -149,24 +149,32 @@ impl Lanes<'_> {
         }
     }
 
-    /// Draws `row`, whose index is `at`. Each node has a vertical line, and time runs downwards.
+    /// Draws `row`, whose index is `at`. A row has at most one event, the messages sent in
+    /// response, and the states of the nodes afterwards (`row.after`).
+    ///
+    /// Each node has a vertical line at `self.x(node)`. Time runs downwards, and the row is at the
+    /// height `y(at)`.
     fn row(&self, at: usize, row: &Row<'_>) -> Markup {
         let sent = row.sent.iter().map(|id| &self.run.messages[id]);
+        // An event without a message has no sender, so its node also serves as the sender.
+        let label_at_node =
+            |node: usize, class: &str, text: &str| self.label(at, node, node, class, text);
+
         html! {
-            // A message that is neither delivered nor lost by the end of the run is a short stub.
+            // A message that is neither delivered nor lost by the end of the run is drawn for only
+            // the fraction `IN_FLIGHT_AT` of the way to its receiver.
             @for message in sent.filter(|message| message.in_flight) {
                 line class={ "pending c" (self.color(message)) } x1=(self.x(message.from)) y1=(y(at))
                     x2=(self.between(message.from, message.to, IN_FLIGHT_AT)) y2=(y(at) + 16) {}
             }
             // The event is an arrow for a message, a label for an event at one node, or a
-            // horizontal line for a note. A label takes a sender and a node, which are the same
-            // here.
+            // horizontal line for a note.
             @match row.event {
                 Some(Event::Deliver { id }) => (self.arrow(at, &self.run.messages[id])),
                 Some(Event::Lose { id }) => (self.lost(at, &self.run.messages[id])),
-                Some(Event::Local { node, label }) => (self.label(at, *node, *node, "local", label)),
-                Some(Event::Crash { node }) => (self.label(at, *node, *node, "bad", &tr!("diagram-crashed"))),
-                Some(Event::Restart { node }) => (self.label(at, *node, *node, "good", &tr!("diagram-restarted"))),
+                Some(Event::Local { node, label }) => (label_at_node(*node, "local", label)),
+                Some(Event::Crash { node }) => (label_at_node(*node, "bad", &tr!("diagram-crashed"))),
+                Some(Event::Restart { node }) => (label_at_node(*node, "good", &tr!("diagram-restarted"))),
                 Some(Event::Note { .. }) => line.note x2="100%" y1=(y(at)) y2=(y(at)) {},
                 _ => {},
             }
@@ -174,7 +182,7 @@ impl Lanes<'_> {
             @match (row.node, row.event) {
                 (Some(node), Some(Event::Crash { .. })) => rect.crash x=(self.x(node)) y=(y(at)) width="12" height="12" {},
                 (Some(node), _) => circle cx=(self.x(node)) cy=(y(at)) r="4" {},
-                // A step without events is drawn at the nodes whose state it changed.
+                // A row without an event gets a dot at each node whose state has changed.
                 (None, None) if at > 0 => {
                     @for (node, state) in &row.after.states {
                         @if self.run.rows[at - 1].after.states.get(node) != Some(state) {

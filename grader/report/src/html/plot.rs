@@ -168,11 +168,12 @@ fn curves(measurement: &Measurement) -> Result<String, Box<dyn Error>> {
             .draw()?;
 
         for (curve, color) in curves.iter().zip(COLORS) {
-            // Every line is drawn solid, and `report.css` dashes that of the limit. The dashed
-            // lines of plotters call `hypotf`, which needs glibc 2.35.
+            // Every line is drawn solid, and `report.css` then dashes the line of the limit. The
+            // `plotters` crate can draw dashes, but that would make the binary require glibc 2.35
+            // for `hypotf`.
             chart.draw_series([PathElement::new(curve.clone(), color.stroke_width(2))])?;
 
-            // Only measured values get a dot at each point.
+            // Only measured values get dots. The limit, whose curve is the grey one, is computed.
             let is_limit = color == GREY;
             if !is_limit {
                 chart.draw_series(

@@ -78,7 +78,8 @@ impl<'d> Run<'d> {
             truncated: diagram.truncated,
         };
 
-        // The earlier events are never shown, but they determine the states and messages in flight.
+        // The events that precede the diagram's first step are never shown, but they determine the
+        // states of the nodes and the messages in flight.
         for event in &diagram.earlier {
             run.add(event);
         }
@@ -86,18 +87,19 @@ impl<'d> Run<'d> {
 
         for (index, step) in diagram.steps.iter().enumerate() {
             run.push_row();
-            run.last().step = Some(step);
+            run.last_row().step = Some(step);
             // The last step of a counterexample is the one that violates the property.
-            run.last().violates = index + 1 == diagram.steps.len();
+            run.last_row().violates = index + 1 == diagram.steps.len();
             for event in &step.events {
                 run.add(event);
             }
         }
 
-        // Merge into the first row those of the earlier events, and those that exceed `max_rows`.
+        // Replace the leading rows with a single one. They are the rows of the earlier events, and
+        // all rows before the last `max_rows`. Omitting a row of a step makes the run `truncated`.
         let last_excess_row = (run.rows.len() - 1).saturating_sub(max_rows);
         run.truncated |= last_excess_row > last_earlier_row;
-        run.start_at(last_excess_row.max(last_earlier_row));
+        run.merge_rows_through(last_excess_row.max(last_earlier_row));
         run
     }
 
@@ -106,13 +108,13 @@ impl<'d> Run<'d> {
         self.nodes.get(node).map_or("?", String::as_str)
     }
 
-    fn last(&mut self) -> &mut Row<'d> {
+    fn last_row(&mut self) -> &mut Row<'d> {
         self.rows.last_mut().expect("a run has a first row")
     }
 
     fn push_row(&mut self) {
-        let violates = self.last().violates;
-        let after = self.last().after.clone();
+        let violates = self.last_row().violates;
+        let after = self.last_row().after.clone();
         self.rows.push(Row {
             violates,
             after,
@@ -122,10 +124,10 @@ impl<'d> Run<'d> {
 
     /// Puts `event` into the last row if that is free, and otherwise into a new one.
     fn place(&mut self, event: &'d Event, node: Option<usize>) -> &mut Snapshot<'d> {
-        if self.last().event.is_some() {
+        if self.last_row().event.is_some() {
             self.push_row();
         }
-        let row = self.last();
+        let row = self.last_row();
         row.event = Some(event);
         row.node = node;
         &mut row.after
@@ -143,12 +145,13 @@ impl<'d> Run<'d> {
                 to,
                 ref label,
             } => {
-                // A response shares the row of the event that caused it.
-                let is_response = self.last().node == Some(from);
+                // If the last row's event happened at the sender, the message is a response to that
+                // event and shares its row.
+                let is_response = self.last_row().node == Some(from);
                 if !is_response {
                     self.place(event, Some(from));
                 }
-                self.last().sent.push(id);
+                self.last_row().sent.push(id);
 
                 let message = Message {
                     row: self.rows.len() - 1,
@@ -190,7 +193,7 @@ impl<'d> Run<'d> {
         };
 
         // A message without delay takes only one row.
-        let row = self.last();
+        let row = self.last_row();
         if matches!(row.event, Some(Event::Send { .. })) && row.sent == [id] {
             row.event = None;
             row.sent.clear();
@@ -201,7 +204,7 @@ impl<'d> Run<'d> {
     /// Records the state of `node` in the last row, with a badge if its short form changed. A first
     /// state gets a badge only if the row's event happens at that node.
     fn set_state(&mut self, node: usize, state: &'d str) {
-        let row = self.last();
+        let row = self.last_row();
         let needs_badge = match row.after.states.insert(node, state) {
             Some(previous) => badge(previous) != badge(state),
             None => row.node == Some(node),
@@ -212,7 +215,7 @@ impl<'d> Run<'d> {
     }
 
     /// Merges the rows up to and including `first` into one.
-    fn start_at(&mut self, first: usize) {
+    fn merge_rows_through(&mut self, first: usize) {
         let step = self.rows[..=first].iter().rev().find_map(|row| row.step);
         let after = self.rows[first].after.clone();
         self.rows.splice(

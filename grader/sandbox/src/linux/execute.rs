@@ -33,8 +33,9 @@ pub(super) struct Finished {
 
 /// Runs the supervisor command `argv` and blocks until it has exited.
 ///
-/// `lease` is the job's reserved slot, if it has one. The report in the result is empty if the
-/// supervisor died or had to be killed.
+/// The supervisor is the process that runs the job, enforces its limits and reports how it ended.
+/// The report in the result is empty if the supervisor died or had to be killed. `lease` reserves a
+/// user ID and a control group for the job, if it has any.
 pub(super) fn supervise(
     job: &Job,
     argv: &[OsString],
@@ -108,8 +109,11 @@ pub(super) fn command_line(job: &Job) -> Command {
     command
 }
 
-/// Combines the report with the output. `elapsed` is used if the supervisor measured no time.
+/// Combines the supervisor's `report` with the job's captured output. `elapsed` is used as the
+/// wall-clock time if the supervisor measured none.
 pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Duration) -> Outcome {
+    // `truncated` says that some output was dropped. `overflow` says that the caller needs the
+    // dropped part, which ends the job.
     let overflow = capture.overflow;
     let truncated = capture.truncated;
     let Output {

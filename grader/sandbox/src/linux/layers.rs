@@ -59,41 +59,48 @@ impl Layers {
         });
     }
 
-    /// Records the probe's results, and returns the layers that are available and not disabled.
-    /// `shared_proc` says that the namespaces work only with the host's `/proc`.
+    /// Adds the state of each probed layer to this list. Returns the isolation settings for jobs,
+    /// which turn on every layer that works and is not disabled.
     ///
-    /// A layer is one means of isolation, such as Landlock. `support` says which ones work on this
-    /// host, and `without` names those that are disabled.
+    /// A layer is one means of isolation, such as Landlock. `support` says which ones worked when a
+    /// probe process tried them on this host, and `without` names those that are disabled.
+    /// `shared_proc` says that the namespaces work only with the host's `/proc`.
     pub fn add_probed(
         &mut self,
         support: &Support,
         shared_proc: bool,
         without: &Without,
     ) -> Isolation {
-        let namespaces = state_of(LayerName::Namespaces, &support.namespaces, without);
-        let landlock = state_of(LayerName::Landlock, &support.landlock, without);
-        let seccomp = state_of(LayerName::Seccomp, &support.seccomp, without);
+        let namespaces_state = state_of(LayerName::Namespaces, &support.namespaces, without);
+        let landlock_state = state_of(LayerName::Landlock, &support.landlock, without);
+        let seccomp_state = state_of(LayerName::Seccomp, &support.seccomp, without);
 
-        let owner = match support.namespaces {
-            Ok(owner) if namespaces == LayerState::Active => Some(owner),
+        // If namespaces work, the probe also says how a job gets them: root creates them, or an
+        // unprivileged user does so in a new user namespace. `None` turns them off.
+        let has_namespaces = namespaces_state == LayerState::Active;
+        let namespace_creator = match support.namespaces {
+            Ok(root_or_user) if has_namespaces => Some(root_or_user),
             _ => None,
         };
         let isolation = Isolation {
-            namespaces: owner,
+            namespaces: namespace_creator,
             // The supervisor sets this once it has created a job's PID namespace.
             processes: false,
             shared_proc,
-            landlock: landlock == LayerState::Active,
-            seccomp: seccomp == LayerState::Active,
+            landlock: landlock_state == LayerState::Active,
+            seccomp: seccomp_state == LayerState::Active,
         };
 
-        self.add("namespaces", namespaces);
-        if shared_proc && owner.is_some() {
+        self.add("namespaces", namespaces_state);
+        if has_namespaces && shared_proc {
             let reason = "a new `/proc` cannot be mounted, so compilers see the host's";
             self.add("private-proc", LayerState::Unavailable(reason.to_owned()));
         }
-        self.add_landlock(&landlock, support);
-        self.add("seccomp", seccomp);
+        self.add_landlock(&landlock_state, support);
+        self.add("seccomp", seccomp_state);
+
+        // Resource limits that the host refused to set, and defects such as a coarse CPU clock, are
+        // also listed as unavailable layers.
         for (name, reason) in support.refused_limits.iter().chain(&support.defects) {
             self.add(name, LayerState::Unavailable(reason.clone()));
         }

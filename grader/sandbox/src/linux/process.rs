@@ -176,6 +176,7 @@ impl Sandbox for ProcessSandbox {
         tracing::debug!(profile = ?job.profile, dir = %job.dir.display(), "running {:?}", execute::command_line(job));
         // The lease reserves a slot, which provides the job's user ID and control group.
         let mut lease = self.lease(job)?;
+        // The channel is an optional pair of pipes for messages to and from the program.
         let channel = if job.channel.is_some() {
             Channel::Inherited
         } else {
@@ -186,6 +187,8 @@ impl Sandbox for ProcessSandbox {
         let started = Instant::now();
         let finished = execute::supervise(job, &self.command(&policy, job), lease.as_ref())
             .map_err(system("supervise a job"))?;
+        // A valid report shows that the supervisor has killed the job's processes. In that case,
+        // `read_report` also tells the lease to skip its own cleanup.
         let report = self.read_report(job, &finished, lease.as_mut());
 
         if job.cancel.is_cancelled() {

@@ -34,9 +34,12 @@ pub struct Version {
 
 /// Reads all exercises of `course` like [`super::read`], once for each version.
 ///
-/// `times` orders the entries at the top of the upload, by name; larger is later. The last version
-/// has the latest copy of each exercise, the one before it the previous copy if there is one, and
+/// A copy is a folder that holds one exercise, and a version has one copy of each exercise. The
+/// last version has the latest copies, the one before it the previous copy where there is one, and
 /// so on. Identical copies count once.
+///
+/// `times` maps the name of each entry at the top of the upload to its time; larger is later. The
+/// `known` exercises are not read, but their folders are not mistaken for those of others.
 ///
 /// # Errors
 ///
@@ -49,38 +52,45 @@ pub fn read_versions(
     times: &BTreeMap<String, u64>,
 ) -> Result<Versions, LoadError> {
     let layout = locate::locate_copies(path, &locate::sought(course), known)?;
-    // `best` has the best-ranked folder of each exercise, as an ordinary read would choose it.
-    let best = read_layout(&layout, course, limits)?;
+    // An ordinary read takes the best-ranked folder of each exercise. Every version starts from it.
+    let ordinary = read_layout(&layout, course, limits)?;
 
     let mut is_ordered = true;
+    // The folders that are in no version, such as backups.
     let mut passed_over = Vec::new();
-    // For each exercise whose copies replace the one in `best`: the distinct ones, latest first.
+    // The history of an exercise is the list of its distinct copies, latest first.
     let mut histories = BTreeMap::new();
     for (id, folders) in &layout.copies {
         if folders.len() <= 1 {
             continue;
         }
 
-        let preferred = &layout.exercises[id];
-        let candidates = sort_latest_first(folders, preferred, times);
-        let history = read_distinct(candidates, &course[id], limits, &mut passed_over)?;
+        let best_ranked = &layout.exercises[id];
+        let candidates = sort_latest_first(folders, best_ranked, times);
+        let (history, left_out) = read_distinct(candidates, &course[id], limits)?;
+        passed_over.extend(left_out);
+
         // The order is certain only if the times of the copies are known and all differ.
         is_ordered &= has_falling_times(&history);
 
-        // The history replaces the copy in `best` if there are several distinct copies. It also
-        // does so if several folders tie for the best rank: `best` reports that tie as an error,
-        // but here the copies are either ordered or identical.
-        if history.len() > 1 || preferred.len() > 1 {
+        // Without a history, every version keeps the result of the ordinary read. That is wrong if
+        // the copies differ, or if several folders tie for the best rank, which an ordinary read
+        // reports as an error.
+        let has_different_copies = history.len() > 1;
+        let has_tie = best_ranked.len() > 1;
+        if has_different_copies || has_tie {
             histories.insert(id, history);
         }
     }
 
-    let count = histories.values().map(Vec::len).max().unwrap_or(1).max(1);
+    let version_count = histories.values().map(Vec::len).max().unwrap_or(1).max(1);
+    // This search reports files that were not graded but may hold the work.
     let misplaced = misplaced::Search::new(&layout, limits);
+
     let mut versions = Vec::new();
     // Age 0 is the latest version, so the oldest comes first.
-    for age in (0..count).rev() {
-        versions.push(assemble(&best, &histories, age, course, &misplaced));
+    for age in (0..version_count).rev() {
+        versions.push(assemble(&ordinary, &histories, age, course, &misplaced));
     }
 
     Ok(Versions {
@@ -98,7 +108,7 @@ struct Candidate<'a> {
     /// Whether [`locate`] ranks it first.
     is_preferred: bool,
     /// Whether it is named like a backup, and a better folder exists.
-    is_spare: bool,
+    is_backup: bool,
 }
 
 /// A candidate that was read.
@@ -129,15 +139,14 @@ fn sort_latest_first<'a>(
             folder,
             time: times.get(top_entry).copied(),
             is_preferred,
-            // A spare copy is one that is named like a backup.
-            is_spare: !is_preferred && locate::is_spare_copy(&folder.name),
+            is_backup: !is_preferred && locate::is_spare_copy(&folder.name),
         });
     }
 
     // This sorts from the worst to the best, and is then reversed.
     candidates.sort_by_key(|candidate| {
         (
-            !candidate.is_spare,
+            !candidate.is_backup,
             candidate.time,
             candidate.is_preferred,
             name_order(&candidate.folder.name),
@@ -158,15 +167,15 @@ fn is_nested(folder: &Folder, folders: &[Folder]) -> bool {
 /// Reads the first [`MAX_VERSIONS`] candidates, which are sorted latest first, and returns the
 /// distinct copies. Of identical ones, the latest is kept.
 ///
-/// Backups (`is_spare`) are never returned. The names of those that differ from the returned
-/// copies, and of the candidates that were not read, are added to `passed_over`.
+/// Backups are never among these copies. The second list names the folders that were passed over:
+/// the backups that differ from every returned copy, and the candidates that were not read.
 fn read_distinct<'a>(
     candidates: Vec<Candidate<'a>>,
     exercise: &Exercise,
     limits: &LoadLimits,
-    passed_over: &mut Vec<String>,
-) -> Result<Vec<LoadedCopy<'a>>, LoadError> {
+) -> Result<(Vec<LoadedCopy<'a>>, Vec<String>), LoadError> {
     let mut distinct: Vec<LoadedCopy<'a>> = Vec::new();
+    let mut passed_over = Vec::new();
     for (index, candidate) in candidates.into_iter().enumerate() {
         let folder = candidate.folder;
         if index >= MAX_VERSIONS {
@@ -180,13 +189,13 @@ fn read_distinct<'a>(
             continue;
         }
 
-        if candidate.is_spare {
+        if candidate.is_backup {
             passed_over.push(folder.name.clone());
         } else {
             distinct.push(LoadedCopy { candidate, outcome });
         }
     }
-    Ok(distinct)
+    Ok((distinct, passed_over))
 }
 
 /// Returns whether each copy is known to be older than the one before it.
@@ -198,18 +207,19 @@ fn has_falling_times(history: &[LoadedCopy<'_>]) -> bool {
     })
 }
 
-/// Returns the version that is `age` steps before the latest: `best`, with each exercise of
-/// `histories` replaced by its copy of that age, or else by its oldest.
+/// Returns the version that is `age` steps before the latest.
 ///
-/// Each history lists the copies of one exercise, latest first.
+/// It starts from `ordinary`, which has the best-ranked folder of each exercise. Each history lists
+/// the copies of one exercise, latest first. That exercise is replaced by its copy at index `age`,
+/// or by its oldest copy if the history is too short.
 fn assemble(
-    best: &Submission,
+    ordinary: &Submission,
     histories: &BTreeMap<&ExerciseId, Vec<LoadedCopy<'_>>>,
     age: usize,
     course: &BTreeMap<ExerciseId, Exercise>,
     misplaced: &misplaced::Search<'_>,
 ) -> Version {
-    let mut submission = best.clone();
+    let mut submission = ordinary.clone();
     let mut folders = Vec::new();
     for (&id, history) in histories {
         let Some(copy) = history.get(age).or(history.last()) else {
@@ -228,7 +238,9 @@ fn assemble(
         } else {
             &folder.name
         };
+        // The note that says which folder was graded must name this copy.
         replace_folder_note(&mut submission, id, shown_name);
+
         // A version lists only the folders that were chosen among several distinct copies.
         if history.len() > 1 {
             folders.push(shown_name.to_owned());

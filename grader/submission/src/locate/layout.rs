@@ -31,8 +31,8 @@ pub struct Layout {
     pub notes: Vec<Message>,
     /// Whether the upload contains no exercise at all, requested or not.
     pub is_empty: bool,
-    /// Whether the upload is a folder named after the only exercise in it. Never true of an archive,
-    /// whose name the student chose.
+    /// Whether the upload is a folder named after the only exercise in it. Never true of an
+    /// archive, whose name the student chose.
     pub is_single_exercise: bool,
     /// Keeps extracted files on disk until the layout is dropped.
     pub(super) _scratch: Option<Workdir>,
@@ -43,6 +43,9 @@ impl Layout {
     ///
     /// The folders that share the best rank, which is the smallest, go to `self.exercises`. All
     /// that hold a crate of the exercise go to `self.copies`, best first.
+    ///
+    /// `recognised` lists all exercises. Another note is added if the chosen folder's Cargo package
+    /// is named after a different one.
     pub(super) fn choose(
         &mut self,
         id: &ExerciseId,
@@ -56,14 +59,14 @@ impl Layout {
         };
 
         let mut crates = Vec::new();
-        let mut best = Vec::new();
+        let mut best_folders = Vec::new();
         let mut rejected = Vec::new();
         for folder in matching {
             if folder.contents == Contents::Crate {
                 crates.push(folder.clone());
             }
             if folder.rank() == best_rank {
-                best.push(folder.clone());
+                best_folders.push(folder.clone());
             } else {
                 rejected.push(folder.clone());
             }
@@ -72,7 +75,7 @@ impl Layout {
 
         // Only a single best folder gets notes, because a tie is reported when the exercise is
         // read. The upload itself, at depth 0, is an obvious choice.
-        if let [chosen] = best.as_slice()
+        if let [chosen] = best_folders.as_slice()
             && chosen.depth > 0
         {
             self.explain_choice(id, chosen, rejected);
@@ -80,7 +83,7 @@ impl Layout {
         }
 
         self.copies.insert(id.clone(), crates);
-        self.exercises.insert(id.clone(), best);
+        self.exercises.insert(id.clone(), best_folders);
     }
 
     /// Adds a note if other folders were `rejected` for the `chosen` one, or if its name is

@@ -43,6 +43,7 @@ pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
     let mut is_in_import = false;
     let mut at = 0;
     while at < tokens.len() {
+        // Leave the innermost braces once their end is reached.
         groups.pop_if(|group| group.close <= at);
 
         let is_use = tokens.keyword(at) == Some("use");
@@ -54,7 +55,8 @@ pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
         }
 
         let is_field_or_method = at > 0 && tokens.punct(at - 1, '.');
-        if is_use || is_field_or_method || segment(tokens, at).is_none() {
+        let starts_path = !is_use && !is_field_or_method && segment(tokens, at).is_some();
+        if !starts_path {
             at += 1;
             continue;
         }
@@ -64,8 +66,9 @@ pub(super) fn list(tokens: &Tokens) -> Vec<Path<'_>> {
         let segments = read_segments(tokens, start, prefix.unwrap_or_default());
         at = segments.end;
 
-        // In an import, either braces follow, whose paths all start with these segments, or the
-        // path ends and defines a name, its binding.
+        // In an import, braces may follow, as in `std::{fs, io}`. The segments are then only the
+        // prefix of the paths inside. Otherwise, the path is complete and defines a name, its
+        // binding: `fs` for `use std::fs;`, and `files` for `use std::fs as files;`.
         let mut binding = None;
         if is_in_import {
             if let Some((Delimiter::Brace, close)) = tokens.group(at) {

@@ -137,9 +137,11 @@ fn expand_paths<'t>(
         };
 
         let mut segments = [prefix, rest].concat();
+        // Restricted items are identified by their first segments, as in `std::process::exit`.
         segments.truncate(ITEM_SEGMENTS);
 
         match path.binding {
+            // A glob import defines many names. Only those that lead to restricted items are added.
             Some("*") => import_glob(&segments, imports),
             Some(name) => {
                 imports.insert(name, segments.clone());

@@ -27,7 +27,8 @@ pub struct ActiveDependency<'a> {
 }
 
 impl Manifest {
-    /// Returns every value reachable from the `default` feature, `dep:x` and `x/y` included.
+    /// Returns the `default` feature and everything that it enables, directly or indirectly: other
+    /// features, optional dependencies (`dep:x`) and features of dependencies (`x/y`).
     fn enabled(&self) -> BTreeSet<&str> {
         let mut enabled = BTreeSet::new();
         let Some(parsed) = &self.parsed else {
@@ -77,6 +78,7 @@ impl Manifest {
             return Vec::new();
         };
 
+        // `cfg` evaluates the conditions of tables such as `[target.'cfg(unix)'.dependencies]`.
         let debug_assertions = true;
         let cfg = Cfg::new(triple, &[], debug_assertions);
 
@@ -95,7 +97,8 @@ impl Manifest {
         let mut active = Vec::new();
         for (table_keys, table) in tables {
             for (key, entry) in table {
-                // An optional dependency is linked only if a default feature enables it.
+                // Skip a key that is not a valid crate name, and an optional dependency that no
+                // default feature enables.
                 if !is_crate_name(key) || !is_linked(key, entry, &enabled) {
                     continue;
                 }
@@ -107,6 +110,7 @@ impl Manifest {
                     features: requested_features(key, entry, &enabled),
                     keys: [table_keys.as_slice(), &[key]].concat(),
                 });
+                // The manifest is untrusted, so the length of the list is limited.
                 if active.len() == MAX_ITEMS {
                     return active;
                 }

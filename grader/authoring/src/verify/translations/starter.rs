@@ -42,6 +42,7 @@ pub(super) fn check(course: &Course, id: &str, language: Language) -> Vec<Proble
         return vec![Problem::new(checker.translation_path, message)];
     }
 
+    // Report the translations of comments that no longer exist.
     checker.find_stale();
     checker.problems
 }
@@ -67,7 +68,8 @@ impl Checker {
         let mut missing_entries = String::new();
 
         for comment in comments::find(path, original) {
-            // Comments with the same key share one entry.
+            // The file of translations identifies a comment by its key. Comments with the same key
+            // share one entry, so only the first of them needs it, and a blank comment needs none.
             let is_first = self
                 .seen_comments
                 .insert((path.to_owned(), comment.key.clone()));

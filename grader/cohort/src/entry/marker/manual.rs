@@ -30,28 +30,32 @@ impl Marker<'_> {
         }
 
         // Select the hand marks and adjustments that were given for the upload that counts.
-        let key = match attempt {
+        // Each selection also returns remarks for the instructor on entries that are in doubt.
+        let upload_key = match attempt {
             Some(number) => &self.class.manifest.upload_of(student.attempt(number)).key,
             None => NO_UPLOAD,
         };
-        let (marks, doubts_about_marks) = self.sheet.select(self.class, student, key)?;
+        let (marks, hand_mark_remarks) = self.sheet.select(self.class, student, upload_key)?;
         let (applied, mut attention) =
-            adjustments::select(self.class, &self.decisions, student, key)?;
-        attention.extend(doubts_about_marks);
+            adjustments::select(self.class, &self.decisions, student, upload_key)?;
+        attention.extend(hand_mark_remarks);
 
         // List the criteria that still lack hand marks.
         let awaited = match &automatic.card {
             Some(card) => awaited_criteria(card, &marks, &applied),
             None => Vec::new(),
         };
+
         let mut entry = if !awaited.is_empty() {
-            awaiting(automatic, &awaited)
+            withhold_mark(automatic, &awaited)
         } else if !is_absent {
             let card = self.score_attempt_again(&automatic.row, rules, marks, &applied)?;
 
-            // The mark stays provisional if another attempt may still turn out to be the best.
-            keep_doubt_about_best(Entry::marked(student, card), automatic)
+            // If the best attempt counts, and another one with an inconclusive check may still
+            // score higher, `automatic` is provisional. The new entry must be so too.
+            carry_over_provisional_status(Entry::marked(student, card), automatic)
         } else if marks.is_empty() && applied.is_empty() {
+            // The student is absent, and the instructor entered nothing for them.
             automatic
         } else {
             let text = "no upload, so the mark is the one that you gave";
@@ -142,7 +146,7 @@ fn awaited_criteria(
 
 /// Takes the mark away from `automatic` until the `awaited` criteria are marked. It keeps its
 /// scorecard.
-fn awaiting<'s>(automatic: Entry<'s>, awaited: &[String]) -> Entry<'s> {
+fn withhold_mark<'s>(automatic: Entry<'s>, awaited: &[String]) -> Entry<'s> {
     let reason = format!(
         "awaiting hand marks: fill in {} in {HAND_MARKS}, then run `moulinette rescore --apply`",
         awaited.join(", ")
@@ -156,7 +160,7 @@ fn awaiting<'s>(automatic: Entry<'s>, awaited: &[String]) -> Entry<'s> {
 }
 
 /// Makes `entry` provisional if another attempt than that of `automatic` may still be the best.
-fn keep_doubt_about_best<'s>(mut entry: Entry<'s>, automatic: Entry<'s>) -> Entry<'s> {
+fn carry_over_provisional_status<'s>(mut entry: Entry<'s>, automatic: Entry<'s>) -> Entry<'s> {
     // The row's upper bound exceeds the scorecard's only if it comes from another attempt.
     let own_bound = automatic.card.and_then(|card| card.mark_at_most);
     if automatic.row.mark_at_most > own_bound {

@@ -47,7 +47,8 @@ pub(super) fn weigh_moodle(
 
     // A Moodle number may be a participant's or a group's, so it identifies a person only if the
     // name agrees. No name is needed under blind marking, where everybody is `Participant`, or if
-    // the roster has no name and there are no groups.
+    // the roster has no name and there are no groups. An exact name gives `Name` only if the roster
+    // has no Moodle number to decide by.
     let person = if is_same_number && (is_similar_name || is_anonymous || needs_no_name) {
         Evidence::Id
     } else if roster_number.is_empty() && same(&author.name, &candidate.moodle_name) {
@@ -102,7 +103,8 @@ struct Reading<'a> {
 /// roster.
 ///
 /// An entry such as `ada_2_101_9001_hw.zip` can be split into a name and a user ID in several ways.
-/// Each is called a reading, and each candidate gets the best fit of any reading.
+/// Each is called a reading: `author` is the first, and `author.alternatives` are the others. Each
+/// candidate gets the strongest evidence of any reading, separately for the person and the team.
 pub(super) fn weigh_canvas(author: &Author, candidates: &[Candidate<'_>]) -> Vec<Fit> {
     let folded_name = fold(&author.name);
     let is_name_on_roster = candidates.iter().any(|candidate| {
@@ -146,7 +148,8 @@ fn weigh_reading(reading: &Reading<'_>, candidate: &Candidate<'_>) -> Fit {
     let is_team_name = same(&author.name, &candidate.canvas_team);
     let is_number_enough = reading.is_only && !reading.is_name_on_roster;
 
-    // The cases go from the strongest evidence to the weakest.
+    // The cases go from the strongest evidence to the weakest. An exact name, here and for the team
+    // below, gives `Name` only if the roster has no Canvas number to decide by.
     let person = if is_same_number && (is_similar_name || is_team_name || is_number_enough) {
         Evidence::Id
     } else if is_same_number && reading.is_only {

@@ -88,6 +88,8 @@ impl Graded {
             return Ok(None);
         }
 
+        // `offered_days` is the number of free days that `entry` was scored with. The work may need
+        // fewer.
         let (entry, offered_days) = self.rescore(marker, student, days_left)?;
         let row = &entry.row;
         let Some(mark) = final_mark(row.status, row.mark, row.mark_at_most) else {
@@ -117,9 +119,9 @@ impl Graded {
     /// Scores the student's work with free late days. Returns the result, and the number of free
     /// days that it was scored with.
     ///
-    /// That is normally all of `days_left`. If they make another attempt count than the recorded
-    /// one, it is the fewest days that give the same mark, but no fewer than the recorded attempt
-    /// was late.
+    /// That is normally all of `days_left`. But with free days, a later attempt may get a better
+    /// mark than the recorded attempt, and count in its place. The number is then the smallest that
+    /// gives this better mark, but at least the days for which the recorded attempt lost points.
     fn rescore<'s>(
         &self,
         marker: &Marker<'_>,
@@ -127,21 +129,23 @@ impl Graded {
         days_left: u32,
     ) -> Result<(Entry<'s>, u32), CohortError> {
         let with_all_days = marker.mark_with_free_days(student, days_left)?;
-        let best = &with_all_days.row;
+        let row_with_all_days = &with_all_days.row;
         let recorded_attempt = self.class.manifest.marks[&student.id].attempt;
-        if best.attempt == recorded_attempt {
+        if row_with_all_days.attempt == recorded_attempt {
             return Ok((with_all_days, days_left));
         }
 
-        // Try each number from the days that the recorded attempt needs up to those that the best
-        // needs.
-        let days_for_recorded = self.charged_days(&marker.mark_with_free_days(student, 0)?)?;
-        let days_for_best = best.days_late.min(days_left);
-        for days in days_for_recorded..days_for_best {
+        // Another attempt counts now. Find out whether fewer free days give the same mark.
+        let without_free_days = marker.mark_with_free_days(student, 0)?;
+        let fewest_days = self.charged_days(&without_free_days)?;
+        let most_days = row_with_all_days.days_late.min(days_left);
+        for days in fewest_days..most_days {
             let entry = marker.mark_with_free_days(student, days)?;
-            let is_as_good =
-                entry.row.mark == best.mark && entry.row.mark_at_most == best.mark_at_most;
-            if is_as_good {
+
+            // `mark_at_most` is the upper bound of a mark that is still provisional.
+            let has_same_mark = entry.row.mark == row_with_all_days.mark
+                && entry.row.mark_at_most == row_with_all_days.mark_at_most;
+            if has_same_mark {
                 return Ok((entry, days));
             }
         }

@@ -56,7 +56,8 @@ pub(super) fn parse(stream: TokenStream, side: Side) -> Vec<Piece> {
 }
 
 /// Returns the piece that `tokens` start with, and the number of its tokens. `words` has the text
-/// of each token.
+/// of each token. `side` says whether they are from the matcher, left of the rule's `=>`, or from
+/// the transcriber, right of it.
 fn parse_first(tokens: &[TokenTree], words: &[String], side: Side) -> (Piece, usize) {
     let starts_with_dollar = words[0] == "$";
     match tokens {

@@ -48,15 +48,16 @@ pub(super) struct BlockItem {
 }
 
 impl Block {
-    /// Splits the arguments of `call`, which was parsed from `text`. The result is empty for a
-    /// macro that is not among the [`BLOCKS`].
+    /// Splits the arguments of `call`, which was parsed from `text`. The result is empty unless
+    /// the macro is among the [`BLOCKS`], those known to treat each item separately.
     pub fn of(call: &ItemMacro, text: &str) -> Self {
         let name = last_segment(&call.mac.path);
         if !BLOCKS.contains(&name.as_str()) {
             return Self::default();
         }
 
-        // The items may follow settings, such as `#![proptest_config(..)]`.
+        // The items may follow settings, such as `#![proptest_config(..)]`. These are an inner
+        // attribute, which is recognized by its second token.
         let tokens = Vec::from_iter(call.mac.tokens.clone());
         let has_settings = words(&tokens).get(1).is_some_and(|word| word == "!");
         let settings_length = if has_settings {

@@ -110,6 +110,7 @@ fn lists(function: &ItemFn, text: &str) -> Vec<Vec<Entry>> {
             continue;
         }
         match last_segment(&meta.path).as_str() {
+            // Outside an rstest function, `#[case]` is another name for `#[test_case]`.
             "test_case" | "case" => attribute_cases.push(test_case_entry(meta)),
             "values" => value_lists.push(value_entries(&expressions(&meta.tokens), text)),
             "test_matrix" => value_lists.extend(matrix_dimensions(meta, text)),

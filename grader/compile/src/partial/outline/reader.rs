@@ -65,23 +65,26 @@ impl Reader<'_> {
     }
 
     /// Records the parts of one item other than an import.
+    ///
+    /// A struct, union or enum becomes a part of the kind `Data`, with its fields as children. An
+    /// `extern crate` item is a part only in tests, so that of a driver is never disabled.
     fn read_item(&mut self, item: &Item) {
         match item {
             Item::Fn(item) => self.read_function(item),
             Item::Struct(item) => {
-                let data = self.add_data(&item.ident, &item.vis, bytes(item));
-                self.add_fields(&item.fields, data, &item.ident.to_string());
+                let type_index = self.add_data(&item.ident, &item.vis, bytes(item));
+                self.add_fields(&item.fields, type_index, &item.ident.to_string());
             }
             Item::Union(item) => {
                 let name = item.ident.to_string();
-                let data = self.add(Kind::Data, &name, bytes(item));
-                self.add_fields(&Fields::Named(item.fields.clone()), data, &name);
+                let type_index = self.add(Kind::Data, &name, bytes(item));
+                self.add_fields(&Fields::Named(item.fields.clone()), type_index, &name);
             }
             Item::Enum(item) => {
-                let data = self.add_data(&item.ident, &item.vis, bytes(item));
+                let type_index = self.add_data(&item.ident, &item.vis, bytes(item));
                 for variant in &item.variants {
-                    let owner = format!("{}::{}", item.ident, variant.ident);
-                    self.add_fields(&variant.fields, data, &owner);
+                    let variant_path = format!("{}::{}", item.ident, variant.ident);
+                    self.add_fields(&variant.fields, type_index, &variant_path);
                 }
             }
             Item::Impl(item) => self.read_impl(item),
@@ -128,30 +131,33 @@ impl Reader<'_> {
 
     /// Records an `impl` block, with its methods and other members as children. In reports, a
     /// method is named `Trait::method`, or `Type::method` if the block implements no trait.
+    ///
+    /// The block and its other members are added with an empty name.
     fn read_impl(&mut self, item: &ItemImpl) {
         let type_name = match &*item.self_ty {
             Type::Path(ty) => last_segment(&ty.path),
             _ => String::new(),
         };
 
-        let (parent, owner) = match &item.trait_ {
+        let (impl_index, method_prefix) = match &item.trait_ {
             Some((trait_path, _)) => {
-                let parent = self.add_trait_impl(item, trait_path, &type_name);
-                (parent, last_segment(trait_path))
+                let impl_index = self.add_trait_impl(item, trait_path, &type_name);
+                (impl_index, last_segment(trait_path))
             }
             None => {
-                let parent = self.add(Kind::Other, "", bytes(item));
-                self.outline.parts[parent].qualified_name = format!("impl {type_name}");
-                (parent, type_name)
+                let impl_index = self.add(Kind::Other, "", bytes(item));
+                self.outline.parts[impl_index].qualified_name = format!("impl {type_name}");
+                (impl_index, type_name)
             }
         };
 
         for member in &item.items {
             if let ImplItem::Fn(method) = member {
-                let index = self.add_function(&method.sig, Some(&method.block), bytes(method));
-                self.make_method(index, parent, &owner);
+                let method_index =
+                    self.add_function(&method.sig, Some(&method.block), bytes(method));
+                self.make_method(method_index, impl_index, &method_prefix);
             } else {
-                self.add_child(Kind::Member, "", bytes(member), parent);
+                self.add_child(Kind::Member, "", bytes(member), impl_index);
             }
         }
     }
@@ -170,8 +176,10 @@ impl Reader<'_> {
             return index;
         }
 
-        let first = first_segment(trait_path);
-        let trait_crate = self.import_roots.get(&first).unwrap_or(&first);
+        // Find the crate of the trait. After `use demo_protocol::Api;`, the paths `Api` and
+        // `demo_protocol::Api` both lead to `demo_protocol`.
+        let path_start = first_segment(trait_path);
+        let trait_crate = self.import_roots.get(&path_start).unwrap_or(&path_start);
         let is_protocol = trait_crate.ends_with("_protocol");
         let is_constructor = trait_name == "Default";
 

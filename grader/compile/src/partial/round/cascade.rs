@@ -49,7 +49,8 @@ impl Round<'_> {
         }
     }
 
-    /// Returns the byte ranges where the part `index` uses `name` as the start of a path.
+    /// Returns the byte ranges where the part `index` uses `name` as the start of a path, as in
+    /// `Clock` or `Clock::new()`. The type or other item that defines `name` has no such uses.
     ///
     /// All of a function is searched. In any other part, the children (its fields or methods) are
     /// skipped, because they are disabled separately.
@@ -57,13 +58,13 @@ impl Round<'_> {
         let parts = &self.outline.parts;
         let part = &parts[index];
 
-        let mut children = Vec::new();
+        let mut skipped_children = Vec::new();
         if !part.is_function() {
-            // This part is the definition of `name`, not one of its users.
-            if part.name == name {
+            let is_definition = part.name == name;
+            if is_definition {
                 return Vec::new();
             }
-            children = self.outline.children(index);
+            skipped_children = self.outline.children(index);
         }
 
         let mut uses = Vec::new();
@@ -71,7 +72,7 @@ impl Round<'_> {
             if !identifier.starts_path || identifier.text != name {
                 continue;
             }
-            let is_in_child = children
+            let is_in_child = skipped_children
                 .iter()
                 .any(|child| parts[*child].whole.contains(&identifier.bytes.start));
             if !is_in_child {

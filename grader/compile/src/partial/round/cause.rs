@@ -16,9 +16,9 @@ impl Round<'_> {
     /// Returns the reason to report for an `error` at `place` in `part`. An error caused by an
     /// earlier edit inherits that edit's reason.
     pub(super) fn cause(&self, part: &Part, place: &Range<usize>, error: &Message) -> Loss {
-        let earlier_causes = &self.editor.causes;
+        let reasons_by_removed_name = &self.editor.causes;
         for name in quoted_names(error) {
-            if let Some(inherited) = earlier_causes.get(name) {
+            if let Some(inherited) = reasons_by_removed_name.get(name) {
                 return inherited.clone();
             }
         }
@@ -33,7 +33,7 @@ impl Round<'_> {
         // The message quotes no removed name. Look for one in the code, nearest first.
         for surroundings in [place, &line, &part.whole] {
             for identifier in self.outline.identifiers.within(surroundings) {
-                if let Some(inherited) = earlier_causes.get(&identifier.text) {
+                if let Some(inherited) = reasons_by_removed_name.get(&identifier.text) {
                     return inherited.clone();
                 }
             }
@@ -41,11 +41,11 @@ impl Round<'_> {
 
         // The error has a cause of its own. If it quotes no code, like `mismatched types`, append
         // the source line to show which API is involved.
-        let loss = Loss::of(error);
+        let own_reason = Loss::of(error);
         if error.text.contains('`') {
-            loss
+            own_reason
         } else {
-            loss.seen_in(self.source(&line))
+            own_reason.seen_in(self.source(&line))
         }
     }
 }

@@ -16,6 +16,7 @@ impl Round<'_> {
     ///
     /// A part that `is_required` is one that generated code refers to, so it cannot be removed.
     pub(super) fn disable(&mut self, index: usize, fault: Fault, loss: &Loss) -> bool {
+        // This round already removes the part or its parent, which fixes the error.
         if self.is_gone(index) {
             return true;
         }
@@ -33,7 +34,8 @@ impl Round<'_> {
             Kind::Member => self.disable_parent(index, loss),
             // A struct or enum that must stay gets `()` as the type of every field.
             Kind::Data if part.is_required => self.blank_fields(index, loss),
-            // Removing a case of a parameterized test would renumber the cases after it.
+            // Removing a case of a parameterized test would renumber the cases after it, so it is
+            // replaced with a renamed copy of another case.
             Kind::Case(_) => {
                 self.record(index, Action::Replace, loss);
                 true

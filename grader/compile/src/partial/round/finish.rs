@@ -28,8 +28,11 @@ pub(in crate::partial) struct Edited {
 impl Round<'_> {
     /// Applies the recorded edits, and returns the new text with a record of the disabled parts.
     pub fn finish(mut self) -> Edited {
+        // A disabled case of a parameterized test is replaced with a copy of another case. If there
+        // is none to copy, the whole test is removed.
         self.remove_tests_without_cases();
 
+        // Erase the imports that failed, and the initializers of fields that the submission lacks.
         let mut patches = Vec::new();
         for import in &self.outline.imports {
             patches.extend(import.patches(self.text));
@@ -45,7 +48,9 @@ impl Round<'_> {
             }
         }
 
-        let mut lost = Vec::new();
+        // Replace or remove each disabled part. A disabled field of the `Driver` type gets the type
+        // `()`, so its initializers must change too.
+        let mut disabled_parts = Vec::new();
         for (&index, edit) in &self.edits {
             let part = &self.outline.parts[index];
             patches.push(self.edit_patch(index, edit));
@@ -53,7 +58,7 @@ impl Round<'_> {
 
             let file = &self.editor.file;
             let is_replaced = edit.action == Action::Replace;
-            lost.push(Disabled::of(
+            disabled_parts.push(Disabled::of(
                 file,
                 self.outline,
                 part,
@@ -64,7 +69,7 @@ impl Round<'_> {
 
         Edited {
             text: patch(self.text, patches),
-            lost,
+            lost: disabled_parts,
             causes: self.causes,
             removed: self.removed,
             first_loss: self.first_loss,

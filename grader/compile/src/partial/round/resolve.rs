@@ -95,24 +95,29 @@ impl Round<'_> {
 
     /// Disables the part `index`, which has an error at `place`, or something smaller if that is
     /// enough. Returns `false` if no edit is left to make.
+    ///
+    /// A part is an item, a method or a field of the checks. `hit` holds the compiler's message and
+    /// the places in this file that it points to.
     fn resolve_in_part(&mut self, index: usize, place: &Range<usize>, hit: &Hit<'_>) -> bool {
         let part = &self.outline.parts[index];
-        let code = hit.message.code.as_str();
+        let error_code = hit.message.code.as_str();
         let is_in_body = part.body_contains(place.start);
 
-        // If the submission's `Node` has no field `parent`, then `Node { value: 1, parent: None }`
-        // only loses that empty initializer. Strict tests (`Role::Tests`) must not be changed so.
-        let may_omit_field = is_in_body && self.editor.role != Role::Tests;
-        if may_omit_field
-            && NO_SUCH_FIELD.contains(&code)
+        // If the submission's `Node` has no field `parent`, it is enough to delete `parent: None`
+        // from `Node { value: 1, parent: None }`. This is done only for empty values, such as
+        // `None` or `vec![]`, and in tests only if the exercise sets `tests.optional_fields`.
+        let allows_missing_fields = self.editor.role != Role::Tests;
+        if is_in_body
+            && allows_missing_fields
+            && NO_SUCH_FIELD.contains(&error_code)
             && let Some(initializer) = empty_initializer(self.text, place)
         {
             self.omitted_initializers.push(initializer);
             return true;
         }
 
-        let loss = self.cause(part, place, hit.message);
-        self.record_first_loss(&loss);
+        let reason = self.cause(part, place, hit.message);
+        self.record_first_loss(&reason);
 
         // When a field makes a derive fail, rustc points at the derive and only mentions the
         // field. Disable that field rather than the whole type.
@@ -120,7 +125,7 @@ impl Round<'_> {
         if !fields.is_empty() {
             let mut is_resolved = false;
             for field in fields {
-                is_resolved |= self.disable(field, Fault::DECLARATION, &loss);
+                is_resolved |= self.disable(field, Fault::DECLARATION, &reason);
             }
             return is_resolved;
         }
@@ -128,14 +133,14 @@ impl Round<'_> {
         // If the error is in a field's initializer in `impl Default for Driver`, disable only that
         // field. The `Driver`, through which all hidden checks run, can then still be created.
         if is_in_body && let Some(field) = self.outline.driver_field_initialized_at(place) {
-            return self.disable(field, Fault::DECLARATION, &loss);
+            return self.disable(field, Fault::DECLARATION, &reason);
         }
 
         let fault = Fault {
             is_in_body,
-            is_undeclared_member: NO_SUCH_MEMBER.contains(&code),
+            is_undeclared_member: NO_SUCH_MEMBER.contains(&error_code),
         };
-        self.disable(index, fault, &loss)
+        self.disable(index, fault, &reason)
     }
 
     /// Returns the fields of the part `index` that the secondary spans of an error point to.

@@ -37,21 +37,24 @@ impl Builder<'_> {
             return Ok(Vec::new());
         }
 
-        let documented = self.directory.join("documented");
+        // Write a copy of the reference for rustdoc to read.
+        let package_copy = self.directory.join("documented");
         for (path, text) in &sources.files {
-            write(&documented.join(path), text)?;
+            write(&package_copy.join(path), text)?;
         }
         for (path, bytes) in &sources.assets {
-            write(&documented.join(path), bytes)?;
+            write(&package_copy.join(path), bytes)?;
         }
-        let json = self.run_rustdoc(reference, crates, target, &documented)?;
+        let json = self.run_rustdoc(reference, crates, target, &package_copy)?;
         let mut programs = doctests::parse(&json, target, self.toolchain.host())
             .map_err(|problem| self.listing_error(problem))?;
 
+        // rustdoc has compiled nothing. Find out how the `compile_fail` and `ignore` examples
+        // behave with the reference, in the folder in which public tests are built.
         let is_secret = false;
         let root = self.write_test_root(reference, is_secret)?;
         for listed in &mut programs {
-            self.try_doubtful_examples(reference, crates, listed, &root)?;
+            self.try_compile_fail_and_ignored(reference, crates, listed, &root)?;
         }
         Ok(programs)
     }
@@ -64,6 +67,7 @@ impl Builder<'_> {
         target: &Target,
         root: &Path,
     ) -> Result<Vec<u8>, BuildError> {
+        // This compiler job is never run. It only supplies the flags and variables for rustdoc.
         let job = self.example_job(reference, crates, root);
         let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
         let output = Command::new(&rustdoc)
@@ -98,7 +102,7 @@ impl Builder<'_> {
     /// intended, whereas any other unresolved name will mean that a submission lacks an item.
     ///
     /// An ignored example that does not compile is removed from the list of tests.
-    fn try_doubtful_examples(
+    fn try_compile_fail_and_ignored(
         &self,
         reference: &Admitted,
         crates: &Crates,

@@ -51,8 +51,10 @@ impl<'a> Subject<'a> {
         path: &str,
         source: &mut Source<'_>,
     ) -> Vec<&'m str> {
+        // Compare each member's ID if `self` is a student, or the member's team if it is a team.
         let mut matching = members.to_vec();
         matching.retain(|member| self.name_of(member) == self.name());
+
         // An empty name would match every student who has no team, so it counts as unknown.
         if matching.is_empty() || self.name().is_empty() {
             self.report_unknown(members, path, source);

@@ -148,17 +148,17 @@ impl Resolver<'_, '_> {
         source.require_range("late.max_days", table.max_days, 0..=MAX_DAYS);
         source.require_range("late.floor", table.floor, 0.0..=100.0);
 
-        let mut exercises = BTreeMap::new();
+        let mut due_by_exercise = BTreeMap::new();
         for (id, date) in table.exercises {
             let path = format!("late.exercises.{id}");
             self.require_exercise(&path, &id);
             if let Some(due) = self.resolve_due(&path, Some(date)) {
-                exercises.insert(id, due);
+                due_by_exercise.insert(id, due);
             }
         }
 
         LatePolicy {
-            exercises,
+            exercises: due_by_exercise,
             grace_minutes: table.grace_minutes,
             percent_per_day: table.percent_per_day,
             max_days: table.max_days,

@@ -105,25 +105,26 @@ pub(super) fn assign_checks<'c>(
     // Report unselected checks only if there was no problem so far. After a mistyped selector, they
     // would only repeat that error.
     let reports_leftovers = source.is_valid();
-    let mut members = vec![Vec::new(); tables.len()];
+    let mut checks_by_criterion = vec![Vec::new(); tables.len()];
     for check in checks {
-        let mut owners = best_matches(check, selectors.iter().copied());
-        owners.dedup();
+        // Find the criteria with the most specific selectors for this check.
+        let mut criterion_indices = best_matches(check, selectors.iter().copied());
+        criterion_indices.dedup();
 
-        let is_left_over = owners.is_empty() && !voided.contains_key(&check.id);
+        let is_left_over = criterion_indices.is_empty() && !voided.contains_key(&check.id);
         if is_left_over && reports_leftovers {
             let message = format!("no criterion selects `{}`", check.id);
             source.report("", message, "add it to the `checks` of a criterion");
         }
-        for owner in owners {
-            members[owner].push(check);
+        for index in criterion_indices {
+            checks_by_criterion[index].push(check);
         }
     }
 
-    for (table, members) in tables.iter().zip(&mut members) {
-        sort_as_listed(members, &table.checks);
+    for (table, selected) in tables.iter().zip(&mut checks_by_criterion) {
+        sort_as_listed(selected, &table.checks);
     }
-    members
+    checks_by_criterion
 }
 
 /// Puts `members` in the order of `selectors`, if each is listed there by its ID. Any other
@@ -139,8 +140,11 @@ fn sort_as_listed(members: &mut [&CheckInfo], selectors: &[String]) {
     }
 }
 
-/// Returns the weight of each of the `members` of the criterion with this index. Reports a weight
-/// that selects none of them, and a member whose best selectors disagree.
+/// Returns the weight of each of the `members`, which are the checks of the criterion with this
+/// index. `table.weights` maps selectors to weights, and a check without one gets the default.
+///
+/// Reports a selector that matches no member, and a member whose most specific selectors have
+/// different weights.
 pub(super) fn assign_weights(
     index: usize,
     table: &CriterionTable,

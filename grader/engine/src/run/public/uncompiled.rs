@@ -21,13 +21,18 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
         return;
     };
 
-    // With the setting `optional_fields`, code that no test reaches need not compile.
-    let have_all_passed = suite.tests.iter().all(|test| has_passed(test, checks));
-    if suite.optional_fields || !have_all_passed {
+    // An exercise that sets `optional_fields` allows errors in code that no test reaches.
+    if suite.optional_fields {
         return;
     }
 
-    // Find the first program that did not compile, or lost a part that must cost a check.
+    let have_all_passed = suite.tests.iter().all(|test| has_passed(test, checks));
+    if !have_all_passed {
+        return;
+    }
+
+    // Find the first test program that did not compile at all, or only with a part disabled.
+    // `chargeable_error` excuses a part that may belong to an ignored test.
     for (&index, built) in &tests.programs {
         let error = match built {
             Ok(program) => chargeable_error(suite, index, program),
@@ -44,9 +49,12 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
         {
             check.verdict = Verdict::NotCompiled;
             check.detail = if suite.is_secret(&suite.listing.programs[index]) {
+                // The error could quote the source of a secret test.
                 WITHHELD.to_owned()
             } else {
-                let error = units::clean(&error, &harness::alias(tests.admitted.sources()));
+                // Remove the generated name of the grader's test harness from the message.
+                let harness_name = harness::alias(tests.admitted.sources());
+                let error = units::clean(&error, &harness_name);
                 format!(
                     "`cargo test` fails, because code outside the tests does not compile: {error}"
                 )

@@ -91,7 +91,7 @@ struct Search<'a, S: Sequential> {
     visited: HashMap<(u64, usize), Vec<u64>>,
     expanded: Vec<Prefix>,
     /// The index of the expanded prefix with the most known operations.
-    best: usize,
+    most_explaining: usize,
     /// The prefixes to try next. They have the same number of unknown operations.
     level: Vec<Prefix>,
     /// The prefixes with one more unknown operation than those of `level`.
@@ -100,7 +100,8 @@ struct Search<'a, S: Sequential> {
 }
 
 impl<'a, S: Sequential> Search<'a, S> {
-    /// Creates a search that starts from the empty prefix.
+    /// Creates a search that starts from the empty prefix. A prefix is a valid order of some of the
+    /// operations in `history`, and `initial` is the state of the model before any of them.
     fn new(initial: S, history: &'a [Recorded<S::Operation, S::Returned>]) -> Self {
         // Return order is a good first guess for the linearization order.
         let mut by_return: Vec<usize> = (0..history.len()).collect();
@@ -117,7 +118,8 @@ impl<'a, S: Sequential> Search<'a, S> {
             prerequisites.push(earlier_equals(history, index));
         }
 
-        // The empty prefix has no operations, and the initial state has the index 0.
+        // The bit set `done` is empty, and the initial state has the index 0 in `states`. The empty
+        // prefix will have the index 0 in `expanded`, so it is its own parent.
         let empty = Prefix {
             done: 0,
             state: 0,
@@ -131,7 +133,8 @@ impl<'a, S: Sequential> Search<'a, S> {
             states: States::new(initial),
             visited: HashMap::new(),
             expanded: Vec::new(),
-            best: 0,
+            most_explaining: 0,
+            // The prefixes to try now. Those with one more unknown operation wait in `next_level`.
             level: vec![empty],
             next_level: Vec::new(),
             steps: 0,
@@ -164,10 +167,10 @@ impl<'a, S: Sequential> Search<'a, S> {
     /// valid order of some operations, and its field `done` is the bit set of those operations.
     fn expand(&mut self, prefix: Prefix) {
         // Remember the prefix that explains the most results, for the report of a failed search.
-        let parent = self.expanded.len();
+        let prefix_index = self.expanded.len();
         self.expanded.push(prefix);
-        if self.count_known(prefix) > self.count_known(self.expanded[self.best]) {
-            self.best = parent;
+        if self.count_known(prefix) > self.count_known(self.expanded[self.most_explaining]) {
+            self.most_explaining = prefix_index;
         }
 
         let deadline = self.first_pending_return(prefix);
@@ -185,6 +188,8 @@ impl<'a, S: Sequential> Search<'a, S> {
                 continue;
             }
 
+            // Apply the operation to the model, and skip it if its result is impossible there. Each
+            // try counts towards the limit on the steps of the search.
             self.steps += 1;
             let Some(state) = self.states.step(prefix.state, index, recorded) else {
                 continue;
@@ -192,7 +197,7 @@ impl<'a, S: Sequential> Search<'a, S> {
             let longer = Prefix {
                 done: prefix.done | bit(index),
                 state,
-                parent,
+                parent: prefix_index,
             };
 
             // `next_level` has the prefixes with one more unknown operation, which are tried later.
@@ -221,7 +226,7 @@ impl<'a, S: Sequential> Search<'a, S> {
     /// Returns the operations of the prefix that explains the most results, in order.
     fn best_order(&self) -> Vec<usize> {
         let mut order = Vec::new();
-        let mut current = self.best;
+        let mut current = self.most_explaining;
         // The empty prefix was expanded first.
         while current != 0 {
             let prefix = self.expanded[current];

@@ -73,9 +73,11 @@ impl Writes {
         self.knowledge.copy(from, to);
     }
 
-    /// Checks the read of `key` on `replica` in `step`, which returned `shown`. It must return a
-    /// write that no other write received by the replica causally follows, and must agree with
-    /// earlier reads about which concurrent write wins.
+    /// Checks the read of `key` on `replica` in `step`, which returned `shown`.
+    ///
+    /// The write whose effect the read shows is the winner. No other write that the replica has
+    /// received may causally follow it, and earlier reads must not have shown that it loses to one
+    /// of them. Its win is recorded for the checks of later reads.
     pub fn read(
         &mut self,
         step: usize,
@@ -91,6 +93,7 @@ impl Writes {
             None => self.find_winning_removal(step, &heard)?,
         };
         let Some(winner) = revealed else {
+            // The key has no writes, or the read does not show which removal won.
             return Ok(());
         };
 
@@ -112,7 +115,9 @@ impl Writes {
                         .rule(rule),
                 );
             }
-            self.after.entry(winner).or_default().insert(loser);
+
+            let overridden_by_winner = self.after.entry(winner).or_default();
+            overridden_by_winner.insert(loser);
         }
         Ok(())
     }

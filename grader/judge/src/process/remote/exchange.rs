@@ -185,10 +185,10 @@ impl<L: Protocol> Remote<L> {
 
     /// Waits for the next reply to `script`, of which `step` steps have been answered.
     ///
-    /// Normally the time limits are `full`. Once the submission has been seen to hang, they are
-    /// reduced according to the time that the reference solution needs for the step. Measuring that
-    /// time is only worthwhile if the shortest possible limits are exceeded, so the wait has two
-    /// parts.
+    /// Normally the time limits are `full`. Once the submission has been seen to hang, which
+    /// `self.hangs` records, they are reduced according to the time that the reference solution
+    /// needs for the step. Measuring that time is only worthwhile if the shortest possible limits
+    /// are exceeded, so the wait has two parts.
     fn receive(
         &mut self,
         script: &[L::Step],
@@ -197,7 +197,8 @@ impl<L: Protocol> Remote<L> {
     ) -> Result<Reply<Answer<L::Response>>, ReceiveError> {
         let process = self.process.as_mut().ok_or(ReceiveError::Invalid)?;
 
-        // First wait as if the step cost the reference nothing.
+        // First wait with the limits for a step that takes the reference no time. Any result other
+        // than a timeout is final.
         let shortest = self.hangs.timeouts(full, Cost::default());
         let hang = match process.receive(shortest) {
             Err(ReceiveError::Hung(hang @ (Hang::Busy | Hang::Idle))) => hang,
@@ -206,19 +207,22 @@ impl<L: Protocol> Remote<L> {
 
         // The timeout stands if the limits were not reduced, or if there is no reference to
         // measure.
+        let are_limits_reduced = shortest != full;
         let reference = match &self.reference {
-            Some(reference) if shortest != full => reference,
+            Some(reference) if are_limits_reduced => reference,
             _ => return Err(ReceiveError::Hung(hang)),
         };
 
-        // Then compute the real limits, and wait for the rest of the one that was exceeded: CPU
-        // time for `Busy`, and elapsed time for `Idle`.
-        let mut remaining = self.hangs.timeouts(full, reference.time_step(script, step));
+        // Time the reference to get the real limits. Subtract the first wait from the limit that it
+        // exceeded: CPU time for `Busy`, and elapsed time for `Idle`.
+        let reference_cost = reference.time_step(script, step);
+        let mut remaining = self.hangs.timeouts(full, reference_cost);
         if hang == Hang::Busy {
             remaining.cpu_ms -= shortest.cpu_ms;
         } else {
             remaining.idle_ms -= shortest.idle_ms;
         }
+
         if remaining.cpu_ms == 0 || remaining.idle_ms == 0 {
             return Err(ReceiveError::Hung(hang));
         }

@@ -144,15 +144,20 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         first: usize,
         point_count: usize,
     ) -> Searched<Vec<Schedule>> {
-        // One extra point is never reached, which gives a schedule in which the threads switch only
-        // where they block. Late points come first, so that the reported preemption is just before
-        // the line that uses a stale value.
+        // Choose where to preempt, among the thread's points and one more. The thread never reaches
+        // the extra point, which gives a schedule in which threads switch only where they block.
+        let first_points = choose_points(point_count + 1);
+
+        // `singles` are the schedules with one preemption. Late points are tried first, so that a
+        // reported preemption is just before the line that uses a stale value.
         let mut singles = Vec::new();
-        for point in choose_points(point_count + 1).into_iter().rev() {
+        for point in first_points.into_iter().rev() {
             singles.push(preempt(sequential(first), first, point));
         }
         let logs = self.run_schedules(race, &singles)?;
 
+        // `doubles` add a preemption of the second thread. The log of each run says how many points
+        // that thread had.
         let second = 1 - first;
         let mut doubles = Vec::new();
         for (single, log) in singles.into_iter().zip(logs) {
@@ -227,26 +232,34 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
     /// Returns whether the failure of a race under `schedule` is real.
     ///
-    /// An `Atomic` oracle requires the results of a preempted run to equal those of running the two
-    /// threads one after the other, in either order. Such a difference may be chance, since results
-    /// can be random, so it must recur. Any other failure counts at once.
+    /// A race runs two threads, and its oracle decides whether their results are correct. An
+    /// `Atomic` oracle requires the results of a preempted run to equal those of a sequential run,
+    /// in which one thread finishes before the other starts. Results can be random, so a difference
+    /// counts only if it recurs in at least half of the repetitions. Any other failure counts at
+    /// once.
+    ///
+    /// Returns `Err` with the verdict if a further sequential run fails.
     fn confirm(
         &mut self,
         race: &Race<'_, L>,
         schedule: Schedule,
         failure: &Failure<L>,
     ) -> Searched<bool> {
-        let differs_from_orders = matches!(race.oracle, Oracle::Atomic(_))
+        let differs_from_sequential = matches!(race.oracle, Oracle::Atomic(_))
             && matches!(failure.fault, Fault::Violation(_))
             && !is_sequential(schedule);
-        if !differs_from_orders {
+        if !differs_from_sequential {
             return Ok(true);
         }
 
-        // Repeat both orders to learn which results vary anyway, and compare again without those.
-        if race.orders.borrow().runs() < 2 * ORDER_RUNS {
+        // Repeat the sequential runs, with each thread going first. They record their results in
+        // `race.orders`, which shows the results that vary even without preemption.
+        let sequential_runs = race.orders.borrow().runs();
+        if sequential_runs < 2 * ORDER_RUNS {
             self.run_schedules(race, &[sequential(0), sequential(1)].repeat(ORDER_RUNS))?;
         }
+
+        // Check the failed run again. The oracle now ignores the results that vary.
         let property: Property<'_, L> = &|case| race.check(schedule, case);
         let difference = self.find_failure(&failure.script, failure.transcript.clone(), property);
         if difference.is_none() {

@@ -64,12 +64,13 @@ impl<'a> Executor<'a> {
     /// Polls the future of one of the two racing operations on the calling thread, until it is
     /// ready.
     ///
-    /// The runtime's spawned tasks run on another thread. `self.changed` notifies that thread when
-    /// this operation is woken or ends.
+    /// A race runs two operations on the submission at the same time, each on its own thread. The
+    /// runtime's spawned tasks run on a third thread, the driver's. `self.changed` notifies that
+    /// thread when this operation is woken or ends.
     pub(crate) fn block_on(&self, mut future: Pin<&mut dyn Future<Output = ()>>) {
         let handle = self.runtime.handle();
-        let _ended = NotifyOnDrop(&self.changed);
-        let _context = handle.enter();
+        let _notify_at_end = NotifyOnDrop(&self.changed);
+        let _runtime_guard = handle.enter();
 
         let unparker = Arc::new(Unparker {
             is_woken: AtomicBool::new(false),
@@ -80,9 +81,10 @@ impl<'a> Executor<'a> {
         let mut context = Context::from_waker(&waker);
 
         loop {
-            // With `true`, the scheduler may switch threads at each atomic operation inside the
-            // poll. Those of the surrounding loop do not count.
-            let poll = scheduler::counted(true, || future.as_mut().poll(&mut context));
+            // The scheduler may switch threads at each atomic operation inside the poll, but not at
+            // those of the surrounding loop.
+            let is_preemptible = true;
+            let poll = scheduler::counted(is_preemptible, || future.as_mut().poll(&mut context));
             if poll.is_ready() {
                 return;
             }

@@ -54,8 +54,8 @@ pub(super) fn main(policy: &Policy, command: &[OsString]) -> u8 {
 /// - Landlock needs the final mounts.
 /// - Seccomp is last, because it denies calls that the other steps need.
 ///
-/// Returns only on failure. Under a supervisor, `error_pipe` receives the pipe on which the caller
-/// reports that failure.
+/// Returns only on failure. `error_pipe` is an output: if a supervisor started this process, the
+/// pipe to that supervisor is stored there, so that the caller can write the error to it.
 fn exec_program(
     policy: &Policy,
     command: &[OsString],
@@ -82,6 +82,7 @@ fn exec_program(
     if let Some(group) = &policy.group {
         group.join().map_err(step("join the control group"))?;
     }
+    // A job is confined unless the sandbox is turned off.
     if policy.confined {
         prefer_for_oom_killer();
     }
@@ -116,6 +117,8 @@ fn exec_program(
         seccomp::restrict(Rights::of(policy)).map_err(step("filter system calls"))?;
     }
 
+    // `exec` returns only if it fails. `step` makes a function that adds the name of the failed
+    // step to an error.
     let error = command.exec();
     Err(step(&format!("start `{}`", program.display()))(error))
 }
@@ -175,17 +178,21 @@ fn restore_owner_permissions(directory: &OsStr) {
     }
 }
 
-/// Enters the job's namespaces and switches to its user, as far as the policy has them. Root's
-/// namespaces are entered before the switch, and a user namespace after it.
+/// Enters the job's namespaces and switches to its user. Each step is skipped if the policy does
+/// not ask for it.
+///
+/// The order depends on how the namespaces are created. With `Owner::Root`, that takes root's
+/// privileges, so it comes before the change of user. With `Owner::User`, they are created without
+/// privileges in a new user namespace, after the change.
 fn enter_namespaces_and_change_user(
     policy: &Policy,
     program: &Path,
     allowed_paths: &[AllowedPath],
 ) -> Result<()> {
-    let owner = policy.isolation.namespaces;
+    let namespace_creator = policy.isolation.namespaces;
     let mut config = Namespaces::of(policy, allowed_paths);
 
-    if policy.uid.is_some() && owner == Some(Owner::User) {
+    if policy.uid.is_some() && namespace_creator == Some(Owner::User) {
         // The mounts are made after the change of user, and that user may be unable to traverse the
         // parents of the directory tree that holds the program. Enter the tree now, so that it can
         // be mounted as `.` later.
@@ -195,13 +202,13 @@ fn enter_namespaces_and_change_user(
         }
     }
 
-    if owner == Some(Owner::Root) {
+    if namespace_creator == Some(Owner::Root) {
         namespaces::enter(Owner::Root, &config).map_err(step("enter namespaces"))?;
     }
     if let Some(uid) = policy.uid {
         change_user(uid).map_err(step("change user"))?;
     }
-    if owner == Some(Owner::User) {
+    if namespace_creator == Some(Owner::User) {
         namespaces::enter(Owner::User, &config).map_err(step("enter namespaces"))?;
     }
     Ok(())

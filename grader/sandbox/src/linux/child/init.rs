@@ -29,13 +29,15 @@ impl Init {
     /// Creates a PID namespace for this process's children and starts its init process. Returns
     /// `None` if the job has no PID namespace.
     pub(super) fn start(policy: &Policy) -> Result<Option<Self>> {
-        let Some(owner) = policy.pid_namespace() else {
+        let Some(root_or_user) = policy.pid_namespace() else {
             return Ok(None);
         };
-        namespaces::separate_processes(owner)?;
+        namespaces::separate_processes(root_or_user)?;
         // Keep a job of the same user from tracing this process.
         prctl::set_dumpable(false)?;
 
+        // The child reads its role from `stage`. It needs neither the job's environment nor the
+        // paths that the job may read.
         let init_policy = Policy {
             stage: Stage::Init,
             env: Vec::new(),
@@ -43,11 +45,12 @@ impl Init {
             ..policy.clone()
         };
 
-        // The init process watches the read end, and exits when the write end is closed.
-        let (watched, liveness_pipe) = pipe2(OFlag::O_CLOEXEC)?;
+        // The init process watches the read end of this pipe, and exits when the write end is
+        // closed. That happens when the returned value is dropped, or when this process dies.
+        let (read_end, write_end) = pipe2(OFlag::O_CLOEXEC)?;
         let null = OwnedFd::from(descriptors::null()?);
         // Each descriptor is paired with the number that it gets in the child.
-        let mut inherited = vec![(watched, CONTROL)];
+        let mut inherited = vec![(read_end, CONTROL)];
         for number in [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO] {
             inherited.push((null.try_clone()?, number));
         }
@@ -56,7 +59,7 @@ impl Init {
         let pid = spawn_child(&init_policy, &inherited)?;
         Ok(Some(Self {
             pid,
-            _liveness_pipe: liveness_pipe,
+            _liveness_pipe: write_end,
         }))
     }
 

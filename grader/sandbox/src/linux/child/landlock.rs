@@ -14,7 +14,7 @@ use super::view::{Access, AllowedPath};
 use crate::Network;
 
 /// The newest version whose rights are handled; an older kernel handles those that it knows.
-const NEWEST: ABI = ABI::V10;
+const NEWEST_ABI: ABI = ABI::V10;
 
 /// Permanently restricts this process to `allowed_paths`. Returns the enforced ABI version.
 pub(super) fn restrict(allowed_paths: &[AllowedPath], network: Network) -> Result<i32> {
@@ -38,7 +38,7 @@ fn apply_rules(
     // Landlock denies every "handled" right, except where a rule allows it.
     let mut rules = Ruleset::default()
         .set_compatibility(CompatLevel::BestEffort)
-        .handle_access(AccessFs::from_all(NEWEST))?
+        .handle_access(AccessFs::from_all(NEWEST_ABI))?
         .scope(Scope::AbstractUnixSocket | Scope::Signal)?;
     // TCP is handled without any rule, which denies it. A job that may use the loopback is not
     // restricted here, because rules can name ports but not addresses.
@@ -55,9 +55,8 @@ fn apply_rules(
         let is_directory = fs::metadata(&allowed.path).is_ok_and(|metadata| metadata.is_dir());
         let mut rights = rights(allowed.access);
         if !is_directory {
-            // A rule for a file may only have the rights that apply to files. `NEWEST` is the
-            // latest Landlock ABI in use.
-            rights &= AccessFs::from_file(NEWEST);
+            // A rule for a file may only have the rights that apply to files.
+            rights &= AccessFs::from_file(NEWEST_ABI);
         }
         created = created.add_rule(PathBeneath::new(fd.as_fd(), rights))?;
     }
@@ -76,7 +75,7 @@ fn rights(access: Access) -> BitFlags<AccessFs> {
                 | AccessFs::MakeSock
                 | AccessFs::IoctlDev
                 | AccessFs::ResolveUnix;
-            AccessFs::from_all(NEWEST) & !denied
+            AccessFs::from_all(NEWEST_ABI) & !denied
         }
     }
 }

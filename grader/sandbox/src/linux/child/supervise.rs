@@ -146,11 +146,13 @@ impl Supervisor {
 
         // The child writes a setup error to this pipe. A successful `exec` closes it instead.
         let (error_reader, error_writer) = pipe2(OFlag::O_CLOEXEC)?;
-        policy.stage = Stage::Supervised(getpid().as_raw());
+        let supervisor_pid = getpid().as_raw();
+        policy.stage = Stage::Supervised(supervisor_pid);
 
         let started = Instant::now();
         let mut inherited = channel;
         inherited.push((error_writer, CONTROL));
+        // The child runs the closure. This process gets the child's process ID.
         let program = sys::fork(&inherited, || enter::main(&policy, command))?;
 
         // Close our copies, so that readers see end of file when the program exits.

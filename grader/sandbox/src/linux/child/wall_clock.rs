@@ -15,56 +15,60 @@ const MAX_GAP: Duration = Duration::from_secs(1);
 
 /// The time account of one job.
 pub(super) struct WallClock {
-    sampled: Instant,
+    last_sample: Instant,
     /// The job's CPU time at the last sample.
-    cpu: Duration,
+    cpu_at_last_sample: Duration,
     counted: Duration,
     /// The process that was stopped at the last sample, and for how long it has been.
     stopped: Option<(Process, Duration)>,
-    paused: bool,
+    has_seen_pause: bool,
 }
 
 impl WallClock {
     pub fn start() -> Self {
         Self {
-            sampled: Instant::now(),
-            cpu: Duration::ZERO,
+            last_sample: Instant::now(),
+            cpu_at_last_sample: Duration::ZERO,
             counted: Duration::ZERO,
             stopped: None,
-            paused: false,
+            has_seen_pause: false,
         }
     }
 
     /// Accounts for the time since the last sample. `cpu` is the job's total CPU time.
     pub fn sample(&mut self, processes: &[Process], cpu: Duration) {
-        let stopped = processes.iter().find(|process| process.is_stopped());
+        let stopped_now = processes.iter().find(|process| process.is_stopped());
 
-        // Remember any pause. `was_paused` covers the earlier ones, and a gap since the last sample
-        // that is so long that the supervisor itself must have been paused.
-        self.paused = self.was_paused() || stopped.is_some();
-
-        // Samples are normally at most `MAX_INTERVAL` apart. A much longer gap is a pause of the
-        // supervisor, and must not count in full.
-        let passed = self.sampled.elapsed().min(MAX_INTERVAL * 2);
-        let is_job_asleep = processes.iter().all(|process| tree::is_asleep(process.pid));
-        if is_job_asleep {
-            self.counted += passed;
-        } else {
-            // The job wanted to run, so only the CPU time that it got counts.
-            let ran = cpu.saturating_sub(self.cpu);
-            self.counted += ran.min(passed);
+        // A stopped process is a pause of the job. A long gap since the last sample is a pause of
+        // the supervisor, which takes the samples.
+        let has_long_gap = self.last_sample.elapsed() > MAX_GAP;
+        if stopped_now.is_some() || has_long_gap {
+            self.has_seen_pause = true;
         }
 
-        // Track for how long one process has been stopped without interruption. The comparison
-        // includes its CPU time, so the duration restarts if it ran between the two samples.
-        self.stopped = match (stopped, self.stopped) {
-            (Some(now), Some((before, time))) if *now == before => Some((before, time + passed)),
+        // Samples are normally at most `MAX_INTERVAL` apart. The interval is limited so that a
+        // pause of the supervisor does not count in full.
+        let interval = self.last_sample.elapsed().min(MAX_INTERVAL * 2);
+        let is_job_asleep = processes.iter().all(|process| tree::is_asleep(process.pid));
+        if is_job_asleep {
+            self.counted += interval;
+        } else {
+            // The job wanted to run, so only the CPU time that it got counts.
+            let ran = cpu.saturating_sub(self.cpu_at_last_sample);
+            self.counted += ran.min(interval);
+        }
+
+        // Track for how long one process has been stopped without interruption. Two `Process`
+        // values are equal only if their CPU times are, so the duration restarts at zero if the
+        // process ran between the two samples.
+        self.stopped = match (stopped_now, self.stopped) {
+            (Some(now), Some((before, time))) if *now == before => Some((before, time + interval)),
             (Some(now), _) => Some((*now, Duration::ZERO)),
             (None, _) => None,
         };
 
-        self.sampled = Instant::now();
-        self.cpu = cpu;
+        self.last_sample = Instant::now();
+        self.cpu_at_last_sample = cpu;
     }
 
     /// Returns the time that counts towards the wall-clock limit.
@@ -79,6 +83,6 @@ impl WallClock {
 
     /// Returns whether a process of the job, or the supervisor, was ever seen to be paused.
     pub fn was_paused(&self) -> bool {
-        self.paused || self.sampled.elapsed() > MAX_GAP
+        self.has_seen_pause || self.last_sample.elapsed() > MAX_GAP
     }
 }

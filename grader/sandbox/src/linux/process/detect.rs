@@ -111,13 +111,17 @@ impl ProcessSandbox {
     /// Probes the host with each kind of namespaces, strongest first, until one works. If none
     /// does, returns the result for the strongest.
     ///
-    /// The strongest kind has a new `/proc`, and is owned by root if jobs have their own users. The
-    /// weaker kinds share the host's `/proc`, and are tried with each possible owner.
+    /// Namespaces are created either by root (`Owner::Root`), which is tried only if jobs have
+    /// their own users, or without privileges in a user namespace (`Owner::User`). The strongest
+    /// kind uses the first possible way and has a new `/proc`. The weaker kinds share the host's
+    /// `/proc`, and are tried in each possible way.
     fn probe(&self) -> Result<Probed, SandboxError> {
+        // Reserve a slot, which provides a user ID and a control group, as a real job would.
         let lease = match &self.slots {
             Some(slots) => Some(slots.lease()?),
             None => None,
         };
+
         // This job is never run: it only provides a policy for the probe. Its directory can be any
         // that exists, because nothing is written there.
         let job = Job::new(
@@ -131,13 +135,13 @@ impl ProcessSandbox {
         policy.network = Network::Loopback;
 
         // In a container, root usually lacks CAP_SYS_ADMIN, but may be allowed a user namespace.
-        let owners: &[Owner] = if self.has_users {
+        let creators: &[Owner] = if self.has_users {
             &[Owner::Root, Owner::User]
         } else {
             &[Owner::User]
         };
 
-        policy.isolation.namespaces = Some(owners[0]);
+        policy.isolation.namespaces = Some(creators[0]);
         policy.isolation.shared_proc = false;
         let strongest = self.run_probe(&policy);
         if strongest.support.namespaces.is_ok() {
@@ -145,8 +149,8 @@ impl ProcessSandbox {
         }
 
         policy.isolation.shared_proc = true;
-        for &owner in owners {
-            policy.isolation.namespaces = Some(owner);
+        for &creator in creators {
+            policy.isolation.namespaces = Some(creator);
             let weaker = self.run_probe(&policy);
             if weaker.support.namespaces.is_ok() {
                 return Ok(weaker);

@@ -92,9 +92,10 @@ fn allow_own_settings(rules: &mut Rules, own_pid: u64) -> Result<()> {
 
 /// Allows the harmless operations on open files: terminal queries, flags, duplicates and locks.
 fn allow_file_operations(rules: &mut Rules, rights: Rights) -> Result<()> {
+    // `utimensat` sets the times of a file. A job with the right to change file attributes needs no
+    // rule here, because it may make this call with any arguments. Other jobs must pass a null path
+    // (argument 1), which limits them to files that are already open.
     if !rights.attributes {
-        // A job with this right may set times by path. Any other may call `utimensat` only with a
-        // null path, which sets the times of an open file.
         allow(rules, libc::SYS_utimensat, [is_null(1)?])?;
     }
 
