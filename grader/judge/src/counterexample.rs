@@ -133,7 +133,7 @@ impl Counterexample {
 
     /// Puts `setup` first, folds runs of like calls into loops, cuts long calls and omits the
     /// middle of a long script.
-    pub(crate) fn shorten(&mut self, setup: Vec<String>) {
+    pub(crate) fn prepend_and_shorten(&mut self, setup: Vec<String>) {
         let mut lines: Vec<Line> = setup.into_iter().map(Line::without_response).collect();
         lines.append(&mut self.lines);
 

@@ -66,6 +66,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     ///
     /// Shrinking may lead to a script on which the reference solution violates the property too,
     /// and which therefore proves nothing. In that case it starts over and rejects such scripts.
+    /// In both rounds, each attempt evaluates the property as usual, which may run the reference.
     fn shrink_failure(
         &mut self,
         original: Failure<L>,
@@ -110,11 +111,12 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         found_after: u32,
         property: Property<'_, L>,
     ) -> Counterexample {
-        // Responses that differ from the reference's are shown with the expected value. If a step
-        // did not return, as after a panic or a crash, this is not done for the steps before it.
+        // Responses that differ from the reference's are shown with the expected value. After a
+        // panic, a crash or a hang, the step that did not return is the fault, so they start there.
+        let first_compared_step = failure.fault.unfinished_step().unwrap_or(0);
         let expectation = Expectation {
             answers: &self.expected_answers(failure, property),
-            from: failure.fault.unfinished_step().unwrap_or(0),
+            from: first_compared_step,
         };
         let mut counterexample = Counterexample::render::<L>(
             &failure.script,
@@ -130,9 +132,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             counterexample.describe::<L>(&failure.script, violation);
         }
 
-        // Put the lines of set-up code before the calls, and limit the size of the result.
         let setup_lines = L::setup(&failure.script);
-        counterexample.shorten(setup_lines);
+        counterexample.prepend_and_shorten(setup_lines);
         counterexample
     }
 

@@ -53,8 +53,8 @@ impl Bench {
             self.candidate.absorb(series.process);
         }
 
-        // The verdict does not depend on the reference. It is timed only after a failure, for the
-        // plot in the report.
+        // The exponent is the submission's alone: `start_series` ran the reference only to compare
+        // results and set timeouts. After a failure, it is timed properly for the report's plot.
         let outcome = sampling.outcome();
         let mut points = Vec::new();
         if let (Status::Failed, ..) = outcome {
