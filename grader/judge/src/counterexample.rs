@@ -70,7 +70,7 @@ impl Counterexample {
     /// `violation` describes the failure, and `found_after` is the number of scripts that were
     /// tried to find it.
     ///
-    /// The calls are escaped and cut later, by [`Self::shorten`].
+    /// The calls are escaped and cut later, by [`Self::prepend_and_shorten`].
     pub(crate) fn render<L: Protocol>(
         script: &[L::Step],
         transcript: &Transcript<L::Response>,

@@ -128,7 +128,7 @@ fn remarks(entry: &TermEntry) -> Vec<String> {
             adjustments,
             ..
         } => {
-            // Late work keeps only this percentage of its mark.
+            // The share of the mark that the late policy leaves. Free days can keep it full.
             if *kept_percent < Points::FULL {
                 remarks.push(tr!("term-kept", percent = *kept_percent));
             }

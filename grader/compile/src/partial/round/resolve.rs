@@ -105,7 +105,8 @@ impl Round<'_> {
 
         // If the submission's `Node` has no field `parent`, it is enough to delete `parent: None`
         // from `Node { value: 1, parent: None }`. This is done only for empty values, such as
-        // `None` or `vec![]`, and in tests only if the exercise sets `tests.optional_fields`.
+        // `None` or `vec![]`. Tests allow it only with the exercise's `tests.optional_fields`,
+        // which gives them the role `LenientTests` instead of `Tests`.
         let allows_missing_fields = self.editor.role != Role::Tests;
         if is_in_body
             && allows_missing_fields
@@ -116,8 +117,8 @@ impl Round<'_> {
             return true;
         }
 
-        let reason = self.cause(part, place, hit.message);
-        self.record_first_loss(&reason);
+        let loss = self.cause(part, place, hit.message);
+        self.record_first_loss(&loss);
 
         // When a field makes a derive fail, rustc points at the derive and only mentions the
         // field. Disable that field rather than the whole type.
@@ -125,7 +126,7 @@ impl Round<'_> {
         if !fields.is_empty() {
             let mut is_resolved = false;
             for field in fields {
-                is_resolved |= self.disable(field, Fault::DECLARATION, &reason);
+                is_resolved |= self.disable(field, Fault::DECLARATION, &loss);
             }
             return is_resolved;
         }
@@ -133,14 +134,14 @@ impl Round<'_> {
         // If the error is in a field's initializer in `impl Default for Driver`, disable only that
         // field. The `Driver`, through which all hidden checks run, can then still be created.
         if is_in_body && let Some(field) = self.outline.driver_field_initialized_at(place) {
-            return self.disable(field, Fault::DECLARATION, &reason);
+            return self.disable(field, Fault::DECLARATION, &loss);
         }
 
         let fault = Fault {
             is_in_body,
             is_undeclared_member: NO_SUCH_MEMBER.contains(&error_code),
         };
-        self.disable(index, fault, &reason)
+        self.disable(index, fault, &loss)
     }
 
     /// Returns the fields of the part `index` that the secondary spans of an error point to.
