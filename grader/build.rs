@@ -4,6 +4,7 @@
 //! folder, so it has copies of them in `embedded/`, where `.in` is added to the names that cargo
 //! reserves. `cargo package` makes those copies from symbolic links. A checkout needs no links.
 
+use std::collections::BTreeSet;
 use std::error::Error;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
@@ -44,7 +45,7 @@ const WITHOUT_EFFECT: [&str; 10] = [
     "model/src/term",
 ];
 
-/// The start of a test module inside a source file. Clippy lets nothing follow that module.
+/// The start of a test module inside a source file.
 const TEST_MODULE: &str = "\n#[cfg(test)]\nmod tests {";
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
@@ -89,6 +90,7 @@ fn run() -> Result<()> {
     env::var_os("CARGO_PKG_VERSION").hash(&mut hasher);
     if is_checkout {
         hash_engine(&package, &mut hasher)?;
+        hash_dependencies(&root, &mut hasher)?;
     }
     let digest = hasher.finish();
     println!("cargo::rustc-env=MOULINETTE_ENGINE_DIGEST={digest:016x}");
@@ -166,12 +168,61 @@ fn hash_engine(grader: &Path, hasher: &mut DefaultHasher) -> Result<()> {
             continue;
         }
 
-        let text = String::from_utf8(read(file)?)?;
-        let code = text.split(TEST_MODULE).next().unwrap_or_default();
+        let bytes = read(file)?;
+        let text = String::from_utf8_lossy(&bytes);
         path.hash(hasher);
-        code.trim_end().hash(hasher);
+        without_tests(&text).trim_end().hash(hasher);
     }
     Ok(())
+}
+
+/// Returns a source file without its test module, if that module is its last item.
+fn without_tests(text: &str) -> &str {
+    let Some((code, tests)) = text.split_once(TEST_MODULE) else {
+        return text;
+    };
+
+    // In formatted code, the first brace at the start of a line closes the module.
+    match tests.split_once("\n}") {
+        Some((_, rest)) if rest.trim().is_empty() => code,
+        _ => text,
+    }
+}
+
+/// Hashes the lockfile's entries for the third-party crates that the engine uses, directly or not.
+fn hash_dependencies(root: &Path, hasher: &mut DefaultHasher) -> Result<()> {
+    let bytes = read(&root.join("Cargo.lock"))?;
+    // Git may check the file out with the line ends of Windows.
+    let lockfile = String::from_utf8(bytes)?.replace('\r', "");
+    let entries: Vec<&str> = lockfile.split("[[package]]\n").collect();
+
+    let mut pending = Vec::from(ENGINE_CRATES.map(|name| format!("moulinette-{name}")));
+    let mut used = BTreeSet::new();
+    while let Some(name) = pending.pop() {
+        // A crate has several entries if several of its versions are locked.
+        let first_line = format!("name = \"{name}\"\n");
+        for entry in &entries {
+            if entry.starts_with(&first_line) && used.insert(entry.trim_end()) {
+                pending.extend(dependency_names(entry));
+            }
+        }
+    }
+
+    used.hash(hasher);
+    Ok(())
+}
+
+/// Returns the names in the lines of a lockfile's entry that read ` "syn",` or ` "syn 2.0.1",`.
+fn dependency_names(entry: &str) -> Vec<String> {
+    let mut names = Vec::new();
+    for line in entry.lines() {
+        if let Some(quoted) = line.strip_prefix(" \"")
+            && let Some((name, _)) = quoted.split_once([' ', '"'])
+        {
+            names.push(name.to_owned());
+        }
+    }
+    names
 }
 
 fn has_no_effect(path: &Path) -> bool {

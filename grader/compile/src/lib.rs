@@ -1,4 +1,17 @@
 //! Compiles submissions, and the prebuilt crates and programs that grading needs.
+//!
+//! Start with [`programs`], the build stage. It takes a [`context::Context`], which joins an
+//! exercise with its part of the [`kit`]: everything that cargo builds once for all submissions.
+//! It then calls [`rustc`] in the sandbox, to build two kinds of programs:
+//!
+//! - The test programs of the public checks ([`suite`]). The course's unit tests replace the
+//!   student's ([`units`]), and a [`harness`] proves that each test really ran.
+//! - The runner of the hidden checks and budgets ([`scaffold`]), with [`instrumentation`] if
+//!   the exercise has race checks.
+//!
+//! If the submission lacks an item, [`partial`] disables the checks that need it and compiles
+//! again. [`diagnostics`] parses the compiler's messages, and [`control`] helps to tell a fault of
+//! the host from the student's. [`mod@reference`] and [`prebuilt`] compile the course's solutions.
 
 pub mod context;
 pub mod control;

@@ -1,7 +1,7 @@
 //! Reads a course, and checks it before anything is graded.
 //!
 //! A course is what the instructor writes: exercises, reference solutions, starters and rubrics.
-//! This crate only parses files. It compiles and runs nothing, and reports a mistake as a
+//! This crate parses those files. It compiles and runs nothing, and reports a mistake as a
 //! [`diagnostic::Diagnostic`] that names the file and a remedy.
 //!
 //! Start with these two types:
