@@ -1,0 +1,129 @@
+//! The build script digests only code that can change a result, and needs no symbolic links.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use tempfile::TempDir;
+
+const ENGINE_CRATES: &str = "compile course engine host model sandbox submission";
+const CODE: &str = "fn run() {}\n\n#[cfg(test)]\nmod tests {\n    fn a() {}\n}\n";
+const LOCKFILE: &str = r#"[[package]]
+name = "moulinette-engine"
+dependencies = [
+ "parser 1.0.0",
+]
+
+[[package]]
+name = "parser"
+dependencies = [
+ "lexer",
+]
+
+[[package]]
+name = "lexer"
+version = "lexer-1"
+
+[[package]]
+name = "charts"
+version = "charts-1"
+"#;
+
+/// A small repository without links, and the compiled build script.
+struct Repository(TempDir);
+
+impl Repository {
+    fn new() -> Self {
+        let repository = Self(tempfile::tempdir().expect("a temporary directory can be made"));
+        for path in ["Cargo.toml", "POLICY.md", "docs/policy.fr.md"] {
+            repository.write(path, "");
+        }
+        repository.write("Cargo.lock", LOCKFILE);
+        for name in ENGINE_CRATES.split(' ').chain(["judge", "runner"]) {
+            repository.write(&format!("grader/{name}/Cargo.toml"), "");
+            repository.write(&format!("grader/{name}/src/lib.rs"), CODE);
+        }
+
+        let status = Command::new("rustc")
+            .args(["--edition=2024", "-o"])
+            .arg(repository.0.path().join("script"))
+            .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("build.rs"))
+            .status();
+        assert!(status.expect("rustc runs").success());
+        repository
+    }
+
+    fn write(&self, path: &str, text: &str) {
+        let file = self.0.path().join(path);
+        fs::create_dir_all(file.parent().expect("it is in a folder")).expect("it can be made");
+        fs::write(file, text).expect("it can be written");
+    }
+
+    /// Runs the script for the package in `folder`, and returns its last instruction to cargo.
+    fn build(&self, folder: &str) -> String {
+        let root = self.0.path();
+        let output = Command::new(root.join("script"))
+            .env("CARGO_MANIFEST_DIR", root.join(folder))
+            .env("OUT_DIR", root)
+            .output()
+            .expect("the script runs");
+
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        stdout.lines().last().unwrap_or_default().to_owned()
+    }
+
+    /// Writes a file, and returns whether that changes the digest.
+    fn changes_digest(&self, path: &str, text: &str) -> bool {
+        let before = self.build("grader");
+        self.write(path, text);
+        let after = self.build("grader");
+
+        assert!(after.contains("MOULINETTE_ENGINE_DIGEST="), "{after}");
+        before != after
+    }
+}
+
+#[test]
+fn code_and_dependencies_of_the_engine_change_the_digest() {
+    let repository = Repository::new();
+
+    for (path, text) in [
+        ("grader/engine/src/lib.rs", CODE.replace("run", "walk")),
+        (
+            "grader/host/src/lib.rs",
+            format!("{CODE}\nfn late() {{}}\n"),
+        ),
+        ("grader/compile/src/harness.rs.in", CODE.to_owned()),
+        ("grader/engine/src/watchdog.rs", CODE.to_owned()),
+        ("Cargo.lock", LOCKFILE.replace("lexer-1", "lexer-2")),
+    ] {
+        assert!(repository.changes_digest(path, &text), "{path}");
+    }
+}
+
+#[test]
+fn tests_and_other_code_keep_the_digest() {
+    let repository = Repository::new();
+
+    for (path, text) in [
+        ("grader/engine/src/lib.rs", CODE.replace("fn a", "fn b")),
+        ("grader/engine/src/run/tests.rs", CODE.to_owned()),
+        ("grader/engine/src/watch.rs", CODE.to_owned()),
+        ("grader/report/src/lib.rs", CODE.to_owned()),
+        ("rubrics/course.toml", "pass_mark = 60".to_owned()),
+        ("Cargo.lock", LOCKFILE.replace("charts-1", "charts-2")),
+    ] {
+        assert!(!repository.changes_digest(path, &text), "{path}");
+    }
+}
+
+#[test]
+fn a_package_made_without_links_is_refused() {
+    let repository = Repository::new();
+    repository.write("package/embedded/grader/runner/src", "../../../runner/src");
+
+    let instruction = repository.build("package");
+
+    assert!(instruction.starts_with("cargo::error="), "{instruction}");
+    assert!(instruction.contains("symbolic links"), "{instruction}");
+}
