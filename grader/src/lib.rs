@@ -10,9 +10,6 @@ use std::process::ExitCode;
 use moulinette_cli::Program;
 use moulinette_course::embedded::{Blob, Embedded};
 
-static RUNTIMES: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/runtimes.bin"));
-static COURSE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/course.bin"));
-
 /// A digest of the grader's code that can change a result. Cached results are valid only for it.
 pub const ENGINE_DIGEST: &str = env!("MOULINETTE_ENGINE_DIGEST");
 
@@ -20,10 +17,14 @@ pub const ENGINE_DIGEST: &str = env!("MOULINETTE_ENGINE_DIGEST");
 // Inlining could leave a second copy of the course in the program, which a handout would not erase.
 #[inline(never)]
 pub fn embedded() -> Embedded {
+    // As statics, these megabytes would also be copied into the crate's metadata on every build.
+    let runtimes = include_bytes!(concat!(env!("OUT_DIR"), "/runtimes.bin"));
+    let course = include_bytes!(concat!(env!("OUT_DIR"), "/course.bin"));
+
     Embedded {
-        runtimes: Blob::new(RUNTIMES),
+        runtimes: Blob::new(runtimes),
         // The optimizer must not rely on the content, since a handout erases it after compilation.
-        course: Blob::new(black_box(COURSE)),
+        course: Blob::new(black_box(course)),
     }
 }
 
