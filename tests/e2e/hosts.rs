@@ -55,7 +55,9 @@ fn assert_advice(setup: &str, advice: &[&str]) {
 
 #[test]
 fn root_of_a_user_namespace_is_an_ordinary_user() {
-    let Some(outcome) = with_mounts("unshare --map-root-user $M doctor") else {
+    // The shared cache may belong to a user whom the namespace does not map.
+    let Some(outcome) = with_mounts("unshare --map-root-user $M doctor --cache-dir $D/cache")
+    else {
         return;
     };
     let text = outcome.expect(0).stdout;
