@@ -17,6 +17,7 @@ mod integration;
 mod partial;
 mod secrets;
 mod settings;
+mod skipped;
 mod units;
 
 /// Files by relative path.

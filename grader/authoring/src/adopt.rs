@@ -4,7 +4,7 @@
 //! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory. Its `settings` are
 //!    guessed from the solution's sources.
 //! 3. `trial` grades the drafts in a temporary course, in rounds: a solution that fails for want of
-//!    a setting is tried again with it.
+//!    a setting is tried again with it. `failures` finds that setting, or else skips the test.
 //! 4. The drafts that pass become the course. The [`Summary`] says why the others were left out.
 
 use std::collections::BTreeMap;
@@ -23,6 +23,7 @@ mod crates;
 mod differences;
 mod draft;
 mod existing;
+mod failures;
 mod file_tree;
 mod helper_crates;
 mod ids;

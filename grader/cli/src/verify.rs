@@ -191,6 +191,9 @@ fn summarize(package: &Package, verification: &Verification, selection: Selectio
     if ignored_tests > 0 && !grades_ignored_tests {
         line += &format!("; {ignored_tests} ignored tests are not graded");
     }
+    if !package.suite.skipped.is_empty() {
+        line += &format!("; {} skipped", package.suite.skipped.len());
+    }
     if verification.cached > 0 {
         line += &format!("; {} results from the cache", verification.cached);
     }

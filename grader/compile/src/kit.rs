@@ -37,6 +37,7 @@ use moulinette_model::progress::{Event, Observer};
 mod cargo;
 mod cargo_build;
 mod cargo_test;
+mod cargo_verdict;
 mod collect;
 mod dependencies;
 mod error;
@@ -50,6 +51,7 @@ mod workspace;
 
 pub use cargo::version as cargo_version;
 pub use cargo_test::CargoTests;
+pub use cargo_verdict::CargoVerdict;
 pub(crate) use error::file_error;
 pub use error::{KitError, ManifestError};
 pub use files::{ExerciseKit, Judged, Library};

@@ -219,9 +219,11 @@ fn list_target(
 }
 
 /// Fails if a part of the reference's `program` was disabled that may have been the source of
-/// further tests. A test whose body does not compile is still listed, and can be voided.
+/// further tests, or that no test runs. A test that does not compile, or whose helper does not, is
+/// still listed, and can be skipped.
 fn check_no_test_is_lost(solution: &Admitted, program: &TestProgram) -> Result<(), BuildError> {
-    let Some(disabled) = program.lost.parts.iter().find(|part| !part.is_listed) else {
+    let mut parts = program.lost.parts.iter();
+    let Some(disabled) = parts.find(|part| part.may_hide_tests || part.is_assertion) else {
         return Ok(());
     };
 

@@ -11,7 +11,7 @@ mod dates;
 mod exercise;
 mod keys;
 mod rubric;
-mod source;
+pub(crate) mod source;
 
 #[cfg(test)]
 mod tests;

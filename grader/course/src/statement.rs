@@ -71,7 +71,8 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
 }
 
 /// Returns notes for students on the graded tests that a plain `cargo test` does not run: those
-/// with `#[ignore]`, and the secret ones, which students do not get.
+/// with `#[ignore]`, and the secret ones, which students do not get. A last note names the tests
+/// that it runs, but that are not graded.
 fn test_notes(package: &Package) -> Vec<String> {
     let suite = &package.suite;
     let mut has_ignored = false;
@@ -96,7 +97,24 @@ fn test_notes(package: &Package) -> Vec<String> {
     if secret_count > 0 {
         notes.push(tr!("secret-tests", count = secret_count));
     }
+    notes.extend(skipped_tests_note(package));
     notes
+}
+
+/// Lists the skipped tests that students have, each with its reason.
+fn skipped_tests_note(package: &Package) -> Option<String> {
+    let mut items = Vec::new();
+    for test in &package.suite.skipped {
+        if !test.is_secret {
+            let reason = package.exercise.tests.skip[&test.id].get(locale::current());
+            items.push(format!("- `{}`: {}", test.id.name(), unwrap_lines(reason)));
+        }
+    }
+
+    if items.is_empty() {
+        return None;
+    }
+    Some(format!("{}\n\n{}", tr!("skipped-tests"), items.join("\n")))
 }
 
 /// Returns a requirement as an item of a list: `- **R3. Title.** *(extension)* Text *(concepts)*`.

@@ -16,6 +16,7 @@ use moulinette_model::ids::{CheckId, ExerciseId};
 
 mod checks;
 mod files;
+mod skip;
 mod targets;
 
 /// The path of `spec.rs` in a crate.
@@ -48,6 +49,9 @@ pub struct Suite {
     pub listing: Listing,
     /// The tests that are graded, in the order of the checks.
     pub tests: Vec<Test>,
+    /// The tests that `tests.skip` names. A handout does not list them.
+    #[serde(skip)]
+    pub skipped: Vec<Test>,
 }
 
 /// A crate of the reference's package.
@@ -125,7 +129,10 @@ impl Suite {
         };
         suite.listing = listing;
 
-        let (tests, checks) = checks::list(course, exercise, &suite)?.into_iter().unzip();
+        let mut graded = checks::list(course, exercise, &suite)?;
+        suite.skipped = skip::remove(course, exercise, &mut graded)?;
+
+        let (tests, checks) = graded.into_iter().unzip();
         suite.tests = tests;
         Ok((suite, checks))
     }

@@ -1,5 +1,6 @@
 //! The contents of `exercise.toml`.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 pub use sandbox::Network;
@@ -89,6 +90,9 @@ pub struct TestSettings {
     /// Whether a test can pass although it gives an empty value, such as `None`, to a field that the
     /// submission lacks. Code that no test reaches then need not compile either.
     pub optional_fields: bool,
+    /// Tests that are neither run nor graded: the reason, which students see, by check ID.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub skip: BTreeMap<CheckId, Text>,
 }
 
 impl Default for TestSettings {
@@ -99,6 +103,7 @@ impl Default for TestSettings {
             secret: Vec::new(),
             data: Vec::new(),
             optional_fields: false,
+            skip: BTreeMap::new(),
         }
     }
 }

@@ -11,7 +11,7 @@ const TESTS: &str = "#[test] fn zero() { assert_eq!(lab::double(0), 0); }
 #[test] fn two() { assert_eq!(lab::double(2), 4); }
 #[test] #[ignore] fn three() { assert_eq!(lab::double(3), 6); }\n";
 
-fn write(root: &Path, files: &[(&str, &str)]) {
+pub(super) fn write(root: &Path, files: &[(&str, &str)]) {
     for (name, text) in files {
         fs::create_dir_all(root.join(name).parent().expect("it is in a folder"))
             .expect("the folder is writable");
@@ -19,7 +19,7 @@ fn write(root: &Path, files: &[(&str, &str)]) {
     }
 }
 
-fn write_crate(root: &Path, folder: &str, package: &str, code: &str) {
+pub(super) fn write_crate(root: &Path, folder: &str, package: &str, code: &str) {
     let manifest = format!("[package]\nname = '{package}'\nedition = '2021'\n");
     write(
         &root.join(folder),
@@ -27,13 +27,13 @@ fn write_crate(root: &Path, folder: &str, package: &str, code: &str) {
     );
 }
 
-fn run(root: &Path, arguments: &str) -> Outcome {
+pub(super) fn run(root: &Path, arguments: &str) -> Outcome {
     let mut command = command();
     command.args(arguments.split_whitespace()).current_dir(root);
     finish(command)
 }
 
-fn adopt(root: &Path, options: &str) -> Outcome {
+pub(super) fn adopt(root: &Path, options: &str) -> Outcome {
     run(
         root,
         &format!("new course course --starters start --solutions done {options}"),
@@ -41,7 +41,7 @@ fn adopt(root: &Path, options: &str) -> Outcome {
 }
 
 /// Returns the folder and the percentage of each exercise.
-fn marks(root: &Path, submission: &str) -> Vec<(String, f64)> {
+pub(super) fn marks(root: &Path, submission: &str) -> Vec<(String, f64)> {
     let card = run(
         root,
         &format!("grade {submission} --course course --format json"),
@@ -62,7 +62,7 @@ fn marks(root: &Path, submission: &str) -> Vec<(String, f64)> {
 }
 
 #[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
+pub(super) fn assert_has(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "`{part}` is not in:\n{text}");
     }
@@ -106,7 +106,7 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
         "broken: the solution or its tests cannot be built",
         "given: the starter would get full marks: it passes all the tests",
         "odd: cargo cannot read it",
-        "wrong: the solution fails:\n    spec/two",
+        "wrong: the starter would get full marks: it passes all the tests that the solution passes\n    `spec/two` is skipped",
     ];
     assert_has(&summary, &lines);
     assert_eq!(

@@ -9,6 +9,7 @@ use toml::Value;
 
 use super::crates::{Crate, Pair};
 use super::differences::Differences;
+use super::failures::Failures;
 use super::helper_crates::Helpers;
 use super::ids::Name;
 use super::settings::Settings;
@@ -22,6 +23,8 @@ pub(super) struct Draft {
     /// The starter's folder, or its package name.
     pub label: String,
     pub settings: Settings,
+    /// The tests that the solution fails, and those of them that are skipped.
+    pub failures: Failures,
     /// The files that are copied, by path in the course.
     pub copies: Files,
     /// The folders in `crates/` that it uses.
@@ -92,6 +95,7 @@ impl Draft {
             name,
             label: starter.label().to_owned(),
             settings,
+            failures: Failures::default(),
             copies: Files::new(),
             helpers: BTreeSet::new(),
             unused_tests: test_files(&template.files),
@@ -203,7 +207,7 @@ impl Draft {
         for (key, value) in keys {
             text += &format!("{key} = {}\n", Value::from(value));
         }
-        text + &self.settings.to_toml()
+        text + &self.settings.to_toml() + &self.failures.to_toml()
     }
 
     fn rubric(&self) -> String {

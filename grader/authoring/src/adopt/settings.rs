@@ -38,12 +38,31 @@ const THREAD_SIGNS: &[&str] = &[
     "multi_thread",
     "rayon::",
 ];
-/// Code with one of these listens on a socket.
-const SERVER_SIGNS: &[&str] = &["TcpListener", "UdpSocket"];
-/// Code with one of these may use the loopback interface.
-const LOOPBACK_SIGNS: &[&str] = &["127.0.0.1", "localhost", "LOCALHOST", "[::1]", "TcpStream"];
-/// Tests with one of these run the crate's own program.
-const OWN_PROGRAM_SIGNS: &[&str] = &["CARGO_BIN_EXE_", "cargo_bin"];
+
+/// Permissions that tests may need. Each weakens the sandbox.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Permissions {
+    processes: bool,
+    network: bool,
+}
+
+impl Permissions {
+    /// The combinations, in the order in which they are tried.
+    pub const TO_TRY: [Self; 3] = [
+        Self {
+            processes: true,
+            network: false,
+        },
+        Self {
+            processes: false,
+            network: true,
+        },
+        Self {
+            processes: true,
+            network: true,
+        },
+    ];
+}
 
 /// The keys of exercise.toml that are off by default.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -94,7 +113,6 @@ impl Settings {
         let code = Code::of(reference);
         let mut settings = Self {
             ignored,
-            network: code.has_any(SERVER_SIGNS),
             // A build script may generate code.
             generated: solution.package.targets.iter().any(Target::is_custom_build),
             data: guess_data(&code, reference, template),
@@ -102,10 +120,6 @@ impl Settings {
         };
 
         settings.limits.cpu_ms = USUAL_CPU_MS;
-        // Tests that run the crate's own program need to start a process.
-        if code.has_any(OWN_PROGRAM_SIGNS) {
-            settings.allow("std::process");
-        }
         // The number of threads that run at once varies, so a trial run may pass under a limit that
         // a later run exceeds. The limit is therefore raised in advance.
         if code.has_any(THREAD_SIGNS) {
@@ -159,29 +173,40 @@ impl Settings {
         }
     }
 
-    /// Widens the settings that may have made a test of the solution fail. `files` has its sources.
-    pub(crate) fn widen(&mut self, results: &RunResults, files: &Files) {
-        let RunResults::Graded { checks, .. } = results else {
-            return;
+    /// Raises the limits that the `failures` ran into. Returns whether any has changed.
+    pub(crate) fn raise_limits(&mut self, failures: &[&CheckRecord]) -> bool {
+        let tried = self.limits;
+        for failure in failures {
+            self.raise_limit(failure, &tried);
+        }
+        self.limits != tried
+    }
+
+    /// Grants `permissions` and those of `narrow`, and no others. Returns whether that is new.
+    pub(crate) fn try_permissions(&mut self, permissions: Permissions, narrow: &Self) -> bool {
+        let mut widened = Self {
+            allows: narrow.allows.clone(),
+            network: narrow.network || permissions.network,
+            ..self.clone()
         };
-
-        let before = self.clone();
-        for check in checks {
-            if !check.verdict.earns() {
-                self.raise_limit(check, &before.limits);
-            }
-        }
-        if *self != before {
-            return;
+        if permissions.processes {
+            widened.allow("std::process");
         }
 
-        // Each permission weakens the sandbox, so it is tried only if nothing else is left.
-        let code = Code::of(files);
-        if !self.network && code.has_any(LOOPBACK_SIGNS) {
-            self.network = true;
-        } else if code.has_any(&["Command::"]) {
-            self.allow("std::process");
+        let is_like =
+            |other: &Self| widened.allows == other.allows && widened.network == other.network;
+        if is_like(narrow) || is_like(self) {
+            return false;
         }
+        *self = widened;
+        true
+    }
+
+    /// Takes back the limits and permissions that were added to `narrow`.
+    pub(crate) fn narrow_to(&mut self, narrow: &Self) {
+        self.allows.clone_from(&narrow.allows);
+        self.network = narrow.network;
+        self.limits = narrow.limits;
     }
 
     /// Raises the limit that a `failure` ran into, if any. The test ran with the limits `tried`.

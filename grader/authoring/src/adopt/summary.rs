@@ -139,6 +139,9 @@ fn headline(draft: &Draft, counts: &Counts) -> String {
     if counts.ignored > 0 {
         line += &format!(" (and {} ignored)", counts.ignored);
     }
+    if !draft.failures.skipped.is_empty() {
+        line += &format!(" (and {} skipped)", draft.failures.skipped.len());
+    }
 
     match counts.starter_passes {
         Some(passes) if counts.tests > 0 => line += &format!("; the starter passes {passes}"),
@@ -154,7 +157,11 @@ fn headline(draft: &Draft, counts: &Counts) -> String {
 fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
     let differences = &draft.differences;
 
-    let mut warnings = Vec::new();
+    let mut warnings = draft.failures.describe();
+    if draft.failures.skipped.len() > counts.tests {
+        let warning = "most tests are skipped; make sure that this solution is the right one";
+        warnings.push(warning.to_owned());
+    }
     for path in &draft.unused_tests {
         warnings.push(format!(
             "`{path}` is not graded, because only the starter has it"

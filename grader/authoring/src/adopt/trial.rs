@@ -2,6 +2,7 @@
 
 use super::AdoptError;
 use super::draft::Draft;
+use super::failures::Solution;
 use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::KitError;
 use moulinette_compile::reference;
@@ -9,7 +10,7 @@ use moulinette_compile::rustc::BuildError;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::listing::{Listing, TargetKind};
-use moulinette_engine::grade::{self, Grader, listing};
+use moulinette_engine::grade::{self, BuildMode, BuildStage, Grader, listing};
 use moulinette_engine::run::RunError;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
@@ -40,7 +41,7 @@ const CRATE_FAULTS: [&str; 6] = [
 /// The result of a trial that gave no reason to leave the exercise out.
 pub(super) enum Trial {
     Passed(Counts),
-    /// The settings were widened, and must be tried.
+    /// The settings were widened or a test was skipped, and the draft must be tried again.
     Repeat,
 }
 
@@ -64,7 +65,7 @@ pub(super) struct Counts {
 pub(super) async fn run(grader: &Grader, draft: &mut Draft) -> Result<Trial, AdoptError> {
     let tried_settings = draft.settings.clone();
     let reason = match grade_both(grader, draft).await.map_err(blame) {
-        Ok(counts) => return Ok(Trial::Passed(counts)),
+        Ok(trial) => return Ok(trial),
         Err(AdoptError::Input(reason)) => reason,
         Err(error) => return Err(error),
     };
@@ -76,19 +77,17 @@ pub(super) async fn run(grader: &Grader, draft: &mut Draft) -> Result<Trial, Ado
     Ok(Trial::Repeat)
 }
 
-/// Lists the tests of `draft`, and grades its solution and its starter. Fails unless the solution
-/// passes every check and the starter does not.
-async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptError> {
+/// Lists the tests of `draft`, and grades its solution and its starter. Fails if the solution
+/// passes no check, or if the starter passes all that the solution does.
+async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Trial, AdoptError> {
     let id = draft.name.id.clone();
     let course = add_listing(grader, draft).await?;
     let catalog = Catalog::read(&course, std::slice::from_ref(&id)).map_err(invalid)?;
     let package = &catalog.packages[&id];
 
-    let solution_sources = reference::sources(&course, package);
-    let solution_results = grader.check(package, solution_sources, &Scope::All).await?;
-    // If the solution fails a check, this widens the settings of `draft` for the next attempt, and
-    // returns an error.
-    let checks = judge_solution(finished(solution_results)?, draft)?;
+    let Some(checks) = judge_solution(grader, &course, package, draft).await? else {
+        return Ok(Trial::Repeat);
+    };
 
     // `starter_passes` is the number of checks that the starter passes, or `None` if it does not
     // compile.
@@ -99,14 +98,14 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Counts, AdoptE
     let counts = count_tests(&course, package, draft, starter_passes);
     if starter_passes == Some(checks.len()) {
         let cause = cause_of_full_marks(&counts, draft);
-        return Err(AdoptError::Input(format!(
-            "the starter would get full marks: {cause}"
-        )));
+        let mut lines = vec![format!("the starter would get full marks: {cause}")];
+        lines.extend(draft.failures.describe());
+        return Err(AdoptError::Input(lines.join("\n")));
     }
 
     // Raise the CPU limit if the solution came close to it, since students' code may be slower.
     draft.settings.add_margin(&checks);
-    Ok(counts)
+    Ok(Trial::Passed(counts))
 }
 
 /// Lists the tests of `draft`, and adds that list to its files. Returns the grader's course with
@@ -122,20 +121,64 @@ async fn add_listing(grader: &Grader, draft: &mut Draft) -> Result<Course, Adopt
     Ok(course)
 }
 
-/// Returns the solution's checks if it passed them all. Otherwise widens the settings of `draft`
-/// and fails. Either way, allows what the policy objected to.
-fn judge_solution(results: RunResults, draft: &mut Draft) -> Result<Vec<CheckRecord>, AdoptError> {
+/// Returns the solution's checks if it passed them all. Otherwise changes `draft` for the next
+/// round, and returns `None`. Either way, allows what the policy objected to.
+async fn judge_solution(
+    grader: &Grader,
+    course: &Course,
+    package: &Package,
+    draft: &mut Draft,
+) -> Result<Option<Vec<CheckRecord>>, AdoptError> {
+    let sources = reference::sources(course, package);
+    let stage = BuildStage::new(grader, package);
+    let build = match stage.build(sources, BuildMode::Clean(&Scope::All)).await? {
+        Ok(build) => build,
+        Err(rejected) => return Err(reject_solution(finished(rejected)?, draft)),
+    };
+
+    let results = build.run_checks(&Scope::All, &grader.options).await?;
+    let tried_settings = draft.settings.clone();
     draft.settings.allow_findings(&results);
-    match results {
-        RunResults::Graded { checks, .. } if count_passes(&checks) == checks.len() => Ok(checks),
-        failed => {
-            draft.settings.widen(&failed, &draft.copies);
-            let problems = grade::reference_problems(failed).join("\n");
-            Err(AdoptError::Input(format!(
-                "the solution fails:\n{problems}"
-            )))
-        }
+    let RunResults::Graded { checks, .. } = results else {
+        return Err(reject_solution(finished(results)?, draft));
+    };
+
+    // A test may have failed for want of what the policy has just allowed.
+    if count_passes(&checks) < checks.len() && draft.settings != tried_settings {
+        return Ok(None);
     }
+
+    let solution = Solution {
+        grader,
+        package,
+        build: &build,
+        checks: &checks,
+    };
+    if draft
+        .failures
+        .examine(&solution, &mut draft.settings)
+        .await?
+    {
+        return Ok(Some(checks));
+    }
+
+    let skipped = &draft.failures.skipped;
+    if checks.iter().all(|check| skipped.contains_key(&check.id)) {
+        let lines = draft.failures.describe().join("\n");
+        let reason = format!("the solution passes no test:\n{lines}");
+        // Skipping has changed the settings, but they are not worth another round.
+        draft.settings = tried_settings;
+        return Err(AdoptError::Input(reason));
+    }
+    Ok(None)
+}
+
+/// Returns the error for a solution that was refused or does not compile, and allows in `draft`
+/// what the policy objected to.
+fn reject_solution(results: RunResults, draft: &mut Draft) -> AdoptError {
+    draft.settings.allow_findings(&results);
+    let problems = grade::reference_problems(results).join("\n");
+    AdoptError::Input(format!("the solution fails:\n{problems}"))
 }
 
 /// Returns the number of checks that the starter passed, or `None` if it does not compile. Fails if
@@ -184,12 +227,12 @@ fn count_tests(
         }
     }
 
-    // The listing has every test that the compiler found. Those that are not among the graded tests
+    // The listing has every test that the compiler found. Those that are neither graded nor skipped
     // have `#[ignore]`.
     let listed: usize = programs.iter().map(|program| program.tests.len()).sum();
     Counts {
         tests,
-        ignored: listed - tests,
+        ignored: listed - tests - suite.skipped.len(),
         unit_tests,
         starter_passes,
         unlisted: suite.describe_unlisted(course, &draft.name.id),
@@ -198,7 +241,9 @@ fn count_tests(
 
 /// Explains why the starter of `draft` passes every check.
 fn cause_of_full_marks(counts: &Counts, draft: &Draft) -> &'static str {
-    if counts.ignored == 0 && draft.differences.changes_tests {
+    if !draft.failures.skipped.is_empty() {
+        "it passes all the tests that the solution passes"
+    } else if counts.ignored == 0 && draft.differences.changes_tests {
         "it passes the solution's tests, which replace its own; work inside tests cannot be graded"
     } else if counts.tests == 0 {
         "it compiles, and there are no tests"

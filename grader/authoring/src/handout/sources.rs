@@ -44,7 +44,7 @@ pub(super) fn write_exercise(
 ) -> Result<(), HandoutError> {
     let id = &package.exercise.id;
     let folder = format!("exercises/{id}");
-    write_without_comments(out, course, &format!("{folder}/exercise.toml"))?;
+    write_settings(out, course, &format!("{folder}/exercise.toml"))?;
 
     let original = statement::render(course, package, languages[0]);
     out.write_course_file(&format!("{folder}/statement.md"), original)?;
@@ -66,6 +66,16 @@ pub(super) fn write_exercise(
 fn is_public_source(path: &str) -> bool {
     let entry_of_exercise = path.split('/').nth(2).unwrap_or_default();
     path.ends_with(".rs") && PUBLIC_SOURCES.contains(&entry_of_exercise)
+}
+
+/// Writes an exercise.toml without its comments, and without `tests.skip`, which may name secret
+/// tests. The statement names the others.
+fn write_settings(out: &mut Writer<'_>, course: &Course, path: &str) -> Result<(), HandoutError> {
+    let mut table: toml::Table = course.text(path).unwrap_or_default().parse()?;
+    if let Some(toml::Value::Table(tests)) = table.get_mut("tests") {
+        tests.remove("skip");
+    }
+    out.write_course_file(path, table.to_string())
 }
 
 /// Writes a TOML file without its comments, which are notes for maintainers.

@@ -72,10 +72,10 @@ fn compare(package: &Package, cargo: &CargoTests) -> Vec<String> {
 
     let mut listed_tests = BTreeSet::new();
     let mut listed_doctests = 0;
-    for program in &package.suite.listing.programs {
+    for (index, program) in package.suite.listing.programs.iter().enumerate() {
         if program.kind == TargetKind::Doc {
             listed_doctests += program.examples.len();
-        } else {
+        } else if !cargo.uncompiled.contains(&index) {
             listed_tests.extend(&program.tests);
         }
     }

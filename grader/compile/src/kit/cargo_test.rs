@@ -6,7 +6,9 @@ use std::process::Output;
 use super::{Kit, KitError, PROFILE, cargo, file_error, workspace};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::listing::TargetKind;
+use moulinette_course::extracted::Example;
+use moulinette_course::listing::{Listed, TargetKind};
+use moulinette_course::suite::{Suite, Test};
 use moulinette_host::cache;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::exercise::TestKind;
@@ -20,18 +22,32 @@ pub struct CargoTests {
     pub doctests: Vec<String>,
     /// The tests that failed.
     pub failed: Vec<String>,
+    /// The indices in the listing of the programs that have a skipped test and do not compile.
+    /// Cargo can neither list nor run their other tests.
+    pub uncompiled: Vec<usize>,
     /// The end of cargo's output, if it did not succeed.
     pub error: Option<String>,
 }
 
 impl Kit {
-    /// Lists and runs the tests of an exercise's reference with cargo.
+    /// Lists the tests of an exercise's reference with cargo, and runs those that are not skipped.
     pub fn cargo_test(
         &self,
         course: &Course,
         package: &Package,
         toolchain: &Toolchain,
     ) -> Result<CargoTests, KitError> {
+        self.with_cargo(course, package, toolchain, |cargo| cargo.run_all(package))
+    }
+
+    /// Writes the reference into a temporary workspace, and lets `work` run cargo there.
+    pub(super) fn with_cargo<T>(
+        &self,
+        course: &Course,
+        package: &Package,
+        toolchain: &Toolchain,
+        work: impl FnOnce(&CargoTest<'_>) -> Result<T, KitError>,
+    ) -> Result<T, KitError> {
         let exercise = &package.exercise;
         let lock = self.directory.join("lock");
         let _lock = cache::lock(&lock).map_err(file_error("lock", &lock))?;
@@ -53,62 +69,121 @@ impl Kit {
             profile,
             toolchain,
         };
-        let mut results = CargoTests::default();
-
-        // `list_and_run` returns the names of the tests, and records any failures in `results`.
-        let selection = select_tests(package);
-        if !selection.is_empty() {
-            let include_ignored = exercise.tests.ignored;
-            results.tests = cargo.list_and_run(&selection, include_ignored, &mut results)?;
-        }
-
-        let targets = &package.suite.targets;
-        if targets.iter().any(|target| target.has_doctests) {
-            let include_ignored = false;
-            results.doctests =
-                cargo.list_and_run(&["--doc".to_owned()], include_ignored, &mut results)?;
-        }
-        Ok(results)
+        work(&cargo)
     }
 }
 
-/// Returns cargo's flags that select the graded unit and integration tests. There may be none.
-fn select_tests(package: &Package) -> Vec<String> {
+/// Returns cargo's flags that select the graded unit and integration tests, apart from those of the
+/// `uncompiled` programs. There may be none.
+fn select_tests(package: &Package, uncompiled: &[usize]) -> Vec<String> {
     let kinds = &package.exercise.tests.kinds;
-    if kinds.contains(&TestKind::Unit) && kinds.contains(&TestKind::Integration) {
+    let has_both_kinds = kinds.contains(&TestKind::Unit) && kinds.contains(&TestKind::Integration);
+    if has_both_kinds && uncompiled.is_empty() {
         return vec!["--tests".to_owned()];
     }
 
-    let targets = package
-        .suite
-        .targets
-        .iter()
-        .filter(|target| target.has_tests);
-    let flags = targets.map(|target| match target.kind {
-        TargetKind::Bin => format!("--bin={}", target.name),
-        TargetKind::Test => format!("--test={}", target.name),
-        TargetKind::Lib | TargetKind::Doc => "--lib".to_owned(),
-    });
-    flags.collect()
+    let mut flags = Vec::new();
+    for target in &package.suite.targets {
+        if target.has_tests {
+            flags.push(select_program(target.kind, &target.name));
+        }
+    }
+    for &index in uncompiled {
+        let Listed { kind, target, .. } = &package.suite.listing.programs[index];
+        flags.retain(|flag| *flag != select_program(*kind, target));
+    }
+    flags
+}
+
+/// Returns cargo's flag that selects the tests of one target.
+pub(super) fn select_program(kind: TargetKind, name: &str) -> String {
+    match kind {
+        TargetKind::Lib => "--lib".to_owned(),
+        TargetKind::Bin => format!("--bin={name}"),
+        TargetKind::Test => format!("--test={name}"),
+        TargetKind::Doc => "--doc".to_owned(),
+    }
+}
+
+/// Returns the example that `test` comes from, if it is a doctest.
+pub(super) fn example<'s>(suite: &'s Suite, test: &Test) -> Option<&'s Example> {
+    let examples = &suite.listing.programs[test.program?].examples;
+    examples.iter().find(|example| example.test == test.name)
+}
+
+/// Returns a filter that matches a doctest, and few others. rustdoc splits its arguments at spaces,
+/// so this is only the last word of the name, such as `12)` for `src/lib.rs - push (line 12)`.
+pub(super) fn doctest_filter(example: &Example) -> &str {
+    example.rustdoc_name.rsplit(' ').next().unwrap_or_default()
 }
 
 /// The settings of `cargo test` for one reference.
-struct CargoTest<'a> {
+pub(super) struct CargoTest<'a> {
     /// The reference's folder in its temporary workspace.
     directory: PathBuf,
     /// Cargo's target directory.
     target: PathBuf,
     profile: &'a str,
-    toolchain: &'a Toolchain,
+    pub toolchain: &'a Toolchain,
 }
 
 impl CargoTest<'_> {
-    /// Returns the tests that cargo's flags `selection` select. If there are any, runs them and
-    /// adds their failures to `results`.
+    fn run_all(&self, package: &Package) -> Result<CargoTests, KitError> {
+        let suite = &package.suite;
+        let mut results = CargoTests {
+            uncompiled: self.find_uncompiled(suite)?,
+            ..CargoTests::default()
+        };
+
+        let mut test_arguments = vec!["--test-threads=1", "--exact"];
+        if package.exercise.tests.ignored {
+            test_arguments.push("--include-ignored");
+        }
+        let mut doctest_arguments = vec!["--test-threads=1"];
+        for test in &suite.skipped {
+            match example(suite, test) {
+                Some(example) => doctest_arguments.extend(["--skip", doctest_filter(example)]),
+                None => test_arguments.extend(["--skip", &test.name]),
+            }
+        }
+
+        // `list_and_run` returns the names of the tests, and records any failures in `results`.
+        let selection = select_tests(package, &results.uncompiled);
+        if !selection.is_empty() {
+            results.tests = self.list_and_run(&selection, &test_arguments, &mut results)?;
+        }
+
+        if suite.targets.iter().any(|target| target.has_doctests) {
+            let selection = ["--doc".to_owned()];
+            results.doctests = self.list_and_run(&selection, &doctest_arguments, &mut results)?;
+        }
+        Ok(results)
+    }
+
+    /// Returns the programs for [`CargoTests::uncompiled`].
+    fn find_uncompiled(&self, suite: &Suite) -> Result<Vec<usize>, KitError> {
+        let mut uncompiled = Vec::new();
+        for (index, listed) in suite.listing.programs.iter().enumerate() {
+            let has_skipped_test = suite.skipped.iter().any(|test| test.program == Some(index));
+            if has_skipped_test && !self.compiles(listed)? {
+                uncompiled.push(index);
+            }
+        }
+        Ok(uncompiled)
+    }
+
+    /// Returns whether cargo can build a test program and list its tests.
+    pub fn compiles(&self, listed: &Listed) -> Result<bool, KitError> {
+        let selection = [select_program(listed.kind, &listed.target)];
+        Ok(self.run(&selection, &["--list"])?.status.success())
+    }
+
+    /// Returns the tests that cargo's flags `selection` select. If there are any, runs them with
+    /// `arguments` and adds their failures to `results`.
     fn list_and_run(
         &self,
         selection: &[String],
-        include_ignored: bool,
+        arguments: &[&str],
         results: &mut CargoTests,
     ) -> Result<Vec<String>, KitError> {
         // Each test is listed on a line of the form `NAME: test`.
@@ -116,11 +191,7 @@ impl CargoTest<'_> {
         let names = names_between(&output, "", ": test");
 
         if !names.is_empty() {
-            let mut arguments = vec!["--test-threads=1"];
-            if include_ignored {
-                arguments.push("--include-ignored");
-            }
-            output = self.run(selection, &arguments)?;
+            output = self.run(selection, arguments)?;
             results
                 .failed
                 .extend(names_between(&output, "test ", " ... FAILED"));
@@ -134,7 +205,7 @@ impl CargoTest<'_> {
     }
 
     /// Runs `cargo test` with the flags `selection`, and passes `arguments` to the test programs.
-    fn run(&self, selection: &[String], arguments: &[&str]) -> Result<Output, KitError> {
+    pub fn run(&self, selection: &[String], arguments: &[&str]) -> Result<Output, KitError> {
         let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
         cargo::command(&self.directory, self.toolchain)
             .args(["test", "--no-fail-fast", "--profile", self.profile])
@@ -151,7 +222,7 @@ impl CargoTest<'_> {
 }
 
 /// Returns the middle of each printed line that starts with `prefix` and ends with `suffix`.
-fn names_between(output: &Output, prefix: &str, suffix: &str) -> Vec<String> {
+pub(super) fn names_between(output: &Output, prefix: &str, suffix: &str) -> Vec<String> {
     String::from_utf8_lossy(&output.stdout)
         .lines()
         .filter_map(|line| line.strip_prefix(prefix)?.strip_suffix(suffix))

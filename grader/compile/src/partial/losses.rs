@@ -105,8 +105,8 @@ pub struct Disabled {
     pub loss: Loss,
     /// Whether it only exists to be compiled, like `const _: () = ..` or a function without callers.
     pub is_assertion: bool,
-    /// Whether it is a test whose body was replaced, so that the program still lists it.
-    pub is_listed: bool,
+    /// Whether the program may list fewer tests without it.
+    pub may_hide_tests: bool,
     module: Module,
     /// The position of a case in its list.
     case: Option<usize>,
@@ -156,15 +156,15 @@ impl Disabled {
 
         // An item that nothing uses, such as `const _: () = ..`, is a compile-time assertion.
         let is_assertion = is_item && !part.is_test && is_unused(outline, part);
-        // A test with a stub for its body is still in the program's list of tests.
-        let is_listed = is_item && part.is_test && is_replaced;
+        // A function with a stub for its body is still there, and so is a test in its list.
+        let may_hide_tests = !is_replaced && (part.is_test || part.is_call());
 
         Self {
             file: file.to_owned(),
             name: part.qualified_name.clone(),
             loss: loss.clone(),
             is_assertion,
-            is_listed,
+            may_hide_tests,
             module: part.module.clone(),
             case,
             words: own_words,

@@ -107,7 +107,8 @@ impl Package {
             id,
             &checks,
             rules,
-        )?;
+        )
+        .map_err(|problems| explain_skipped(problems, &exercise))?;
         let rubric_digest =
             blake3::hash(rubric_text.as_bytes()).to_hex()[..RUBRIC_DIGEST_DIGITS].to_owned();
 
@@ -299,8 +300,19 @@ fn link_invariants(
     if problems.is_empty() {
         Ok(())
     } else {
-        Err(problems)
+        Err(explain_skipped(problems, exercise))
     }
+}
+
+/// Gives the right remedy to the `problems` about an unknown check that is a skipped test.
+fn explain_skipped(mut problems: Vec<Diagnostic>, exercise: &Exercise) -> Vec<Diagnostic> {
+    for problem in &mut problems {
+        let mut skipped = exercise.tests.skip.keys();
+        if skipped.any(|id| problem.message.contains(&format!("`{id}`"))) {
+            problem.remedy = "`[tests.skip]` leaves that test out; remove it here".to_owned();
+        }
+    }
+    problems
 }
 
 /// Returns the files for [`Package::driver`].

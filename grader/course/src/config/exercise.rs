@@ -34,6 +34,9 @@ pub fn exercise(
         validate_crates(&exercise, crates, source);
         let test_kinds = exercise.tests.kinds.iter().map(|kind| *kind as u8);
         source.require_unique("tests.kinds.*", test_kinds);
+        for (check, reason) in &exercise.tests.skip {
+            source.require_text(&format!("tests.skip.{check}"), reason);
+        }
 
         validate_limits(&exercise, source);
         validate_requirements(&exercise.requirements, source);

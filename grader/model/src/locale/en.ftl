@@ -346,6 +346,7 @@ permissions = Allowed crates: { $crates }. Exemptions from `moulinette policy`: 
 checks-heading = Checks
 checks-without-requirement = Other checks
 ignored-tests = Tests with `#[ignore]` are graded too. Run them with `cargo test -- --include-ignored`.
+skipped-tests = `cargo test` runs these tests, but they are not graded:
 secret-tests =
     { $count ->
         [one] The official mark also counts { $count } secret test, which you cannot read or run.

@@ -354,6 +354,7 @@ permissions = Crates autorisées : { $crates }. Dérogations à `moulinette poli
 checks-heading = Vérifications
 checks-without-requirement = Autres vérifications
 ignored-tests = Les tests marqués `#[ignore]` sont notés aussi. Lancez-les avec `cargo test -- --include-ignored`.
+skipped-tests = `cargo test` lance ces tests, mais ils ne sont pas notés :
 secret-tests =
     { $count ->
         [one] La note officielle compte aussi { $count } test secret, que vous ne pouvez ni lire ni lancer.

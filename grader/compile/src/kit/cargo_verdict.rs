@@ -1,0 +1,148 @@
+//! Asks cargo for its verdict on single tests that a reference fails in the sandbox.
+
+use std::collections::BTreeMap;
+use std::process::Output;
+use std::time::{Duration, Instant};
+
+use super::cargo_test::{CargoTest, doctest_filter, example, names_between, select_program};
+use super::{Kit, KitError};
+use moulinette_course::Course;
+use moulinette_course::catalog::Package;
+use moulinette_course::listing::Listed;
+use moulinette_course::suite::{Suite, Test};
+use moulinette_host::toolchain::Toolchain;
+use moulinette_model::ids::CheckId;
+
+/// The outcome of one test under `cargo test`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CargoVerdict {
+    /// It passes on its own.
+    Passed,
+    /// It fails on its own, but passes in one process with the other tests of its program.
+    PassedWithOthers,
+    /// It fails.
+    Failed,
+    /// It was stopped after [`Self::TIMEOUT`].
+    TimedOut,
+    /// Its program does not compile, perhaps because of another test.
+    NotCompiled,
+}
+
+impl CargoVerdict {
+    /// The wall time that a test gets.
+    pub const TIMEOUT: Duration = Duration::from_secs(120);
+}
+
+impl Kit {
+    /// Runs the tests `ids` of an exercise's reference with cargo, outside the sandbox. A check that
+    /// is not a test gets no verdict.
+    pub fn cargo_verdicts(
+        &self,
+        course: &Course,
+        package: &Package,
+        toolchain: &Toolchain,
+        ids: &[CheckId],
+    ) -> Result<BTreeMap<CheckId, CargoVerdict>, KitError> {
+        let suite = &package.suite;
+        self.with_cargo(course, package, toolchain, |cargo| {
+            let mut verdicts = BTreeMap::new();
+            for (index, listed) in suite.listing.programs.iter().enumerate() {
+                let is_wanted =
+                    |test: &&Test| test.program == Some(index) && ids.contains(&test.id);
+                let tests: Vec<&Test> = suite.tests.iter().filter(is_wanted).collect();
+                if !tests.is_empty() {
+                    verdicts.extend(judge_program(cargo, suite, listed, &tests)?);
+                }
+            }
+            Ok(verdicts)
+        })
+    }
+}
+
+/// Returns the verdicts of `tests`, which are all in the program `listed`.
+fn judge_program(
+    cargo: &CargoTest<'_>,
+    suite: &Suite,
+    listed: &Listed,
+    tests: &[&Test],
+) -> Result<BTreeMap<CheckId, CargoVerdict>, KitError> {
+    let compiles = cargo.compiles(listed)?;
+
+    let mut verdicts = BTreeMap::new();
+    for test in tests {
+        let verdict = if compiles {
+            judge_alone(cargo, suite, listed, test)?
+        } else {
+            CargoVerdict::NotCompiled
+        };
+        verdicts.insert(test.id.clone(), verdict);
+    }
+
+    // Doctests share no process, and a test that hangs would hold up the whole program.
+    let has_verdict = |wanted| verdicts.values().any(|verdict| *verdict == wanted);
+    let may_pass_with_others = listed.examples.is_empty()
+        && has_verdict(CargoVerdict::Failed)
+        && !has_verdict(CargoVerdict::TimedOut);
+    if !may_pass_with_others {
+        return Ok(verdicts);
+    }
+
+    let output = run_with_timeout(cargo, listed, &["--test-threads=1"])?;
+    let passed = names_between(&output, "test ", " ... ok");
+    for test in tests {
+        if verdicts[&test.id] == CargoVerdict::Failed && passed.contains(&test.name) {
+            verdicts.insert(test.id.clone(), CargoVerdict::PassedWithOthers);
+        }
+    }
+    Ok(verdicts)
+}
+
+/// Runs one test of a program that is compiled already.
+fn judge_alone(
+    cargo: &CargoTest<'_>,
+    suite: &Suite,
+    listed: &Listed,
+    test: &Test,
+) -> Result<CargoVerdict, KitError> {
+    let started = Instant::now();
+    let has_passed = match example(suite, test) {
+        Some(example) => {
+            let arguments = ["--include-ignored", doctest_filter(example)];
+            let output = run_with_timeout(cargo, listed, &arguments)?;
+            // The filter may match other examples. Cargo's names have a longer path.
+            let passed = names_between(&output, "test ", " ... ok");
+            passed
+                .iter()
+                .any(|name| name.contains(&example.rustdoc_name))
+        }
+        None => {
+            let arguments = ["--include-ignored", "--exact", &test.name];
+            run_with_timeout(cargo, listed, &arguments)?
+                .status
+                .success()
+        }
+    };
+
+    if has_passed {
+        Ok(CargoVerdict::Passed)
+    } else if started.elapsed() >= CargoVerdict::TIMEOUT {
+        Ok(CargoVerdict::TimedOut)
+    } else {
+        Ok(CargoVerdict::Failed)
+    }
+}
+
+/// Runs a test program under `timeout`, which also ends the processes that the tests start.
+fn run_with_timeout(
+    cargo: &CargoTest<'_>,
+    listed: &Listed,
+    arguments: &[&str],
+) -> Result<Output, KitError> {
+    let host = cargo.toolchain.host();
+    let seconds = CargoVerdict::TIMEOUT.as_secs();
+    let flags = [
+        format!("--config=target.{host}.runner=['timeout', '-s', 'KILL', '{seconds}']"),
+        select_program(listed.kind, &listed.target),
+    ];
+    cargo.run(&flags, arguments)
+}
