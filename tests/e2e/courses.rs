@@ -14,6 +14,7 @@ mod crates;
 mod doctests;
 mod handouts;
 mod integration;
+mod interface;
 mod partial;
 mod secrets;
 mod settings;

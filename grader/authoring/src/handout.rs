@@ -15,6 +15,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use moulinette_compile::context::{Context, Environment};
+use moulinette_compile::interface;
 use moulinette_course::handout::{
     Handout, MANIFEST, MANIFEST_DIGEST, Manifest, Options, PublishedExercise,
 };
@@ -118,6 +119,7 @@ fn write_exercise(
         checks: reduced.checks,
         omitted_tests: reduce::count_omitted_tests(whole, options),
         is_judged: all_checks.any(|check| check.id.kind() != CheckKind::Spec),
+        changed_signatures: interface::changed_signatures(course, whole),
     })
 }
 

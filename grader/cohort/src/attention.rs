@@ -27,6 +27,8 @@ pub enum Concern {
     Provisional,
     /// An exercise breaks the policy, and was not compiled.
     Refused,
+    /// A type of the student's own decides the comparisons of tests.
+    Signature,
     /// An upload contains no exercise.
     Empty,
     /// A manual adjustment or a hand mark was made for another attempt.

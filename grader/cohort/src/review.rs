@@ -7,7 +7,7 @@ use super::{Attention, Concern, Manifest, Platform, Row, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
-use moulinette_model::verdict::MISPLACED_ENTRY;
+use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY};
 
 mod attempt;
 
@@ -28,6 +28,7 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
     // `card` is the scorecard of the attempt that counts, and `row.attempt` is its number.
     if let Some(card) = &entry.card {
         items.extend(card.exercises.iter().filter_map(review_files));
+        items.extend(card.exercises.iter().filter_map(review_signatures));
         items.extend(review_withholding(card));
         if let Some(number) = row.attempt {
             items.extend(attempt::review_choice(marker, student, number));
@@ -177,6 +178,18 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
         Concern::Ignored,
         format!("{id}: {}", misplaced.message.text),
     ))
+}
+
+/// Reports an exercise in which a type of the student's own decides the comparisons of tests.
+fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
+    let mut findings = exercise.findings.iter();
+    let first = findings.find(|finding| finding.rule == CHANGED_SIGNATURE)?;
+
+    let text = format!(
+        "{}: read the code before you accept the mark; the report says: {}",
+        exercise.id, first.message.text
+    );
+    Some(Attention::new(Concern::Signature, text))
 }
 
 /// Reports a student's report that lacks the hidden checks, because the work is not due yet.

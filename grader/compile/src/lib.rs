@@ -12,6 +12,7 @@
 //! If the submission lacks an item, [`partial`] disables the checks that need it and compiles
 //! again. [`diagnostics`] parses the compiler's messages, and [`control`] helps to tell a fault of
 //! the host from the student's. [`mod@reference`] and [`prebuilt`] compile the course's solutions.
+//! [`interface`] compares the submission's signatures with the starter's.
 
 pub mod context;
 pub mod control;
@@ -20,6 +21,7 @@ mod doctests;
 pub mod harness;
 pub mod incremental;
 pub mod instrumentation;
+pub mod interface;
 pub mod kit;
 mod macros;
 pub mod partial;

@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::context::{Context, PrepareError};
+use super::interface;
 use super::partial::Losses;
 use super::prebuilt;
 use super::reference::{self, is_reference};
@@ -113,6 +114,14 @@ fn build_all(
             ..Programs::default()
         }
     };
+
+    if let Some(tests) = &programs.tests
+        && !is_reference(context, admitted)
+    {
+        let builder = context.builder(&tests.workdir);
+        let notes = interface::compare(context, &builder, &tests.crates)?;
+        programs.findings.extend(notes);
+    }
 
     // The build above has set `bench` if its runner can measure the budgets.
     if programs.bench.is_none() && needs(context, scope, CheckKind::Budget) {

@@ -27,6 +27,7 @@ mod integration_test;
 mod library;
 mod lints;
 mod manifest_settings;
+mod probe;
 mod program;
 mod restrictions;
 mod self_test;

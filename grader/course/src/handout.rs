@@ -1,6 +1,6 @@
 //! Opens a handout and checks its integrity. The `handout` module writes one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
@@ -60,6 +60,9 @@ pub struct PublishedExercise {
     pub omitted_tests: usize,
     /// Whether the official mark counts hidden checks or budgets.
     pub is_judged: bool,
+    /// The public items whose type differs between the starter and the reference.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub changed_signatures: BTreeSet<String>,
 }
 
 /// A handout on disk.

@@ -11,6 +11,9 @@ use super::message::Message;
 /// The rule of the finding about a file that was not graded, because another version of it was.
 pub const MISPLACED_ENTRY: &str = "entry-misplaced";
 
+/// The rule of the finding about a public item whose type can decide the tests' comparisons.
+pub const CHANGED_SIGNATURE: &str = "signature";
+
 /// The outcome of one check.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,

@@ -27,7 +27,10 @@ impl Grader {
         let unsupported = self.unsupported(package);
         // A result from the host's loopback must not reach a scorecard that does not record it.
         let layers = isolation::active_layers(&self.env.sandbox);
-        let settings = format!("{scope:?} {:?} {unsupported:?} {layers:?}", self.options);
+        // A handout cannot compare a submission's signatures with the reference's.
+        let is_handout = self.env.course.handout().is_some();
+        let options = &self.options;
+        let settings = format!("{scope:?} {options:?} {unsupported:?} {layers:?} {is_handout}");
 
         let kit_key = self.env.kit.key();
         Key::new(

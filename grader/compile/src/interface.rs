@@ -1,0 +1,194 @@
+//! Finds the public items of a submission that give the tests one of the student's own types, where
+//! the starter's give another type.
+//!
+//! A function that should return `u32` can return a type that equals every number, and so pass any
+//! test. The compiler finds such items, in a *probe*: a crate that uses each item of the submission
+//! as the starter declares it, and requires the result to have the starter's type. Aliases, macros
+//! and re-exports therefore hide nothing.
+//!
+//! The result is a note for the instructor. It never changes a verdict.
+
+use std::collections::BTreeSet;
+
+use crate::context::Context;
+use crate::reference;
+use crate::rustc::{BuildError, Builder, Crates};
+use moulinette_course::Course;
+use moulinette_course::catalog::Package;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+use moulinette_model::verdict::{CHANGED_SIGNATURE, Finding, FindingKind};
+use moulinette_submission::sources::words;
+
+mod declarations;
+mod mirror;
+mod probe;
+
+use mirror::Mirror;
+use probe::{Mismatch, Probe};
+
+/// The traits through which a type decides an assertion, even behind `impl` or `dyn`.
+const DECIDING_TRAITS: [&str; 3] = ["PartialEq", "PartialOrd", "Not"];
+
+/// Returns a note for each item of the submission's library, in `crates`, whose own type can decide
+/// a test.
+///
+/// Items are compared with the starter's, or with the reference's if the starter lacks them. Those
+/// that no test names are left out, and so are the [`changed_signatures`].
+pub(crate) fn compare(
+    context: &Context,
+    builder: &Builder<'_>,
+    crates: &Crates,
+) -> Result<Vec<Finding>, BuildError> {
+    let course = &context.env.course;
+    let package = &context.package;
+    let mirrors = Mirrors::read(course, package);
+
+    // A handout has no reference, so it records the result.
+    let published = course
+        .handout()
+        .and_then(|handout| handout.manifest.exercises.get(&package.exercise.id));
+    let changed = match published {
+        Some(published) => published.changed_signatures.clone(),
+        None => mirrors.changed_signatures(),
+    };
+
+    let test_words = test_words(package);
+    let crate_name = &package.suite.crate_name;
+    let starter_probe = Probe::new(&mirrors.starter, crate_name, |item| {
+        test_words.contains(&item.keyword) && !changed.contains(&item.name)
+    });
+    let reference_probe = Probe::new(&mirrors.reference, crate_name, |item| {
+        test_words.contains(&item.keyword) && !mirrors.starter.declares(&item.name)
+    });
+
+    let mut notes = run_probe(builder, crates, &starter_probe)?;
+    notes.extend(run_probe(builder, crates, &reference_probe)?);
+    Ok(notes)
+}
+
+/// Returns the names of the items whose type differs between the starter and the reference.
+/// Changing it is part of the task.
+pub fn changed_signatures(course: &Course, package: &Package) -> BTreeSet<String> {
+    Mirrors::read(course, package).changed_signatures()
+}
+
+/// The public items of an exercise's two crates.
+struct Mirrors {
+    starter: Mirror,
+    reference: Mirror,
+}
+
+impl Mirrors {
+    fn read(course: &Course, package: &Package) -> Self {
+        Self {
+            starter: Mirror::read(&reference::starter(course, package), &package.suite),
+            reference: Mirror::read(&reference::sources(course, package), &package.suite),
+        }
+    }
+
+    fn changed_signatures(&self) -> BTreeSet<String> {
+        let mut changed = BTreeSet::new();
+        for item in self.starter.items() {
+            let is_kept = self
+                .reference
+                .items()
+                .any(|other| other.name == item.name && other.expected == item.expected);
+            if self.reference.declares(&item.name) && !is_kept {
+                changed.insert(item.name.clone());
+            }
+        }
+        changed
+    }
+}
+
+/// Returns the words in the sources of the tests. The listing holds the unit tests and doctests.
+fn test_words(package: &Package) -> BTreeSet<String> {
+    let suite = &package.suite;
+
+    let mut found: BTreeSet<String> = words(&suite.listing.to_toml()).map(str::to_owned).collect();
+    for (path, bytes) in &suite.files {
+        if path.ends_with(".rs") {
+            found.extend(words(&String::from_utf8_lossy(bytes)).map(str::to_owned));
+        }
+    }
+    found
+}
+
+/// Compiles `probe`, and returns a note for each item whose type can decide a test.
+fn run_probe(
+    builder: &Builder<'_>,
+    crates: &Crates,
+    probe: &Probe<'_>,
+) -> Result<Vec<Finding>, BuildError> {
+    if probe.is_empty() {
+        return Ok(Vec::new());
+    }
+    let compile = |names: &BTreeSet<&str>| -> Result<Option<Vec<Mismatch>>, BuildError> {
+        let source = probe.source(names);
+        Ok(probe.mismatches(&builder.check_probe(&source, crates)?))
+    };
+    let unfinished = || Ok(vec![note(msg!("signature-not-compared"))]);
+
+    let Some(mismatches) = compile(&BTreeSet::new())? else {
+        return unfinished();
+    };
+    if mismatches.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    // The compiler prints a type without its crate if no other has that name. With a second type of
+    // each name, it prints whole paths, which show whose types they are.
+    let mut names = BTreeSet::new();
+    for mismatch in &mismatches {
+        names.extend(words(&mismatch.found));
+        names.extend(words(&mismatch.expected));
+    }
+    let Some(with_paths) = compile(&names)? else {
+        return unfinished();
+    };
+
+    let mut notes = Vec::new();
+    for (mismatch, whole) in mismatches.iter().zip(&with_paths) {
+        if can_decide(whole, &builder.suite.crate_name) {
+            notes.push(note(msg!(
+                "signature-own-type",
+                item = mismatch.item.as_str(),
+                found = mismatch.found.as_str(),
+                expected = mismatch.expected.as_str()
+            )));
+        }
+    }
+    Ok(notes)
+}
+
+/// Returns whether the type that was found has more of a type of the crate `submission`, or of a
+/// deciding trait, than the expected one. The types must be written with whole paths.
+fn can_decide(mismatch: &Mismatch, submission: &str) -> bool {
+    let count = |text: &str, path: &str| paths(text).filter(|other| *other == path).count();
+
+    paths(&mismatch.found).any(|path| {
+        let is_own = path
+            .split_once("::")
+            .is_some_and(|(first, _)| first == submission);
+        let is_deciding = DECIDING_TRAITS.contains(&path.rsplit("::").next().unwrap_or(path));
+        let is_added = count(&mismatch.found, path) > count(&mismatch.expected, path);
+        (is_own || is_deciding) && is_added
+    })
+}
+
+/// Splits a type into its paths: `a::B<u8>` has `a::B` and `u8`.
+fn paths(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| !c.is_alphanumeric() && c != '_' && c != ':')
+}
+
+fn note(message: Message) -> Finding {
+    Finding {
+        kind: FindingKind::Files,
+        rule: CHANGED_SIGNATURE.to_owned(),
+        file: String::new(),
+        line: 0,
+        column: 0,
+        message,
+    }
+}

@@ -1,0 +1,258 @@
+//! Turns a declaration of the course into code that gets the same value from the submission.
+
+use proc_macro2::{Group, TokenStream, TokenTree};
+use quote::{ToTokens as _, format_ident, quote};
+use syn::{
+    FnArg, GenericArgument, GenericParam, Generics, ImplItem, ItemImpl, ItemStruct, PathArguments,
+    ReceiverKind, ReturnType, Signature, Type, TypeParamBound, Visibility,
+};
+
+use super::mirror::SUBMISSION;
+
+/// A public function, constant, field or associated type.
+#[derive(Debug)]
+pub(super) struct Item {
+    /// Its name in reports, such as `Stack::pop`.
+    pub name: String,
+    /// The word that a test contains if it uses the item.
+    pub keyword: String,
+    /// The type that it should give, such as `Option<T>`.
+    pub expected: String,
+    /// The generics, parameters and `where` clause of a function in which `value` is valid.
+    pub header: String,
+    /// An expression that refers to a value of the type that the submission gives.
+    pub value: String,
+    /// Whether `value` awaits a future.
+    pub is_async: bool,
+}
+
+/// The `impl` block or struct around a declaration. The default is none.
+#[derive(Default)]
+struct Owner {
+    /// The start of its items' names, such as `Stack::`.
+    prefix: String,
+    generics: Generics,
+    /// The meaning of `Self`, such as `Stack<T>`.
+    self_type: TokenStream,
+    /// The path before the name of an item, such as `<Stack<T> as Iterator>`.
+    path: TokenStream,
+}
+
+/// Returns the public items that `declaration` has, in the module `public_path` of the submission.
+pub(super) fn read(declaration: &syn::Item, public_path: &str) -> Vec<Item> {
+    let module = format!("crate::{SUBMISSION}::{public_path}");
+    let module = Owner {
+        prefix: public_path.to_owned(),
+        path: module.trim_end_matches("::").parse().unwrap_or_default(),
+        ..Owner::default()
+    };
+
+    match declaration {
+        syn::Item::Fn(item) if is_public(&item.vis) => Vec::from_iter(module.function(&item.sig)),
+        syn::Item::Const(item) if is_public(&item.vis) => {
+            vec![module.constant(&item.ident, &item.ty)]
+        }
+        syn::Item::Static(item) if is_public(&item.vis) => {
+            vec![module.constant(&item.ident, &item.ty)]
+        }
+        syn::Item::Struct(item) if is_public(&item.vis) => read_fields(item, public_path),
+        syn::Item::Impl(block) => read_impl(block, public_path),
+        _ => Vec::new(),
+    }
+}
+
+fn read_fields(definition: &ItemStruct, public_path: &str) -> Vec<Item> {
+    let name = &definition.ident;
+    let (_, arguments, _) = definition.generics.split_for_impl();
+    let self_type = quote!(#name #arguments);
+    let owner = Owner {
+        prefix: format!("{public_path}{name}."),
+        generics: definition.generics.clone(),
+        path: quote!(<#self_type>),
+        self_type,
+    };
+
+    let mut items = Vec::new();
+    for (field, member) in definition.fields.iter().zip(definition.fields.members()) {
+        if is_public(&field.vis) {
+            let keyword = member.to_token_stream().to_string();
+            let header = header(&owner.generics, &[quote!(owner: &Self)]);
+            items.push(owner.item(keyword, &field.ty, header, quote!(&owner.#member)));
+        }
+    }
+    items
+}
+
+fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
+    let self_type = block.self_ty.to_token_stream();
+    let type_name = match &*block.self_ty {
+        Type::Path(named) if let Some(last) = named.path.segments.last() => last.ident.to_string(),
+        _ => self_type.to_string(),
+    };
+    let owner = Owner {
+        prefix: format!("{public_path}{type_name}::"),
+        generics: block.generics.clone(),
+        path: match &block.trait_ {
+            Some((implemented, _)) => quote!(<#self_type as #implemented>),
+            None => quote!(<#self_type>),
+        },
+        self_type,
+    };
+
+    let is_visible = |visibility| block.trait_.is_some() || is_public(visibility);
+    let mut items = Vec::new();
+    for member in &block.items {
+        match member {
+            ImplItem::Fn(method) if is_visible(&method.vis) => {
+                items.extend(owner.function(&method.sig));
+            }
+            ImplItem::Const(constant) if is_visible(&constant.vis) => {
+                items.push(owner.constant(&constant.ident, &constant.ty));
+            }
+            ImplItem::Type(associated) => {
+                let name = &associated.ident;
+                let header = header(&owner.generics, &[quote!(value: &Self::#name)]);
+                items.push(Item {
+                    // A test uses `Item` or `Output` without naming it.
+                    keyword: type_name.clone(),
+                    ..owner.item(name.to_string(), &associated.ty, header, quote!(value))
+                });
+            }
+            _ => {}
+        }
+    }
+    items
+}
+
+impl Owner {
+    fn constant(&self, name: &syn::Ident, expected: &Type) -> Item {
+        let path = &self.path;
+        let header = header(&self.generics, &[]);
+        self.item(name.to_string(), expected, header, quote!(&#path::#name))
+    }
+
+    /// Returns the item for a function, unless it returns nothing that can be compared.
+    fn function(&self, signature: &Signature) -> Option<Item> {
+        let ReturnType::Type(_, returned) = &signature.output else {
+            return None;
+        };
+
+        let mut arguments = Vec::new();
+        let mut parameters = Vec::new();
+        for (index, input) in signature.inputs.iter().enumerate() {
+            let argument = format_ident!("argument_{index}");
+            let argument_type = parameter_type(input);
+            parameters.push(quote!(#argument: #argument_type));
+            arguments.push(argument);
+        }
+
+        let path = &self.path;
+        let name = &signature.ident;
+        let mut call = quote!(#path::#name(#(#arguments),*));
+        if signature.asyncness.is_some() {
+            call = quote!(#call.await);
+        }
+
+        // Any type may stand for `impl Iterator<Item = u8>`, so only its `Item` is compared.
+        let mut expected = &**returned;
+        if let Type::ImplTrait(opaque) = expected {
+            let (bound, associated) = opaque.bounds.iter().find_map(associated_type)?;
+            let output = &associated.ident;
+            call = quote!({
+                fn output<T: #bound>(_: T) -> T::#output { loop {} }
+                output(#call)
+            });
+            expected = &associated.ty;
+        }
+
+        let header = header(&merge(&self.generics, &signature.generics), &parameters);
+        Some(Item {
+            is_async: signature.asyncness.is_some(),
+            ..self.item(name.to_string(), expected, header, quote!(&#call))
+        })
+    }
+
+    fn item(&self, name: String, expected: &Type, header: TokenStream, value: TokenStream) -> Item {
+        Item {
+            name: format!("{}{name}", self.prefix),
+            keyword: name,
+            expected: self.replace_self(expected.to_token_stream()).to_string(),
+            header: self.replace_self(header).to_string(),
+            value: value.to_string(),
+            is_async: false,
+        }
+    }
+
+    /// Replaces `Self`, because a probe's functions are outside the `impl` block.
+    fn replace_self(&self, tokens: TokenStream) -> TokenStream {
+        let mut replaced = TokenStream::new();
+        let mut tokens = tokens.into_iter().peekable();
+
+        while let Some(token) = tokens.next() {
+            let starts_path =
+                matches!(tokens.peek(), Some(TokenTree::Punct(next)) if next.as_char() == ':');
+            replaced.extend(match token {
+                TokenTree::Ident(word) if word == "Self" && starts_path => self.path.clone(),
+                TokenTree::Ident(word) if word == "Self" => self.self_type.clone(),
+                TokenTree::Group(group) => {
+                    let inner = self.replace_self(group.stream());
+                    Group::new(group.delimiter(), inner).into_token_stream()
+                }
+                other => other.into(),
+            });
+        }
+        replaced
+    }
+}
+
+fn parameter_type(input: &FnArg) -> TokenStream {
+    match input {
+        FnArg::Typed(parameter) => parameter.ty.to_token_stream(),
+        FnArg::Receiver(receiver) => match &receiver.kind {
+            ReceiverKind::Reference(_, lifetime, mutability) => quote!(&#lifetime #mutability Self),
+            ReceiverKind::Typed(_, receiver_type) => receiver_type.to_token_stream(),
+            _ => quote!(Self),
+        },
+    }
+}
+
+/// Splits a bound such as `Iterator<Item = u8>` into `Iterator` and `Item = u8`.
+fn associated_type(bound: &TypeParamBound) -> Option<(syn::Path, &syn::AssocType)> {
+    let TypeParamBound::Trait(bound) = bound else {
+        return None;
+    };
+    let PathArguments::AngleBracketed(arguments) = &bound.path.segments.last()?.arguments else {
+        return None;
+    };
+    let GenericArgument::AssocType(associated) = arguments.args.first()? else {
+        return None;
+    };
+
+    let mut bare = bound.path.clone();
+    bare.segments.last_mut()?.arguments = PathArguments::None;
+    Some((bare, associated))
+}
+
+/// Returns the generics of an `impl` block together with those of one of its functions.
+fn merge(outer: &Generics, inner: &Generics) -> Generics {
+    let mut parameters: Vec<_> = outer.params.iter().chain(&inner.params).cloned().collect();
+    parameters.sort_by_key(|parameter| !matches!(parameter, GenericParam::Lifetime(_)));
+
+    let mut merged = outer.clone();
+    merged.params = parameters.into_iter().collect();
+    if let Some(clause) = &inner.where_clause {
+        let predicates = &mut merged.make_where_clause().predicates;
+        predicates.extend(clause.predicates.iter().cloned());
+    }
+    merged
+}
+
+/// Returns the part of a function between its name and its body.
+fn header(generics: &Generics, parameters: &[TokenStream]) -> TokenStream {
+    let (generics, _, where_clause) = generics.split_for_impl();
+    quote!(#generics(#(#parameters),*) #where_clause)
+}
+
+fn is_public(visibility: &Visibility) -> bool {
+    matches!(visibility, Visibility::Public(_))
+}

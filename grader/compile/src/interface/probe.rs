@@ -1,0 +1,150 @@
+//! Writes the source of a probe, and reads the types from the compiler's errors in it.
+
+use std::collections::BTreeSet;
+
+use super::declarations::Item;
+use super::mirror::{Mirror, SUBMISSION};
+use crate::diagnostics::Message;
+
+/// The start of every probe. `compare` fails to compile unless both types are the same, and the
+/// error has our own format, so nothing depends on the compiler's wording.
+const PRELUDE: &str = r#"
+#[diagnostic::on_unimplemented(message = "mismatch|{NUMBER}|{Expected}|{Self}")]
+pub trait MoulinetteSame<Expected: ?Sized, const NUMBER: usize> {}
+impl<T: ?Sized, const NUMBER: usize> MoulinetteSame<T, NUMBER> for T {}
+
+pub fn moulinette_compare<Expected: ?Sized, Found, const NUMBER: usize>(_: &Found)
+where
+    Found: ?Sized + MoulinetteSame<Expected, NUMBER>,
+{}
+"#;
+
+/// The last function of every probe. Its comparison always fails, which shows that the compiler has
+/// checked the others.
+const CONTROL: &str = "fn moulinette_control() { moulinette_compare::<u8, _, 0>(&0_u16); }";
+
+/// The words that cannot name a struct, even as raw identifiers.
+const RESERVED: [&str; 5] = ["_", "Self", "crate", "self", "super"];
+
+/// A crate that compares some items of a mirror with the submission's.
+pub(super) struct Probe<'a> {
+    mirror: &'a Mirror,
+    /// The name of the submission's library.
+    crate_name: &'a str,
+    /// The items to compare. Their numbers start at 1.
+    items: Vec<&'a Item>,
+}
+
+/// An item whose type differs in the submission. The types are as the compiler prints them.
+pub(super) struct Mismatch {
+    pub item: String,
+    pub expected: String,
+    pub found: String,
+}
+
+impl<'a> Probe<'a> {
+    pub fn new(
+        mirror: &'a Mirror,
+        crate_name: &'a str,
+        is_compared: impl Fn(&Item) -> bool,
+    ) -> Self {
+        Self {
+            mirror,
+            crate_name,
+            items: mirror.items().filter(|item| is_compared(item)).collect(),
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.items.is_empty()
+    }
+
+    /// Returns the source, which also declares a struct for each of `names`.
+    pub fn source(&self, names: &BTreeSet<&str>) -> String {
+        let crate_name = self.crate_name;
+        let mut source = format!("extern crate {crate_name} as {SUBMISSION};\n{PRELUDE}");
+
+        source += "pub mod moulinette_names {\n";
+        for name in names {
+            let is_number = name.starts_with(|first: char| first.is_numeric());
+            if !is_number && !RESERVED.contains(name) {
+                source += &format!("pub struct r#{name} {{}}\n");
+            }
+        }
+        source += "}\n";
+
+        self.write_module(self.mirror, &mut source);
+        source + CONTROL
+    }
+
+    fn write_module(&self, module: &Mirror, source: &mut String) {
+        for entry in &module.scope {
+            *source += &format!("{entry}\n");
+        }
+
+        for item in &module.own_items {
+            let position = self
+                .items
+                .iter()
+                .position(|other| std::ptr::eq(*other, item));
+            if let Some(index) = position {
+                *source += &comparison(item, index + 1);
+            }
+        }
+
+        for (name, inner) in &module.modules {
+            *source += &format!("pub mod {name} {{\n");
+            self.write_module(inner, source);
+            *source += "}\n";
+        }
+    }
+
+    /// Returns the mismatches among the compiler's `messages`, in the order of the items. Returns
+    /// `None` if the compiler did not check the whole probe.
+    ///
+    /// All other errors are ignored. They concern items that the submission lacks.
+    pub fn mismatches(&self, messages: &[Message]) -> Option<Vec<Mismatch>> {
+        let mut reported: Vec<_> = messages.iter().filter_map(parse_error).collect();
+        reported.sort_unstable();
+        let Some(((0, _, _), others)) = reported.split_first() else {
+            return None;
+        };
+
+        let mut mismatches = Vec::new();
+        for &(number, expected, found) in others {
+            mismatches.push(Mismatch {
+                item: self.items.get(number.checked_sub(1)?)?.name.clone(),
+                expected: expected.replace(SUBMISSION, self.crate_name),
+                found: found.replace(SUBMISSION, self.crate_name),
+            });
+        }
+        Some(mismatches)
+    }
+}
+
+/// Returns the function that compares the type of `item`.
+fn comparison(item: &Item, number: usize) -> String {
+    let Item {
+        header,
+        value,
+        expected,
+        ..
+    } = item;
+    let keyword = if item.is_async { "async fn" } else { "fn" };
+
+    // With a statement of its own, the value is not converted to the expected type.
+    format!(
+        "{keyword} moulinette_item_{number} {header} {{
+    let found = {value};
+    crate::moulinette_compare::<{expected}, _, {number}>(found);
+}}\n"
+    )
+}
+
+/// Returns the item's number, the expected type and the type found, if `message` is a mismatch.
+fn parse_error(message: &Message) -> Option<(usize, &str, &str)> {
+    let fields = message.text.strip_prefix("mismatch|")?;
+    let (number, types) = fields.split_once('|')?;
+    let (expected, found) = types.split_once('|')?;
+    Some((number.parse().ok()?, expected, found))
+}

@@ -1,0 +1,43 @@
+//! Type-checks a probe of a submission's [interface](crate::interface).
+
+use super::{BuildError, Builder, Crates, flag, write};
+use crate::diagnostics::{self, Message};
+
+/// The flag that sets the width of messages. The compiler shortens types to fit it.
+const WIDTH_FLAG: &str = "--diagnostic-width=";
+
+impl Builder<'_> {
+    /// Type-checks the crate `source`, which imports the library in `crates`, and returns the
+    /// compiler's messages.
+    pub(crate) fn check_probe(
+        &self,
+        source: &str,
+        crates: &Crates,
+    ) -> Result<Vec<Message>, BuildError> {
+        let root = self.directory.join("probe");
+        let entry = root.join("lib.rs");
+        write(&entry, source)?;
+
+        let mut job = self.job("moulinette_probe", &root);
+        job.args
+            .retain(|argument| !argument.to_string_lossy().starts_with(WIDTH_FLAG));
+        if let Some(library) = self.suite.library() {
+            job.args
+                .push(format!("--edition={}", library.edition).into());
+        }
+
+        let output = self.out().join("probe.rmeta");
+        job.args.extend([
+            format!("{WIDTH_FLAG}100000").into(),
+            "--crate-type=lib".into(),
+            "--cap-lints=allow".into(),
+            flag("--emit=metadata=", &output),
+            entry.into(),
+        ]);
+        job.reads.push(root);
+        self.link_crates(&mut job, crates, &[&self.kit.allowed]);
+
+        let outcome = self.run(&job, &output)?;
+        Ok(diagnostics::read(&outcome.stderr))
+    }
+}
