@@ -10,6 +10,7 @@ use tempfile::TempDir;
 use crate::support::{Outcome, command, finish, scratch};
 
 mod adoption;
+mod corrections;
 mod crates;
 mod doctests;
 mod handouts;

@@ -6,6 +6,7 @@
 //! 3. `trial` grades the drafts in a temporary course, in rounds: a solution that fails for want of
 //!    a setting is tried again with it. `failures` finds that setting, or else skips the test.
 //! 4. The drafts that pass become the course. The [`Summary`] says why the others were left out.
+//!    If the course exists, `existing` merges them with the exercises that it has.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -36,9 +37,9 @@ mod trial;
 
 use draft::Draft;
 use existing::Existing;
-pub use existing::has_file;
+pub use existing::{RECORD, Update};
 pub use summary::Summary;
-use trial::Trial;
+use trial::{Counts, Trial};
 
 /// File contents by relative path, with `/` between folders.
 pub type Files = BTreeMap<String, Vec<u8>>;
@@ -54,7 +55,7 @@ pub struct Inputs<'a> {
     pub tests: Option<&'a Path>,
     /// Whether tests marked `#[ignore]` are graded.
     pub include_ignored: bool,
-    /// The course to add the exercises to, if it exists already.
+    /// The course in which to add or update the exercises, if it exists already.
     pub course: Option<&'a Path>,
     /// The program's runtimes, which the course uses.
     pub runtimes: Blob,
@@ -82,8 +83,9 @@ pub struct Adoption {
     runtimes: Blob,
     /// The exercises to try in the next round.
     pending: Vec<Draft>,
-    /// The files to add to the course, so far.
-    files: Files,
+    /// The exercises that have passed their trial.
+    passed: Vec<(Draft, Counts)>,
+    existing: Existing,
     summary: Summary,
 }
 
@@ -95,10 +97,11 @@ impl Adoption {
         let mut summary = Summary::default();
         // A helper is a local crate that a starter or a solution depends on.
         let (pairs, mut helpers) = pairing::find(inputs, &mut summary)?;
-        let existing = Existing::read(inputs.course, inputs.runtimes)?;
+        let mut existing = Existing::read(inputs.course, inputs.runtimes)?;
+        let names = existing.keep_names(&pairs, ids::assign(&pairs));
 
         let mut pending = Vec::new();
-        for (pair, name) in pairs.iter().zip(ids::assign(&pairs)) {
+        for (pair, name) in pairs.iter().zip(names) {
             let draft = Draft::new(pair, name, inputs, &mut helpers);
             match draft.and_then(|draft| existing.admit(draft)) {
                 Ok(admitted) => pending.push(admitted),
@@ -107,15 +110,11 @@ impl Adoption {
             }
         }
 
-        // An existing course keeps its settings.
-        let files = match inputs.course {
-            Some(_) => Files::new(),
-            None => course_files(),
-        };
         Ok(Self {
             runtimes: inputs.runtimes,
             pending,
-            files,
+            passed: Vec::new(),
+            existing,
             summary,
         })
     }
@@ -127,9 +126,7 @@ impl Adoption {
         }
 
         let mut files = course_files();
-        for draft in &self.pending {
-            files.extend(draft.files());
-        }
+        files.extend(self.existing.trial_files(&self.pending)?);
 
         let folder = tempfile::tempdir()?;
         write(folder.path(), &files)?;
@@ -152,12 +149,10 @@ impl Adoption {
         while let Some((draft, outcome)) = finished.next().await {
             match outcome {
                 Ok(Trial::Repeat) => self.pending.push(draft),
-                Ok(Trial::Passed(counts)) => {
-                    self.files.extend(draft.files());
-                    self.summary.add(&draft, counts);
-                }
+                Ok(Trial::Passed(counts)) => self.passed.push((draft, counts)),
                 Err(AdoptError::Input(reason)) => {
-                    self.summary.leave_out(&draft.label, draft.explain(reason));
+                    let reason = draft.explain(reason) + &self.existing.explain_failure(&draft)?;
+                    self.summary.leave_out(&draft.label, reason);
                 }
                 Err(error) => return Err(error),
             }
@@ -165,18 +160,39 @@ impl Adoption {
         Ok(())
     }
 
-    /// Returns the files to add to the course, and what became of each crate.
-    pub fn finish(self) -> (Files, Summary) {
-        (self.files, self.summary)
+    /// Returns the changes to make to the course, and what became of each crate.
+    pub fn finish(mut self) -> Result<(Update, Summary), AdoptError> {
+        // Leaving out one exercise can be a reason to leave out another.
+        while let Some((index, reason)) = self.find_objection()? {
+            let (draft, _) = self.passed.remove(index);
+            self.summary.leave_out(&draft.label, reason);
+        }
+
+        let update = Update::new(self.existing, self.passed.iter().map(|(draft, _)| draft))?;
+        for (draft, counts) in self.passed {
+            self.summary.add(&draft, counts);
+        }
+        Ok((update, self.summary))
+    }
+
+    /// Returns the index of a passed exercise that would change another one, and the reason.
+    fn find_objection(&self) -> Result<Option<(usize, String)>, AdoptError> {
+        let ids = self.passed.iter().map(|(draft, _)| draft.name.id.clone());
+        let passed = ids.collect();
+
+        for (index, (draft, _)) in self.passed.iter().enumerate() {
+            if let Some(reason) = self.existing.find_objection(draft, &passed)? {
+                return Ok(Some((index, reason)));
+            }
+        }
+        Ok(None)
     }
 }
 
 /// Writes `files` below `root`.
 pub fn write(root: &Path, files: &Files) -> io::Result<()> {
     for (name, bytes) in files {
-        let path = root.join(name);
-        fs_err::create_dir_all(path.parent().unwrap_or(root))?;
-        fs_err::write(path, bytes)?;
+        crate::written::write(root, name, bytes)?;
     }
     Ok(())
 }

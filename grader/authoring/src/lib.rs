@@ -8,3 +8,4 @@ pub mod adopt;
 pub mod handout;
 pub mod repository;
 pub mod verify;
+mod written;

@@ -8,7 +8,8 @@
 //! .moulinette/               settings, scripts that install the handout and grade, and path crates
 //! ```
 //!
-//! Existing files are kept. Only the lockfile and the settings are updated in place.
+//! The files of an exercise follow the course until the student edits them. Of the other existing
+//! files, only the lockfile and the settings are updated.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -23,13 +24,17 @@ use moulinette_course::portable_manifest::Manifest;
 use moulinette_course::portable_manifest::SolutionCrate;
 use moulinette_course::translation::TranslationError;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::language::Language;
 use moulinette_model::locale::{self, tr};
 
+mod course_files;
 pub mod lockfile;
 pub mod settings;
 mod starter;
 mod templates;
 mod workspace;
+
+use course_files::{CourseFiles, Record};
 
 /// The entry of `members` that matches the folders of all numbered exercises.
 const NUMBERED_FOLDERS_GLOB: &str = "ex[0-9][0-9]";
@@ -51,8 +56,12 @@ pub enum Ci {
 pub struct Summary {
     /// The number of new files.
     pub written: usize,
-    /// The number of files that already existed.
+    /// The number of existing files that stay as they were.
     pub kept: usize,
+    /// The unedited files that the course has changed.
+    pub updated: Vec<String>,
+    /// The unedited files that the course no longer has.
+    pub removed: Vec<String>,
     /// Problems with existing files, which the user should resolve.
     pub warnings: Vec<String>,
     /// The folder of each workspace, with its exercises. That of the shared one is empty.
@@ -79,7 +88,8 @@ struct WorkspaceLists {
     exclude: Vec<String>,
 }
 
-/// Writes the missing files into `root`, except the lockfile. `rust` is a release such as `1.95.0`.
+/// Writes the missing and the corrected files into `root`, except the lockfile. `rust` is a release
+/// such as `1.95.0`.
 pub fn write(
     root: &Path,
     course: &Course,
@@ -120,13 +130,15 @@ struct Writer<'a> {
 }
 
 impl Writer<'_> {
-    /// Writes the missing files of each exercise, unless the student has renamed its folder.
-    /// Returns the folder of each exercise.
+    /// Writes or updates the files of each exercise. Returns the folder of each exercise.
     fn write_starters<'c>(
         &mut self,
         course: &Course,
         catalog: &'c Catalog,
     ) -> Result<BTreeMap<&'c ExerciseId, String>, RepositoryError> {
+        let record = Record::read(self.root);
+        let mut files = CourseFiles::default();
+
         let mut folders = BTreeMap::new();
         let mut manifests = BTreeMap::new();
         for (id, package) in &catalog.packages {
@@ -136,37 +148,37 @@ impl Writer<'_> {
                 self.warn(format!(
                     "{id} is already in `{renamed}`, so no starter was written"
                 ));
+                files.rename(id, &renamed);
                 folders.insert(id, renamed);
+
+                // A folder that `init` did not write may be anything, so it is left alone.
+                if !record.has(id) {
+                    continue;
+                }
             } else {
-                manifests.insert(id, Manifest::starter(course, id, &package.suite));
                 folders.insert(id, id.to_string());
             }
+            manifests.insert(id, Manifest::starter(course, id, &package.suite));
         }
 
         // A starter that cannot join the shared workspace gets a `[workspace]` table of its own.
         workspace::separate(self.root, course, &mut manifests);
 
-        let mut files = starter::Files::new();
-        for (id, manifest) in manifests {
-            files.extend(starter::files(course, &catalog.packages[id], manifest)?);
-        }
-        for (path, bytes) in &files {
-            // If the student has moved `name.rs` to `name/mod.rs`, it is not written again, because
-            // a crate with both does not compile.
-            if !self.has_moved_module(path, &files) {
-                self.create(path, bytes)?;
+        for (id, mut manifest) in manifests {
+            workspace::keep_membership(&self.root.join(&folders[id]), &mut manifest);
+
+            let render = || starter::files(course, &catalog.packages[id], manifest.clone());
+            files.add(id, render()?);
+            for language in Language::ALL {
+                if language != locale::current()
+                    && let Ok(translated) = locale::with(language, render)
+                {
+                    files.add_translation(&translated);
+                }
             }
         }
+        self.update_files(&files, record)?;
         Ok(folders)
-    }
-
-    /// Returns whether `path` is a `name.rs` that the student has turned into `name/mod.rs`.
-    fn has_moved_module(&self, path: &str, starter_files: &starter::Files) -> bool {
-        let Some(stem) = path.strip_suffix(".rs") else {
-            return false;
-        };
-        let moved = format!("{stem}/mod.rs");
-        !starter_files.contains_key(&moved) && self.root.join(moved).exists()
     }
 
     /// Records the workspace of each exercise in the summary: the shared one at the root of the

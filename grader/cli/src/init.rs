@@ -52,7 +52,8 @@ fn parse_checksum(text: &str) -> Result<String, &'static str> {
     Ok(text.to_lowercase())
 }
 
-/// Writes the files that the repository lacks, and updates its settings and lockfile.
+/// Writes the files that the repository lacks, and updates its unedited course files, its settings
+/// and its lockfile.
 pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let named = args.exercises.ids();
@@ -87,6 +88,12 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     );
     if summary.kept > 0 {
         text += &format!(", {}", tr!("init-kept", count = summary.kept));
+    }
+    for path in &summary.updated {
+        text += &format!("\n{}", tr!("init-updated", path = path));
+    }
+    for path in &summary.removed {
+        text += &format!("\n{}", tr!("init-removed", path = path));
     }
     let command = grade_command(&args.dir, &named, common);
     output::print(&format!("{text}\n{}", tr!("init-next", command = command)))?;

@@ -14,7 +14,7 @@ use moulinette_model::ids::ExerciseId;
 pub enum NewAction {
     /// Make a course from starter and solution crates, or start one with an example exercise
     Course {
-        /// The directory of the course. With --starters, an existing course gets the new exercises
+        /// The directory of the course. With --starters, an existing course is extended and updated
         dir: PathBuf,
         /// The ID of the example exercise
         #[arg(
@@ -53,7 +53,7 @@ pub struct AdoptArgs {
     include_ignored: bool,
 }
 
-/// Writes the new files. Writes nothing if any of them exists.
+/// Writes the new files. Only adopting again changes files that exist.
 pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError> {
     match action {
         NewAction::Course {
@@ -122,6 +122,7 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
             "rubrics",
             "crates",
             "Cargo.toml",
+            adopt::RECORD,
         ];
         refuse_existing(root, names)?;
     }
@@ -140,7 +141,7 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
         session::run_interruptible(&grader, adoption.try_pending(&grader))??;
     }
 
-    let (mut files, summary) = adoption.finish();
+    let (update, summary) = adoption.finish()?;
     if summary.is_empty() {
         output::print(&summary.to_string())?;
         return Err(CliError::Invalid(
@@ -148,12 +149,9 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
         ));
     }
 
-    // Skip the files that the course already has with the same contents, such as a local dependency
-    // that an earlier exercise uses too.
-    files.retain(|path, bytes| !adopt::has_file(root, path, bytes));
-    write(root, &files)?;
+    let changes = update.apply(root, inputs.runtimes)?;
     output::print(&format!(
-        "{summary}next: run `moulinette verify --course {}`",
+        "{summary}{changes}next: run `moulinette verify --course {}`",
         root.display()
     ))?;
     Ok(Exit::Done)

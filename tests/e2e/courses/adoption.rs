@@ -123,13 +123,13 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
         &["Program R2 D2."],
     );
     assert_has(
-        &adopt(root, "").expect(3).stdout,
-        &["week-1/lab: the course already has an exercise `week-1-lab`"],
+        &adopt(root, "").expect(0).stdout,
+        &["week-1-lab is unchanged\nweek-2-lab is unchanged\n"],
     );
 }
 
 #[test]
-fn later_crates_are_added_to_a_course_and_change_none_of_its_files() {
+fn later_crates_are_added_to_a_course_and_keep_its_edits() {
     let place = scratch();
     let root = place.path();
     let add = |name: &str, helper: &str| {
@@ -155,13 +155,15 @@ fn later_crates_are_added_to_a_course_and_change_none_of_its_files() {
     }
     assert_has(
         &add("two", SOLVED).expect(0).stdout,
-        &["adopted 1 exercise"],
+        &["adopted 2 exercises", "one is unchanged"],
     );
+    // The changed path crate is not tried with `one`.
+    fs::remove_dir_all(root.join("start/one")).unwrap();
     assert_has(
         &add("three", &format!("{SOLVED}// changed"))
             .expect(3)
             .stdout,
-        &["three: its crate `support` differs from the course's"],
+        &["three: it changes `crates/support/src/lib.rs`, with which the course's `one`"],
     );
     assert!(
         edited
@@ -197,7 +199,7 @@ fn exercises_never_share_a_folder() {
     ];
     assert_has(&add("two/task").expect(3).stdout, &refusals);
     set_folder("one/task");
-    assert_has(&adopt(root, "").expect(0).stdout, &["adopted 1 exercise"]);
+    assert_has(&adopt(root, "").expect(0).stdout, &["lab is unchanged"]);
     assert_eq!(
         marks(root, "done"),
         [("one/task".into(), 100.0), ("two/task".into(), 100.0)]

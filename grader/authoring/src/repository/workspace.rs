@@ -74,6 +74,24 @@ pub(super) fn separate(
     }
 }
 
+/// Makes `starter` a workspace of its own exactly if the crate in `folder` is one, if that exists.
+/// The shared workspace lists its members, and would break if an update took one away.
+pub(super) fn keep_membership(folder: &Path, starter: &mut Manifest) {
+    let Ok(text) = fs_err::read_to_string(folder.join("Cargo.toml")) else {
+        return;
+    };
+    let Ok(existing) = text.parse::<Table>() else {
+        return;
+    };
+
+    if existing.contains_key("workspace") {
+        let workspace = starter.table.entry("workspace");
+        workspace.or_insert(Table::new().into());
+    } else {
+        starter.table.remove("workspace");
+    }
+}
+
 /// Returns the names that a starter and its path crates add to a workspace, each with the folder of
 /// its crate in the repository.
 fn names_with_folders(

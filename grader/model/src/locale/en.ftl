@@ -366,6 +366,12 @@ init-kept =
         [one] kept { $count } existing file
        *[other] kept { $count } existing files
     }
+init-updated = updated `{ $path }`
+init-removed = removed `{ $path }`, which the course no longer has
+init-edited = the course has changed `{ $path }`, which you have edited; yours was kept, and the new one is `{ $copy }`
+init-differs = kept `{ $path }`, which differs from the course's `{ $copy }`; if you never edited it, delete it and run `init` again
+init-obsolete = the course no longer has `{ $path }`; delete it unless your work needs it
+init-unknown = the course has no `{ $path }`; delete it unless you wrote it
 init-separate =
     { $count ->
         [one] `{ $first }` is a cargo workspace of its own; run `cargo test` in its folder

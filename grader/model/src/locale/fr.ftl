@@ -374,6 +374,12 @@ init-kept =
         [one] { $count } fichier existant conservé
        *[other] { $count } fichiers existants conservés
     }
+init-updated = `{ $path }` mis à jour
+init-removed = `{ $path }` supprimé, car il ne fait plus partie du cours
+init-edited = le cours a changé `{ $path }`, que vous avez modifié ; votre version est conservée, et la nouvelle est `{ $copy }`
+init-differs = `{ $path }` est conservé, mais diffère de la version du cours, `{ $copy }` ; si vous ne l'avez jamais modifié, supprimez-le et relancez `init`
+init-obsolete = `{ $path }` ne fait plus partie du cours ; supprimez-le, sauf si votre travail en a besoin
+init-unknown = `{ $path }` ne fait pas partie du cours ; supprimez-le, sauf si vous l'avez écrit
 init-separate =
     { $count ->
         [one] `{ $first }` est un workspace cargo à part ; lancez `cargo test` dans son dossier
