@@ -87,7 +87,10 @@ fn adopting_again_updates_an_exercise_and_keeps_the_instructors_work() {
     let own_settings = "\n# Mine.\n[tests]\nsecret = ['tests/own.rs']\n
 [[requirement]]\nid = 'R1'\ntext = 'Doubles.'\n
 [[invariant]]\nid = 'I1'\ntext = 'Even.'\nchecks = ['hidden/is_even']\n";
-    let settings = example.read(SETTINGS) + own_settings;
+    let settings = format!(
+        "core = ['double']\n{}{own_settings}",
+        example.read(SETTINGS)
+    );
     let judge = "/// R1: the result is even.
 fn is_even(property: &mut PropertyRunner<Script>) -> Verdict { loop {} }\n";
     let rubric = RUBRIC.replace("'spec/own'", "'spec/own', 'hidden/*'");

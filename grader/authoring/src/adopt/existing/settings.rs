@@ -11,7 +11,6 @@ use toml_edit::{DocumentMut, Item, TableLike};
 use super::AdoptError;
 
 /// One key, or one table, in three versions.
-#[derive(Clone, Copy)]
 struct Versions<'a, T> {
     recorded: Option<&'a T>,
     own: Option<&'a T>,
@@ -74,7 +73,7 @@ fn merge_table(tables: Versions<'_, Table>, output: &mut dyn TableLike) -> Resul
 
 impl<'a> Versions<'a, Value> {
     /// Converts each version that exists, unless one has another type.
-    fn all<T>(self, convert: fn(&Value) -> Option<&T>) -> Option<Versions<'a, T>> {
+    fn all<T>(&self, convert: fn(&Value) -> Option<&T>) -> Option<Versions<'a, T>> {
         let convert_version = |version: Option<&'a Value>| match version {
             Some(value) => convert(value).map(Some),
             None => Some(None),
@@ -121,8 +120,9 @@ fn set(table: &mut dyn TableLike, key: &str, value: Option<&Value>) -> Result<()
 /// Removes the settings that name hidden checks or need a judge.
 pub(super) fn without_hidden_checks(bytes: &[u8]) -> Result<Vec<u8>, AdoptError> {
     let mut table = parse(bytes)?;
-    table.remove("budget");
-    table.remove("invariant");
+    for key in ["budget", "invariant", "core"] {
+        table.remove(key);
+    }
     Ok(table.to_string().into_bytes())
 }
 
