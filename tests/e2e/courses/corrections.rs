@@ -91,7 +91,8 @@ fn adopting_again_updates_an_exercise_and_keeps_the_instructors_work() {
         "core = ['double']\n{}{own_settings}",
         example.read(SETTINGS)
     );
-    let judge = "/// R1: the result is even.
+    let judge = "judge::main!(crate::driver::Driver);
+/// R1: the result is even.
 fn is_even(property: &mut PropertyRunner<Script>) -> Verdict { loop {} }\n";
     let rubric = RUBRIC.replace("'spec/own'", "'spec/own', 'hidden/*'");
     let own_files = [
