@@ -10,16 +10,19 @@ use tempfile::TempDir;
 use crate::support::{Outcome, command, finish, scratch};
 
 mod adoption;
+mod cargo_config;
 mod corrections;
 mod crates;
 mod doctests;
 mod handouts;
 mod integration;
 mod interface;
+mod output;
 mod partial;
 mod secrets;
 mod settings;
 mod skipped;
+mod toolchains;
 mod units;
 
 /// Files by relative path.

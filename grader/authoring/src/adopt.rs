@@ -20,6 +20,7 @@ use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_host::scheduler;
 
+mod cargo_config;
 mod crates;
 mod differences;
 mod draft;

@@ -158,7 +158,15 @@ impl Writer<'_> {
             } else {
                 folders.insert(id, id.to_string());
             }
-            manifests.insert(id, Manifest::starter(course, id, &package.suite));
+
+            let mut manifest = Manifest::starter(course, id, &package.suite);
+            // Cargo reads a crate's `.cargo/config.toml` only if it is started in that folder. In
+            // the shared workspace, `cargo test -p` would silently do without it.
+            if !package.exercise.cargo.is_empty() {
+                let workspace = manifest.table.entry("workspace");
+                workspace.or_insert(toml::Table::new().into());
+            }
+            manifests.insert(id, manifest);
         }
 
         // A starter that cannot join the shared workspace gets a `[workspace]` table of its own.

@@ -11,6 +11,7 @@ use super::{CliError, Common, Exit, Program, output};
 use moulinette_compile::kit::{self, Kit};
 use moulinette_compile::rustc::self_test;
 use moulinette_course::Course;
+use moulinette_engine::run::trial::try_toolchain;
 use moulinette_host::cache::closed_to_others;
 use moulinette_host::{advice, glibc, isolation};
 
@@ -70,7 +71,7 @@ impl Diagnosis {
         let toolchain = &machine.toolchain;
         let version = toolchain.version().lines().next().unwrap_or_default();
         let rustc = toolchain.trusted_rustc();
-        self.line("toolchain", format!("{version} at {}", rustc.display()));
+        self.line("toolchain", toolchain.describe());
 
         if release(version) < release(OLDEST) {
             self.fault(
@@ -158,15 +159,33 @@ impl Diagnosis {
         self.text += &describe_sandbox(&machine.sandbox, outcome.is_ok());
 
         match outcome {
-            Ok(()) => self.line(
-                "self-test",
-                "compiled, linked and ran a program in the sandbox",
-            ),
+            Ok(()) => {
+                self.line(
+                    "self-test",
+                    "compiled, linked and ran a program in the sandbox",
+                );
+                self.check_verdicts(machine);
+            }
             Err(error) => {
                 self.fault("self-test", format!("failed: {error}"));
                 if let Some(remedy) = advice::remedy(&error.to_string(), Some(&machine.cache)) {
                     self.text += &remedy;
                 }
+            }
+        }
+    }
+
+    /// Repeats the trial that a toolchain must pass before it grades.
+    fn check_verdicts(&mut self, machine: &Machine) {
+        match try_toolchain(&machine.toolchain, &machine.sandbox, &machine.scratch) {
+            Ok(()) => self.line("verdicts", "right for tests, `should_panic` and doctests"),
+            Err(reason) => {
+                let toolchain = machine.toolchain.describe();
+                self.fault(
+                    "verdicts",
+                    format!("cannot grade with {toolchain}: {reason}"),
+                );
+                self.line("", "set RUSTC to the compiler of another Rust release");
             }
         }
     }

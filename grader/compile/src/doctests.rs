@@ -8,8 +8,13 @@
 //! #[test] fn doctest() -> impl Termination { main() }
 //! ```
 
+use std::path::Path;
+use std::process::{Command, Stdio};
+
 use super::diagnostics::Message;
 use moulinette_course::extracted::{Example, Expectation};
+use moulinette_course::suite::Target;
+use moulinette_host::toolchain::Toolchain;
 
 mod rustdoc_output;
 
@@ -24,6 +29,21 @@ const UNRESOLVED: &[&str] = &[
     "E0438", "E0451", "E0531", "E0532", "E0559", "E0560", "E0574", "E0576", "E0599", "E0603",
     "E0609", "E0616", "E0624",
 ];
+
+/// Returns the command that prints the examples of `library`, whose package is in `root`, for
+/// [`parse`].
+pub(crate) fn listing_command(toolchain: &Toolchain, library: &Target, root: &Path) -> Command {
+    let mut command = Command::new(toolchain.trusted_rustc().with_file_name("rustdoc"));
+    command
+        .args(["-Zunstable-options", "--output-format=doctest"])
+        .args(["--cap-lints=allow", "--crate-name", &library.crate_name()])
+        .args(["--edition", &library.edition, &library.path])
+        // This allows the unstable output format. The parser checks the format's version.
+        .env("RUSTC_BOOTSTRAP", "1")
+        .current_dir(root)
+        .stdin(Stdio::null());
+    command
+}
 
 /// Returns `false` only if the Rust file `text` certainly has no example.
 pub(crate) fn may_have_examples(text: &str) -> bool {
@@ -55,6 +75,12 @@ pub fn test_function(attributes: &str, body: &str, alias: &str) -> String {
         String::new()
     };
     format!("#[::{alias}::std::prelude::v1::test] {attributes} fn {TEST}() {output} {{ {body} }}\n")
+}
+
+/// Returns a test whose verdict is `not_compiled`, with `reason` as its message.
+pub(crate) fn unavailable_test(reason: &str, alias: &str) -> String {
+    let body = format!("::{alias}::unavailable({reason:?}) as ()");
+    test_function("", &body, alias)
 }
 
 /// Returns the code of an example that must compile, followed by its test function.

@@ -21,8 +21,12 @@ pub const SOURCE: &str = concat!(
 /// The file name of the compiled crate, which every kit has.
 pub const LIBRARY: &str = "libmoulinette_harness.rlib";
 
-/// Redirects the start and the end of a test program to the harness.
-pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit";
+/// Redirects the start and the end of a test program, and the start of its threads, to the harness.
+pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit,--wrap=pthread_create";
+
+/// The line that the harness adds to standard error when a thread cannot be started. A submission
+/// can print it too, so it may change a message but never a verdict.
+pub const THREAD_MARKER: &str = "\u{1e}a thread was refused\n";
 
 /// The environment variable with the name of the test to report on.
 pub const TEST_VARIABLE: &str = "MOULINETTE_TEST";
@@ -65,9 +69,10 @@ pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
             "-Ccodegen-units=1",
             &remap,
         ])
-        // The harness's source reads these two constants with `env!`.
+        // The harness's source reads these constants with `env!`.
         .env("DEBUG_VARIABLE", wire::DEBUG_VARIABLE)
         .env("OS_ERROR_MARKER", runner::os_error::MARKER)
+        .env("THREAD_MARKER", THREAD_MARKER)
         .current_dir(scratch.path())
         .stdin(Stdio::null())
         .output()?;
@@ -111,6 +116,18 @@ pub struct Reply {
     pub place: String,
     /// The message of that panic, or the compiler's for [`TestResult::Unavailable`]. May be empty.
     pub message: String,
+}
+
+/// Returns the arguments with which libtest runs only the test `name`.
+pub fn arguments(name: &str) -> [&str; 6] {
+    [
+        "--exact",
+        name,
+        "--include-ignored",
+        "--nocapture",
+        "--test-threads=1",
+        "--color=never",
+    ]
 }
 
 /// Returns the input for the harness of one process.
@@ -163,6 +180,62 @@ impl Reply {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// Stands in for libtest. It fails a test on another thread, then ends as its argument says.
+    const RUNNER: &str = r#"
+        extern crate moulinette_harness;
+        use std::{env, process, thread};
+        fn main() -> process::ExitCode {
+            let _ = thread::spawn(|| panic!("wrong answer")).join();
+            match env::args().nth(1).unwrap().as_str() {
+                "return 0" => 0.into(),
+                "return 1" => 1.into(),
+                "return 101" => 101.into(),
+                "exit 101" => process::exit(101),
+                "thread exits 0" => thread::spawn(|| process::exit(0)).join().unwrap(),
+                "thread exits 101" => thread::spawn(|| process::exit(101)).join().unwrap(),
+                _ => panic!("libtest has failed"),
+            }
+        }"#;
+
+    #[test]
+    fn only_the_end_of_libtest_gives_a_reply() {
+        let place = tempfile::tempdir().unwrap();
+        let folder = place.path();
+        let toolchain = Toolchain::locate("rustc".as_ref(), folder).unwrap();
+        compile(&toolchain, folder).unwrap();
+        fs::write(folder.join("runner.rs"), RUNNER).unwrap();
+        fs::write(folder.join("request"), request(7)).unwrap();
+        let built = Command::new(toolchain.trusted_rustc())
+            .args(["runner.rs", "--edition=2021", "-L.", LINKER_FLAG])
+            .current_dir(folder)
+            .status();
+        assert!(built.unwrap().success());
+
+        for (ending, expected) in [
+            ("return 0", Some(TestResult::Passed)),
+            ("return 101", Some(TestResult::Failed)),
+            ("exit 101", Some(TestResult::Failed)),
+            ("return 1", None),
+            ("thread exits 0", None),
+            ("thread exits 101", None),
+            ("panic", None),
+        ] {
+            let status = Command::new("sh")
+                .args(["-c", r#"exec ./runner "$0" 3<request 4>reply"#, ending])
+                .env(TEST_VARIABLE, "test")
+                .current_dir(folder)
+                .status();
+            let sent = fs::read(folder.join("reply")).unwrap();
+            let reply = Reply::authenticate(&sent, status.unwrap().code().unwrap(), 7);
+
+            let result = reply.as_ref().map(|reply| reply.result);
+            assert_eq!(result, expected, "{ending}");
+            if result == Some(TestResult::Failed) {
+                assert_eq!(reply.unwrap().message, "wrong answer");
+            }
+        }
+    }
 
     #[test]
     fn a_reply_needs_the_token_and_a_matching_status() {

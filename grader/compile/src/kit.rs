@@ -212,6 +212,7 @@ impl Kit {
                 judges: &folder.with_extension("judge"),
                 generated: exercise.generated.then(|| folder.with_extension("out")),
                 exercise: id,
+                config: &exercise.cargo,
                 toolchain,
             };
             let output = build.run(observer)?;

@@ -16,8 +16,10 @@ use moulinette_host::toolchain::{self, Toolchain};
 use moulinette_host::{permissions, retry};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::limits::Limits;
+use moulinette_submission::cfg::Cfg;
+use moulinette_submission::student_manifest::Manifest;
 
-mod artifact;
+pub(crate) mod artifact;
 mod causes;
 mod doctests;
 mod error;
@@ -32,6 +34,7 @@ mod program;
 mod restrictions;
 mod self_test;
 mod test_program;
+mod trial;
 mod unit_tests;
 
 pub use error::{BuildError, NotCompiled};
@@ -40,6 +43,7 @@ pub use library::{Compiled, Emit};
 pub use program::{Executable, Program};
 pub use self_test::{SelfTestError, self_test};
 pub use test_program::{Crates, TestProgram, test_files};
+pub use trial::{TrialTest, build_trial, trial_digest, trial_tests};
 
 /// The only folder of a working directory that the compiler may write to.
 pub const OUT: &str = "out";
@@ -113,6 +117,12 @@ impl Builder<'_> {
         job.reads = vec![self.kit.dependencies.clone()];
         job.reads.extend(self.toolchain.readable());
         job.env = vec![("PATH".into(), toolchain::PATH.into())];
+
+        let config = &self.suite.cargo;
+        job.args
+            .extend(config.flags().into_iter().map(OsString::from));
+        job.env.extend(config.variables(root));
+
         self.add_build_script_output(&mut job);
         job
     }
@@ -150,6 +160,14 @@ impl Builder<'_> {
         }
     }
 
+    /// Returns the options for `cfg` of a submission's build with these `features`.
+    fn cfg(&self, manifest: &Manifest, features: &[&str]) -> Cfg {
+        let debug_assertions = manifest_settings::has_debug_assertions(manifest);
+        Cfg::new(self.toolchain.host(), features, debug_assertions)
+            .with_options(&self.suite.cargo.cfg)
+            .with_options(&self.kit.script_cfgs)
+    }
+
     /// Lets the runner preempt threads in the code that `job` generates, if the exercise has races.
     fn instrument(&self, job: &mut Job) {
         if self.kit.is_instrumented && self.kit.has_races {
@@ -175,7 +193,18 @@ impl Builder<'_> {
         }
 
         for (name, path) in externs {
-            job.args.push(extern_flag(name, path));
+            self.link_crate(job, name, path);
+        }
+    }
+
+    /// Lets a job import the compiled `library` as `name`.
+    fn link_crate(&self, job: &mut Job, name: &str, library: &Path) {
+        job.args.push(extern_flag(name, library));
+
+        // The kit has this file only if the library itself lacks the metadata.
+        let metadata = library.with_extension("rmeta");
+        if self.kit.digests.contains_key(&metadata) {
+            job.args.push(extern_flag(name, &metadata));
         }
     }
 

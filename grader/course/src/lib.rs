@@ -20,6 +20,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+pub mod cargo_config;
 pub mod catalog;
 pub mod config;
 mod defaults;

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::diagnostic::Diagnostic;
 use super::listing::{Listed, Listing, TargetKind};
 use super::{Course, discovery};
+use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
@@ -45,6 +46,9 @@ pub struct Suite {
     pub secret: BTreeSet<String>,
     /// The setting `tests.optional_fields`.
     pub optional_fields: bool,
+    /// The table `[cargo]` of the exercise.
+    #[serde(default, skip_serializing_if = "CargoConfig::is_empty")]
+    pub cargo: CargoConfig,
     /// The tests that the compiler found.
     pub listing: Listing,
     /// The tests that are graded, in the order of the checks.
@@ -101,6 +105,7 @@ impl Suite {
 
         let mut suite = targets::read(course, exercise, &crates.reference)?;
         suite.optional_fields = exercise.tests.optional_fields;
+        suite.cargo = exercise.cargo.clone();
         suite.files = crates.select_files(&suite.targets)?;
         suite.secret = crates.select_secrets(&suite.files)?;
         suite.listing.digest = crates.listing_digest(&suite.files);

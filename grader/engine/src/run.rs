@@ -26,6 +26,7 @@ pub mod public;
 pub mod replay;
 pub mod result_cache;
 pub(crate) mod streaming;
+pub mod trial;
 
 use batches::FAIL_FAST_BATCH;
 use checks::record;

@@ -29,6 +29,8 @@ pub struct Toolchain {
     version: String,
     host: String,
     linker: Option<PathBuf>,
+    /// The directory that holds the results of probes.
+    cache: PathBuf,
 }
 
 /// The reason why there is no usable toolchain.
@@ -101,6 +103,7 @@ impl Toolchain {
             host: host.to_owned(),
             version,
             linker: find("cc", PATH),
+            cache: cache.to_owned(),
         })
     }
 
@@ -141,6 +144,23 @@ impl Toolchain {
             })?;
         self.rustc = mirror.join("bin/rustc");
         Ok(self)
+    }
+
+    /// Runs `trial`, unless this toolchain has passed the trial of this `name` before. A change to
+    /// the compiler or to one of its libraries makes it another toolchain.
+    pub fn try_once<E>(&self, name: &str, trial: impl FnOnce() -> Result<(), E>) -> Result<(), E> {
+        let sysroot = self.trusted.ancestors().nth(2).unwrap_or(&self.trusted);
+        let fingerprint = mirror::fingerprint(sysroot, &self.host, &self.version).ok();
+        let key = fingerprint.map(|fingerprint| Key::of_fingerprint(name, &fingerprint));
+
+        ProbeCache::new(&self.cache).get(key, || trial().map(|()| "passed".to_owned()))?;
+        Ok(())
+    }
+
+    /// Returns the release and the path of the compiler, for messages.
+    pub fn describe(&self) -> String {
+        let release = self.version.lines().next().unwrap_or_default();
+        format!("{release} at {}", self.trusted.display())
     }
 
     /// Returns the compiler for sandboxed jobs.
@@ -246,6 +266,7 @@ mod tests {
                 version: String::new(),
                 host: String::new(),
                 linker: None,
+                cache: PathBuf::new(),
             };
             toolchain.readable()
         };

@@ -7,6 +7,7 @@ pub use sandbox::Network;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::cargo_config::CargoConfig;
 use super::ids::{CheckId, ExerciseId};
 use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
@@ -57,6 +58,9 @@ pub struct Exercise {
     /// Selects the tests of the reference that are graded.
     #[serde(default)]
     pub tests: TestSettings,
+    /// The `--cfg` options and environment variables that a `.cargo/config.toml` would set.
+    #[serde(default, skip_serializing_if = "CargoConfig::is_empty")]
+    pub cargo: CargoConfig,
     /// The requirements, in statement order.
     #[serde(default, rename = "requirement")]
     pub requirements: Vec<Requirement>,

@@ -8,6 +8,7 @@
 
 pub mod adjustment;
 pub mod attempts;
+pub mod cargo_config;
 pub mod check;
 pub mod concepts;
 pub mod dates;

@@ -77,6 +77,9 @@ pub struct CheckRecord {
     pub verdict: Verdict,
     /// One line for the student: the panic message, the violation, the compiler's message.
     pub detail: String,
+    /// The end of the output of a failed public test. Empty for a secret one.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub printed: String,
     /// The counterexample of a failed hidden check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counterexample: Option<Counterexample>,

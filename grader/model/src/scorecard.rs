@@ -304,6 +304,9 @@ pub struct CheckScore {
     pub verdict: Verdict,
     /// One line for the student.
     pub detail: String,
+    /// The end of the output of a failed public test. Empty for a secret one.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub printed: String,
     /// The cargo command that runs a public test which did not pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,

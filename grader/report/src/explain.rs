@@ -408,6 +408,15 @@ fn write_failure(
     for line in failure.reason_lines() {
         page.text(4, style, &line);
     }
+
+    let printed = failure.printed_lines();
+    if !printed.is_empty() {
+        page.text(4, PLAIN, &tr!("test-printed"));
+    }
+    for line in &printed {
+        page.code(6, PLAIN, line);
+    }
+
     if let Some(measurement) = view::measurement(card, exercise, check) {
         page.text(4, PLAIN, &measurement);
     }

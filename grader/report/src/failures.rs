@@ -241,6 +241,11 @@ impl<'c> Failure<'c> {
         reason_lines(self.labelled().as_deref().unwrap_or(self.reason()))
     }
 
+    /// Returns the escaped lines that the test printed. There may be none.
+    pub(crate) fn printed_lines(&self) -> Vec<String> {
+        escape::lines(&self.first().printed).collect()
+    }
+
     /// Returns whether [`Self::reason_lines`] names the rule, the call and both outcomes.
     pub(crate) fn is_labelled(&self) -> bool {
         self.labelled().is_some()

@@ -147,6 +147,11 @@ fn section_blocks(
         if reason.len() > 1 {
             blocks.push(fenced("text", &reason));
         }
+        let printed = failure.printed_lines();
+        if !printed.is_empty() {
+            blocks.push(markdown_prose(&tr!("test-printed")) + "\n");
+            blocks.push(fenced("text", &printed));
+        }
         if let Some(example) = &failure.first().counterexample {
             let steps: Vec<String> = view::steps(example).collect();
             blocks.push(fenced("rust", &steps));

@@ -131,6 +131,7 @@ fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &Ch
         trust: Trust::default(),
         verdict: record.verdict,
         detail: record.detail.clone(),
+        printed: String::new(),
         command: None,
         counterexample: record.counterexample.clone(),
         resource: record.resource,

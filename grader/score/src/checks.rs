@@ -86,6 +86,7 @@ fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckSc
         };
 
         let mut check = with_verdict(info, record.verdict, &record.detail);
+        check.printed = record.printed.clone();
         check.counterexample = record.counterexample.clone();
         check.resource = record.resource;
         if record.verdict != Verdict::Passed {
@@ -106,6 +107,7 @@ fn with_verdict(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore 
         verdict,
         detail: detail.to_owned(),
         command: None,
+        printed: String::new(),
         counterexample: None,
         resource: None,
         criterion: None,

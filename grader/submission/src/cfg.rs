@@ -69,6 +69,18 @@ impl Cfg {
         cfg
     }
 
+    /// Adds `options` that are written as for `--cfg`: `name` or `key="value"`.
+    #[must_use]
+    pub fn with_options(mut self, options: &[String]) -> Self {
+        for option in options {
+            match option.split_once('=') {
+                Some((key, quoted)) => self.set_name(&format!("{}={}", key.trim(), quoted.trim())),
+                None => self.set_name(option.trim()),
+            }
+        }
+        self
+    }
+
     fn set_name(&mut self, name: &str) {
         self.0.insert(name.to_owned());
     }
@@ -85,7 +97,7 @@ impl Cfg {
     }
 
     /// Evaluates a `[target]` key of a manifest, such as `cfg(unix)`.
-    pub(super) fn matches_target(&self, key: &str) -> bool {
+    pub fn matches_target(&self, key: &str) -> bool {
         with_lexer(|| {
             let tokens = Tokens::read(key);
             tokens.word(0) == Some("cfg") && self.is_condition_true(&tokens, 0)

@@ -36,7 +36,7 @@ fn findings(code: &str, manifest: &str) -> Vec<Finding> {
     let manifest = admitted.manifest();
     assert!(
         manifest
-            .dependencies(TRIPLE)
+            .dependencies(TRIPLE, &[])
             .iter()
             .all(|one| manifest.line(&one.keys) > 0)
     );

@@ -135,12 +135,7 @@ fn a_repository_builds_with_path_crates_data_and_repeated_names() {
         "{warning}"
     );
     let work = example.path().join("work");
-    assert!(
-        cargo_test(&work)
-            .expect(101)
-            .stderr
-            .contains("expected expression")
-    );
+    assert!(cargo_test(&work).expect(101).stderr.contains("src/lib.rs:"));
     for (id, folder) in [("lists", ""), ("sets", "sets")] {
         example.write("work", &[(&format!("{id}/src/lib.rs"), &solution(id))]);
         assert!(

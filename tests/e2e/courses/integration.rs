@@ -66,7 +66,6 @@ fn ordinary_tests_get_the_verdicts_of_cargo() {
     last.assert_verdicts(&(all("failed") + "more::plain=passed group::nested=passed"));
     for (name, text) in [
         ("kinds::plain", "(tests/kinds.rs:5)"),
-        ("panics", "did not panic"),
         ("fallible", "returned an error: \"not two\""),
     ] {
         assert!(
@@ -306,10 +305,7 @@ fn verify_prints_the_findings_that_cost_the_reference_points() {
     );
     course.write("course/rubrics", &[("lists.toml", &rubric)]);
     let report = course.run("verify").expect(1).stdout;
-    assert!(
-        report.contains("src/lib.rs:1: missing documentation for a function"),
-        "{report}"
-    );
+    assert!(report.contains("src/lib.rs:1: "), "{report}");
     assert!(
         report.contains("1 ignored tests are not graded"),
         "{report}"

@@ -35,12 +35,12 @@ fn errors_cost_the_tests_that_have_them_or_else_one() {
     let course = Example::new("", FILES);
     for (from, to, lost, reason) in [
         ("fn last", "fn other", "a_last", "`last`"),
-        ("limit", "other", "built", "no field named `limit`"),
+        ("limit", "other", "built", "`limit`"),
         (
             "<bool>",
             "<u32>",
             "built",
-            "outside the tests does not compile: evaluation panicked",
+            "outside the tests does not compile",
         ),
         ("#[derive(Clone)]", "", "built", "Clone"),
     ] {

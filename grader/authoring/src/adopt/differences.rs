@@ -145,8 +145,12 @@ pub(super) fn rust_texts(files: &Files) -> BTreeMap<String, String> {
 
 /// Returns the options of a debug build without features.
 pub(super) fn host_cfg() -> Cfg {
-    let target = format!("{}-unknown-linux-gnu", std::env::consts::ARCH);
-    Cfg::new(&target, &[], true)
+    Cfg::new(&host_triple(), &[], true)
+}
+
+/// Returns the name of this host's target.
+pub(super) fn host_triple() -> String {
+    format!("{}-unknown-linux-gnu", std::env::consts::ARCH)
 }
 
 /// Returns the identifiers and keywords of `code`, in order.

@@ -14,7 +14,7 @@ use super::helper_crates::Helpers;
 use super::ids::Name;
 use super::settings::Settings;
 use super::standalone_manifest::Manifest;
-use super::{AdoptError, Files, Inputs, tests_folder};
+use super::{AdoptError, Files, Inputs, cargo_config, tests_folder};
 use moulinette_course::skeleton;
 
 /// An exercise that may become part of the course.
@@ -34,6 +34,8 @@ pub(super) struct Draft {
     /// Whether the starter shows students any unit test.
     pub shows_unit_tests: bool,
     pub differences: Differences,
+    /// Remarks on cargo's configuration, such as the settings that are not applied.
+    pub config_warnings: BTreeSet<String>,
     /// The helpers that are exercises themselves.
     unsolved: Vec<String>,
     title: String,
@@ -89,6 +91,8 @@ impl Draft {
             inputs.include_ignored,
         );
         settings.kinds = test_kinds;
+        let cargo = cargo_config::read(pair)?;
+        settings.cargo = cargo.config;
 
         let id = name.id.clone();
         let mut draft = Self {
@@ -101,6 +105,7 @@ impl Draft {
             unused_tests: test_files(&template.files),
             shows_unit_tests: has_unit_tests(&template.files),
             differences,
+            config_warnings: cargo.warnings,
             unsolved: Vec::new(),
             title: title(starter).to_owned(),
             summary: summary(starter).to_owned(),
@@ -244,6 +249,9 @@ impl Draft {
             reason += &format!(
                 "\nit was built with the starter of `{name}`, since students get the sources of path crates"
             );
+        }
+        for warning in &self.config_warnings {
+            reason += &format!("\n{warning}");
         }
         if let Some(path) = self.unused_tests.first() {
             reason += &format!(

@@ -9,6 +9,8 @@ use toml::{Table, Value};
 
 use super::Files;
 use super::crates::Crate;
+use moulinette_engine::run::public::THREAD_REFUSED;
+use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::exercise::{Module, ProcessLimits};
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
@@ -20,24 +22,15 @@ const USUAL_CPU_MS: u64 = 10_000;
 const RAISED_CPU_MS: u64 = 60_000;
 /// The usual limit is kept if a solution this many times slower would meet it.
 const CPU_MARGIN: f64 = 10.0;
-/// The limit for a solution that starts threads or processes.
-const USUAL_THREADS: u64 = 64;
+/// The usual limit on threads and processes. Students may start some even if the solution does not.
+/// With a higher one, only a cgroup can limit the memory.
+const USUAL_THREADS: u64 = 256;
 /// The limit for a solution that exceeds the usual one.
 const RAISED_THREADS: u64 = 2048;
 /// The limit for a solution that runs out of memory, in MiB.
 const RAISED_MEMORY_MIB: u64 = 4096;
 /// The limit for a solution that prints too much, in KiB.
 const RAISED_OUTPUT_KIB: u64 = 16_384;
-
-/// Code with one of these starts threads.
-const THREAD_SIGNS: &[&str] = &[
-    "thread::spawn",
-    "thread::scope",
-    "thread::Builder",
-    "spawn_blocking",
-    "multi_thread",
-    "rayon::",
-];
 
 /// Permissions that tests may need. Each weakens the sandbox.
 #[derive(Debug, Clone, Copy)]
@@ -71,6 +64,8 @@ pub(super) struct Settings {
     pub waives_policy: bool,
     /// The kinds of tests to grade, unless that is all of them.
     pub kinds: Vec<&'static str>,
+    /// The settings that were taken from `.cargo/config.toml`.
+    pub cargo: CargoConfig,
     /// Whether tests with `#[ignore]` are graded.
     ignored: bool,
     allows: BTreeSet<&'static str>,
@@ -109,7 +104,6 @@ impl Settings {
         template: &Files,
         ignored: bool,
     ) -> Self {
-        // Each `_SIGNS` constant lists pieces of source text that reveal a need of the solution.
         let code = Code::of(reference);
         let mut settings = Self {
             ignored,
@@ -120,20 +114,13 @@ impl Settings {
         };
 
         settings.limits.cpu_ms = USUAL_CPU_MS;
-        // The number of threads that run at once varies, so a trial run may pass under a limit that
-        // a later run exceeds. The limit is therefore raised in advance.
-        if code.has_any(THREAD_SIGNS) {
-            settings.limits.threads = USUAL_THREADS;
-        }
+        settings.limits.threads = USUAL_THREADS;
         settings
     }
 
-    /// Adds `name` to `allows`. Processes count towards the limit on threads.
+    /// Adds `name` to `allows`.
     fn allow(&mut self, name: &'static str) {
         self.allows.insert(name);
-        if name.ends_with("::process") {
-            self.limits.threads = self.limits.threads.max(USUAL_THREADS);
-        }
     }
 
     /// Allows what the policy objects to in `results`.
@@ -177,7 +164,7 @@ impl Settings {
     pub(crate) fn raise_limits(&mut self, failures: &[&CheckRecord]) -> bool {
         let tried = self.limits;
         for failure in failures {
-            self.raise_limit(failure, &tried);
+            self.raise_limit(failure);
         }
         self.limits != tried
     }
@@ -209,22 +196,17 @@ impl Settings {
         self.limits = narrow.limits;
     }
 
-    /// Raises the limit that a `failure` ran into, if any. The test ran with the limits `tried`.
-    fn raise_limit(&mut self, failure: &CheckRecord, tried: &ProcessLimits) {
-        let more_threads = if tried.threads < USUAL_THREADS {
-            USUAL_THREADS
-        } else {
-            RAISED_THREADS
-        };
-        // `EAGAIN`, from a thread or a process that could not be started.
-        let could_not_spawn =
-            failure.detail.contains("os error 11") || failure.detail.contains("code: 11,");
+    /// Raises the limit that a `failure` ran into, if any.
+    fn raise_limit(&mut self, failure: &CheckRecord) {
+        // A process that cannot be started gives `EAGAIN`.
+        let signs = [THREAD_REFUSED, "os error 11", "code: 11,"];
+        let could_not_spawn = signs.iter().any(|sign| failure.detail.contains(sign));
 
         match failure.resource {
             Some(Resource::Memory) => self.limits.memory_mib = RAISED_MEMORY_MIB,
             Some(Resource::Output) => self.limits.output_kib = RAISED_OUTPUT_KIB,
-            Some(Resource::Processes) => self.limits.threads = more_threads,
-            _ if could_not_spawn => self.limits.threads = more_threads,
+            Some(Resource::Processes) => self.limits.threads = RAISED_THREADS,
+            _ if could_not_spawn => self.limits.threads = RAISED_THREADS,
             _ if failure.verdict == Verdict::TimedOut => self.limits.cpu_ms = RAISED_CPU_MS,
             _ => {}
         }
@@ -264,6 +246,13 @@ impl Settings {
             keys.push(Key::new("tests", "data", Vec::from_iter(self.data.clone())));
         }
 
+        if !self.cargo.cfg.is_empty() {
+            keys.push(Key::new("cargo", "cfg", self.cargo.cfg.clone()));
+        }
+        for (name, value) in Table::try_from(&self.cargo.env).unwrap_or_default() {
+            keys.push(Key::new("cargo.env", &name, value));
+        }
+
         let default_limits = Table::try_from(ProcessLimits::default()).unwrap_or_default();
         for (name, value) in Table::try_from(self.limits).unwrap_or_default() {
             if default_limits.get(&name) != Some(&value) {
@@ -282,12 +271,19 @@ impl Settings {
                 text += &format!("\n[{table}]\n");
                 current_table = table;
             }
-            text += &format!("{name} = {value}\n");
+            // The name of a variable may need quotes.
+            let is_bare = name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
+            let key = if is_bare {
+                name
+            } else {
+                Value::from(name).to_string()
+            };
+            text += &format!("{key} = {value}\n");
         }
         text
     }
 
-    /// Describes each setting that not every adopted exercise has, as in `limits.threads = 64`.
+    /// Describes each setting that not every adopted exercise has, as in `limits.threads = 2048`.
     pub fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.waives_policy {
@@ -297,6 +293,7 @@ impl Settings {
         for Key { table, name, value } in self.keys() {
             match name.as_str() {
                 "cpu_ms" if self.limits.cpu_ms == USUAL_CPU_MS => {}
+                "threads" if self.limits.threads == USUAL_THREADS => {}
                 // These follow from the options of the command.
                 "ignored" | "kinds" => {}
                 // The summary groups exercises by line, so each permission gets its own.
@@ -360,10 +357,6 @@ impl Code {
             }
         }
         Self { text }
-    }
-
-    fn has_any(&self, signs: &[&str]) -> bool {
-        signs.iter().any(|sign| self.text.contains(sign))
     }
 
     /// Returns the outermost folder of `path` that the code names, or else the file if it names

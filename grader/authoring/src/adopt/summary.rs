@@ -162,6 +162,7 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
         let warning = "most tests are skipped; make sure that this solution is the right one";
         warnings.push(warning.to_owned());
     }
+    warnings.extend(draft.config_warnings.iter().cloned());
     for path in &draft.unused_tests {
         warnings.push(format!(
             "`{path}` is not graded, because only the starter has it"

@@ -136,20 +136,43 @@ impl<'a> Layout<'a> {
     ///
     /// Exercises can have different builds of a library under one name, since each compiles its
     /// path crates in a folder of its own. The later build then gets its digest as a suffix:
-    /// `libutil-DIGEST.rlib`. The compiler accepts any suffix, and picks by the crate's hash.
+    /// `libutil-DIGEST.rlib`. The compiler accepts any suffix, and picks by the crate's hash. A
+    /// library's `.rmeta` file must keep the same stem, so the two are renamed together.
     fn locate(&self, source: &Path) -> PathBuf {
         let usual = self.usual_path(source);
+        let Some((stem, extension)) = usual.file_stem().zip(usual.extension()) else {
+            return usual;
+        };
 
-        if let Some(earlier_digest) = self.earlier_files.get(&*usual.to_string_lossy())
-            && let Some(digest) = self.kit.digests.get(source)
-            && digest != earlier_digest
-            && let Some(stem) = usual.file_stem()
-            && let Some(extension) = usual.extension()
-        {
-            let name = format!("{}-{digest:.16}.{}", stem.display(), extension.display());
-            return usual.with_file_name(name);
+        let parts = if extension == "rlib" || extension == "rmeta" {
+            vec![
+                source.with_extension("rlib"),
+                source.with_extension("rmeta"),
+            ]
+        } else {
+            vec![source.to_owned()]
+        };
+
+        let mut suffix = String::new();
+        let mut is_taken = false;
+        for part in &parts {
+            let Some(digest) = self.kit.digests.get(part) else {
+                continue;
+            };
+            let path = self.usual_path(part);
+            let earlier_digest = self.earlier_files.get(&*path.to_string_lossy());
+            is_taken |= earlier_digest.is_some_and(|earlier| earlier != digest);
+            suffix += &format!("-{digest:.16}");
         }
-        usual
+        if !is_taken {
+            return usual;
+        }
+
+        usual.with_file_name(format!(
+            "{}{suffix}.{}",
+            stem.display(),
+            extension.display()
+        ))
     }
 
     /// Returns the path in the handout that `source` gets unless another file has taken it.

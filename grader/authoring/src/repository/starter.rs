@@ -8,7 +8,7 @@ use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::portable_manifest::Manifest;
 use moulinette_course::suite::Test;
 use moulinette_course::translation::Translation;
-use moulinette_course::{Course, statement};
+use moulinette_course::{Course, cargo_config, statement};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 
@@ -41,6 +41,11 @@ pub(super) fn files(
     // The starter's lockfile is not copied. `lockfile::update` later writes one at the root of the
     // workspace, where cargo reads it.
     files.remove(&format!("{id}/Cargo.lock"));
+
+    if !package.exercise.cargo.is_empty() {
+        let config = cargo_config::render(&package.exercise.cargo, "");
+        files.insert(format!("{id}/{}", cargo_config::FILE), config.into_bytes());
+    }
 
     let statement = statement::render(course, package, language);
     files.insert(format!("{id}/STATEMENT.md"), statement.into_bytes());

@@ -11,8 +11,9 @@ use moulinette_host::toolchain::Toolchain;
 /// The number of characters of cargo's output that an error shows.
 const MAX_LOG_CHARS: usize = 4000;
 
-/// Returns a cargo command that runs in `directory` with the grader's compiler.
-pub(super) fn command(directory: &Path, toolchain: &Toolchain) -> Command {
+/// Returns a cargo command that runs in `directory` with the grader's compiler. Its `flags`
+/// replace those of every configuration file, such as the user's own.
+pub(super) fn command(directory: &Path, toolchain: &Toolchain, flags: &[String]) -> Command {
     let mut command = Command::new(program());
     command.current_dir(directory).stdin(Stdio::null());
 
@@ -25,7 +26,14 @@ pub(super) fn command(directory: &Path, toolchain: &Toolchain) -> Command {
 
     command.env("RUSTC", toolchain.trusted_rustc());
     command.env("CARGO_TERM_COLOR", "never");
+    command.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
     command
+}
+
+/// Makes cargo keep all its output in `target`. Intermediate files have a setting of their own.
+pub(super) fn set_target_directory(command: &mut Command, target: &Path) {
+    command.arg("--target-dir").arg(target);
+    command.env("CARGO_BUILD_BUILD_DIR", target);
 }
 
 /// Returns whether an environment variable is a build setting. Those for downloading crates are

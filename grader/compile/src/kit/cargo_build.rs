@@ -15,6 +15,7 @@ use super::{KitError, PROFILE, cargo};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use moulinette_host::scheduler;
 use moulinette_host::toolchain::Toolchain;
+use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::progress::{Event, Observer};
 
@@ -32,6 +33,7 @@ pub(super) struct Build<'a> {
     pub is_instrumented: bool,
     pub has_races: bool,
     pub exercise: &'a ExerciseId,
+    pub config: &'a CargoConfig,
     pub toolchain: &'a Toolchain,
 }
 
@@ -47,6 +49,8 @@ pub(super) struct Output {
 pub(super) struct Artifacts {
     /// The rlib or procedural macro of each package.
     pub libraries: BTreeMap<PackageId, PathBuf>,
+    /// The `.rmeta` file of each of those rlibs, where cargo has written one.
+    pub metadata_files: BTreeMap<PackageId, PathBuf>,
     /// The features that each of those libraries was built with.
     pub features: BTreeMap<PackageId, Vec<String>>,
     pub judge: Option<PathBuf>,
@@ -80,7 +84,7 @@ impl Build<'_> {
 
     /// Runs `cargo metadata`, which also downloads the crates.
     fn metadata(&self) -> Result<Metadata, KitError> {
-        let mut command = cargo::command(self.workspace, self.toolchain);
+        let mut command = self.cargo();
         command.args(["metadata", "--format-version", "1"]);
         command.args(["--filter-platform", self.toolchain.host()]);
 
@@ -134,7 +138,7 @@ impl Build<'_> {
     /// Returns the command that builds the allowed crates, those of the tests, and either the judge
     /// or the reference if the workspace has one.
     fn build_command(&self, metadata: &Metadata) -> Command {
-        let mut command = cargo::command(self.workspace, self.toolchain);
+        let mut command = self.cargo();
         command.args(["build", "--profile", PROFILE, "--lib", "--bins"]);
         command.arg("--message-format=json-render-diagnostics");
 
@@ -149,13 +153,19 @@ impl Build<'_> {
 
         // With an explicit target, the flags do not apply to build scripts and macros.
         command.args(["--target", self.toolchain.host()]);
-        if self.is_instrumented {
-            let flags = [&COMPILER_FLAGS[..], &[LINKER_FLAG]].concat();
-            command.env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"));
-        }
-
-        command.arg("--target-dir").arg(self.target);
+        cargo::set_target_directory(&mut command, self.target);
         command
+    }
+
+    /// Returns a cargo command for the workspace. Its compiler flags also select the dependencies
+    /// in tables such as `[target.'cfg(loom)'.dependencies]`.
+    fn cargo(&self) -> Command {
+        let mut flags = self.config.flags();
+        if self.is_instrumented {
+            flags.extend(COMPILER_FLAGS.map(str::to_owned));
+            flags.push(LINKER_FLAG.to_owned());
+        }
+        cargo::command(self.workspace, self.toolchain, &flags)
     }
 
     /// Reads cargo's messages until it closes `stdout`, and reports each compiled package.
@@ -226,11 +236,21 @@ impl Artifacts {
             return;
         };
 
-        let mut files = artifact.filenames.into_iter();
-        if let Some(file) = files.find(|file| file.extension() == Some(extension)) {
-            self.features
-                .insert(artifact.package_id.clone(), artifact.features);
-            self.libraries.insert(artifact.package_id, file.into());
+        let find = |extension| {
+            let mut files = artifact.filenames.iter();
+            files.find(|file| file.extension() == Some(extension))
+        };
+        let Some(library) = find(extension) else {
+            return;
+        };
+
+        let id = artifact.package_id;
+        if extension == "rlib"
+            && let Some(metadata) = find("rmeta")
+        {
+            self.metadata_files.insert(id.clone(), metadata.into());
         }
+        self.libraries.insert(id.clone(), library.into());
+        self.features.insert(id, artifact.features);
     }
 }

@@ -67,6 +67,7 @@ impl Kit {
             directory: root.path().join(format!("reference/{}", exercise.id)),
             target: self.directory.join("target"),
             profile,
+            flags: exercise.cargo.flags(),
             toolchain,
         };
         work(&cargo)
@@ -124,6 +125,8 @@ pub(super) struct CargoTest<'a> {
     /// Cargo's target directory.
     target: PathBuf,
     profile: &'a str,
+    /// The flags for rustc and rustdoc.
+    flags: Vec<String>,
     pub toolchain: &'a Toolchain,
 }
 
@@ -207,12 +210,13 @@ impl CargoTest<'_> {
     /// Runs `cargo test` with the flags `selection`, and passes `arguments` to the test programs.
     pub fn run(&self, selection: &[String], arguments: &[&str]) -> Result<Output, KitError> {
         let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
-        cargo::command(&self.directory, self.toolchain)
-            .args(["test", "--no-fail-fast", "--profile", self.profile])
+        let mut command = cargo::command(&self.directory, self.toolchain, &self.flags);
+        command.args(["test", "--no-fail-fast", "--profile", self.profile]);
+        cargo::set_target_directory(&mut command, &self.target);
+        command
             .args(["--target", self.toolchain.host()])
-            .arg("--target-dir")
-            .arg(&self.target)
             .env("RUSTDOC", rustdoc)
+            .env("CARGO_ENCODED_RUSTDOCFLAGS", self.flags.join("\x1f"))
             .args(selection)
             .arg("--")
             .args(arguments)

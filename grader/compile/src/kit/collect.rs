@@ -12,6 +12,7 @@ use fs_err as fs;
 
 use super::cargo_build::{Artifacts, Build, Output};
 use super::{ExerciseKit, Judged, KitError, Library, file_error};
+use crate::rustc::artifact;
 use moulinette_host::cache;
 
 /// Links or copies the files that cargo produced to the folders that `build` names, and returns the
@@ -42,14 +43,13 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
     // Link these libraries and all their dependencies to where a submission's compiler reads them.
     let direct = allowed.iter().chain(dev).collect();
     let readable = collector.readable_packages(direct, protocol);
-    collector.link_libraries(&readable)?;
+    let mut files = collector.link_libraries(&readable)?;
 
     let mut kit = ExerciseKit {
         is_instrumented: build.is_instrumented,
         has_races: build.has_races,
         ..ExerciseKit::default()
     };
-    let mut files: Vec<PathBuf> = collector.linked.values().cloned().collect();
 
     // `judged` copies the judge program, and returns its path with the protocol and runner crates.
     if let Some(protocol) = protocol {
@@ -123,9 +123,11 @@ impl<'a> Collector<'a> {
         packages
     }
 
-    /// Links the libraries of `packages` into their own directory, or copies them if that fails.
-    fn link_libraries(&mut self, packages: &BTreeSet<&PackageId>) -> io::Result<()> {
+    /// Links the libraries of `packages` into their own directory, and returns the new files.
+    fn link_libraries(&mut self, packages: &BTreeSet<&PackageId>) -> io::Result<Vec<PathBuf>> {
         fs::create_dir_all(self.build.libraries)?;
+
+        let mut files = Vec::new();
         for (id, built) in &self.artifacts.libraries {
             if !packages.contains(id) {
                 continue;
@@ -135,15 +137,21 @@ impl<'a> Collector<'a> {
                 .build
                 .libraries
                 .join(built.file_name().unwrap_or_default());
-            if link.exists() {
-                fs::remove_file(&link)?;
-            }
-            if fs::hard_link(built, &link).is_err() {
-                fs::copy(built, &link)?;
+            link_or_copy(built, &link)?;
+            files.push(link.clone());
+
+            // Newer cargo leaves only a stub of the metadata in an rlib. The compiler finds the
+            // rest in a file with the same stem.
+            if let Some(metadata) = self.artifacts.metadata_files.get(id)
+                && !artifact::embeds_metadata(built, metadata)
+            {
+                let metadata_link = link.with_extension("rmeta");
+                link_or_copy(metadata, &metadata_link)?;
+                files.push(metadata_link);
             }
             self.linked.insert(id.clone(), link);
         }
-        Ok(())
+        Ok(files)
     }
 
     /// Copies the judge, and describes it with the two libraries that every runner links.
@@ -225,6 +233,17 @@ impl<'a> Collector<'a> {
             library: library.to_owned(),
         }
     }
+}
+
+/// Replaces `link` with a hard link to `original`, or with a copy if that fails.
+fn link_or_copy(original: &Path, link: &Path) -> io::Result<()> {
+    if link.exists() {
+        fs::remove_file(link)?;
+    }
+    if fs::hard_link(original, link).is_err() {
+        fs::copy(original, link)?;
+    }
+    Ok(())
 }
 
 /// Replaces `to` with a copy of `from`, and returns the paths of the copied files.

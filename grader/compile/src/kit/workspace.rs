@@ -10,8 +10,8 @@ use toml::{Table, Value};
 
 use super::dependencies::{self, table_at};
 use super::{KitError, ManifestError, PROFILE, file_error, runtime};
-use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_course::{Course, cargo_config};
 use moulinette_host::cache;
 use moulinette_model::exercise::Exercise;
 
@@ -145,8 +145,8 @@ fn profile_override(manifest: &Table) -> Table {
     settings
 }
 
-/// Writes a workspace's manifest and lockfile, the `members` that the course has, and its path
-/// crates.
+/// Writes a workspace's manifest, lockfile and configuration, the `members` that the course has, and
+/// its path crates.
 fn write_root(
     root: &Path,
     mut manifest: Table,
@@ -164,6 +164,11 @@ fn write_root(
     let own_lock = course.bytes(&format!("{reference}/Cargo.lock"));
     if let Some(lock) = own_lock.or(course.bytes("Cargo.lock")) {
         write(&root.join("Cargo.lock"), lock)?;
+    }
+
+    if !exercise.cargo.is_empty() {
+        let config = cargo_config::render(&exercise.cargo, &reference);
+        write(&root.join(cargo_config::FILE), config.as_bytes())?;
     }
 
     for folder in members.iter().copied().chain(course.path_crates()) {

@@ -1,4 +1,4 @@
-//! Checks that a compiler's output was written to its end.
+//! Inspects a compiler's output, mainly to check that it was written to its end.
 //!
 //! A file system can lose a write without telling the writer, as NFS does. The damage would then
 //! show only in later steps, and look like a fault of the submission there.
@@ -16,6 +16,9 @@ const MEMBER_HEADER: u64 = 60;
 /// The offset in that header of the member's size, which is ten characters of decimal text.
 const MEMBER_SIZE_OFFSET: u64 = 48;
 
+/// The start of the header of the member that holds a crate's metadata.
+const METADATA_MEMBER: &[u8; 10] = b"lib.rmeta/";
+
 // The offsets of `e_shoff`, `e_shentsize` and `e_shnum` in a 64-bit ELF header. See `elf(5)`.
 const SECTION_TABLE_OFFSET: u64 = 0x28;
 const SECTION_HEADER_SIZE_OFFSET: u64 = 0x3a;
@@ -24,6 +27,34 @@ const SECTION_COUNT_OFFSET: u64 = 0x3c;
 /// Returns whether the regular file at `path` is as long as its headers say.
 pub(super) fn is_complete(path: &Path) -> bool {
     has_declared_length(path) == Some(true)
+}
+
+/// Returns whether the library `rlib` contains all the metadata that is in the file `rmeta`. The
+/// answer is `false` if that cannot be established.
+pub(crate) fn embeds_metadata(rlib: &Path, rmeta: &Path) -> bool {
+    match (metadata_member_size(rlib), rmeta.metadata()) {
+        (Some(embedded), Ok(separate)) => embedded >= separate.len(),
+        _ => false,
+    }
+}
+
+/// Returns the size of the member of an rlib that holds its metadata, in bytes.
+fn metadata_member_size(rlib: &Path) -> Option<u64> {
+    let file = File::open(rlib).ok()?;
+    let mut start = ARCHIVE_MAGIC.len() as u64;
+    loop {
+        let size = member_size(&file, start)?;
+        if read(&file, start)? == *METADATA_MEMBER {
+            return Some(size);
+        }
+        start += MEMBER_HEADER + size.next_multiple_of(2);
+    }
+}
+
+/// Returns the size of the member of an archive whose header is at `start`, in bytes.
+fn member_size(file: &File, start: u64) -> Option<u64> {
+    let digits = read::<10>(file, start + MEMBER_SIZE_OFFSET)?;
+    str::from_utf8(&digits).ok()?.trim().parse().ok()
 }
 
 /// Returns `None` if the file or one of its headers cannot be read. Unknown formats pass.
@@ -44,8 +75,7 @@ fn has_declared_length(path: &Path) -> Option<bool> {
 fn archive_length(file: &File, length: u64) -> Option<u64> {
     let mut end = ARCHIVE_MAGIC.len() as u64;
     while end < length {
-        let digits = read::<10>(file, end + MEMBER_SIZE_OFFSET)?;
-        let size: u64 = str::from_utf8(&digits).ok()?.trim().parse().ok()?;
+        let size = member_size(file, end)?;
         // Members are padded to an even size.
         end += MEMBER_HEADER + size.next_multiple_of(2);
     }

@@ -77,7 +77,7 @@ fn mismatched_dependencies(
     let code_words: HashSet<&str> = code.flat_map(|text| words(text)).collect();
 
     let mut causes = Vec::new();
-    for dependency in manifest.dependencies(triple) {
+    for dependency in manifest.dependencies(triple, &admitted.exercise().cargo.cfg) {
         let is_used = code_words.contains(&*dependency.name);
         let is_in_errors = error_words.contains(&*dependency.name);
         if is_used && let Some(message) = mismatch(&dependency, allowed, is_in_errors) {

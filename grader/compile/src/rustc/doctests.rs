@@ -9,7 +9,7 @@ use sandbox::{Job, Outcome};
 use super::failed_call::{describe, error_messages, errors};
 use super::{BuildError, Builder, Crates, TestProgram, flag, write};
 use crate::diagnostics::Message;
-use crate::doctests::{self, TEST, file, is_unresolved, offset_in};
+use crate::doctests::{self, TEST, file, is_unresolved, offset_in, unavailable_test};
 use crate::{harness, macros};
 use moulinette_course::extracted::{Example, Expectation};
 use moulinette_course::listing::Listed;
@@ -233,12 +233,6 @@ fn compile_fail_test(example: &Example, outcome: &Outcome, alias: &str) -> Strin
         Some(reason) => unavailable_test(&reason, alias),
         None => doctests::test_function("", "", alias),
     }
-}
-
-/// Returns a test whose verdict is `not_compiled`, with `reason` as its message.
-fn unavailable_test(reason: &str, alias: &str) -> String {
-    let body = format!("::{alias}::unavailable({reason:?}) as ()");
-    doctests::test_function("", &body, alias)
 }
 
 /// Returns why the failed compilation of a `compile_fail` example proves nothing, if so.

@@ -55,7 +55,7 @@ impl Builder<'_> {
         job.args.push(extern_flag(&self.suite.crate_name, library));
         for prebuilt in &self.kit.allowed {
             if dependency_names.contains(&prebuilt.name) {
-                job.args.push(extern_flag(&prebuilt.name, &prebuilt.path));
+                self.link_crate(&mut job, &prebuilt.name, &prebuilt.path);
             }
         }
         job.args.extend([flag("-o", &output), root_file.into()]);

@@ -8,7 +8,6 @@ use std::path::{Path, PathBuf};
 use sandbox::{Job, Termination};
 
 use super::failed_call::errors;
-use super::manifest_settings::has_debug_assertions;
 use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
 use super::{BuildError, Builder, Crates, causes, flag, flags};
 use crate::diagnostics::{self, Message};
@@ -16,7 +15,6 @@ use crate::shims;
 use moulinette_model::exercise::Module;
 use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::verdict::Finding;
-use moulinette_submission::cfg::Cfg;
 use moulinette_submission::policy::{Admitted, rules};
 use moulinette_submission::sources::Sources;
 
@@ -231,11 +229,7 @@ impl Builder<'_> {
         }
 
         let manifest = admitted.manifest();
-        let cfg = Cfg::new(
-            self.toolchain.host(),
-            &manifest.features(),
-            has_debug_assertions(manifest),
-        );
+        let cfg = self.cfg(manifest, &manifest.features());
         admitted.scan_code(files_read, &cfg)
     }
 

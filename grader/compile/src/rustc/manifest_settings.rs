@@ -60,7 +60,7 @@ impl Builder<'_> {
 
         // Add the allowed crates that the manifest lists, each under the name that it has there.
         let find = |name: &str| allowed.iter().find(|library| library.name == name);
-        for dependency in manifest.dependencies(self.toolchain.host()) {
+        for dependency in manifest.dependencies(self.toolchain.host(), &self.suite.cargo.cfg) {
             if let Some(library) = find(&dependency.package).or(find(&dependency.name)) {
                 libraries.push(Library {
                     name: dependency.name,

@@ -8,6 +8,7 @@ use sandbox::{Job, Network, Outcome, Profile, Sandbox, SandboxError, Termination
 
 use super::failed_call::error_messages;
 use super::flags;
+use crate::harness::HarnessError;
 use moulinette_host::permissions;
 use moulinette_host::toolchain::{self, Toolchain};
 use moulinette_host::workdir::{Workdir, WorkdirError, take_over};
@@ -26,13 +27,15 @@ pub struct SelfTestError {
 
 /// The reason why a step failed.
 #[derive(Debug, thiserror::Error)]
-enum Reason {
+pub(super) enum Reason {
     #[error(transparent)]
     Io(#[from] io::Error),
     #[error(transparent)]
     Workdir(#[from] WorkdirError),
     #[error(transparent)]
     Sandbox(#[from] SandboxError),
+    #[error(transparent)]
+    Harness(#[from] HarnessError),
     #[error("the compiler {termination}\n{log}")]
     Compiler {
         termination: Termination,
@@ -53,7 +56,9 @@ pub fn self_test(
     scratch: &Path,
 ) -> Result<(), SelfTestError> {
     let workdir = Workdir::create(scratch).map_err(at("run jobs"))?;
-    let program = build(toolchain, sandbox, &workdir).map_err(at("compile and link a program"))?;
+    let source = include_str!("self_test.rs.in");
+    let program = build(toolchain, sandbox, &workdir, source, &[])
+        .map_err(at("compile and link a program"))?;
 
     let run_directory = workdir.scratch("run").map_err(at("run jobs"))?;
     let job = runner_job(program, run_directory, sandbox);
@@ -63,21 +68,25 @@ pub fn self_test(
     run_as_judge(&job, judge_directory, sandbox).map_err(at("run a program as a judge does"))
 }
 
-/// Compiles the program in `workdir`, and returns the path of the executable.
-fn build(
+/// Compiles the program `source` with further `flags`, and returns the path of the executable. The
+/// compiler can read the folder `src` of `workdir`.
+pub(super) fn build(
     toolchain: &Toolchain,
     sandbox: &dyn Sandbox,
     workdir: &Workdir,
+    source: &str,
+    flags: &[OsString],
 ) -> Result<PathBuf, Reason> {
     let sources = workdir.scratch("src")?;
     let out = workdir.scratch("out")?;
     let main = sources.join("main.rs");
     let built = out.join("main");
-    permissions::write(&main, include_str!("self_test.rs.in"))?;
+    permissions::write(&main, source)?;
 
     let limits = ProcessLimits::default().compiling();
     let mut job = Job::new(toolchain.rustc(), out, limits, Profile::Compile);
     job.args = flags::COMMON.iter().map(OsString::from).collect();
+    job.args.extend_from_slice(flags);
     job.args.extend([
         "--edition=2024".into(),
         "-o".into(),
@@ -158,7 +167,7 @@ fn require_echo(outcome: &Outcome, reply: &[u8]) -> Result<(), Reason> {
 }
 
 /// Returns a function that attributes an error to a step.
-fn at<E: Into<Reason>>(step: &'static str) -> impl FnOnce(E) -> SelfTestError {
+pub(super) fn at<E: Into<Reason>>(step: &'static str) -> impl FnOnce(E) -> SelfTestError {
     move |error| SelfTestError {
         step,
         reason: error.into(),

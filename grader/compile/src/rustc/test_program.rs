@@ -248,7 +248,18 @@ impl Crates {
     }
 }
 
-/// Returns the files that tests see: the submission's in `src/`, and otherwise those of the course.
+/// Returns whether the course's file at `path` replaces a submitted one. That is so for the data of
+/// tests, and for snapshots wherever they are.
+pub(super) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
+    let path = Path::new(path);
+    let is_snapshot = path.extension() == Some("snap".as_ref());
+
+    let data = admitted.exercise().tests.data.iter().map(String::as_str);
+    is_snapshot || data.chain(["tests"]).any(|place| path.starts_with(place))
+}
+
+/// Returns the files that tests see: the submission's in `src/` unless they are data of the tests,
+/// and otherwise those of the course.
 pub fn test_files<'a>(
     admitted: &'a Admitted,
     given: impl Iterator<Item = (&'a str, &'a [u8])>,
@@ -262,7 +273,7 @@ pub fn test_files<'a>(
         }
     }
     for (path, bytes) in &sources.assets {
-        if path.starts_with("src/") {
+        if path.starts_with("src/") && !is_test_data(admitted, path) {
             files.insert(path, bytes);
         }
     }

@@ -6,8 +6,8 @@ use std::path::Path;
 use sandbox::{Job, Outcome};
 
 use super::failed_call::errors;
-use super::manifest_settings::has_debug_assertions;
 use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
+use super::test_program::is_test_data;
 use super::{BuildError, Builder, Crates, TestProgram, flag, write};
 use crate::diagnostics::{self, Message};
 use crate::harness;
@@ -313,11 +313,7 @@ impl Builder<'_> {
         let manifest = admitted.manifest();
         let mut features = manifest.features();
         features.extend(self.suite.features.iter().map(String::as_str));
-        Cfg::new(
-            self.toolchain.host(),
-            &features,
-            has_debug_assertions(manifest),
-        )
+        self.cfg(manifest, &features)
     }
 }
 
@@ -339,11 +335,4 @@ fn has_unread_messages(outcome: &Outcome) -> bool {
     let mut lines = outcome.stderr.split(|byte| *byte == b'\n');
     outcome.truncated
         || lines.any(|line| line.starts_with(b"{") && line.len() > diagnostics::MAX_LINE_BYTES)
-}
-
-/// Returns whether the course's file at `path` replaces a submitted one.
-fn is_test_data(admitted: &Admitted, path: &str) -> bool {
-    let data = admitted.exercise().tests.data.iter().map(String::as_str);
-    data.chain(["tests"])
-        .any(|place| Path::new(path).starts_with(place))
 }

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use super::concepts::require_code;
 use super::source::{Source, parse, suggest};
+use crate::cargo_config;
 use crate::diagnostic::Diagnostic;
+use moulinette_model::cargo_config::{CargoConfig, Variable};
 use moulinette_model::exercise::{Budget, BudgetUnit, Exercise, Requirement};
 use moulinette_model::ids::{CheckId, ExerciseId};
 
@@ -39,6 +41,7 @@ pub fn exercise(
         }
 
         validate_limits(&exercise, source);
+        validate_cargo(&exercise.cargo, source);
         validate_requirements(&exercise.requirements, source);
         validate_invariants(&exercise, source);
         validate_budgets(&exercise, source);
@@ -96,6 +99,31 @@ fn validate_limits(exercise: &Exercise, source: &mut Source<'_>) {
         limits.compile_cpu_ms,
         1000..=600_000,
     );
+}
+
+fn validate_cargo(config: &CargoConfig, source: &mut Source<'_>) {
+    for (index, option) in config.cfg.iter().enumerate() {
+        if !cargo_config::is_option(option) {
+            source.report(
+                &format!("cargo.cfg.{index}"),
+                format!("`{option}` is not an option for `--cfg`"),
+                "write a name such as 'loom', or a pair such as 'mode=\"fast\"'",
+            );
+        }
+    }
+
+    for (name, variable) in &config.env {
+        let key = format!("cargo.env.{name}");
+        if !cargo_config::may_set(name) {
+            source.report(&key, format!("`{name}` cannot be set"), "remove it");
+        }
+        if let Variable::Path { path } = variable
+            && !cargo_config::is_in_package(path)
+        {
+            let message = format!("`{path}` is outside the package");
+            source.report(&key, message, "write a path such as `tests/data`");
+        }
+    }
 }
 
 /// Checks the ID, the texts and the concept codes of each `[[requirement]]`.

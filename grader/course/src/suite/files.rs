@@ -152,6 +152,12 @@ impl<'a> Crates<'a> {
         let mut hasher = blake3::Hasher::new();
         hash_file(&mut hasher, "", format!("{kinds:?}").as_bytes());
 
+        // A `cfg` can turn tests on and off, and a macro can read a variable.
+        let config = &self.exercise.cargo;
+        if !config.is_empty() {
+            hash_file(&mut hasher, "", format!("{config:?}").as_bytes());
+        }
+
         // Only unit tests and doctests are in `src/`.
         let reads_sources = kinds.iter().any(|kind| *kind != TestKind::Integration);
         for (path, bytes) in &self.reference {

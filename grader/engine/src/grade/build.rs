@@ -122,10 +122,15 @@ impl<'a> BuildStage<'a> {
         }))
     }
 
-    /// Returns the context of the exercise's jobs. The first call validates or builds the kit.
+    /// Returns the context of the exercise's jobs. The first call validates or builds the kit, and
+    /// tries the toolchain if it is new.
     pub async fn context(&self) -> Result<&Context, RunError> {
-        let prepare = || Context::prepare(&self.grader.env, self.package, &self.queue);
-        Ok(self.context.get_or_try_init(prepare).await?)
+        let prepare = || async {
+            let context = Context::prepare(&self.grader.env, self.package, &self.queue).await?;
+            run::trial::require_pass(&context).await?;
+            Ok(context)
+        };
+        self.context.get_or_try_init(prepare).await
     }
 }
 

@@ -81,6 +81,7 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         id,
         verdict,
         detail: detail.to_owned(),
+        printed: String::new(),
         counterexample: None,
         resource: None,
         measurement: None,

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use super::trial::TrialError;
 use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::KitError;
 use moulinette_compile::rustc::BuildError;
@@ -34,6 +35,16 @@ pub enum RunError {
         exercise: ExerciseId,
         /// Each test that did not pass, or the reason why none could run.
         problems: Vec<String>,
+    },
+    /// The toolchain did not pass its trial, although the host can run programs.
+    #[error(
+        "cannot grade with {toolchain}, so no mark is given: {reason}\nset RUSTC to the compiler of another Rust release, or install a newer moulinette"
+    )]
+    Toolchain {
+        /// The release and the path of the compiler.
+        toolchain: String,
+        /// The step or the test that went wrong.
+        reason: Box<TrialError>,
     },
     /// A working directory could not be created.
     #[error(transparent)]

@@ -26,6 +26,7 @@ use moulinette_model::ids::CheckId;
 use moulinette_model::verdict::Verdict;
 
 mod execution;
+mod printed;
 mod uncompiled;
 
 pub use execution::Execution;
@@ -37,6 +38,9 @@ const WALL_FACTOR: u32 = 12;
 
 /// Replaces the message of a secret test, which could quote its source.
 const WITHHELD: &str = "this test is secret, so its message is not shown";
+
+/// Part of the message of a test that did not pass after it was refused a thread.
+pub const THREAD_REFUSED: &str = "a thread could not be started";
 
 /// Runs the public checks of one submission, in folders of its own.
 pub(super) struct Testing<'a> {
@@ -162,11 +166,21 @@ impl Testing<'_> {
         let mut record = execution.record(test.id.clone());
         record.detail = self.without_temporary_names(&record.detail, program);
 
+        // After a timeout or a crash, the amount of output would vary from run to run.
+        if record.verdict == Verdict::Failed && !test.is_secret {
+            let output = self.without_temporary_names(&execution.printed(), program);
+            record.printed = printed::excerpt(&output);
+        }
+
         // Explain the exercise's limits, because the system's error does not mention them and the
         // same test passes under cargo.
-        if record.detail.contains("failed to spawn thread") {
+        if record.verdict != Verdict::Passed && execution.was_refused_a_thread() {
+            // The other threads wait for the missing one, which is no deadlock of the student's.
+            if execution.hang.is_some() {
+                record.detail = "the test did not finish".to_owned();
+            }
             record.detail += &format!(
-                "\nthis exercise allows {} threads at once, and {} MiB of memory including their stacks",
+                "\n{THREAD_REFUSED}: this exercise allows {} threads at once, and {} MiB of memory including their stacks",
                 limits.threads, limits.memory_mib
             );
         }
@@ -233,6 +247,9 @@ impl Testing<'_> {
         job.reads.push(program.root.clone());
         job.reads.extend(crates.programs.values().cloned());
         job.env.extend(crates.variables());
+        // Unlike `folder`, this copy is read-only, so the submission cannot rewrite a snapshot.
+        job.env
+            .push(("INSTA_WORKSPACE_ROOT".into(), program.root.clone().into()));
         job.env.extend_from_slice(&self.options.env);
         self.start(job, limits)
     }
@@ -254,31 +271,19 @@ impl Testing<'_> {
     /// Returns a job that runs only `test` of a libtest `program`, in `folder`.
     fn job(&self, test: &Test, program: &Path, folder: &Path) -> Job {
         let exercise = &self.context.package.exercise;
-        let arguments = [
-            "--exact",
-            &test.name,
-            "--include-ignored",
-            "--nocapture",
-            "--test-threads=1",
-            "--color=never",
-        ];
-
         let mut job = Job::new(program, folder, exercise.limits.limits(), Profile::Run);
-        job.args = arguments.map(OsString::from).into();
+        job.args = harness::arguments(&test.name).map(OsString::from).into();
         job.network = exercise.network;
         job.children = exercise.starts_programs();
         job.env = self.environment(test, folder);
         job
     }
 
-    /// Returns the variables that cargo would set, and those for proptest and the harness.
+    /// Returns the variables that cargo would set, and those for test crates and the harness. A
+    /// later one replaces an earlier one of the same name.
     fn environment(&self, test: &Test, folder: &Path) -> Vec<(OsString, OsString)> {
         let suite = &self.context.package.suite;
         let mut env = Vec::new();
-        for (name, value) in self.tests.admitted.manifest().environment(&suite.package) {
-            env.push((name.into(), value.into()));
-        }
-        env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
 
         let seed = self.options.seed.to_string();
         env.push(("PROPTEST_RNG_SEED".into(), seed.into()));
@@ -291,6 +296,17 @@ impl Testing<'_> {
         if !has_saved_cases {
             env.push(("PROPTEST_DISABLE_FAILURE_PERSISTENCE".into(), "1".into()));
         }
+
+        env.extend(suite.cargo.variables(folder));
+        for (name, value) in self.tests.admitted.manifest().environment(&suite.package) {
+            env.push((name.into(), value.into()));
+        }
+        env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
+
+        // insta only compares, whatever a submitted `insta.yaml` says, and does not start cargo.
+        env.push(("INSTA_UPDATE".into(), "no".into()));
+        env.push(("INSTA_FORCE_PASS".into(), "0".into()));
+        env.push(("INSTA_WORKSPACE_ROOT".into(), folder.into()));
 
         env.push((harness::TEST_VARIABLE.into(), test.name.as_str().into()));
         env

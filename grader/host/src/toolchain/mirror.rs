@@ -65,6 +65,11 @@ pub(super) fn prepare(
     Ok(mirror)
 }
 
+/// Returns a digest of the version, and of the size and time of each file that compiling needs.
+pub(super) fn fingerprint(sysroot: &Path, host: &str, version: &str) -> io::Result<String> {
+    Ok(key(version, &parts(sysroot, host)?))
+}
+
 /// Returns whether a mount of `sysroot` would give other users all that they need to compile.
 pub(super) fn is_self_contained(sysroot: &Path, host: &str) -> bool {
     let is_usable = |part: &Part| part.readable && part.file.starts_with(sysroot);

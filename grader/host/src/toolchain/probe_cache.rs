@@ -1,4 +1,5 @@
-//! Caches the output of `rustc --print sysroot` and `rustc -vV`, to shorten start-up.
+//! Caches the output of `rustc --print sysroot` and `rustc -vV`, to shorten start-up, and the
+//! trials that a toolchain has passed.
 //!
 //! The key covers everything that selects the compiler. When that is unknown, as with a wrapper
 //! script, nothing is cached.
@@ -51,6 +52,15 @@ impl ProbeCache {
 pub(super) struct Key(blake3::Hasher);
 
 impl Key {
+    /// Returns the key for a probe of the toolchain with this `fingerprint`. Unlike the other keys,
+    /// it is the same in every container of one image.
+    pub(crate) fn of_fingerprint(question: &str, fingerprint: &str) -> Self {
+        let mut key = Self(blake3::Hasher::new());
+        key.add_bytes(question.as_bytes());
+        key.add_bytes(fingerprint.as_bytes());
+        key
+    }
+
     /// Returns the key for a probe of a real compiler, which depends only on its file.
     pub(crate) fn of_compiler(question: &str, compiler: &Path) -> Option<Self> {
         if !compiler.exists() {

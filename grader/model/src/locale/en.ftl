@@ -177,6 +177,7 @@ label-call = call:
 label-expected = expected:
 label-actual = actual:
 diff-legend = expected -, actual +
+test-printed = The test printed:
 returns-normally = returns normally
 hint = Hint: { $text }
 hint-for = Hint for { $requirement }: { $text }

@@ -185,6 +185,7 @@ label-call = appel :
 label-expected = attendu :
 label-actual = obtenu :
 diff-legend = attendu -, obtenu +
+test-printed = Le test a affiché :
 returns-normally = se termine normalement
 hint = Indice : { $text }
 hint-for = Indice pour { $requirement } : { $text }

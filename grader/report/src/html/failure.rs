@@ -58,10 +58,11 @@ pub fn render(
     }
 }
 
-/// Renders a judge's message as a table, and any other message as it is.
+/// Renders a judge's message as a table, and any other message as it is, with the test's output.
 fn reason(failure: &Failure<'_>) -> Markup {
     let summary = &failure.first().summary;
     let lines = failure.reason_lines();
+    let printed = failure.printed_lines();
     html! {
         @if !summary.is_empty() && !failure.is_labelled() { p { (prose(summary)) } }
         @if failure.is_labelled() {
@@ -73,6 +74,10 @@ fn reason(failure: &Failure<'_>) -> Markup {
             }
         } @else if !lines.is_empty() {
             pre { (lines.join("\n")) }
+        }
+        @if !printed.is_empty() {
+            p { (tr!("test-printed")) }
+            pre { (printed.join("\n")) }
         }
     }
 }

@@ -12,6 +12,8 @@ use crate::view;
 const MAX_CODE_LINES: usize = 6;
 /// Lines shown of a failure message: enough for a rule, a call and two values.
 const MAX_REASON_LINES: usize = 6;
+/// Lines shown of a test's output: enough for a small difference from a snapshot.
+const MAX_PRINTED_LINES: usize = 14;
 
 /// Names the first thing to fix: a compiler error, a failure, or else the penalties.
 pub fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
@@ -135,6 +137,7 @@ fn write_failure(
             page.excerpt(2, style, line, max_wrapped_lines);
         }
     }
+    write_printed(page, failure);
     if let Some(measurement) = view::measurement(card, exercise, check) {
         page.text(2, PLAIN, &measurement);
     }
@@ -150,6 +153,23 @@ fn write_failure(
         for step in &example.steps {
             page.text(4, PLAIN, &step.call);
         }
+    }
+}
+
+/// Writes the last lines that a failed test printed, if there are any.
+fn write_printed(page: &mut Page, failure: &Failure<'_>) {
+    let lines = failure.printed_lines();
+    if lines.is_empty() {
+        return;
+    }
+
+    page.text(2, PLAIN, &tr!("test-printed"));
+    let first_shown = lines.len().saturating_sub(MAX_PRINTED_LINES);
+    if first_shown > 0 {
+        page.code(4, DIM, "[...]");
+    }
+    for line in &lines[first_shown..] {
+        page.clipped(4, DIM, line);
     }
 }
 

@@ -138,6 +138,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         allows: Vec::new(),
         allowed_lints: Vec::new(),
         limits: ProcessLimits::default(),
+        cargo: Default::default(),
         requirements: vec![
             requirement("R1", "`tick` ajoute 1.", &["5.4.4.h"]),
             requirement("R2", merge, &["5.4.4.i", "5.4.4.l"]),
@@ -162,6 +163,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         id: id(check),
         verdict,
         detail: detail.to_owned(),
+        printed: String::new(),
         counterexample: None,
         resource: None,
         measurement: None,

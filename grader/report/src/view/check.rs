@@ -14,6 +14,13 @@ pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>
     let check = failure.first();
     let mut lines = vec![failure.title()];
     lines.extend(failure.reason_lines());
+
+    let printed = failure.printed_lines();
+    if !printed.is_empty() {
+        lines.push(tr!("test-printed"));
+        lines.extend(printed);
+    }
+
     lines.extend(measurement(card, exercise, check));
     lines.extend(requirements_of(exercise, check).map(requirement));
     lines.extend(check.counterexample.iter().flat_map(steps));

@@ -72,15 +72,16 @@ impl Manifest {
             .collect()
     }
 
-    /// Returns the dependencies that cargo would link to the library on the target `triple`.
-    pub fn dependencies(&self, triple: &str) -> Vec<ActiveDependency<'_>> {
+    /// Returns the dependencies that cargo would link to the library on the target `triple`, with
+    /// these further `options` for `cfg`.
+    pub fn dependencies(&self, triple: &str, options: &[String]) -> Vec<ActiveDependency<'_>> {
         let Some(parsed) = &self.parsed else {
             return Vec::new();
         };
 
         // `cfg` evaluates the conditions of tables such as `[target.'cfg(unix)'.dependencies]`.
         let debug_assertions = true;
-        let cfg = Cfg::new(triple, &[], debug_assertions);
+        let cfg = Cfg::new(triple, &[], debug_assertions).with_options(options);
 
         // Each table that applies to this platform, with the TOML keys that lead to it.
         let mut tables = vec![(vec!["dependencies"], &parsed.dependencies)];

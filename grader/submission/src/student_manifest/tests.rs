@@ -46,7 +46,7 @@ fn default_features_and_the_target_select_dependencies() {
     );
     assert_eq!(manifest.features(), ["default", "serde", "wire"]);
 
-    let active = manifest.dependencies(TRIPLE);
+    let active = manifest.dependencies(TRIPLE, &[]);
     let found: Vec<_> = active
         .iter()
         .map(|one| (&*one.name, &*one.package, manifest.line(&one.keys)))
@@ -77,7 +77,7 @@ fn values_are_inherited_from_the_workspace() {
     assert!(variables.contains(&("CARGO_PKG_VERSION_MINOR", "2".to_owned())));
     assert!(variables.contains(&("CARGO_CRATE_NAME", "my_clocks".to_owned())));
 
-    let rand = &manifest.dependencies(TRIPLE)[0];
+    let rand = &manifest.dependencies(TRIPLE, &[])[0];
     assert_eq!(
         (&*rand.entry.req().to_string(), manifest.line(&rand.keys)),
         ("^0.9", 5)

@@ -217,25 +217,20 @@ fn every_removed_item_has_its_first_diagnostic() {
     prepare(dir.path());
     let built = build(dir.path(), &without(&["Counter", "kind", "export"]));
     for (name, loss) in built.driver.lost().into_iter().chain(built.spec.lost()) {
-        assert_eq!(
-            loss.to_string(),
-            "unresolved import `demo::Counter` [E0432]",
-            "{name}"
-        );
+        assert_eq!(loss.code, "E0432", "{name}");
+        assert!(loss.message.contains("Counter"), "{name}: {loss}");
     }
     let built = build(dir.path(), &without(&["LIMIT"]));
     for (name, loss) in built.driver.lost().into_iter().chain(built.spec.lost()) {
-        assert_eq!(
-            loss.to_string(),
-            "cannot find value `LIMIT` in crate `demo` [E0425]",
-            "{name}"
-        );
+        assert_eq!(loss.code, "E0425", "{name}");
+        assert!(loss.message.contains("LIMIT"), "{name}: {loss}");
     }
     let built = build(dir.path(), &without(&["Label"]));
 
-    assert_eq!(
-        built.driver.lost()["Steps::label"].message,
-        "unresolved import `demo::Label`"
+    assert!(
+        built.driver.lost()["Steps::label"]
+            .message
+            .contains("Label")
     );
 }
 

@@ -3,7 +3,6 @@
 use std::ffi::OsStr;
 use std::fmt::Display;
 use std::path::Path;
-use std::process::{Command, Stdio};
 
 use crate::doctests::{self, file, is_unresolved, offset_in};
 use crate::rustc::failed_call::error_messages;
@@ -69,21 +68,11 @@ impl Builder<'_> {
     ) -> Result<Vec<u8>, BuildError> {
         // This compiler job is never run. It only supplies the flags and variables for rustdoc.
         let job = self.example_job(reference, crates, root);
-        let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
-        let output = Command::new(&rustdoc)
-            .args([
-                "-Zunstable-options",
-                "--output-format=doctest",
-                "--cap-lints=allow",
-            ])
-            .args(["--crate-name", &target.crate_name()])
-            .args(["--edition", &target.edition, &target.path])
+        let mut command = doctests::listing_command(self.toolchain, target, root);
+        let rustdoc = command.get_program().to_owned();
+        let output = command
             .args(job.args.iter().filter(|flag| applies_to_rustdoc(flag)))
             .envs(job.env)
-            // This allows the unstable output format. The parser checks the format's version.
-            .env("RUSTC_BOOTSTRAP", "1")
-            .current_dir(root)
-            .stdin(Stdio::null())
             .output()
             .map_err(|error| {
                 self.listing_error(format!("cannot run `{}`: {error}", rustdoc.display()))

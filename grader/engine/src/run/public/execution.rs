@@ -7,7 +7,7 @@ use nix::libc::SIGABRT;
 use sandbox::{Clock, Outcome, Termination};
 
 use crate::run::checks::record;
-use moulinette_compile::harness::{Reply, TestResult};
+use moulinette_compile::harness::{Reply, THREAD_MARKER, TestResult};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
@@ -77,24 +77,39 @@ impl Execution {
         }
     }
 
-    /// Returns the output of a replay, where both streams are merged, without libtest's own lines.
+    /// Returns the test's standard output without libtest's own lines, then its standard error. In a
+    /// replay, the two are merged.
     pub(super) fn printed(&self) -> String {
-        let merged = String::from_utf8_lossy(&self.outcome.stderr);
+        let report = self.report();
 
         // libtest prints `test NAME ... ` before the test's output, and its result after it.
-        let from_output = match merged.split_once(" ... ") {
+        let from_output = match report.split_once(" ... ") {
             Some((_, rest)) => rest,
-            None => &merged,
+            None => &report,
         };
         let end = from_output
             .rfind("FAILED\n\nfailures:")
             .or_else(|| from_output.rfind("ok\n\ntest result:"))
             .unwrap_or(from_output.len());
-        from_output[..end].to_owned()
+        let mut printed = from_output[..end].to_owned();
+
+        let is_merged = self.outcome.stdout.is_empty();
+        if !is_merged {
+            if !printed.is_empty() && !printed.ends_with('\n') {
+                printed.push('\n');
+            }
+            printed += &String::from_utf8_lossy(&self.outcome.stderr);
+        }
+        printed.replace(THREAD_MARKER, "")
+    }
+
+    /// Returns whether the harness has noted that a thread could not be started.
+    pub(super) fn was_refused_a_thread(&self) -> bool {
+        String::from_utf8_lossy(&self.outcome.stderr).contains(THREAD_MARKER)
     }
 
     /// Returns the verdict and the message that explains it.
-    fn verdict(&self) -> (Verdict, String) {
+    pub(crate) fn verdict(&self) -> (Verdict, String) {
         if let Some(hang) = self.hang {
             return (
                 Verdict::TimedOut,
@@ -193,14 +208,9 @@ impl Execution {
 
     /// Returns the `Err` that the test function returned, which is printed after `Error: `.
     fn returned_error(&self) -> Option<String> {
-        let is_merged = self.outcome.stdout.is_empty();
         // The added line break lets the search find the first line too.
-        let stderr = if is_merged {
-            format!("\n{}", self.printed())
-        } else {
-            format!("\n{}", String::from_utf8_lossy(&self.outcome.stderr))
-        };
-        let (_, error) = stderr.rsplit_once("\nError: ")?;
+        let printed = format!("\n{}", self.printed());
+        let (_, error) = printed.rsplit_once("\nError: ")?;
         Some(truncate(error.trim()))
     }
 

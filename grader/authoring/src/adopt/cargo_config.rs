@@ -1,0 +1,306 @@
+//! Reads the `.cargo/config.toml` files that apply to a crate, and takes over `--cfg` and `[env]`.
+//!
+//! The rules are those of the chapter "Configuration" of the Cargo Book.
+
+use std::collections::BTreeSet;
+use std::env;
+use std::path::{Component, Path, PathBuf};
+
+use fs_err as fs;
+use toml::{Table, Value};
+
+use super::AdoptError;
+use super::crates::Pair;
+use super::differences::{host_cfg, host_triple};
+use moulinette_course::cargo_config;
+use moulinette_model::cargo_config::{CargoConfig, Variable};
+
+/// Settings that decide where cargo finds and keeps things, or what it prints. No test notices them.
+const HARMLESS_KEYS: [&str; 26] = [
+    "alias",
+    "build.build-dir",
+    "build.dep-info-basedir",
+    "build.incremental",
+    "build.jobs",
+    "build.pipelining",
+    "build.rustc-wrapper",
+    "build.target-dir",
+    "cache",
+    "cargo-new",
+    "credential-alias",
+    "doc",
+    "future-incompat-report",
+    "http",
+    "install",
+    "net",
+    "registries",
+    "registry",
+    "source",
+    "target.linker",
+    "term",
+    // These are read.
+    "build.rustdocflags",
+    "build.rustflags",
+    "env",
+    "target.rustdocflags",
+    "target.rustflags",
+];
+
+/// The configuration of an exercise.
+#[derive(Debug, Default)]
+pub(super) struct Found {
+    pub config: CargoConfig,
+    /// A line for the summary about each setting that is not applied, or that students will see.
+    pub warnings: BTreeSet<String>,
+}
+
+/// One configuration file.
+struct ConfigFile {
+    /// The folder that holds `.cargo`. Relative paths start there.
+    base: PathBuf,
+    table: Table,
+}
+
+/// Returns the configuration of all crates of `pair`. Where they disagree, the solution's wins,
+/// since the tests pass with it.
+pub(super) fn read(pair: &Pair) -> Result<Found, AdoptError> {
+    let homes = cargo_homes();
+    let mut found = read_crate(&pair.starter.dir, &homes)?;
+    let known_to_students = found.config.env.clone();
+
+    for other in pair.tests.iter().chain([&pair.solution]) {
+        let Found { config, warnings } = read_crate(&other.dir, &homes)?;
+        for option in config.cfg {
+            found.add_option(option);
+        }
+        found.config.env.extend(config.env);
+        found.warnings.extend(warnings);
+    }
+
+    for (name, value) in &found.config.env {
+        if known_to_students.get(name) != Some(value) {
+            found.warnings.insert(format!(
+                "students get the value of `env.{name}`, which the starter's `{}` lacks",
+                cargo_config::FILE
+            ));
+        }
+    }
+    Ok(found)
+}
+
+/// Returns the folders with the instructor's personal configuration, which is no part of a course.
+fn cargo_homes() -> Vec<PathBuf> {
+    let chosen = env::var_os("CARGO_HOME").map(PathBuf::from);
+    let default = env::home_dir().map(|home| home.join(".cargo"));
+
+    let homes = chosen.into_iter().chain(default);
+    homes.filter_map(|home| home.canonicalize().ok()).collect()
+}
+
+/// Returns the configuration that cargo has when it is started in `dir`, without that in `homes`.
+fn read_crate(dir: &Path, homes: &[PathBuf]) -> Result<Found, AdoptError> {
+    let files = find_files(dir, homes)?;
+    let mut found = Found::default();
+
+    for flag in group_flags(&effective_flags(&files, "rustflags")) {
+        match cfg_option(&flag) {
+            Some(option) => found.add_option(option),
+            None => found.skip(&format!("`{flag}` in `rustflags`")),
+        }
+    }
+    // Doctests get the same options as all other code.
+    for flag in group_flags(&effective_flags(&files, "rustdocflags")) {
+        let is_applied = cfg_option(&flag).is_some_and(|option| found.config.cfg.contains(&option));
+        if !is_applied {
+            found.skip(&format!("`{flag}` in `rustdocflags`"));
+        }
+    }
+
+    for file in &files {
+        for (name, entry) in entries(file.table.get("env")) {
+            found.add_variable(name, entry, &file.base, dir);
+        }
+        for key in unread_keys(&file.table) {
+            found.skip(&format!("`{key}`"));
+        }
+    }
+    Ok(found)
+}
+
+/// Reads the configuration files in `dir` and above it, the outermost first.
+fn find_files(dir: &Path, homes: &[PathBuf]) -> Result<Vec<ConfigFile>, AdoptError> {
+    let mut files = Vec::new();
+    for base in dir.ancestors() {
+        let folder = base.join(".cargo");
+        let is_personal = folder
+            .canonicalize()
+            .is_ok_and(|real| homes.contains(&real));
+        if is_personal {
+            continue;
+        }
+
+        // If both files exist, cargo reads the one with the older name.
+        let candidates = [folder.join("config"), folder.join("config.toml")];
+        let Some(path) = candidates.iter().find(|path| path.is_file()) else {
+            continue;
+        };
+        let table = toml::from_slice(&fs::read(path)?).map_err(|error| {
+            AdoptError::Input(format!("`{}` is invalid: {error}", path.display()))
+        })?;
+        let base = base.to_owned();
+        files.push(ConfigFile { base, table });
+    }
+
+    files.reverse();
+    Ok(files)
+}
+
+/// Returns the flags that cargo takes from `key`, which is `rustflags` or `rustdocflags`. Those
+/// under `[build]` count only if no `[target]` table of this host has any.
+fn effective_flags(files: &[ConfigFile], key: &str) -> Vec<String> {
+    let mut platforms = BTreeSet::new();
+    for file in files {
+        platforms.extend(host_targets(&file.table).map(|(platform, _)| platform));
+    }
+
+    let mut flags = Vec::new();
+    for platform in platforms {
+        flags.extend(merged_flags(files, &["target", platform, key]));
+    }
+    if flags.is_empty() {
+        return merged_flags(files, &["build", key]);
+    }
+    flags
+}
+
+/// Returns the flags under `keys`. Lists from several files are joined, while a string replaces
+/// the value of the files further out.
+fn merged_flags(files: &[ConfigFile], keys: &[&str]) -> Vec<String> {
+    let mut flags = Vec::new();
+    for file in files {
+        let mut value = file.table.get(keys[0]);
+        for key in &keys[1..] {
+            value = value.and_then(|table| table.get(key));
+        }
+
+        match value {
+            Some(Value::String(text)) => {
+                flags = text.split_whitespace().map(str::to_owned).collect();
+            }
+            Some(Value::Array(list)) => {
+                flags.extend(list.iter().filter_map(Value::as_str).map(str::to_owned));
+            }
+            _ => {}
+        }
+    }
+    flags
+}
+
+/// Returns the `[target]` tables of a file that apply to this host, each with its key.
+fn host_targets(file: &Table) -> impl Iterator<Item = (&String, &Value)> {
+    entries(file.get("target"))
+        .filter(|(platform, _)| **platform == host_triple() || host_cfg().matches_target(platform))
+}
+
+/// Joins each flag with the value that follows it, as in `--cfg loom`.
+fn group_flags(words: &[String]) -> Vec<String> {
+    let mut flags: Vec<String> = Vec::new();
+    for word in words {
+        match flags.last_mut() {
+            Some(flag) if !word.starts_with('-') => *flag += &format!(" {word}"),
+            _ => flags.push(word.clone()),
+        }
+    }
+    flags
+}
+
+/// Returns `loom` for the flags `--cfg loom` and `--cfg=loom`.
+fn cfg_option(flag: &str) -> Option<String> {
+    let option = flag.strip_prefix("--cfg")?.strip_prefix([' ', '='])?;
+    cargo_config::is_option(option).then(|| option.to_owned())
+}
+
+/// Returns the settings of a file that are neither read nor harmless, such as `build.target`.
+fn unread_keys(file: &Table) -> Vec<String> {
+    let mut keys = Vec::new();
+    for (key, value) in file {
+        match key.as_str() {
+            "build" | "profile" => {
+                keys.extend(entries(Some(value)).map(|(name, _)| format!("{key}.{name}")));
+            }
+            "target" => {}
+            _ => keys.push(key.clone()),
+        }
+    }
+    for (_, table) in host_targets(file) {
+        keys.extend(entries(Some(table)).map(|(name, _)| format!("target.{name}")));
+    }
+
+    keys.retain(|key| !HARMLESS_KEYS.contains(&key.as_str()));
+    keys
+}
+
+/// Returns the keys and values of `table`. A value that is missing or no table has none.
+fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
+    table.and_then(Value::as_table).into_iter().flatten()
+}
+
+impl Found {
+    fn add_option(&mut self, option: String) {
+        if !self.config.cfg.contains(&option) {
+            self.config.cfg.push(option);
+        }
+    }
+
+    /// Adds an `entry` of `[env]` from the configuration in `base`, for the crate in `dir`.
+    fn add_variable(&mut self, name: &str, entry: &Value, base: &Path, dir: &Path) {
+        let text = entry.get("value").unwrap_or(entry).as_str();
+        let Some(text) = text.filter(|_| cargo_config::may_set(name)) else {
+            self.skip(&format!("`env.{name}`"));
+            return;
+        };
+
+        let is_relative = entry.get("relative").and_then(Value::as_bool) == Some(true);
+        let variable = if is_relative {
+            path_in_crate(&base.join(text), dir).map(|path| Variable::Path { path })
+        } else {
+            Some(Variable::Text(text.to_owned()))
+        };
+        match variable {
+            Some(variable) => {
+                self.config.env.insert(name.to_owned(), variable);
+            }
+            None => {
+                self.config.env.remove(name);
+                self.skip(&format!("`env.{name}`, a path outside the crate,"));
+            }
+        }
+    }
+
+    fn skip(&mut self, setting: &str) {
+        let file = cargo_config::FILE;
+        self.warnings
+            .insert(format!("{setting} of `{file}` is not applied"));
+    }
+}
+
+/// Returns the absolute `path` relative to the crate in `dir`. An adopted crate is its own
+/// workspace, so a folder that contains it becomes the crate's own.
+fn path_in_crate(path: &Path, dir: &Path) -> Option<String> {
+    let mut normal = PathBuf::new();
+    for component in path.components() {
+        if component == Component::ParentDir {
+            normal.pop();
+        } else {
+            normal.push(component);
+        }
+    }
+
+    if dir.starts_with(&normal) {
+        return Some(String::new());
+    }
+    Some(normal.strip_prefix(dir).ok()?.to_str()?.to_owned())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,68 @@
+//! Shortens the output of a failed test for its report.
+
+/// The number of lines that are kept. They are the last ones, which lead to the failure.
+const MAX_LINES: usize = 60;
+
+/// The number of characters that are kept of each line.
+const MAX_LINE_CHARS: usize = 200;
+
+/// Stands for text that was left out.
+const OMISSION: &str = "[...]";
+
+/// Returns the end of `output`, without colours and without blank lines around it.
+pub(super) fn excerpt(output: &str) -> String {
+    let plain = without_colours(output).replace(runner::os_error::MARKER, "");
+    let lines: Vec<&str> = plain.trim_end().trim_start_matches('\n').lines().collect();
+    let first_kept = lines.len().saturating_sub(MAX_LINES);
+
+    let mut kept = Vec::new();
+    if first_kept > 0 {
+        kept.push(OMISSION.to_owned());
+    }
+    for line in &lines[first_kept..] {
+        match line.char_indices().nth(MAX_LINE_CHARS) {
+            Some((end, _)) => kept.push(format!("{}{OMISSION}", &line[..end])),
+            None => kept.push((*line).to_owned()),
+        }
+    }
+    kept.join("\n")
+}
+
+/// Removes sequences such as `ESC[1;31m`, which some crates print even into a pipe. Reports escape
+/// all other control characters.
+fn without_colours(text: &str) -> String {
+    const START: &str = "\x1b[";
+
+    let mut pieces = text.split(START);
+    let mut plain = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let after_numbers = piece.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';');
+        match after_numbers.strip_prefix('m') {
+            Some(rest) => plain += rest,
+            None => plain += &format!("{START}{piece}"),
+        }
+    }
+    plain
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_colours_and_outer_blank_lines_are_removed() {
+        let output = "\n\n  \x1b[1;31mold\x1b[0m\n\nnew \x1b[2J\n\n";
+        assert_eq!(excerpt(output), "  old\n\nnew \x1b[2J");
+    }
+
+    #[test]
+    fn long_output_keeps_its_last_lines() {
+        let output = format!("{}{}", "early\n".repeat(500), "é".repeat(500));
+
+        let kept = excerpt(&output);
+
+        assert_eq!(kept.lines().count(), MAX_LINES + 1);
+        assert!(kept.starts_with("[...]\nearly\n"), "{kept}");
+        assert!(kept.ends_with(&format!("\n{}[...]", "é".repeat(MAX_LINE_CHARS))));
+    }
+}

@@ -1,0 +1,130 @@
+//! Tries a toolchain on tests whose verdicts are known, and refuses it if one of them is wrong.
+
+use std::ffi::OsString;
+use std::path::Path;
+
+use sandbox::{Job, Profile, Sandbox, SandboxError};
+use tokio::sync::OnceCell;
+
+use super::public::Execution;
+use super::{RunError, control};
+use moulinette_compile::context::Context;
+use moulinette_compile::harness;
+use moulinette_compile::rustc::{SelfTestError, TrialTest, build_trial, trial_digest, trial_tests};
+use moulinette_host::scheduler::Stage;
+use moulinette_host::toolchain::Toolchain;
+use moulinette_host::workdir::{Workdir, WorkdirError};
+use moulinette_model::exercise::ProcessLimits;
+use moulinette_model::verdict::Verdict;
+
+/// The number of failed trials after which a toolchain is refused. The host may disturb one.
+const ATTEMPTS: usize = 3;
+
+/// The CPU time of each test, in milliseconds. It leaves room for a busy or emulated host.
+const CPU_MS: u64 = 30_000;
+
+/// The tests are trusted, so their token need not be secret.
+const TOKEN: u64 = 1;
+
+/// The reason why a toolchain did not pass its trial.
+#[derive(Debug, thiserror::Error)]
+pub enum TrialError {
+    /// A working directory could not be created.
+    #[error(transparent)]
+    Workdir(#[from] WorkdirError),
+    /// A test could not be started.
+    #[error(transparent)]
+    Sandbox(#[from] SandboxError),
+    /// The tests could not be compiled.
+    #[error(transparent)]
+    Build(#[from] SelfTestError),
+    /// A test got another verdict than the known one.
+    #[error("{test} got the verdict `{}` instead of `{}`", actual.as_str(), expected.as_str())]
+    Verdict {
+        /// The description of the test.
+        test: &'static str,
+        /// The right verdict.
+        expected: Verdict,
+        /// The one that it got.
+        actual: Verdict,
+    },
+    /// The test with this description failed, but its message was lost.
+    #[error("the message of {0} was lost")]
+    Message(&'static str),
+}
+
+/// Fails unless the toolchain of `context` passes its trial. A success is remembered in the cache.
+pub(crate) async fn require_pass(context: &Context) -> Result<(), RunError> {
+    // A process has one toolchain, so all its gradings wait for the same trial.
+    static PASSED: OnceCell<()> = OnceCell::const_new();
+
+    let owned = context.clone();
+    let job = move || {
+        let toolchain = &owned.env.toolchain;
+        toolchain.try_once(&trial_digest(), || try_with_control(&owned))
+    };
+    PASSED
+        .get_or_try_init(|| context.queue.run(Stage::Kit, job))
+        .await?;
+    Ok(())
+}
+
+/// Repeats a failed trial, and blames the toolchain only if the host can run other programs.
+fn try_with_control(context: &Context) -> Result<(), RunError> {
+    let env = &context.env;
+    let mut failures = 0;
+    while let Err(reason) = try_toolchain(&env.toolchain, context.sandbox(), &env.scratch) {
+        control::run(context)?;
+
+        failures += 1;
+        if failures == ATTEMPTS {
+            return Err(RunError::Toolchain {
+                toolchain: env.toolchain.describe(),
+                reason: Box::new(reason),
+            });
+        }
+    }
+    Ok(())
+}
+
+/// Compiles and runs the tests of the trial below `scratch`, and compares their verdicts.
+pub fn try_toolchain(
+    toolchain: &Toolchain,
+    sandbox: &dyn Sandbox,
+    scratch: &Path,
+) -> Result<(), TrialError> {
+    let workdir = Workdir::create(scratch)?;
+    let program = build_trial(toolchain, sandbox, &workdir)?;
+    let folder = workdir.scratch("run")?;
+    let limits = ProcessLimits {
+        cpu_ms: CPU_MS,
+        ..ProcessLimits::default()
+    };
+
+    for (name, test) in trial_tests() {
+        let mut job = Job::new(&program, &folder, limits.limits(), Profile::Run);
+        job.args = harness::arguments(&name).map(OsString::from).into();
+        job.env = vec![(harness::TEST_VARIABLE.into(), name.into())];
+        job.channel = Some(harness::request(TOKEN));
+
+        let execution = Execution::new(sandbox.run(&job)?, TOKEN, None);
+        compare(&test, &execution)?;
+    }
+    Ok(())
+}
+
+/// Fails unless `execution` has the result that is known for `test`.
+fn compare(test: &TrialTest, execution: &Execution) -> Result<(), TrialError> {
+    let (verdict, detail) = execution.verdict();
+    if verdict != test.verdict {
+        return Err(TrialError::Verdict {
+            test: test.description,
+            expected: test.verdict,
+            actual: verdict,
+        });
+    }
+    if !detail.contains(test.message) {
+        return Err(TrialError::Message(test.description));
+    }
+    Ok(())
+}

@@ -1,0 +1,147 @@
+//! The `--cfg` options and variables of a course's `.cargo/config.toml`, and its limit on threads.
+
+use std::process::Command;
+
+use super::{Example, Graded, MANIFEST};
+use crate::support::{Outcome, command, finish};
+
+const CONFIG: &str = "
+build.rustflags = ['--cfg', 'simulated', '-Copt-level=1']
+env.ROUNDS = '3'
+env.INPUT = { value = 'done/lists/tests/input.txt', relative = true }
+";
+
+const SOLUTION: &str = r#"
+/// ```
+/// assert_eq!(lists::mode(), "simulated");
+/// ```
+pub fn mode() -> &'static str { if cfg!(simulated) { simulator::MODE } else { "real" } }
+pub fn rounds() -> &'static str { env!("ROUNDS") }
+"#;
+
+const SIMULATOR: &str = r#"
+pub const MODE: &str = if cfg!(simulated) { "simulated" } else { "real" };
+pub const ROUNDS: &str = env!("ROUNDS");
+"#;
+
+const TESTS: &str = r#"
+#[cfg(simulated)]
+#[test]
+fn mode() { assert_eq!(lists::mode(), "simulated"); }
+#[test]
+fn variables() {
+    assert_eq!([lists::rounds(), simulator::ROUNDS, &std::env::var("ROUNDS").unwrap()], ["3"; 3]);
+    assert_eq!(std::fs::read(std::env::var("INPUT").unwrap()).unwrap(), b"input");
+}"#;
+
+/// Adopts `start` and `done` as the course `adopted`, and returns the summary.
+fn adopt(example: &Example) -> String {
+    run(
+        example,
+        "new course adopted --starters start --solutions done",
+    )
+    .stdout
+}
+
+fn run(example: &Example, arguments: &str) -> Outcome {
+    let mut command = command();
+    command.args(arguments.split(' '));
+    command.current_dir(example.path());
+    finish(command).expect(0)
+}
+
+fn grade(example: &Example, library: &str) -> Graded {
+    example.write("work/lists", &[("src/lib.rs", library)]);
+    Graded(run(example, "grade work --course adopted --format json").json())
+}
+
+#[test]
+#[ignore = "runs cargo several times"]
+fn options_and_variables_apply_to_all_code_and_to_the_students_cargo() {
+    let example = Example::new("", &[]);
+    let manifest = format!(
+        "{MANIFEST}[target.'cfg(simulated)'.dependencies]\nsimulator.path = '../../simulator'"
+    );
+    example.write(
+        "",
+        &[
+            (".cargo/config.toml", CONFIG),
+            (
+                "simulator/Cargo.toml",
+                "package = { name = 'simulator', edition = '2021' }",
+            ),
+            ("simulator/src/lib.rs", SIMULATOR),
+            ("start/lists/Cargo.toml", &manifest),
+            ("start/lists/src/lib.rs", ""),
+            ("done/lists/Cargo.toml", &manifest),
+            ("done/lists/src/lib.rs", SOLUTION),
+            ("done/lists/tests/all.rs", TESTS),
+            ("done/lists/tests/input.txt", "input"),
+        ],
+    );
+
+    let summary = adopt(&example);
+    for part in [
+        "lists: 3 tests",
+        r#"cargo.cfg = ["simulated"]"#,
+        "`-Copt-level=1`",
+    ] {
+        assert!(summary.contains(part), "{summary}");
+    }
+    std::fs::remove_dir_all(example.path().join(".cargo")).unwrap();
+    run(&example, "verify --course adopted");
+
+    run(&example, "init work --course adopted");
+    example.write("work/lists", &[("src/lib.rs", SOLUTION)]);
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["test", "--offline", "--target-dir=../../target"]);
+    cargo.current_dir(example.path().join("work/lists"));
+    cargo
+        .env_remove("RUSTFLAGS")
+        .env_remove("CARGO_ENCODED_RUSTFLAGS");
+    finish(cargo).expect(0);
+
+    let own_config = "build.rustflags = ['--cfg=own']\nenv.ROUNDS = '1'";
+    example.write("work/lists", &[(".cargo/config.toml", own_config)]);
+    grade(&example, &SOLUTION.replace("cfg!(simulated)", "cfg!(own)"))
+        .assert_verdicts("mode=failed doc::mode::1=failed variables=passed");
+
+    let forbidden =
+        format!("{SOLUTION}#[cfg(simulated)] pub fn stop() {{ std::process::abort() }}");
+    let card = grade(&example, &forbidden).0.to_string();
+    assert!(card.contains("std::process"), "{card}");
+}
+
+#[test]
+fn an_adopted_exercise_allows_threads_and_names_its_limit() {
+    let example = Example::new("", &[]);
+    example.write(
+        "",
+        &[
+            ("start/lists/Cargo.toml", MANIFEST),
+            ("start/lists/src/lib.rs", ""),
+            ("done/lists/Cargo.toml", MANIFEST),
+            ("done/lists/src/lib.rs", "pub fn work() {}"),
+            (
+                "done/lists/tests/all.rs",
+                "#[test] fn work() { lists::work() }",
+            ),
+            ("work/lists/Cargo.toml", MANIFEST),
+        ],
+    );
+    adopt(&example);
+    let library = "pub fn work() {
+        let barrier = std::sync::Barrier::new(200);
+        std::thread::scope(|scope| for _ in 0..200 { scope.spawn(|| barrier.wait()); });
+    }";
+
+    grade(&example, library).assert_verdicts("work=passed");
+
+    // Without a limit on tasks, the memory for their stacks runs out instead.
+    let graded = grade(&example, &library.replace("200", "1000"));
+    let detail = graded.detail("work");
+    assert!(
+        detail.contains("threads") && !detail.contains("deadlock"),
+        "{detail}"
+    );
+}
