@@ -18,6 +18,7 @@ mod handouts;
 mod integration;
 mod interface;
 mod output;
+mod limits;
 mod partial;
 mod secrets;
 mod settings;

@@ -94,6 +94,7 @@ impl Kit {
             hash_file(&mut hasher, path, &bytes);
         }
         hasher.update(harness::SOURCE.as_bytes());
+        hasher.update(crate::child_limits::SOURCE.as_bytes());
         hasher.update(versions::describe(course).as_bytes());
         hasher.finalize().to_hex()[..16].to_owned()
     }
@@ -224,8 +225,11 @@ impl Kit {
 
         fs::create_dir_all(&libraries)?;
         kit.harness = harness::compile(toolchain, &libraries)?;
-        let digest = cache::digest(&kit.harness).map_err(file_error("read", &kit.harness))?;
-        kit.digests.insert(kit.harness.clone(), digest);
+        let child_limits = crate::child_limits::compile(toolchain, &libraries)?;
+        for file in [kit.harness.clone(), child_limits] {
+            let digest = cache::digest(&file).map_err(file_error("read", &file))?;
+            kit.digests.insert(file, digest);
+        }
         kit.dependencies = libraries;
         Ok(kit)
     }

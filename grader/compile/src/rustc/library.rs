@@ -306,6 +306,10 @@ impl Builder<'_> {
             job.args.push(flags::EAGER_CODEGEN.into());
         }
 
+        if !is_library {
+            job.args.extend(crate::child_limits::flags(self.kit));
+        }
+
         let crate_type = if is_library { "lib" } else { "bin" };
         let output_kind = match unit.emit {
             Emit::Code => "link",

@@ -1,11 +1,9 @@
-//! Derives a [`Termination`] from the exit status, CPU time and standard error.
-
-use std::time::Duration;
+//! Derives a [`Termination`] from the exit status and standard error.
 
 use nix::libc;
 
 use super::protocol::End;
-use crate::{Clock, Limits, Resource, Termination};
+use crate::{Clock, Resource, Termination};
 
 /// The exit status of a Rust program that panics.
 const PANIC_STATUS: i32 = 101;
@@ -28,7 +26,7 @@ const THREAD_WITHOUT_STACK: &[&[u8]] = &[
 ///
 /// A Rust program that runs out of threads or memory panics or aborts. Its message in `stderr`
 /// tells these cases from other panics and aborts.
-pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u8]) -> Termination {
+pub(super) fn termination(end: &End, stderr: &[u8]) -> Termination {
     match end {
         End::Exited(PANIC_STATUS) if contains(stderr, OUT_OF_TASKS) => {
             Termination::Exhausted(Resource::Processes)
@@ -42,12 +40,6 @@ pub(super) fn termination(end: &End, cpu: Duration, limits: &Limits, stderr: &[u
         }
         End::Signalled(libc::SIGABRT) if contains_any(stderr, OUT_OF_MEMORY) => {
             Termination::Exhausted(Resource::Memory)
-        }
-        // At the CPU limit, the kernel sends SIGXCPU, and then SIGKILL if that is ignored. It
-        // counts in ticks and can be slightly early, so 90% of the limit is enough. An earlier
-        // signal comes from a limit of the host, or from outside.
-        End::Signalled(libc::SIGXCPU | libc::SIGKILL) if cpu >= limits.cpu * 9 / 10 => {
-            Termination::TimedOut(Clock::Cpu)
         }
         End::Signalled(signal) => Termination::Signalled(*signal),
         End::Memory => Termination::Exhausted(Resource::Memory),
@@ -74,24 +66,17 @@ fn contains(text: &[u8], message: &[u8]) -> bool {
 mod tests {
     use super::*;
 
-    fn of(end: End, cpu: u64, stderr: &str) -> Termination {
-        let limits = Limits {
-            cpu: Duration::from_secs(2),
-            ..Limits::compile()
-        };
-        termination(&end, Duration::from_secs(cpu), &limits, stderr.as_bytes())
+    fn of(end: End, stderr: &str) -> Termination {
+        termination(&end, stderr.as_bytes())
     }
 
     #[test]
     fn an_exit_is_an_exit_whatever_was_printed() {
         assert_eq!(
-            of(End::Exited(0), 0, "memory allocation of 8 bytes failed"),
+            of(End::Exited(0), "memory allocation of 8 bytes failed"),
             Termination::Exited(0)
         );
-        assert_eq!(
-            of(End::Exited(101), 0, "panicked"),
-            Termination::Exited(101)
-        );
+        assert_eq!(of(End::Exited(101), "panicked"), Termination::Exited(101));
     }
 
     #[test]
@@ -99,39 +84,30 @@ mod tests {
         assert_eq!(
             of(
                 End::Signalled(libc::SIGABRT),
-                0,
                 "memory allocation of 8 bytes failed"
             ),
             Termination::Exhausted(Resource::Memory)
         );
         assert_eq!(
-            of(End::Signalled(libc::SIGABRT), 0, "stack overflow"),
+            of(End::Signalled(libc::SIGABRT), "stack overflow"),
             Termination::Signalled(libc::SIGABRT)
         );
         assert_eq!(
-            of(End::Signalled(libc::SIGSEGV), 0, "memory allocation of"),
+            of(End::Signalled(libc::SIGSEGV), "memory allocation of"),
             Termination::Signalled(libc::SIGSEGV)
         );
     }
 
     #[test]
-    fn limits_show_as_signals() {
-        assert_eq!(
-            of(End::Signalled(libc::SIGXCPU), 2, ""),
-            Termination::TimedOut(Clock::Cpu)
-        );
-        assert_eq!(
-            of(End::Signalled(libc::SIGKILL), 3, ""),
-            Termination::TimedOut(Clock::Cpu)
-        );
+    fn only_the_file_size_limit_shows_as_a_signal() {
         for signal in [libc::SIGKILL, libc::SIGXCPU] {
             assert_eq!(
-                of(End::Signalled(signal), 1, ""),
+                of(End::Signalled(signal), ""),
                 Termination::Signalled(signal)
             );
         }
         assert_eq!(
-            of(End::Signalled(libc::SIGXFSZ), 0, ""),
+            of(End::Signalled(libc::SIGXFSZ), ""),
             Termination::Exhausted(Resource::Disk)
         );
     }
@@ -141,7 +117,7 @@ mod tests {
         let message =
             "failed to allocate an alternative stack: Cannot allocate memory (os error 12)";
         assert_eq!(
-            of(End::Signalled(libc::SIGABRT), 0, message),
+            of(End::Signalled(libc::SIGABRT), message),
             Termination::Exhausted(Resource::Processes)
         );
     }
@@ -150,7 +126,7 @@ mod tests {
     fn a_failed_thread_spawn_exhausts_the_task_limit() {
         let message = "failed to spawn thread: Os { code: 11, kind: WouldBlock, message: \"Resource temporarily unavailable\" }";
         assert_eq!(
-            of(End::Exited(101), 0, message),
+            of(End::Exited(101), message),
             Termination::Exhausted(Resource::Processes)
         );
     }

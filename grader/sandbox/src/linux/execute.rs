@@ -132,7 +132,7 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
     let termination = if overflow {
         Termination::Exhausted(Resource::Output)
     } else {
-        classify::termination(&report.end, cpu, &job.limits, &stderr)
+        classify::termination(&report.end, &stderr)
     };
 
     tracing::debug!(

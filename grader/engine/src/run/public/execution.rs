@@ -8,6 +8,7 @@ use sandbox::{Clock, Outcome, Termination};
 
 use crate::run::checks::record;
 use moulinette_compile::harness::{Reply, THREAD_MARKER, TestResult};
+use moulinette_compile::child_limits;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
@@ -31,7 +32,9 @@ pub struct Execution {
 impl Execution {
     /// Reads the `outcome` of a process that received `token`. `detected` is the watchdog's
     /// finding.
-    pub fn new(outcome: Outcome, token: u64, detected: Option<Hang>) -> Self {
+    pub fn new(mut outcome: Outcome, token: u64, detected: Option<Hang>) -> Self {
+        outcome.termination = child_limits::interpret(outcome.termination);
+
         let mut reply = None;
         let mut hang = None;
         match outcome.termination {

@@ -91,9 +91,10 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
     let reserved = limits.tasks.saturating_mul(RESERVED_BY_THREAD);
     let address_space = limits.memory.saturating_mul(2).saturating_add(reserved);
 
-    // This limit is per process and in whole seconds, rounded up. The supervisor enforces the exact
-    // total.
-    let cpu_seconds = limits.cpu.as_secs() + u64::from(limits.cpu.subsec_nanos() > 0);
+    // The supervisor enforces the exact total. This limit is per process, in whole seconds, and the
+    // kernel counts it in ticks, which can run ahead. It must not come first, because a test would
+    // take the death of its child for an answer.
+    let cpu_seconds = limits.cpu.as_secs() + limits.cpu.as_secs() / 4 + 2;
 
     // A task is a thread or a process. Each may have three descriptors open.
     let open_files = OPEN_FILES.max(3 * limits.tasks);

@@ -213,23 +213,26 @@ impl Supervisor {
         let reaped = usage::of_reaped()?;
         let had_oom_kill = count_oom_kills(&self.policy) > self.oom_kills_before;
 
-        // Two causes replace the observed end. Processes that outlive the attempt to kill them
-        // count as exceeding the process limit. If the program ended by itself and the kernel
-        // killed a process of the job for lack of memory, the job exceeded the memory limit.
+        // The usage of reaped processes lacks those that died with their PID namespace, so the last
+        // sample may be larger.
+        let cpu = reaped.cpu.max(self.sampled_cpu);
+
+        // Processes that outlive the attempt to kill them count as exceeding the process limit. A
+        // program that ended by itself may have done so because one of its children reached a limit.
         let ended_by_itself = matches!(observed_end, End::Exited(_) | End::Signalled(_));
         let end = if !all_killed {
             End::Processes
         } else if ended_by_itself && had_oom_kill {
             End::Memory
+        } else if ended_by_itself && cpu >= self.policy.limits.cpu {
+            End::Cpu
         } else {
             observed_end
         };
 
         Ok(Report {
             end,
-            // The usage of reaped processes lacks those that died with their PID namespace, so the
-            // last sample may be larger.
-            cpu: nanoseconds(reaped.cpu.max(self.sampled_cpu)),
+            cpu: nanoseconds(cpu),
             wall: nanoseconds(wall),
             max_rss: reaped.max_rss,
             paused: self.clock.was_paused(),
