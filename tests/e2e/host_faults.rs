@@ -70,24 +70,6 @@ fn a_file_size_limit_of_the_host_gives_status_70_and_is_not_cached() {
 }
 
 #[test]
-fn only_failures_without_evidence_are_retried() {
-    for (extra, retried) in [
-        ("const WRONG: u8 = ();", false),
-        ("fn (", false),
-        ("mod absent;", false),
-        ("extern crate absent;", true),
-    ] {
-        let outcome = grade("true", &fresh_submission(extra), &["-v"]).expect(0);
-        assert_eq!(outcome.json()["mark"], 0.0);
-        assert_eq!(
-            outcome.stderr.contains("retrying a failure"),
-            retried,
-            "{extra}"
-        );
-    }
-}
-
-#[test]
 fn a_submission_that_the_host_cannot_read_gets_no_mark() {
     use std::os::unix::fs::PermissionsExt;
 

@@ -1,5 +1,5 @@
-//! A failure without evidence is retried with a control. It is the submission's only if it repeats
-//! while the control passes. `bench faults` tests the same with real kills and shortages.
+//! A failure that the host may have caused is retried. It is the submission's only if it repeats
+//! while a control passes. `bench faults` tests the same with real kills and shortages.
 
 use std::fs;
 use std::sync::Arc;

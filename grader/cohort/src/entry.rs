@@ -8,8 +8,10 @@ use super::{Attention, Class, Outcome, Status, Student};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
+use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::scale::Scale;
 use moulinette_model::scorecard::{Scorecard, State};
+use moulinette_model::verdict::Verdict;
 use moulinette_report::diff::Marks;
 
 mod marker;
@@ -174,10 +176,41 @@ fn status_of(card: &Scorecard) -> (Status, String) {
         return (Status::Empty, reason);
     }
 
+    if let Some(check) = unsteady_check(card) {
+        let reason = format!(
+            "{check} both failed and passed without a fault of the host, so the mark is a range; \
+             look for code that depends on timing or chance before you grade again"
+        );
+        return (Status::Provisional, reason);
+    }
     if card.provisional {
         let reason =
             "a check was inconclusive, so the mark is a range; `moulinette cohort` tries it again";
         return (Status::Provisional, reason.to_owned());
     }
     (Status::Graded, String::new())
+}
+
+/// Names the first check that is inconclusive because its attempts disagree.
+fn unsteady_check(card: &Scorecard) -> Option<String> {
+    for exercise in &card.exercises {
+        let Some(timing) = card.timing.exercises.get(&exercise.id) else {
+            continue;
+        };
+        for check in exercise
+            .checks
+            .iter()
+            .filter(|check| check.verdict == Verdict::Inconclusive)
+        {
+            let mut repetitions = timing
+                .checks
+                .get(&check.id)
+                .into_iter()
+                .flat_map(|timing| &timing.repetitions);
+            if repetitions.any(|repetition| repetition.cause == RepetitionCause::Unknown) {
+                return Some(format!("`{}` of {}", check.id, exercise.id));
+            }
+        }
+    }
+    None
 }

@@ -11,6 +11,7 @@ use super::rustc::{BuildError, Builder, Control, Crates, NotCompiled};
 use super::{reference, scaffold};
 use moulinette_host::advice;
 use moulinette_host::workdir::Workdir;
+use moulinette_model::repetition::Repetition;
 use moulinette_model::scope::Scope;
 
 impl Control for Context {
@@ -26,6 +27,10 @@ impl Control for Context {
             }
             built => built,
         }
+    }
+
+    fn record(&self, repetition: Repetition) {
+        self.queue.add_build_repetition(repetition);
     }
 }
 

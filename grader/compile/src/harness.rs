@@ -73,6 +73,10 @@ pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
         .env("DEBUG_VARIABLE", wire::DEBUG_VARIABLE)
         .env("OS_ERROR_MARKER", runner::os_error::MARKER)
         .env("THREAD_MARKER", THREAD_MARKER)
+        .env(
+            "OS_SHORTAGES",
+            runner::os_error::SHORTAGES.concat().join("|"),
+        )
         .current_dir(scratch.path())
         .stdin(Stdio::null())
         .output()?;

@@ -16,6 +16,7 @@ use moulinette_host::toolchain::{self, Toolchain};
 use moulinette_host::{permissions, retry};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::limits::Limits;
+use moulinette_model::repetition::Repetition;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::student_manifest::Manifest;
 
@@ -52,6 +53,9 @@ pub const OUT: &str = "out";
 pub trait Control {
     /// Builds known-good code into the programs of the checks.
     fn compile(&self) -> Result<(), BuildError>;
+
+    /// Notes for the scorecard that a call was repeated.
+    fn record(&self, repetition: Repetition);
 }
 
 /// Compiles the crates of one exercise in one working directory.
@@ -212,8 +216,7 @@ impl Builder<'_> {
     /// evidence. Unless this returns an error, the host is not the cause of the outcome.
     fn run(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
         let is_final = |outcome: &Outcome| {
-            is_built(outcome, output)
-                || failed_call::has_evidence(outcome, &job.limits, self.sandbox)
+            is_built(outcome, output) || failed_call::has_evidence(outcome, job, self.sandbox)
         };
         self.with_retries(|| self.run_once(job, output), is_final)
     }
@@ -236,15 +239,33 @@ impl Builder<'_> {
     }
 
     /// Calls `attempt`, and repeats it between runs of the control until its outcome `is_final`.
+    ///
+    /// The same sources always compile in the same way. A failure that does not recur was therefore
+    /// the host's, even if its cause is unknown.
     fn with_retries(
         &self,
         attempt: impl Fn() -> Result<Outcome, BuildError>,
         is_final: impl Fn(&Outcome) -> bool,
     ) -> Result<Outcome, BuildError> {
-        match self.control {
-            Some(control) => retry::with_control(attempt, is_final, || control.compile()),
-            None => attempt(),
+        let Some(control) = self.control else {
+            return attempt();
+        };
+
+        let call = |_: &[usize]| -> Result<_, BuildError> {
+            let outcome = attempt()?;
+            let stands = is_final(&outcome);
+            Ok(vec![failed_call::Call::new(outcome, stands)])
+        };
+        let is_crowded = || retry::is_crowded(self.directory);
+        let settled = retry::settle(1, call, || control.compile(), is_crowded)?.remove(0);
+
+        for discarded in settled.earlier {
+            control.record(Repetition {
+                cause: discarded.cause,
+                verdict: None,
+            });
         }
+        Ok(settled.last.outcome)
     }
 
     /// Returns the only directory that the compiler may write to.

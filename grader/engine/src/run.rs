@@ -23,6 +23,7 @@ mod job;
 mod judging;
 mod performance;
 pub mod public;
+mod repeat;
 pub mod replay;
 pub mod result_cache;
 pub(crate) mod streaming;
@@ -129,11 +130,7 @@ async fn run_public(
 
         for (batch_records, hangs_after) in try_join_all(jobs).await? {
             records.extend(batch_records);
-            // A batch that saw no new hang returns `hangs_before`, which must not overwrite a hang
-            // that another batch has found.
-            if hangs_after != hangs_before {
-                *hangs = hangs_after;
-            }
+            *hangs = hangs.union(hangs_after);
         }
     }
     Ok(records)

@@ -41,3 +41,9 @@ pub(crate) fn run_alone<T>(work: impl FnOnce() -> T) -> T {
     let _reset = ResetOnDrop;
     work()
 }
+
+/// Returns whether this thread is in [`run_alone`].
+#[cfg(test)]
+pub(crate) fn is_alone() -> bool {
+    IS_ALONE.get()
+}

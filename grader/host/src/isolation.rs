@@ -2,7 +2,7 @@
 
 use sandbox::{CPU_CLOCK, Layer, LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
 
-use moulinette_model::exercise::Exercise;
+use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::scorecard::{InactiveLayer, SandboxReport};
@@ -33,6 +33,20 @@ pub fn confines_signals(sandbox: &dyn Sandbox, children: bool) -> bool {
     let is_separated = has(sandbox, "user") || has(sandbox, "landlock-scope");
     let is_filtered = !children && has(sandbox, "seccomp");
     is_separated || is_filtered
+}
+
+/// Returns whether a submission to `exercise` has a means to end its own process by a signal that
+/// could also come from outside.
+pub fn may_signal_itself(sandbox: &dyn Sandbox, exercise: &Exercise) -> bool {
+    /// Crates with which safe code can send a signal.
+    const SIGNALLING: [&str; 4] = ["nix", "rustix", "signal-hook", "sysinfo"];
+
+    let mut crates = exercise.crates.iter();
+    let has_crate = crates.any(|name| SIGNALLING.contains(&name.replace('_', "-").as_str()));
+    let can_call_kill = has_crate || exercise.may_use(Module::Unsafe);
+    let can_run_kill = exercise.starts_programs() || !has(sandbox, "seccomp");
+    // With many threads, the kernel enforces the memory limit by a kill.
+    can_call_kill || can_run_kill || exercise.limits.has_many_threads()
 }
 
 /// Returns the reason and the remedy if `sandbox` cannot provide `network`.

@@ -1,109 +1,103 @@
-//! Decides whether the host or the submission caused a failure that shows no cause, such as a kill.
+//! Repeats steps whose result the host may have caused.
 //!
-//! The step is repeated between runs of a *control*: known-good code that needs as much from the
-//! host. Trouble that lasts from one attempt to the next also meets the control between them. All
-//! other jobs of this process wait meanwhile, so they cannot starve the repetition. The control
-//! does not overlap with it either, so neither can take the other's memory, tasks or disk.
+//! An attempt is void if the grader *observed* trouble, such as a pause or a signal from outside.
+//! The step is then repeated while all other jobs of this process wait, so they cannot starve it.
+//!
+//! Other failures, such as an abort, may be the host's or the submission's. They are repeated too,
+//! but beside the other jobs, since a submission can cause them at will. Such a failure counts if it
+//! recurs. If it does not, the caller learns that the attempts disagree.
+//!
+//! A *control* runs before each repetition: known-good code that needs as much from the host.
+//! Trouble that lasts from one attempt to the next also meets the control between them.
+
+use nix::libc::{SIGHUP, SIGINT, SIGKILL, SIGQUIT, SIGTERM, SIGXCPU};
+use sandbox::{Outcome, Termination};
 
 use crate::{exclusion, scheduler};
+use moulinette_model::repetition::RepetitionCause as Cause;
 
-/// How often a failure without evidence is repeated before it counts.
+mod crowding;
+mod history;
+#[cfg(test)]
+mod tests;
+
+pub use crowding::is_crowded;
+use history::History;
+pub use history::{Attempt, Discarded, Settled};
+
+/// The most repetitions of one step.
 const RETRIES: usize = 2;
 
-/// Runs `attempt`, and repeats it while it fails or `is_final` rejects its result.
+/// The signals that no bug raises. A process gets them only if they are sent, or at a limit of the
+/// host: the sandbox ends a job before it reaches its own CPU limit in the kernel.
+pub const SENT_SIGNALS: [i32; 6] = [SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGTERM, SIGXCPU];
+
+/// Returns the trouble that the sandbox observed for a job that failed, or else `Unknown`.
+pub fn cause_of_failure(outcome: &Outcome, may_signal_itself: bool) -> Cause {
+    match outcome.termination {
+        Termination::Suspended => Cause::Paused,
+        _ if outcome.host_out_of_memory => Cause::HostMemory,
+        Termination::Signalled(signal) if SENT_SIGNALS.contains(&signal) && !may_signal_itself => {
+            Cause::Signal
+        }
+        _ => Cause::Unknown,
+    }
+}
+
+/// Runs `count` steps, and repeats those whose attempt is in doubt. Returns their results in order.
 ///
-/// Returns the first final result. If there is none and `control` passes before and after every
-/// repetition, the host is not to blame, and the last result is returned.
+/// `run` makes one attempt at each of the steps with the given positions. If `is_crowded` says that
+/// the grader's own jobs may take from each other, every repetition runs alone. A step that is in
+/// doubt to the end keeps its last attempt, provided that `control` passes after that too.
 ///
 /// Repetitions must not wait for another job of this process, for example through a lock file.
 ///
 /// # Errors
 ///
-/// Returns the error of `control`, or else that of the last attempt.
-pub fn with_control<T, E>(
-    mut attempt: impl FnMut() -> Result<T, E>,
-    is_final: impl Fn(&T) -> bool,
+/// Returns the error of `control`, or else that of the last call of `run`.
+pub fn settle<A: Attempt, E>(
+    count: usize,
+    mut run: impl FnMut(&[usize]) -> Result<Vec<A>, E>,
     control: impl Fn() -> Result<(), E>,
-) -> Result<T, E> {
-    let mut result = attempt();
-    // Nobody waits for the result of a cancelled job, so it must not hold up the others.
-    if result.as_ref().is_ok_and(&is_final) || scheduler::is_cancelled() {
-        return result;
-    }
+    is_crowded: impl Fn() -> bool,
+) -> Result<Vec<Settled<A>>, E> {
+    let mut history = History::new(count);
+    let mut last_run = history.attempt(&mut run);
 
-    exclusion::run_alone(|| {
-        for _ in 0..RETRIES {
-            tracing::debug!("retrying a failure without evidence, after the control");
-            let control_result = control();
-            result = attempt();
+    for _ in 0..RETRIES {
+        // Nobody waits for the result of a cancelled job, so it must not hold up the others.
+        if history.is_settled() || scheduler::is_cancelled() {
+            break;
+        }
 
-            // A final result counts even if the control failed, since the trouble has then passed.
-            if result.as_ref().is_ok_and(&is_final) {
-                return result;
+        if !history.has_seen_trouble() && !is_crowded() {
+            if control().is_ok() {
+                tracing::debug!("retrying a failure of unknown cause, beside the other jobs");
+                last_run = history.attempt(&mut run);
+                continue;
             }
+            history.blame_host();
+        }
+
+        tracing::debug!("retrying a failure while the other jobs wait");
+        let control_result = exclusion::run_alone(|| {
+            let control_result = control();
+            if control_result.is_err() {
+                history.blame_host();
+            }
+            last_run = history.attempt(&mut run);
+            control_result
+        });
+        // A settled step counts even if the control failed, since the trouble has then passed.
+        if !history.is_settled() {
             control_result?;
         }
-
-        // The trouble may have begun during the last attempt.
-        control()?;
-        result
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use std::cell::Cell;
-
-    use super::*;
-
-    /// Runs attempts and controls in turn, each failing if `fails` accepts its position. Returns
-    /// whether the last attempt passed, or `None` without a result, and the number of runs.
-    fn run(fails: impl Fn(usize) -> bool) -> (Option<bool>, usize) {
-        let runs = Cell::new(0);
-        let passes = || !fails(runs.replace(runs.get() + 1));
-        let result = with_control(
-            || Ok(passes()),
-            |passed| *passed,
-            || passes().then_some(()).ok_or(()),
-        );
-        (result.ok(), runs.get())
     }
 
-    #[test]
-    fn a_final_result_needs_no_control() {
-        assert_eq!(run(|_| false), (Some(true), 1));
+    // The trouble may have begun during the last attempt.
+    if !history.is_settled() && !scheduler::is_cancelled() && control().is_err() {
+        exclusion::run_alone(&control)?;
     }
-
-    #[test]
-    fn one_period_of_trouble_never_counts_as_a_failure() {
-        for start in 0..6 {
-            for end in start..8 {
-                assert_ne!(
-                    run(|at| (start..=end).contains(&at)).0,
-                    Some(false),
-                    "{start}..={end}"
-                );
-            }
-        }
-        assert_eq!(run(|at| at < 2).0, Some(true));
-        assert_eq!(run(|_| true).0, None);
-    }
-
-    #[test]
-    fn a_failure_counts_if_it_repeats_while_the_control_passes() {
-        assert_eq!(run(|at| at % 2 == 0), (Some(false), 6));
-        assert_eq!(run(|at| at % 2 == 0 || at == 5).0, None);
-    }
-
-    #[test]
-    fn a_control_may_itself_retry_and_start_processes() {
-        let control = || {
-            with_control(
-                || exclusion::run_shared(|| Ok::<_, ()>(())),
-                |()| false,
-                || Ok(()),
-            )
-        };
-        assert_eq!(with_control(|| Ok(7), |_| false, control), Ok(7));
-    }
+    last_run?;
+    Ok(history.finish())
 }

@@ -20,6 +20,8 @@ use std::time::{Duration, Instant};
 
 use tokio::runtime::{Builder, Runtime};
 
+use moulinette_model::repetition::Repetition;
+
 mod activity;
 mod current;
 mod dispatch;
@@ -139,6 +141,7 @@ impl Scheduler {
             rank: self.queues.fetch_add(1, Ordering::Relaxed),
             started: Arc::default(),
             stages_ms: Arc::default(),
+            build_repetitions: Arc::default(),
         }
     }
 
@@ -158,6 +161,7 @@ pub struct Queue {
     rank: u64,
     started: Arc<OnceLock<Instant>>,
     stages_ms: Arc<Mutex<BTreeMap<&'static str, f64>>>,
+    build_repetitions: Arc<Mutex<Vec<Repetition>>>,
 }
 
 impl Queue {
@@ -198,6 +202,16 @@ impl Queue {
     /// Returns the wall time of finished jobs in milliseconds, summed by stage.
     pub fn stages_ms(&self) -> BTreeMap<&'static str, f64> {
         lock(&self.stages_ms).clone()
+    }
+
+    /// Notes that a job had to repeat a compiler call.
+    pub fn add_build_repetition(&self, repetition: Repetition) {
+        lock(&self.build_repetitions).push(repetition);
+    }
+
+    /// Returns the repetitions that [`Self::add_build_repetition`] has noted.
+    pub fn build_repetitions(&self) -> Vec<Repetition> {
+        lock(&self.build_repetitions).clone()
     }
 
     /// Runs `work` on a blocking thread, and adds its time to `stage`.

@@ -216,6 +216,7 @@ impl<L: Protocol> Judge<'_, L> {
         let cpu_ms = (submission.cpu() - cpu_before).as_secs_f64() * 1e3;
         // The very first start is not a restart.
         let restarts = submission.starts().saturating_sub(starts_before.max(1));
+        let unreproduced = submission.take_unreproduced();
 
         let result = CheckResult::new(name, verdict)?;
         if !calls.is_empty() {
@@ -228,6 +229,7 @@ impl<L: Protocol> Judge<'_, L> {
             counterexample: result.counterexample,
             runs,
             restarts,
+            unreproduced: unreproduced.iter().map(ToString::to_string).collect(),
             cpu_ms,
             wall_ms,
         })

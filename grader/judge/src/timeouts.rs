@@ -83,6 +83,15 @@ impl Hangs {
         self.busy || self.idle
     }
 
+    /// Returns the hangs that either value has.
+    #[must_use]
+    pub fn union(self, other: Self) -> Self {
+        Self {
+            busy: self.busy || other.busy,
+            idle: self.idle || other.idle,
+        }
+    }
+
     /// Records a timeout. Exceeding the CPU limit confirms a hang only if the work is cheap for the
     /// reference; otherwise the submission may just be slow.
     pub fn record(&mut self, hang: Hang, full: Timeouts, reference: Cost) {
@@ -137,6 +146,19 @@ mod tests {
         );
         assert_eq!(hangs.timeouts(full, cost(3)).cpu_ms, 300);
         assert_eq!(hangs.timeouts(full, cost(30)), full);
+    }
+
+    #[test]
+    fn a_union_keeps_both_kinds_of_hang() {
+        let full = Timeouts::default();
+        let [busy, idle] = [Hang::Busy, Hang::Idle].map(|hang| {
+            let mut hangs = Hangs::default();
+            hangs.record(hang, full, cost(0));
+            hangs
+        });
+
+        let limits = busy.union(idle).timeouts(full, cost(0));
+        assert!(limits.cpu_ms < full.cpu_ms && limits.idle_ms < full.idle_ms);
     }
 
     #[test]

@@ -120,6 +120,9 @@ pub enum Event {
         runs: u32,
         /// Number of runner restarts.
         restarts: u32,
+        /// The crashes and hangs that did not recur when their script was repeated, in words.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        unreproduced: Vec<String>,
         /// CPU time of the submission, in milliseconds.
         cpu_ms: f64,
         /// Elapsed time in milliseconds.

@@ -362,6 +362,32 @@ fn an_abort_is_a_crash_at_its_step() {
 }
 
 #[test]
+fn a_crash_that_does_not_recur_is_reported_with_its_check() {
+    let fuse = format!(
+        "{}/fuse-{}",
+        env!("CARGO_TARGET_TMPDIR"),
+        std::process::id()
+    );
+    std::fs::write(&fuse, "").unwrap();
+    let launcher = launcher(&format!("FUSE='{fuse}'"));
+
+    let events = ask(&request(launcher, &["aborts_once", "sums"]));
+
+    let mut counts = Vec::new();
+    for event in events {
+        if let Event::Check {
+            verdict,
+            unreproduced,
+            ..
+        } = event
+        {
+            counts.push((verdict, unreproduced.len()));
+        }
+    }
+    assert_eq!(counts, [(Status::Passed, 1), (Status::Passed, 0)]);
+}
+
+#[test]
 fn a_stack_overflow_is_reported_as_such() {
     let detail = "stack overflow (look for endless or very deep recursion)";
     expect(

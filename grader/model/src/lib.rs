@@ -22,6 +22,7 @@ pub mod locale;
 pub mod message;
 pub mod points;
 pub mod progress;
+pub mod repetition;
 pub mod result;
 pub mod rubric;
 pub mod rules;

@@ -8,7 +8,9 @@ use serde::{Deserialize, Serialize};
 use super::adjustment::HandMarks;
 use super::check::CheckInfo;
 use super::exercise::Exercise;
+use super::ids::ExerciseId;
 use super::message::Message;
+use super::repetition::Repetition;
 use super::rubric::Rubric;
 use super::run_results::RunResults;
 use super::scorecard::{Digests, ExerciseDigests, SandboxReport};
@@ -63,4 +65,7 @@ pub struct Session {
     pub jobs: u32,
     /// The total wall time of each stage, in milliseconds.
     pub stages_ms: BTreeMap<String, f64>,
+    /// The compiler calls that were repeated, for the exercises that have any.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub build_repetitions: BTreeMap<ExerciseId, Vec<Repetition>>,
 }

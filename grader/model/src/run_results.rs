@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::diagram::Diagram;
 use super::ids::CheckId;
 use super::message::Message;
+use super::repetition::Repetition;
 use super::verdict::{Finding, Resource, Verdict};
 
 /// The results for one exercise, by the stage that grading reached.
@@ -90,6 +91,9 @@ pub struct CheckRecord {
     /// block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
+    /// The earlier attempts, if the check was repeated; kept in the timing block.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repetitions: Vec<Repetition>,
     /// Wall time spent, milliseconds; kept in the timing block.
     pub wall_ms: f64,
     /// Cpu time spent by the submission's process, milliseconds; kept in the timing block.

@@ -1,8 +1,8 @@
-//! Tells the grader that the operating system refused a request, such as for a thread or a socket.
+//! Recognises errors that a host under strain gives, such as a refused thread or a full disk.
 //!
 //! If a background thread panics for that reason, the check only sees a wrong answer or a deadlock.
 //! A line on standard error therefore marks the run, and the grader repeats its failed checks. A
-//! submission that prints the line itself gains nothing but that repetition.
+//! submission can print the same text, so such a repetition never turns a failure into a pass.
 
 use std::io::{self, Write};
 use std::panic::PanicHookInfo;
@@ -11,15 +11,35 @@ use std::sync::Once;
 /// The line that marks a run.
 pub const MARKER: &str = "note: the operating system refused a request\n";
 
-/// Returns whether `text` contains an [`io::Error`] of the system, as `Display` or `Debug` shows
+/// The errors of a host under strain, as `Display` and `Debug` of an [`io::Error`] show them.
+pub const SHORTAGES: [[&str; 2]; 10] = [
+    ["(os error 5)", "Os { code: 5,"],     // EIO
+    ["(os error 11)", "Os { code: 11,"],   // EAGAIN
+    ["(os error 12)", "Os { code: 12,"],   // ENOMEM
+    ["(os error 23)", "Os { code: 23,"],   // ENFILE
+    ["(os error 24)", "Os { code: 24,"],   // EMFILE
+    ["(os error 28)", "Os { code: 28,"],   // ENOSPC
+    ["(os error 98)", "Os { code: 98,"],   // EADDRINUSE
+    ["(os error 105)", "Os { code: 105,"], // ENOBUFS
+    ["(os error 116)", "Os { code: 116,"], // ESTALE
+    ["(os error 122)", "Os { code: 122,"], // EDQUOT
+];
+
+/// Returns whether `text` contains one of the [`SHORTAGES`].
+pub fn mentions_shortage(text: &str) -> bool {
+    let mut errors = SHORTAGES.as_flattened().iter();
+    errors.any(|error| text.contains(error))
+}
+
+/// Returns whether `text` contains any [`io::Error`] of the system, as `Display` or `Debug` shows
 /// it.
 pub fn is_mentioned(text: &str) -> bool {
     text.contains("(os error ") || text.contains("Os { code: ")
 }
 
-/// Calls [`report`] if the message of a panic mentions an OS error.
+/// Calls [`report`] if the message of a panic mentions a shortage.
 pub fn report_panic(info: &PanicHookInfo<'_>) {
-    if info.payload_as_str().is_some_and(is_mentioned) {
+    if info.payload_as_str().is_some_and(mentions_shortage) {
         report();
     }
 }
@@ -38,6 +58,15 @@ pub fn is_reported(stderr: &[u8]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_missing_file_is_no_shortage() {
+        for (code, is_shortage) in [(11, true), (28, true), (2, false), (110, false)] {
+            let error = io::Error::from_raw_os_error(code);
+            assert_eq!(mentions_shortage(&format!("{error}")), is_shortage);
+            assert_eq!(mentions_shortage(&format!("{error:?}")), is_shortage);
+        }
+    }
 
     #[test]
     fn only_errors_of_the_system_are_recognised() {

@@ -24,8 +24,10 @@ pub struct Outcome {
     pub max_rss: u64,
     /// Whether one of its processes was seen stopped, or the host stood still for over a second.
     /// This time did not count towards the limits, but the program's own clocks have seen it.
-    /// Also set for a timeout on a host whose CPU clock may include waiting.
     pub paused: bool,
+    /// Whether the kernel killed a process meanwhile because the host, and not the job, had reached
+    /// its memory limit. Without a control group, that may have been any process of the host.
+    pub host_out_of_memory: bool,
     /// The output on descriptor 4.
     pub channel: Vec<u8>,
 }

@@ -63,6 +63,7 @@ impl Outcome {
             wall: Duration::ZERO,
             max_rss: 0,
             paused: false,
+            host_out_of_memory: false,
             channel: Vec::new(),
         }
     }

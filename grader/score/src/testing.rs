@@ -123,6 +123,7 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         counterexample: None,
         resource: None,
         measurement: None,
+        repetitions: Vec::new(),
         wall_ms: 1.0,
         cpu_ms: 1.0,
     }
@@ -187,5 +188,6 @@ pub fn session() -> Session {
         wall_ms: 1234.5678,
         jobs: 2,
         stages_ms: BTreeMap::new(),
+        build_repetitions: BTreeMap::new(),
     }
 }

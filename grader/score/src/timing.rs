@@ -18,7 +18,7 @@ pub(crate) fn of_session(session: &Session, results: &[&ExerciseResult<'_>]) -> 
 
     let mut exercises = BTreeMap::new();
     for result in results {
-        exercises.insert(result.exercise.id.clone(), of_exercise(result));
+        exercises.insert(result.exercise.id.clone(), of_exercise(session, result));
     }
 
     Timing {
@@ -30,7 +30,7 @@ pub(crate) fn of_session(session: &Session, results: &[&ExerciseResult<'_>]) -> 
     }
 }
 
-fn of_exercise(result: &ExerciseResult<'_>) -> ExerciseTiming {
+fn of_exercise(session: &Session, result: &ExerciseResult<'_>) -> ExerciseTiming {
     let mut checks = BTreeMap::new();
     if let RunResults::Graded {
         checks: records, ..
@@ -41,10 +41,12 @@ fn of_exercise(result: &ExerciseResult<'_>) -> ExerciseTiming {
         }
     }
 
+    let build_repetitions = session.build_repetitions.get(&result.exercise.id);
     ExerciseTiming {
         wall_ms: rounded(result.wall_ms),
         cached: result.cached,
         checks,
+        build_repetitions: build_repetitions.cloned().unwrap_or_default(),
     }
 }
 
@@ -53,6 +55,7 @@ fn of_check(record: &CheckRecord) -> CheckTiming {
         wall_ms: rounded(record.wall_ms),
         cpu_ms: rounded(record.cpu_ms),
         measurement: record.measurement.clone().map(round_measurement),
+        repetitions: record.repetitions.clone(),
     }
 }
 

@@ -41,6 +41,7 @@ fn hidden(stdout: Vec<u8>) -> Result<Vec<CheckRecord>, JudgeError> {
         limits: Limits::trusted(),
         network: Network::None,
         children: false,
+        may_signal_itself: false,
         env: &[],
         seed: 0,
         shrinks: true,

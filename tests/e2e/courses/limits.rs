@@ -59,9 +59,9 @@ fn a_limit_that_a_child_reaches_is_the_verdict_of_its_test() {
     let graded = example.grade(&[("src/main.rs", GREEDY)]);
 
     graded.assert_verdicts(
-        "cli/cpu=timed_out cli/memory=exhausted cli/allocation=exhausted cli/output=exhausted \
-         cli/file=exhausted cli/threads=exhausted cli/shell=exhausted cli/abort=passed",
+        "cpu=timed_out memory=exhausted allocation=exhausted output=exhausted \
+         file=exhausted threads=exhausted shell=exhausted abort=passed",
     );
-    assert!(graded.detail("cli/allocation").contains("memory"));
-    assert!(graded.detail("cli/threads").contains("threads"));
+    assert!(graded.detail("allocation").contains("memory"));
+    assert!(graded.detail("threads").contains("threads"));
 }

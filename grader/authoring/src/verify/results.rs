@@ -47,6 +47,7 @@ pub fn score_results(
         wall_ms: 0.0,
         jobs: 1,
         stages_ms: BTreeMap::new(),
+        build_repetitions: BTreeMap::new(),
     };
 
     let mut scorecard = score::score(&[result], rules, &session);

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use sandbox::{Clock, Limits, Outcome, Resource, Sandbox, Termination};
+use sandbox::{Clock, Job, Outcome, Resource, Sandbox, Termination};
 
 use crate::diagnostics::{self, Message};
-use moulinette_host::isolation;
+use moulinette_host::{isolation, retry};
+use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::run_results::CompileError;
 
 /// The exit status of a compiler that has panicked.
@@ -19,28 +20,78 @@ const LOAD_ERRORS: [&str; 7] = [
     "E0460", "E0461", "E0462", "E0463", "E0464", "E0514", "E0786",
 ];
 
+/// The error for a crate that rustc cannot find.
+const NOT_FOUND: &str = "E0463";
+
+/// The crates that come with the toolchain.
+const BUILT_IN_CRATES: [&str; 5] = ["std", "core", "alloc", "test", "proc_macro"];
+
+/// One compiler call, or one listing of tests.
+pub(super) struct Call {
+    pub outcome: Outcome,
+    doubt: Option<RepetitionCause>,
+}
+
+impl Call {
+    /// Wraps an `outcome`, which is in doubt unless it `is_final`.
+    pub(super) fn new(outcome: Outcome, is_final: bool) -> Self {
+        let doubt = (!is_final).then(|| retry::cause_of_failure(&outcome, false));
+        Self { outcome, doubt }
+    }
+}
+
+impl retry::Attempt for Call {
+    fn doubt(&self) -> Option<RepetitionCause> {
+        self.doubt
+    }
+
+    fn agrees_with(&self, other: &Self) -> bool {
+        self.outcome.termination == other.outcome.termination
+    }
+}
+
 /// Returns whether a failed compiler call shows that the code is at fault: by errors that point
-/// into it, or by reaching one of the job's own `limits`.
-pub(super) fn has_evidence(outcome: &Outcome, limits: &Limits, sandbox: &dyn Sandbox) -> bool {
+/// into it, or by reaching one of the limits of its `job`.
+pub(super) fn has_evidence(outcome: &Outcome, job: &Job, sandbox: &dyn Sandbox) -> bool {
     match outcome.termination {
         Termination::Exited(1) => {
             let errors = error_messages(outcome);
-            !errors.is_empty() && errors.iter().all(is_in_code)
+            !errors.is_empty() && errors.iter().all(|error| is_in_code(error, job))
         }
         Termination::TimedOut(Clock::Cpu) => isolation::has_exact_cpu_clock(sandbox),
         Termination::Exhausted(Resource::Output) => true,
         // The host may have run out of memory before the job reached its limit.
-        Termination::Exhausted(Resource::Memory) => outcome.max_rss >= limits.memory / 4 * 3,
+        Termination::Exhausted(Resource::Memory) => outcome.max_rss >= job.limits.memory / 4 * 3,
         _ => false,
     }
 }
 
 /// Returns whether an error points into the code, and is not about loading a file or a crate.
-fn is_in_code(error: &Message) -> bool {
+fn is_in_code(error: &Message, job: &Job) -> bool {
+    if error.spans.is_empty() {
+        return false;
+    }
+    if LOAD_ERRORS.contains(&error.code.as_str()) {
+        return names_absent_crate(error, job);
+    }
+
     // Unreadable files and procedural macros are reported at the line that needs them.
     let is_system_error =
-        runner::os_error::is_mentioned(&error.text) || error.text.contains(".so: ");
-    !error.spans.is_empty() && !LOAD_ERRORS.contains(&error.code.as_str()) && !is_system_error
+        runner::os_error::mentions_shortage(&error.text) || error.text.contains(".so: ");
+    let is_own_text = error.rendered.contains("compile_error!");
+    !is_system_error || is_own_text
+}
+
+/// Returns whether an error is about one crate, which the job was never given.
+fn names_absent_crate(error: &Message, job: &Job) -> bool {
+    let [_, name, _] = error.text.split('`').collect::<Vec<_>>()[..] else {
+        return false;
+    };
+
+    let flag = format!("--extern={name}=");
+    let mut arguments = job.args.iter();
+    let is_given = arguments.any(|argument| argument.to_string_lossy().starts_with(&flag));
+    error.code == NOT_FOUND && !is_given && !BUILT_IN_CRATES.contains(&name)
 }
 
 /// Returns the diagnostics of a call that are errors.
@@ -120,7 +171,10 @@ mod tests {
             ..Outcome::silent(termination)
         };
         let sandbox = sandbox::ScriptedSandbox::new(|_| Err(sandbox::SandboxError::Interrupted));
-        has_evidence(&outcome, &Limits::compile(), &sandbox)
+        let limits = sandbox::Limits::compile();
+        let mut job = Job::new("rustc", "out", limits, sandbox::Profile::Compile);
+        job.args.push("--extern=rand=librand.rlib".into());
+        has_evidence(&outcome, &job, &sandbox)
     }
 
     #[test]
@@ -128,12 +182,20 @@ mod tests {
         let syntax = error("expected `;`", "", SPAN);
         let linker = error("linking with `cc` failed", "", "");
 
-        assert!(is_evidence(Termination::Exited(1), &syntax));
+        for stderr in [
+            &syntax,
+            &error("can't find crate for `absent`", "E0463", SPAN),
+            &error("couldn't read `a.txt`: No such file (os error 2)", "", SPAN),
+        ] {
+            assert!(is_evidence(Termination::Exited(1), stderr), "{stderr}");
+        }
         for stderr in [
             String::new(),
             format!("{syntax}{linker}"),
             linker,
             error("can't find crate for `std`", "E0463", SPAN),
+            error("can't find crate for `rand`", "E0463", SPAN),
+            error("can't find crate for `a` which `rand` needs", "E0463", SPAN),
             error(
                 "couldn't read `a.rs`: Input/output error (os error 5)",
                 "",

@@ -11,6 +11,7 @@ use moulinette_course::catalog::Package;
 use moulinette_host::isolation;
 use moulinette_host::scheduler::Queue;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::repetition::Repetition;
 use moulinette_model::result::Session;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scorecard::{Digests, ExerciseDigests};
@@ -35,6 +36,7 @@ pub(super) struct Graded<'a> {
     pub cached: bool,
     pub wall_ms: f64,
     pub stages_ms: BTreeMap<&'static str, f64>,
+    pub build_repetitions: Vec<Repetition>,
 }
 
 /// The facts about a grading that belong to no single exercise.
@@ -63,8 +65,12 @@ impl<'a> Summary<'a> {
         let stages_ms = self.total_stages_ms(&graded);
 
         let mut exercises = BTreeMap::new();
+        let mut build_repetitions = BTreeMap::new();
         for exercise in graded {
             let id = exercise.package.exercise.id.clone();
+            if !exercise.build_repetitions.is_empty() {
+                build_repetitions.insert(id.clone(), exercise.build_repetitions.clone());
+            }
             exercises.insert(id, exercise.into_run(submission));
         }
 
@@ -87,6 +93,7 @@ impl<'a> Summary<'a> {
             wall_ms: self.queue.elapsed_ms(),
             jobs: u32::try_from(self.env.scheduler.jobs()).unwrap_or(u32::MAX),
             stages_ms,
+            build_repetitions,
         };
         Grading { exercises, session }
     }
@@ -126,6 +133,7 @@ impl<'a> Graded<'a> {
             cached: false,
             wall_ms: 0.0,
             stages_ms: BTreeMap::new(),
+            build_repetitions: Vec::new(),
         }
     }
 
@@ -134,6 +142,7 @@ impl<'a> Graded<'a> {
         Self {
             wall_ms: queue.elapsed_ms(),
             stages_ms: queue.stages_ms(),
+            build_repetitions: queue.build_repetitions(),
             ..Self::new(package, results)
         }
     }

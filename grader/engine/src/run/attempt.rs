@@ -1,18 +1,17 @@
-//! One attempt at a check, which is final if it passed or if its failure shows evidence.
+//! One attempt at a check, and whether the host may have caused its verdict.
 //!
-//! Evidence is a failed assertion, a counterexample, a proven deadlock, or a limit that the job
-//! itself reached. Checks that fail without it are repeated; see [`moulinette_host::retry`].
-
-use std::collections::BTreeMap;
+//! A failed assertion, a counterexample, a proven deadlock and a limit that the job itself reached
+//! all stand. Other failures are [repeated](super::repeat). The submission's own text can only put
+//! a failure in doubt: a cause other than `Unknown` is always an observation of the grader.
 
 use nix::sys::resource::{self, RLIM_INFINITY, getrlimit};
 use runner::os_error;
 use sandbox::{Clock, Limits, Outcome, Sandbox, Termination};
 
-use super::{RunError, control};
-use moulinette_compile::context::Context;
 use moulinette_host::{isolation, retry};
-use moulinette_model::ids::CheckId;
+use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::CheckKind;
+use moulinette_model::repetition::RepetitionCause as Cause;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::{Resource, Verdict};
 
@@ -24,8 +23,39 @@ const STACK_BYTES: u64 = 8 << 20;
 pub struct Attempt {
     /// The verdict and its details.
     pub record: CheckRecord,
-    /// False if the host may have caused the verdict.
-    pub is_final: bool,
+    /// Why the host may have caused the verdict, or `None` if it stands.
+    pub doubt: Option<Cause>,
+}
+
+/// The circumstances that decide whether a failure is in doubt.
+#[derive(Clone, Copy)]
+pub(super) struct Conditions {
+    /// The limits of the submission.
+    pub limits: Limits,
+    pub starts_programs: bool,
+    pub may_signal_itself: bool,
+    pub has_exact_cpu_clock: bool,
+}
+
+impl Conditions {
+    pub(super) fn of(exercise: &Exercise, sandbox: &dyn Sandbox) -> Self {
+        Self {
+            limits: exercise.limits.limits(),
+            starts_programs: exercise.starts_programs(),
+            may_signal_itself: isolation::may_signal_itself(sandbox, exercise),
+            has_exact_cpu_clock: isolation::has_exact_cpu_clock(sandbox),
+        }
+    }
+
+    /// Returns the cause of the end of a runner, which a judge has put into these `words`.
+    pub(super) fn cause_of_termination(self, words: &str) -> Cause {
+        let is_meant = |signal: &i32| words == judge::Termination::Killed(*signal).to_string();
+        if retry::SENT_SIGNALS.iter().any(is_meant) && !self.may_signal_itself {
+            Cause::Signal
+        } else {
+            Cause::Unknown
+        }
+    }
 }
 
 impl Attempt {
@@ -33,61 +63,99 @@ impl Attempt {
     pub(super) fn settled(record: CheckRecord) -> Self {
         Self {
             record,
-            is_final: true,
+            doubt: None,
         }
     }
 
     /// Classifies the `record` that came from a job with this `outcome`. The job is the check's own
-    /// process or its judge, and `limits` are those of the submission.
-    pub(super) fn new(
-        record: CheckRecord,
-        outcome: &Outcome,
-        limits: &Limits,
-        sandbox: &dyn Sandbox,
-    ) -> Self {
-        // A program that reads the clock can change its answers after a pause. CPU time cannot.
-        let is_disturbed = outcome.paused && record.measurement.is_none();
-        let is_final = !is_disturbed && has_evidence(&record, outcome, limits, sandbox);
-        Self { record, is_final }
+    /// process or its judge.
+    pub(super) fn new(record: CheckRecord, outcome: &Outcome, conditions: Conditions) -> Self {
+        let doubt = doubt(&record, outcome, conditions);
+        Self { record, doubt }
+    }
+
+    /// Returns whether the check ran and did not pass.
+    pub(super) fn has_failed(&self) -> bool {
+        is_failure(self.record.verdict)
     }
 }
 
-/// Returns whether the verdict in `record` stands without a repetition. That is so if the check did
-/// not fail at run time, or if the host cannot have caused its failure.
-fn has_evidence(
-    record: &CheckRecord,
-    outcome: &Outcome,
-    limits: &Limits,
-    sandbox: &dyn Sandbox,
-) -> bool {
-    match (record.verdict, record.resource) {
-        (Verdict::Passed | Verdict::Inconclusive | Verdict::NotCompiled | Verdict::NotRun, _) => {
-            true
+impl retry::Attempt for Attempt {
+    fn doubt(&self) -> Option<Cause> {
+        self.doubt
+    }
+
+    fn agrees_with(&self, other: &Self) -> bool {
+        self.record.verdict == other.record.verdict
+    }
+}
+
+fn is_failure(verdict: Verdict) -> bool {
+    matches!(
+        verdict,
+        Verdict::Failed | Verdict::TimedOut | Verdict::Crashed | Verdict::Exhausted
+    )
+}
+
+/// Returns why the verdict in `record` may be the host's doing, if it may.
+fn doubt(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> Option<Cause> {
+    // A program that reads the clock can change its answers after a pause. CPU time cannot.
+    if outcome.paused && record.measurement.is_none() {
+        return Some(Cause::Paused);
+    }
+    if !is_failure(record.verdict) {
+        return None;
+    }
+
+    // A test whose child was killed fails like any other.
+    let may_have_lost_child = conditions.starts_programs && outcome.host_out_of_memory;
+    if has_evidence(record, outcome, conditions) && !may_have_lost_child {
+        return None;
+    }
+
+    match retry::cause_of_failure(outcome, conditions.may_signal_itself) {
+        // The outcome of a judge does not show how its runner ended.
+        Cause::Unknown if record.verdict == Verdict::Crashed => {
+            Some(conditions.cause_of_termination(&record.detail))
         }
-        // The process reported an error of the operating system, so the host may be at fault.
+        cause => Some(cause),
+    }
+}
+
+/// Returns whether the host cannot have caused the failure in `record`.
+fn has_evidence(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> bool {
+    let limits = &conditions.limits;
+    match (record.verdict, record.resource) {
+        // A thread panicked with an error that a host under strain gives.
         _ if os_error::is_reported(&outcome.stderr) => false,
         // If the host refuses a thread or a socket, the submission may return that as an ordinary
         // `Err`. The text of the error then appears somewhere in the record.
-        (Verdict::Failed, _) => !os_error::is_mentioned(&format!("{record:?}")),
+        (Verdict::Failed, _) => !os_error::mentions_shortage(&format!("{record:?}")),
         // A busy host can cause a timeout in two ways. It can delay the check until the sandbox's
         // generous wall-clock limit expires, or its CPU clock can count time spent waiting.
         (Verdict::TimedOut, _) => {
             let hit_wall_limit = outcome.termination == Termination::TimedOut(Clock::Wall);
-            !hit_wall_limit && isolation::has_exact_cpu_clock(sandbox)
+            !hit_wall_limit && conditions.has_exact_cpu_clock
         }
-        // Of all crashes, only a stack overflow counts, and only if the host grants as much memory
-        // and stack as the exercise allows.
+        // A stack overflow counts if the host grants as much memory and stack as the exercise
+        // allows. So does an exit with an everyday status, which neither the loader nor Rust uses.
         (Verdict::Crashed, _) => {
             let stack_overflow = judge::Termination::StackOverflow.to_string();
-            record.detail.contains(&stack_overflow) && host_grants(limits)
+            let has_overflowed = record.detail.contains(&stack_overflow) && host_grants(limits);
+            let is_public = record.id.kind() == CheckKind::Spec;
+            let has_exited = is_public && matches!(outcome.termination, Termination::Exited(0..=2));
+            let stderr = String::from_utf8_lossy(&outcome.stderr);
+            has_overflowed || (has_exited && !os_error::mentions_shortage(&stderr))
         }
         (Verdict::Exhausted, Some(Resource::Output)) => true,
         // Running out of memory counts if the process really used a third of its limit. A table
         // that doubles holds its old and its new buffer at once, so it can fail that early.
         (Verdict::Exhausted, Some(Resource::Memory)) => {
-            outcome.max_rss >= limits.memory / 3 && host_grants(limits)
+            let has_used_much = outcome.max_rss >= limits.memory / 3;
+            let was_killed = outcome.host_out_of_memory;
+            has_used_much && !was_killed && host_grants(limits)
         }
-        (Verdict::Exhausted, _) => false,
+        _ => false,
     }
 }
 
@@ -101,72 +169,97 @@ fn host_grants(limits: &Limits) -> bool {
         && allows(RLIMIT_STACK, STACK_BYTES)
 }
 
-/// Calls `run` for `ids`, and again for the checks whose attempt is not final. Returns the last
-/// record of each check, in order.
-///
-/// `run` must remove its scratch files before it returns, so that they cannot fail the control.
-///
-/// # Errors
-///
-/// Fails if the control does, or if `run` fails every time.
-pub(super) fn settle(
-    context: &Context,
-    ids: &[CheckId],
-    mut run: impl FnMut(&[CheckId]) -> Result<Vec<Attempt>, RunError>,
-) -> Result<Vec<CheckRecord>, RunError> {
-    let mut pending = ids.to_vec();
-    let mut records = BTreeMap::new();
-    let run_pending = || {
-        for Attempt { record, is_final } in run(&pending)? {
-            if is_final {
-                pending.retain(|id| *id != record.id);
-            }
-            records.insert(record.id.clone(), record);
-        }
-        Ok(pending.is_empty())
-    };
-    retry::with_control(run_pending, |is_done| *is_done, || control::run(context))?;
-
-    Ok(ids.iter().filter_map(|id| records.remove(id)).collect())
-}
-
 #[cfg(test)]
 mod tests {
+    use nix::libc::{SIGABRT, SIGKILL};
+
     use super::*;
     use crate::run::checks::record;
-    use moulinette_model::ids::CheckKind;
+    use moulinette_model::ids::CheckId;
 
-    fn is_final(verdict: Verdict, detail: &str, edit: impl FnOnce(&mut Outcome)) -> bool {
-        let mut outcome = Outcome::silent(Termination::Exited(0));
-        edit(&mut outcome);
+    fn conditions() -> Conditions {
+        Conditions {
+            limits: Limits::compile(),
+            starts_programs: false,
+            may_signal_itself: false,
+            has_exact_cpu_clock: true,
+        }
+    }
+
+    fn doubt_of(verdict: Verdict, detail: &str, outcome: &Outcome) -> Option<Cause> {
         let record = CheckRecord {
             resource: (verdict == Verdict::Exhausted).then_some(Resource::Memory),
             ..record(CheckId::new(CheckKind::Spec, "example"), verdict, detail)
         };
-        let sandbox = sandbox::ScriptedSandbox::new(|_| Err(sandbox::SandboxError::Interrupted));
-        Attempt::new(record, &outcome, &Limits::compile(), &sandbox).is_final
+        doubt(&record, outcome, conditions())
+    }
+
+    fn exited() -> Outcome {
+        Outcome::silent(Termination::Exited(0))
     }
 
     #[test]
-    fn assertions_and_deadlocks_are_final() {
-        assert!(is_final(Verdict::Failed, "assertion failed", |_| ()));
-        assert!(is_final(Verdict::TimedOut, "deadlock", |_| ()));
-    }
-
-    #[test]
-    fn kills_refusals_and_pauses_are_not_final() {
-        assert!(!is_final(Verdict::Crashed, "killed by signal 9", |_| ()));
-        assert!(!is_final(
-            Verdict::Failed,
-            "cannot spawn (os error 11)",
-            |_| ()
-        ));
-
-        let used_little_memory = |outcome: &mut Outcome| outcome.max_rss = 1 << 20;
-        assert!(!is_final(Verdict::Exhausted, "", used_little_memory));
-
-        for verdict in [Verdict::Passed, Verdict::Failed, Verdict::TimedOut] {
-            assert!(!is_final(verdict, "", |outcome| outcome.paused = true));
+    fn everyday_bugs_are_not_in_doubt() {
+        for (verdict, detail) in [
+            (Verdict::Failed, "assertion failed"),
+            (Verdict::Failed, "No such file or directory (os error 2)"),
+            (Verdict::TimedOut, "deadlock"),
+            (Verdict::Crashed, "the process exited"),
+        ] {
+            assert_eq!(doubt_of(verdict, detail, &exited()), None, "{detail}");
         }
+    }
+
+    #[test]
+    fn text_and_aborts_are_no_observation() {
+        let aborted = Outcome::silent(Termination::Signalled(SIGABRT));
+        let marked = Outcome {
+            stderr: os_error::MARKER.into(),
+            ..exited()
+        };
+        let killed = judge::Termination::Killed(SIGKILL).to_string();
+
+        for (verdict, detail, outcome) in [
+            (Verdict::Failed, "cannot spawn (os error 11)", &exited()),
+            (Verdict::Failed, &killed, &marked),
+            (Verdict::Crashed, "abort", &aborted),
+            (Verdict::Exhausted, "", &aborted),
+        ] {
+            assert_eq!(doubt_of(verdict, detail, outcome), Some(Cause::Unknown));
+        }
+    }
+
+    #[test]
+    fn a_kill_is_an_observation_unless_the_job_can_send_it() {
+        let killed = Outcome::silent(Termination::Signalled(SIGKILL));
+        assert_eq!(doubt_of(Verdict::Crashed, "", &killed), Some(Cause::Signal));
+        assert_eq!(retry::cause_of_failure(&killed, true), Cause::Unknown);
+
+        let words = judge::Termination::Killed(SIGKILL).to_string();
+        let mut conditions = conditions();
+        assert_eq!(conditions.cause_of_termination(&words), Cause::Signal);
+        conditions.may_signal_itself = true;
+        assert_eq!(conditions.cause_of_termination(&words), Cause::Unknown);
+    }
+
+    #[test]
+    fn pauses_and_the_memory_of_the_host_are_observations() {
+        let paused = Outcome {
+            paused: true,
+            ..exited()
+        };
+        for verdict in [Verdict::Passed, Verdict::Failed, Verdict::TimedOut] {
+            assert_eq!(doubt_of(verdict, "", &paused), Some(Cause::Paused));
+        }
+
+        let starved = Outcome {
+            host_out_of_memory: true,
+            max_rss: Limits::compile().memory / 2,
+            ..Outcome::silent(Termination::Exhausted(Resource::Memory))
+        };
+        assert_eq!(
+            doubt_of(Verdict::Exhausted, "", &starved),
+            Some(Cause::HostMemory)
+        );
     }
 }

@@ -6,8 +6,10 @@ use std::path::Path;
 use judge::Timeouts;
 use sandbox::{Job, Launcher, Limits, Network, Profile, Sandbox, SandboxError};
 
+use super::attempt::Conditions;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_compile::rustc::Program;
+use moulinette_host::isolation;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
@@ -30,6 +32,8 @@ pub struct Checking<'a> {
     pub network: Network,
     /// Whether the runner may start programs.
     pub children: bool,
+    /// Whether the runner has a means to send itself a signal.
+    pub may_signal_itself: bool,
     /// The runner's environment variables.
     pub env: &'a [(OsString, OsString)],
     /// The seed of generated scripts.
@@ -39,6 +43,16 @@ pub struct Checking<'a> {
 }
 
 impl Checking<'_> {
+    /// Returns the circumstances that decide whether a failure is in doubt.
+    pub(super) fn conditions(&self) -> Conditions {
+        Conditions {
+            limits: self.limits,
+            starts_programs: self.children,
+            may_signal_itself: self.may_signal_itself,
+            has_exact_cpu_clock: isolation::has_exact_cpu_clock(self.sandbox),
+        }
+    }
+
     /// Returns the command with which a judge starts the runner.
     pub(crate) fn script_launcher(&self) -> Result<Launcher, SandboxError> {
         let limits = runner_limits(self.limits);
@@ -85,6 +99,7 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         counterexample: None,
         resource: None,
         measurement: None,
+        repetitions: Vec::new(),
         wall_ms: 0.0,
         cpu_ms: 0.0,
     }

@@ -3,11 +3,13 @@
 use judge::Hangs;
 use judge::wire::{Event, Request};
 
-use super::attempt::Attempt;
+use super::attempt::{Attempt, Conditions};
 use super::checks::{Checking, record, timeouts};
 use super::error::JudgeError;
 use super::judging::{self, Judged};
+use super::repeat;
 use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::repetition::{Repetition, RepetitionCause};
 use moulinette_model::run_results::CheckRecord;
 
 impl Checking<'_> {
@@ -54,24 +56,29 @@ impl Checking<'_> {
         names: &[&str],
         judged: Judged,
     ) -> Result<Vec<Attempt>, JudgeError> {
-        let records: Vec<_> = judged.events.into_iter().filter_map(to_record).collect();
+        let records: Vec<_> = judged
+            .events
+            .into_iter()
+            .filter_map(|event| to_record(event, self.conditions()))
+            .collect();
         let reported = records.iter().map(|record| record.id.clone());
         if !reported.eq(ids(names)) {
             return Err(JudgeError::Incomplete(self.kit.judge().to_owned()));
         }
 
-        let attempt = |record| Attempt::new(record, &judged.outcome, &self.limits, self.sandbox);
+        let attempt = |record| Attempt::new(record, &judged.outcome, self.conditions());
         Ok(records.into_iter().map(attempt).collect())
     }
 }
 
 /// Converts the event of a hidden check. Returns `None` for any other event.
-fn to_record(event: Event) -> Option<CheckRecord> {
+fn to_record(event: Event, conditions: Conditions) -> Option<CheckRecord> {
     let Event::Check {
         name,
         verdict: status,
         detail,
         counterexample,
+        unreproduced,
         cpu_ms,
         wall_ms,
         ..
@@ -81,13 +88,26 @@ fn to_record(event: Event) -> Option<CheckRecord> {
     };
 
     let (verdict, resource) = judging::verdict(status);
-    Some(CheckRecord {
+    let mut record = CheckRecord {
         resource,
         counterexample: counterexample.map(judging::counterexample),
         wall_ms,
         cpu_ms,
         ..record(CheckId::new(CheckKind::Hidden, name), verdict, &detail)
-    })
+    };
+
+    // The judge went on after these, because their scripts ran to the end when it repeated them.
+    for termination in unreproduced {
+        let cause = conditions.cause_of_termination(&termination);
+        record.repetitions.push(Repetition {
+            cause,
+            verdict: None,
+        });
+        if cause == RepetitionCause::Unknown {
+            repeat::withhold_pass(&mut record, &termination);
+        }
+    }
+    Some(record)
 }
 
 fn ids(names: &[&str]) -> impl Iterator<Item = CheckId> {

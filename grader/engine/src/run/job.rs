@@ -1,14 +1,17 @@
 //! Runs public or hidden checks as one job of the scheduler, and repeats those that the host may
 //! have disturbed.
 
+use std::cell::Cell;
+
 use judge::Hangs;
 
-use super::attempt::{self, Attempt};
+use super::attempt::Attempt;
 use super::checks::Checking;
 use super::public::Testing;
-use super::{RunError, RunOptions};
+use super::{RunError, RunOptions, repeat};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Programs;
+use moulinette_host::isolation;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
@@ -53,7 +56,7 @@ impl CheckJob<'_> {
 
     /// Calls `run` for each of the public checks `ids`, and returns the last record of each.
     ///
-    /// [`attempt::settle`] repeats the checks whose failure the host may have caused. Each
+    /// [`repeat::settle`] repeats the checks whose failure the host may have caused. Each
     /// repetition gets new folders.
     pub(crate) fn settle_public(
         &self,
@@ -61,7 +64,7 @@ impl CheckJob<'_> {
         mut run: impl FnMut(&Testing<'_>, &CheckId) -> Result<Attempt, RunError>,
     ) -> Result<Vec<CheckRecord>, RunError> {
         let mut is_first_attempt = true;
-        attempt::settle(self.context, ids, |ids| {
+        repeat::settle(self.context, ids, |ids| {
             let tests = self
                 .programs
                 .tests
@@ -74,8 +77,9 @@ impl CheckJob<'_> {
                 workdir: &self.context.workdir()?,
                 // The reference's tests are built on demand, to derive time limits after a hang.
                 // That build may have to wait for another job. A repetition must not start it,
-                // because all other jobs are paused while the repetition runs.
+                // because all other jobs may be paused while the repetition runs.
                 may_build: is_first_attempt,
+                suspected: Cell::default(),
             };
             is_first_attempt = false;
 
@@ -93,7 +97,7 @@ impl CheckJob<'_> {
 
     /// Calls `run` for the hidden checks `ids`, and returns the last record of each.
     ///
-    /// [`attempt::settle`] calls it again for the checks whose failure the host may have caused.
+    /// [`repeat::settle`] calls it again for the checks whose failure the host may have caused.
     /// Each call gets new scratch directories.
     pub(crate) fn settle(
         &self,
@@ -108,7 +112,7 @@ impl CheckJob<'_> {
         let runner = programs.runner.as_ref().expect("hidden checks were built");
         let exercise = &context.package.exercise;
 
-        attempt::settle(context, ids, |ids| {
+        repeat::settle(context, ids, |ids| {
             let workdir = context.workdir()?;
             let checking = Checking {
                 program: &runner.program,
@@ -117,6 +121,7 @@ impl CheckJob<'_> {
                 scratch: &workdir.scratch("run")?,
                 judge_scratch: &workdir.scratch("judge")?,
                 limits: exercise.limits.limits(),
+                may_signal_itself: isolation::may_signal_itself(context.sandbox(), exercise),
                 network: exercise.network,
                 children: exercise.starts_programs(),
                 env: &options.env,

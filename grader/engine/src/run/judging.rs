@@ -11,6 +11,7 @@ use super::error::JudgeError;
 use moulinette_host::isolation;
 use moulinette_model::ids::CheckId;
 use moulinette_model::limits::Limits;
+use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::run_results::{Counterexample, CounterexampleStep, StoredScript};
 use moulinette_model::verdict::{Resource, Verdict};
 use sandbox::{Job, Launcher, Outcome, Profile, Sandbox, Termination};
@@ -70,7 +71,7 @@ pub(super) fn blame_submission(
     // The signal may still have come from the host, so the checks are repeated.
     let crash = |id| Attempt {
         record: record(id, Verdict::Crashed, &detail),
-        is_final: false,
+        doubt: Some(RepetitionCause::Unknown),
     };
     Ok(ids.map(crash).collect())
 }

@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use judge::Hangs;
 use judge::wire::{self, Bound, Event, Request};
 
-use crate::run::attempt::{self, Attempt};
+use crate::run::attempt::{Attempt, Conditions};
 use crate::run::checks::{record, runner_limits, timeouts};
 use crate::run::judging::{self, Judged};
-use crate::run::{JudgeError, RunError};
+use crate::run::{JudgeError, RunError, repeat};
 use moulinette_compile::context::Context;
 use moulinette_compile::partial::Loss;
 use moulinette_compile::prebuilt;
@@ -44,7 +44,7 @@ pub(super) fn measure(
 ) -> Result<Vec<CheckRecord>, RunError> {
     let baseline = prebuilt::baseline(context)?;
 
-    attempt::settle(context, ids, |pending| {
+    repeat::settle(context, ids, |pending| {
         let mut budgets = context.package.exercise.budgets.clone();
         budgets.retain(|budget| pending.iter().any(|id| id.name() == budget.id));
 
@@ -141,7 +141,7 @@ impl Measuring<'_> {
             Ok(Judged { events, outcome }) => Ok(events
                 .into_iter()
                 .filter_map(to_record)
-                .map(|record| Attempt::new(record, &outcome, &limits, sandbox))
+                .map(|record| Attempt::new(record, &outcome, Conditions::of(exercise, sandbox)))
                 .collect()),
             Err(error) => {
                 // If the submission may have killed the judge, the budgets count as crashed.

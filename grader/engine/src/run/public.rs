@@ -3,6 +3,7 @@
 //! The result comes from the [`harness`] inside the process. It counts only if it has the token
 //! that the process received at startup, and the exit status agrees with it.
 
+use std::cell::Cell;
 use std::ffi::OsString;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
@@ -13,7 +14,7 @@ use judge::monitor::{Monitor, POLL_INTERVAL};
 use judge::{Cost, Hang, Hangs, Timeouts};
 use sandbox::{Job, Profile, Watchdog};
 
-use super::attempt::Attempt;
+use super::attempt::{Attempt, Conditions};
 use super::checks::{record, timeouts};
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
@@ -23,6 +24,7 @@ use moulinette_compile::{harness, prebuilt, units};
 use moulinette_course::suite::Test;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::ids::CheckId;
+use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::verdict::Verdict;
 
 mod execution;
@@ -51,6 +53,8 @@ pub(super) struct Testing<'a> {
     pub workdir: &'a Workdir,
     /// Whether a missing program of the reference may be built, which can wait for another job.
     pub may_build: bool,
+    /// The hangs that are in doubt. They shorten the limits too, but not those of a repetition.
+    pub suspected: Cell<Hangs>,
 }
 
 /// The result of looking for the test of a check.
@@ -78,31 +82,40 @@ impl Testing<'_> {
 
         // After a hang, the limits depend on the time that the reference needs for this test.
         let full_limits = self.full_timeouts();
+        let assumed = hangs.union(self.suspected.get());
         let mut reference_time = None;
-        if hangs.any() {
+        if assumed.any() {
             reference_time = self.reference_cost(test, full_limits)?;
         }
         let limits = match reference_time {
-            Some(time) => hangs.timeouts(full_limits, time),
+            Some(time) => assumed.timeouts(full_limits, time),
             None => full_limits,
         };
 
         let execution = self.execute(test, program, limits)?;
-        let attempt = self.attempt(test, program, &execution);
+        let mut attempt = self.attempt(test, program, &execution);
 
-        // Record an endless loop (`Busy`) or wait (`Idle`), unless the host may have caused it and
-        // the attempt is therefore not final. A deadlock is found without waiting, so it is no
-        // reason to shorten later limits.
-        if let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang
-            && attempt.is_final
-        {
-            // The reference's time is needed to tell an endless loop from a test that is just slow.
-            if reference_time.is_none() {
-                reference_time = self.reference_cost(test, full_limits)?;
+        // A deadlock is found without waiting, so it is no reason to shorten later limits.
+        let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang else {
+            return Ok(attempt);
+        };
+        // A timeout is no more certain than the hang that shortened its limits.
+        if assumed != *hangs {
+            attempt.doubt.get_or_insert(RepetitionCause::Unknown);
+        }
+
+        // The reference's time is needed to tell an endless loop from a test that is just slow.
+        if reference_time.is_none() {
+            reference_time = self.reference_cost(test, full_limits)?;
+        }
+        match (reference_time, attempt.doubt) {
+            (Some(time), None) => hangs.record(hang, full_limits, time),
+            (Some(time), Some(RepetitionCause::Unknown)) => {
+                let mut suspected = self.suspected.get();
+                suspected.record(hang, full_limits, time);
+                self.suspected.set(suspected);
             }
-            if let Some(time) = reference_time {
-                hangs.record(hang, full_limits, time);
-            }
+            _ => {}
         }
         Ok(attempt)
     }
@@ -159,8 +172,7 @@ impl Testing<'_> {
 
     /// Turns a finished process into a result whose message is fit for the student.
     ///
-    /// The attempt is marked as not final if the host may have caused its failure, so that it is
-    /// repeated.
+    /// The attempt is in doubt if the host may have caused its failure, so that it is repeated.
     fn attempt(&self, test: &Test, program: &TestProgram, execution: &Execution) -> Attempt {
         let limits = &self.context.package.exercise.limits;
         let mut record = execution.record(test.id.clone());
@@ -185,15 +197,15 @@ impl Testing<'_> {
             );
         }
 
-        let sandbox = self.context.sandbox();
-        let mut attempt = Attempt::new(record, &execution.outcome, &limits.limits(), sandbox);
+        let conditions = Conditions::of(&self.context.package.exercise, self.context.sandbox());
+        let mut attempt = Attempt::new(record, &execution.outcome, conditions);
         // The test's own `#[timeout]` may have expired only because the host is busy.
         if execution.is_overdue() {
-            attempt.is_final = false;
+            attempt.doubt.get_or_insert(RepetitionCause::Unknown);
         }
 
         // A secret test's message could quote its source. It is replaced last, because
-        // `Attempt::new` needs the real message to decide whether the attempt is final.
+        // `Attempt::new` needs the real message to decide whether the attempt is in doubt.
         if test.is_secret && attempt.record.verdict != Verdict::Passed {
             attempt.record.detail = WITHHELD.to_owned();
         }

@@ -11,9 +11,10 @@ use super::child::Process;
 use super::error::StartError;
 use crate::in_process::InProcess;
 use crate::subject::{Subject, Termination, Traced, Transcript};
-use crate::timeouts::{Hang, Hangs, Timeouts};
+use crate::timeouts::{Hangs, Timeouts};
 
 mod exchange;
+mod repetition;
 
 use exchange::Replies;
 
@@ -24,8 +25,6 @@ const CHECK_LIMIT_FACTOR: u32 = 5;
 const MAX_LEAKED_THREADS: usize = 6;
 /// Size of the first batch, which shows whether scripts leak threads.
 const FIRST_BATCH: usize = 2;
-/// Unreproducible terminations tolerated before the current script is reported as failed.
-const MAX_UNREPRODUCED: u32 = 3;
 
 /// Runs scripts in a runner process, started when it is needed.
 pub struct Remote<L: Protocol> {
@@ -42,7 +41,9 @@ pub struct Remote<L: Protocol> {
     next_script: u64,
     starts: u32,
     /// The number of terminations that did not recur when their script was repeated.
-    unreproduced: u32,
+    tolerated: u32,
+    /// Those of them that the judge cannot explain, until the grader is told.
+    unreproduced: Vec<Termination>,
     /// Number of scripts that may run before leaked threads are counted again.
     batch_limit: usize,
     /// Whether the last script ended its process.
@@ -80,7 +81,8 @@ impl<L: Protocol> Remote<L> {
             initial_usage: Usage::default(),
             next_script: 0,
             starts: 0,
-            unreproduced: 0,
+            tolerated: 0,
+            unreproduced: Vec::new(),
             batch_limit: FIRST_BATCH,
             terminated: false,
             fault: None,
@@ -167,40 +169,6 @@ impl<L: Protocol> Remote<L> {
             self.end_process();
         }
     }
-
-    /// Repeats `scripts` in a new process that reports each step. The first of them has just ended
-    /// a process at an unknown step, with the transcript `failure`.
-    ///
-    /// Returns the new transcripts, up to the first script that ends the process again.
-    fn repeat_stepwise(
-        &mut self,
-        scripts: &[Vec<L::Step>],
-        failure: Transcript<L::Response>,
-    ) -> Vec<Transcript<L::Response>> {
-        // After a timeout of the whole script, a quarter of the limit is enough to find the step.
-        let mut limits = self.timeouts;
-        match failure.termination {
-            Some(Termination::Hung(Hang::Busy)) => limits.cpu_ms /= 4,
-            Some(Termination::Hung(Hang::Idle)) => limits.idle_ms /= 4,
-            _ => {}
-        }
-
-        let repetition = self.exchange(scripts, Replies::PerStep, limits);
-        let mut transcripts = repetition.completed;
-        if let Some(located_failure) = repetition.failure {
-            transcripts.push(located_failure);
-            return transcripts;
-        }
-
-        // The failure did not recur. That is tolerated a few times. After that, the original
-        // failure is reported in place of the last transcript.
-        self.unreproduced += 1;
-        if self.unreproduced > MAX_UNREPRODUCED {
-            transcripts.pop();
-            transcripts.push(failure);
-        }
-        transcripts
-    }
 }
 
 impl<L: Protocol> Subject<L> for Remote<L> {
@@ -235,8 +203,8 @@ impl<L: Protocol> Subject<L> for Remote<L> {
         if is_step_known || is_step_irrelevant {
             transcripts.push(failure);
         } else {
-            let unfinished = &batch[transcripts.len()..];
-            transcripts.extend(self.repeat_stepwise(unfinished, failure));
+            let script = &batch[transcripts.len()];
+            transcripts.push(self.repeat_stepwise(script, failure));
         }
         transcripts
     }

@@ -21,6 +21,8 @@ pub enum Fault {
     Exit,
     /// Aborts.
     Abort,
+    /// Aborts if it can remove the file that `FUSE` names.
+    AbortOnce,
     /// Calls itself without end.
     Recurse,
     /// Uses all memory.
@@ -73,6 +75,12 @@ pub fn inject(how: Fault) {
         Fault::PanicTwice => std::panic::panic_any(Bomb),
         Fault::Exit => std::process::exit(0),
         Fault::Abort => std::process::abort(),
+        Fault::AbortOnce => {
+            let fuse = std::env::var_os("FUSE").unwrap_or_default();
+            if std::fs::remove_file(fuse).is_ok() {
+                std::process::abort();
+            }
+        }
         Fault::Recurse => drop(black_box(fall(0))),
         Fault::Hoard => {
             let mut hoard: Vec<Vec<u8>> = Vec::new();

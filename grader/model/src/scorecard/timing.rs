@@ -6,9 +6,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{CheckId, ExerciseId};
+use crate::repetition::Repetition;
 use crate::run_results::Measurement;
 
-/// Durations and measurements, which vary between runs.
+/// Durations, measurements and repetitions, which vary between runs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Timing {
     /// When grading started, RFC 3339.
@@ -32,6 +33,9 @@ pub struct ExerciseTiming {
     pub cached: bool,
     /// Its checks.
     pub checks: BTreeMap<CheckId, CheckTiming>,
+    /// The compiler calls of this grading that had to be repeated.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub build_repetitions: Vec<Repetition>,
 }
 
 /// How long one check took, and what was measured.
@@ -44,4 +48,7 @@ pub struct CheckTiming {
     /// The figures of a budget.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
+    /// The earlier attempts, in order, if the check was repeated.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repetitions: Vec<Repetition>,
 }

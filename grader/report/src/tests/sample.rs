@@ -167,6 +167,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         counterexample: None,
         resource: None,
         measurement: None,
+        repetitions: Vec::new(),
         wall_ms: 12.3456,
         cpu_ms: 7.0,
     }
@@ -472,5 +473,6 @@ fn session() -> Session {
         wall_ms: 1234.5678,
         jobs: 2,
         stages_ms: [("kit".to_owned(), 1.0)].into(),
+        build_repetitions: [].into(),
     }
 }

@@ -29,6 +29,7 @@ mod init;
 mod kill;
 mod landlock;
 mod namespaces;
+mod oom;
 mod probe;
 mod rlimits;
 mod seccomp;

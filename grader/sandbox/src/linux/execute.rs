@@ -152,6 +152,7 @@ pub(super) fn outcome(job: &Job, report: &Report, capture: Capture, elapsed: Dur
         wall,
         max_rss: report.max_rss,
         paused: report.paused,
+        host_out_of_memory: report.host_out_of_memory,
         channel,
     }
 }

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::fs;
 use std::io;
+use std::path::Path;
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -44,12 +45,28 @@ impl Group {
     /// Returns the number of out-of-memory kills in the group.
     pub fn killed_for_memory(&self) -> u64 {
         let events = fs::read_to_string(&self.events).unwrap_or_default();
-        match events
-            .lines()
-            .find_map(|line| line.strip_prefix("oom_kill "))
-        {
-            Some(count) => count.trim().parse().unwrap_or(0),
-            None => 0,
-        }
+        counter(&events, "oom_kill")
     }
+
+    /// Returns how often the group has reached its own memory limit, rather than that of a parent.
+    pub fn memory_limit_hits(&self) -> u64 {
+        let read = |name| {
+            let file = Path::new(&self.events).with_file_name(name);
+            fs::read_to_string(file).unwrap_or_default()
+        };
+
+        let in_version_2 = counter(&read("memory.events"), "max");
+        let in_version_1: u64 = ["memory.failcnt", "memory.memsw.failcnt"]
+            .into_iter()
+            .filter_map(|name| read(name).trim().parse::<u64>().ok())
+            .sum();
+        in_version_2 + in_version_1
+    }
+}
+
+/// Returns the number on the line `NAME NUMBER` of `text`, or 0 if there is none.
+pub(super) fn counter(text: &str, name: &str) -> u64 {
+    text.lines()
+        .find_map(|line| line.strip_prefix(name)?.strip_prefix(' ')?.parse().ok())
+        .unwrap_or(0)
 }

@@ -15,8 +15,8 @@ use super::protocol::{Channel, End, Isolation, Report, Stage};
 use super::slots::{Lease, Slots};
 use crate::error::system;
 use crate::{
-    CPU_CLOCK, Job, Launcher, Layer, LayerState, Outcome, PRIVATE_LOOPBACK, Profile, Sandbox,
-    SandboxError, SandboxMode, Termination, Without,
+    Job, Launcher, Layer, LayerState, Outcome, PRIVATE_LOOPBACK, Profile, Sandbox, SandboxError,
+    SandboxMode, Without,
 };
 
 mod detect;
@@ -152,10 +152,6 @@ impl ProcessSandbox {
             None
         }
     }
-
-    fn has_coarse_cpu_clock(&self) -> bool {
-        self.layers().iter().any(|layer| layer.name == CPU_CLOCK)
-    }
 }
 
 impl Drop for ProcessSandbox {
@@ -207,17 +203,12 @@ impl Sandbox for ProcessSandbox {
             });
         }
 
-        let mut outcome = execute::outcome(job, &report, finished.capture, started.elapsed());
-        let is_timeout = matches!(
-            outcome.termination,
-            Termination::TimedOut(_) | Termination::Stalled
-        );
-        if is_timeout && self.has_coarse_cpu_clock() {
-            // A coarse CPU clock may also count time spent waiting, so the host may have caused the
-            // timeout. `paused` tells the caller that the timing is unreliable.
-            outcome.paused = true;
-        }
-        Ok(outcome)
+        Ok(execute::outcome(
+            job,
+            &report,
+            finished.capture,
+            started.elapsed(),
+        ))
     }
 
     fn launcher(&self, job: &Job) -> Result<Launcher, SandboxError> {

@@ -123,6 +123,8 @@ pub(super) struct Report {
     pub max_rss: u64,
     /// See [`Outcome::paused`](crate::Outcome::paused).
     pub paused: bool,
+    /// See [`Outcome::host_out_of_memory`](crate::Outcome::host_out_of_memory).
+    pub host_out_of_memory: bool,
 }
 
 impl Report {
@@ -134,6 +136,7 @@ impl Report {
             wall: 0,
             max_rss: 0,
             paused: false,
+            host_out_of_memory: false,
         }
     }
 }

@@ -7,8 +7,8 @@ use nix::libc::SIGABRT;
 use sandbox::{Clock, Outcome, Termination};
 
 use crate::run::checks::record;
-use moulinette_compile::harness::{Reply, THREAD_MARKER, TestResult};
 use moulinette_compile::child_limits;
+use moulinette_compile::harness::{Reply, THREAD_MARKER, TestResult};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;

@@ -18,11 +18,11 @@ use nix::unistd::{Pid, dup2_stderr, dup2_stdin, dup2_stdout, getpid, pipe2, sets
 
 use super::error::{ChildError, INTERNAL_ERROR, Result, step};
 use super::init::Init;
+use super::oom::OomCounters;
 use super::sigchld::ChildSignals;
 use super::tree::reap;
 use super::wall_clock::WallClock;
 use super::{descriptors, enter, kill, sys, tree, usage};
-use crate::linux::group::Group;
 use crate::linux::protocol::{
     CHANNEL_IN, CHANNEL_OUT, CONTROL, Channel, End, LOCK, Policy, Report, Stage,
 };
@@ -116,8 +116,8 @@ struct Supervisor {
     child_signals: ChildSignals,
     /// The init process of the job's PID namespace, if it has one.
     init: Option<Init>,
-    /// The control group's count of out-of-memory kills before the job started.
-    oom_kills_before: u64,
+    /// The counters of out-of-memory kills before the job started.
+    oom_before: OomCounters,
     /// The CPU time at the last check. That of processes that die with their namespace is lost.
     sampled_cpu: Duration,
 }
@@ -136,7 +136,7 @@ impl Supervisor {
         become_supervisor()?;
         let child_signals = ChildSignals::open()?;
         kill_leftovers(&policy)?;
-        let oom_kills_before = count_oom_kills(&policy);
+        let oom_before = OomCounters::read(&policy);
 
         let init = Init::start(&policy).map_err(step("create a PID namespace"))?;
         // Tell the child whether it runs in a PID namespace.
@@ -167,7 +167,7 @@ impl Supervisor {
             next_poll: started,
             child_signals,
             init,
-            oom_kills_before,
+            oom_before,
             sampled_cpu: Duration::ZERO,
         };
         supervisor.schedule_poll();
@@ -211,7 +211,7 @@ impl Supervisor {
 
         let all_killed = self.kill_all();
         let reaped = usage::of_reaped()?;
-        let had_oom_kill = count_oom_kills(&self.policy) > self.oom_kills_before;
+        let oom = OomCounters::read(&self.policy);
 
         // The usage of reaped processes lacks those that died with their PID namespace, so the last
         // sample may be larger.
@@ -222,7 +222,7 @@ impl Supervisor {
         let ended_by_itself = matches!(observed_end, End::Exited(_) | End::Signalled(_));
         let end = if !all_killed {
             End::Processes
-        } else if ended_by_itself && had_oom_kill {
+        } else if ended_by_itself && oom.has_killed_in_group(self.oom_before) {
             End::Memory
         } else if ended_by_itself && cpu >= self.policy.limits.cpu {
             End::Cpu
@@ -236,6 +236,7 @@ impl Supervisor {
             wall: nanoseconds(wall),
             max_rss: reaped.max_rss,
             paused: self.clock.was_paused(),
+            host_out_of_memory: oom.has_host_run_out(self.oom_before),
         })
     }
 
@@ -334,12 +335,6 @@ fn kill_leftovers(policy: &Policy) -> Result<()> {
         group.kill();
     }
     Ok(())
-}
-
-/// Returns the number of out-of-memory kills in the job's control group, including those of earlier
-/// jobs in the same slot.
-fn count_oom_kills(policy: &Policy) -> u64 {
-    policy.group.as_ref().map_or(0, Group::killed_for_memory)
 }
 
 fn kill_descendants() {

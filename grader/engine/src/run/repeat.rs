@@ -1,0 +1,90 @@
+//! Repeats the checks whose attempt is in doubt, and gives each one verdict.
+//!
+//! See [`moulinette_host::retry`] for the order of attempts and controls.
+
+use super::attempt::Attempt;
+use super::{RunError, control};
+use moulinette_compile::context::Context;
+use moulinette_host::retry::{self, Settled};
+use moulinette_host::{advice, isolation};
+use moulinette_model::exercise::Network;
+use moulinette_model::ids::CheckId;
+use moulinette_model::repetition::{Repetition, RepetitionCause as Cause};
+use moulinette_model::run_results::CheckRecord;
+use moulinette_model::verdict::Verdict;
+
+/// Calls `run` for `ids`, and again for the checks whose attempt is in doubt. Returns the record of
+/// each check, in order.
+///
+/// `run` must remove its scratch files before it returns, so that they cannot pass for a full disk.
+///
+/// # Errors
+///
+/// Fails if the control does, or if `run` fails every time.
+pub(super) fn settle(
+    context: &Context,
+    ids: &[CheckId],
+    mut run: impl FnMut(&[CheckId]) -> Result<Vec<Attempt>, RunError>,
+) -> Result<Vec<CheckRecord>, RunError> {
+    let run_pending = |positions: &[usize]| -> Result<_, RunError> {
+        let pending: Vec<_> = positions.iter().map(|&at| ids[at].clone()).collect();
+        let mut attempts = run(&pending)?;
+        attempts.sort_by_key(|attempt| pending.iter().position(|id| *id == attempt.record.id));
+
+        // A program can hide a failed write behind any wrong answer.
+        if advice::is_full(&context.env.scratch) {
+            for attempt in attempts.iter_mut().filter(|attempt| attempt.has_failed()) {
+                attempt.doubt = Some(Cause::FullDisk);
+            }
+        }
+        Ok(attempts)
+    };
+
+    let run_control = || control::run(context);
+    let checks = retry::settle(ids.len(), run_pending, run_control, || is_crowded(context))?;
+    Ok(checks.into_iter().map(conclude).collect())
+}
+
+/// Returns whether other jobs of the grader can make a check fail.
+fn is_crowded(context: &Context) -> bool {
+    let sandbox = context.sandbox();
+    let uses_network = context.package.exercise.network != Network::None;
+    let shares_ports = uses_network && !isolation::has(sandbox, "namespaces");
+    let counts_waiting = !isolation::has_exact_cpu_clock(sandbox);
+    shares_ports || counts_waiting || retry::is_crowded(&context.env.scratch)
+}
+
+/// Returns the last record of a check with all of its repetitions. A pass counts only if the host
+/// caused every failure before it.
+fn conclude(check: Settled<Attempt>) -> CheckRecord {
+    let mut record = check.last.record;
+
+    let mut repetitions = Vec::new();
+    for discarded in check.earlier {
+        let earlier = discarded.attempt.map(|attempt| attempt.record);
+        repetitions.push(Repetition {
+            cause: discarded.cause,
+            verdict: earlier.as_ref().map(|earlier| earlier.verdict),
+        });
+        if let Some(failure) = earlier
+            && discarded.cause == Cause::Unknown
+        {
+            withhold_pass(&mut record, &failure.detail);
+        }
+    }
+
+    // A judge may have repeated scripts within the last attempt.
+    repetitions.append(&mut record.repetitions);
+    record.repetitions = repetitions;
+    record
+}
+
+/// Makes a passed check inconclusive, because it has also ended in `failure` for no known reason.
+pub(super) fn withhold_pass(record: &mut CheckRecord, failure: &str) {
+    if record.verdict == Verdict::Passed {
+        record.verdict = Verdict::Inconclusive;
+        record.detail = format!(
+            "it passed only when repeated, and no fault of the host was seen; at first: {failure}"
+        );
+    }
+}

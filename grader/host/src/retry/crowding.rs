@@ -1,0 +1,76 @@
+//! Finds out whether the host is so small that the grader's jobs may starve each other.
+
+use std::fs;
+use std::path::Path;
+
+use nix::sys::resource::{Resource, getrlimit};
+use nix::sys::statvfs::statvfs;
+
+const CGROUPS: &str = "/sys/fs/cgroup";
+
+/// With less than one of these, a few jobs within their own limits can use up the host's.
+const AMPLE_TASKS: u64 = 1024;
+const AMPLE_MEMORY_BYTES: u64 = 2 << 30;
+const AMPLE_DISK_BYTES: u64 = 512 << 20;
+
+/// Returns whether this process has a low limit on tasks or memory, or little space in `scratch`.
+pub fn is_crowded(scratch: &Path) -> bool {
+    let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
+    let limit = |controller, file| lowest_limit(Path::new(CGROUPS), &groups, controller, file);
+
+    let user_tasks = getrlimit(Resource::RLIMIT_NPROC).map_or(u64::MAX, |(soft, _)| soft);
+    let tasks = limit("pids", "pids.max").min(user_tasks);
+    let memory = limit("memory", "memory.max").min(limit("memory", "memory.limit_in_bytes"));
+
+    // Some file systems report no size at all.
+    let has_little_disk = statvfs(scratch).is_ok_and(|disk| {
+        disk.blocks() > 0 && disk.blocks_available() * disk.fragment_size() < AMPLE_DISK_BYTES
+    });
+    tasks < AMPLE_TASKS || memory < AMPLE_MEMORY_BYTES || has_little_disk
+}
+
+/// Returns the lowest number in `file` among the control groups of a process and their parents.
+/// `groups` lists them as in `cgroups(7)`, and the hierarchies are mounted below `root`.
+fn lowest_limit(root: &Path, groups: &str, controller: &str, file: &str) -> u64 {
+    let mut lowest = u64::MAX;
+    for line in groups.lines() {
+        let [_, hierarchy, group] = line.splitn(3, ':').collect::<Vec<_>>()[..] else {
+            continue;
+        };
+        // The hierarchy of version 2 has no name.
+        if !hierarchy.is_empty() && hierarchy != controller {
+            continue;
+        }
+
+        for ancestor in Path::new(group.trim_start_matches('/')).ancestors() {
+            let path = root.join(hierarchy).join(ancestor).join(file);
+            let text = fs::read_to_string(path).unwrap_or_default();
+            lowest = lowest.min(text.trim().parse().unwrap_or(u64::MAX));
+        }
+    }
+    lowest
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_limit_of_a_parent_group_counts_in_both_versions() {
+        let root = tempfile::tempdir().unwrap();
+        for (group, limit) in [
+            ("a", "20"),
+            ("a/b", "max"),
+            ("pids", "30"),
+            ("pids/c", "40"),
+        ] {
+            fs::create_dir(root.path().join(group)).unwrap();
+            fs::write(root.path().join(group).join("pids.max"), limit).unwrap();
+        }
+        let tasks = |groups| lowest_limit(root.path(), groups, "pids", "pids.max");
+
+        assert_eq!(tasks("0::/a/b\n"), 20);
+        assert_eq!(tasks("8:pids:/c\n4:memory:/a\n0::/\n"), 30);
+        assert_eq!(tasks(""), u64::MAX);
+    }
+}

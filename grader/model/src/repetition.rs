@@ -1,0 +1,37 @@
+//! The record of a check or a compiler call that was run again.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::verdict::Verdict;
+
+/// An attempt after which its step was run again.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Repetition {
+    /// Why the attempt did not settle the step.
+    pub cause: RepetitionCause,
+    /// The verdict of the attempt, if it gave one. A compiler call gives none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verdict: Option<Verdict>,
+}
+
+/// The reason for a repetition. The grader observed each of them itself, except for `unknown`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum RepetitionCause {
+    /// A process was stopped, or the host stood still.
+    Paused,
+    /// A process was ended by a signal that the job had no means to send.
+    Signal,
+    /// The kernel killed a process because the host had run out of memory.
+    HostMemory,
+    /// The disk was full even without the job's files.
+    FullDisk,
+    /// Code that is known to work failed just afterwards.
+    ControlFailed,
+    /// The grader could not complete the attempt, for example because a judge was killed.
+    Interrupted,
+    /// The host or the submission may have caused the failure. If the check then passes, it is
+    /// inconclusive.
+    Unknown,
+}

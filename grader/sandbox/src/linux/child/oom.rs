@@ -1,0 +1,51 @@
+//! Reads from the kernel's counters whether it killed a process for lack of memory, and whose lack.
+
+use std::fs;
+
+use crate::Profile;
+use crate::linux::group::counter;
+use crate::linux::protocol::Policy;
+
+/// The counters at one moment. Those of a control group include earlier jobs in the same slot.
+#[derive(Clone, Copy, Default)]
+pub(super) struct OomCounters {
+    /// The kills in the job's control group.
+    kills_in_group: u64,
+    /// How often that group has reached its own limit.
+    limit_hits: u64,
+    /// The kills on the whole host. They are read only for a job without a group.
+    kills_on_host: u64,
+}
+
+impl OomCounters {
+    pub fn read(policy: &Policy) -> Self {
+        match &policy.group {
+            Some(group) => Self {
+                kills_in_group: group.killed_for_memory(),
+                limit_hits: group.memory_limit_hits(),
+                kills_on_host: 0,
+            },
+            // A judge's runners may have groups of their own, whose kills the host counts too.
+            None if policy.profile == Profile::Trusted => Self::default(),
+            None => {
+                let statistics = fs::read_to_string("/proc/vmstat").unwrap_or_default();
+                Self {
+                    kills_on_host: counter(&statistics, "oom_kill"),
+                    ..Self::default()
+                }
+            }
+        }
+    }
+
+    /// Returns whether a process of the job's group was killed since `before`.
+    pub fn has_killed_in_group(self, before: Self) -> bool {
+        self.kills_in_group > before.kills_in_group
+    }
+
+    /// Returns whether a process was killed since `before`, though not for the job's own limit.
+    pub fn has_host_run_out(self, before: Self) -> bool {
+        let is_within_limit = self.limit_hits == before.limit_hits;
+        let has_killed_on_host = self.kills_on_host > before.kills_on_host;
+        has_killed_on_host || (self.has_killed_in_group(before) && is_within_limit)
+    }
+}
