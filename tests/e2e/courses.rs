@@ -10,6 +10,7 @@ use tempfile::TempDir;
 use crate::support::{Outcome, command, finish, scratch};
 
 mod adoption;
+mod advice;
 mod cargo_config;
 mod corrections;
 mod crates;
@@ -21,6 +22,7 @@ mod limits;
 mod output;
 mod partial;
 mod repetitions;
+mod restructuring;
 mod secrets;
 mod settings;
 mod skipped;

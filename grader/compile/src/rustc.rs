@@ -36,6 +36,7 @@ mod restrictions;
 mod self_test;
 mod test_program;
 mod trial;
+mod unit_attempts;
 mod unit_tests;
 
 pub use error::{BuildError, NotCompiled};
@@ -191,7 +192,10 @@ impl Builder<'_> {
         for library in libraries.iter().copied().flatten() {
             externs.insert(&library.name, &library.path);
         }
-        if let Some(library) = &crates.library {
+        // If the course has no library, its tests do not know of one that the submission has.
+        if let Some(library) = &crates.library
+            && self.suite.library().is_some()
+        {
             externs.insert(&self.suite.crate_name, library);
             job.reads.extend(library.parent().map(Path::to_owned));
         }

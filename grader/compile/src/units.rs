@@ -6,14 +6,17 @@
 //! 1. When the tests are listed, [`extract()`] copies the reference's `#[cfg(test)]` code, without
 //!    any of the solution.
 //! 2. When a submission is graded, a [`Merge`] blanks the student's own tests and includes the
-//!    course's in the modules that have the same paths.
+//!    course's in the modules that a [`Placement`] has chosen.
 
 mod extract;
 mod item_layout;
 mod merge;
+mod own_imports;
+mod placement;
 
 pub use extract::{ExtractError, check_complete, extract};
 pub use merge::{Merge, Merged, clean, missing_module};
+pub use placement::Placement;
 
 #[cfg(test)]
 mod tests;

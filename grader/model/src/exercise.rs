@@ -73,9 +73,18 @@ pub struct Exercise {
     /// The contents of shims.rs, if the exercise has one.
     #[serde(skip)]
     pub shims: Vec<super::shim::Shim>,
-    /// The root files of the reference's programs, such as `src/main.rs`.
+    /// The reference's programs.
     #[serde(skip)]
-    pub programs: Vec<String>,
+    pub programs: Vec<Program>,
+}
+
+/// A binary target of the reference.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Program {
+    /// Its name, which may contain `-`.
+    pub name: String,
+    /// Its root file, such as `src/main.rs`.
+    pub path: String,
 }
 
 /// The table `[tests]`. Paths are files or folders, relative to the reference's folder.

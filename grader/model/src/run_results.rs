@@ -81,6 +81,10 @@ pub struct CheckRecord {
     /// The end of the output of a failed public test. Empty for a secret one.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,
+    /// Whether the test passed, and has its verdict only on behalf of code that no test runs and
+    /// that does not compile. Scoring moves that verdict to the test that costs least.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_stand_in: bool,
     /// The counterexample of a failed hidden check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counterexample: Option<Counterexample>,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::criteria::{self, Hand};
-use crate::{checks, count, penalties, requirements, trust};
+use crate::{checks, count, penalties, requirements, stand_in, trust};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
 use moulinette_model::points::{Points, Weight};
@@ -26,6 +26,7 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
     let state = state(&result.results);
 
     let mut checks = checks::list(result);
+    stand_in::move_to_cheapest(result, hand, &mut checks);
     // The rubric can void a check, which then does not count at all.
     let voided = checks::remove_voided(&mut checks, rubric.voided());
     let verdicts: BTreeMap<CheckId, Verdict> = checks
@@ -63,7 +64,7 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         .iter()
         .any(|check| check.verdict == Verdict::Inconclusive);
     let exact_at_most = if provisional {
-        Some(best_case(rubric, hand, &checks, verdict_of).less(&lost))
+        Some(best_case(rubric, hand, verdict_of).less(&lost))
     } else {
         None
     };
@@ -190,31 +191,36 @@ fn describe_criterion(
 }
 
 /// Returns the points before penalties if every inconclusive check passed.
-///
-/// The points are still limited to the rubric's cap if a critical check has definitely not passed.
-/// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
-fn best_case(
-    rubric: &Rubric,
-    hand: Hand<'_>,
-    checks: &[CheckScore],
-    verdict_of: impl Fn(&CheckId) -> Verdict,
-) -> Exact {
+fn best_case(rubric: &Rubric, hand: Hand<'_>, verdict_of: impl Fn(&CheckId) -> Verdict) -> Exact {
     let best_verdict_of = |id: &CheckId| match verdict_of(id) {
         Verdict::Inconclusive => Verdict::Passed,
         verdict => verdict,
     };
+    points_before_penalties(rubric, hand, best_verdict_of)
+}
 
+/// Returns the points for these verdicts, limited to the rubric's cap if a critical check has not
+/// passed.
+///
+/// `hand` has the points that an instructor gave by hand, or is `None` while they are awaited.
+pub(crate) fn points_before_penalties(
+    rubric: &Rubric,
+    hand: Hand<'_>,
+    verdict_of: impl Fn(&CheckId) -> Verdict,
+) -> Exact {
     let mut earned = Vec::new();
     for criterion in rubric.criteria() {
-        earned.push(criteria::mark(criterion, hand, best_verdict_of).earned);
+        earned.push(criteria::mark(criterion, hand, &verdict_of).earned);
     }
     let total = criteria::total(rubric, hand, earned);
 
-    let is_still_capped = checks
+    let critical = rubric.critical();
+    let is_capped = critical
+        .checks
         .iter()
-        .any(|check| check.critical && !best_verdict_of(&check.id).earns());
-    if is_still_capped {
-        total.min(rubric.critical().cap.into())
+        .any(|id| !rubric.voided().contains_key(id) && !verdict_of(id).earns());
+    if is_capped {
+        total.min(critical.cap.into())
     } else {
         total
     }

@@ -39,6 +39,7 @@ mod late;
 mod overall;
 mod penalties;
 mod requirements;
+mod stand_in;
 pub mod term;
 pub mod testing;
 mod timing;

@@ -5,7 +5,7 @@ use moulinette_model::points::Points;
 use moulinette_model::rubric::Penalties;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scorecard::PenaltyScore;
-use moulinette_model::verdict::{Finding, FindingKind};
+use moulinette_model::verdict::{Finding, FindingKind, MISPLACED_ENTRY};
 
 /// Returns the findings to show, in the order of the files, each once.
 pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Finding> {
@@ -17,6 +17,13 @@ pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Fin
     };
     findings.sort_by(|a, b| (&a.file, a.line, a).cmp(&(&b.file, b.line, b)));
     findings.dedup();
+
+    // Work that passes every check is evidently in the files that were graded.
+    if let RunResults::Graded { checks, .. } = results
+        && checks.iter().all(|check| check.verdict.earns())
+    {
+        findings.retain(|finding| finding.rule != MISPLACED_ENTRY);
+    }
 
     // A course that does not price documentation does not ask for it.
     let docs_price = prices.missing_docs;

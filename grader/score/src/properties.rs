@@ -5,6 +5,7 @@ use proptest::prelude::*;
 use super::score;
 use super::testing::{Subject, criterion, findings, record, session, subject};
 use moulinette_model::exact::Exact;
+use moulinette_model::ids::CheckKind;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rubric::{Criterion, Critical, Rule};
 use moulinette_model::rules::{CourseRules, LatePolicy};
@@ -50,7 +51,7 @@ fn shapes() -> impl Strategy<Value = Shape> {
 /// Builds criterion number `index`, which can earn `possible` hundredths.
 fn build_criterion(index: usize, shape: Shape, possible: u64) -> Criterion {
     let ids: Vec<String> = (0..shape.weights.len())
-        .map(|check| format!("hidden/c{index}_{check}"))
+        .map(|check| format!("{}/c{index}_{check}", ["hidden", "spec"][check % 2]))
         .collect();
     let names: Vec<&str> = ids.iter().map(String::as_str).collect();
 
@@ -240,6 +241,27 @@ proptest! {
         for (before, after) in before.exercises[0].criteria.iter().zip(&after.exercises[0].criteria) {
             prop_assert!(after.points.earned >= before.points.earned);
         }
+    }
+
+    #[test]
+    fn uncompiled_code_costs_exactly_the_cheapest_test((subject, mut verdicts, found) in graded_subjects(), at in any::<prop::sample::Index>()) {
+        // Such code is charged only if every public test passes.
+        let mut public = Vec::new();
+        for (index, check) in subject.checks.iter().enumerate() {
+            if check.id.kind() == CheckKind::Spec {
+                public.push(index);
+                verdicts[index] = Verdict::Passed;
+            }
+        }
+        let mark_with_failure = |index: usize, is_stand_in| {
+            let mut checks = records(&subject, &verdicts);
+            checks[index].verdict = Verdict::NotCompiled;
+            checks[index].is_stand_in = is_stand_in;
+            graded(&subject, checks, found.clone()).mark
+        };
+
+        let best_with_real_failure = public.iter().map(|index| mark_with_failure(*index, false)).max();
+        prop_assert_eq!(Some(mark_with_failure(*at.get(&public), true)), best_with_real_failure);
     }
 
     #[test]

@@ -120,6 +120,7 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         verdict,
         detail: String::new(),
         printed: String::new(),
+        is_stand_in: false,
         counterexample: None,
         resource: None,
         measurement: None,

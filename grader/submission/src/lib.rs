@@ -14,6 +14,7 @@
 //! The other modules tell the policy and the build what the sources mean:
 //!
 //! - [`student_manifest`] derives the compiler's settings from Cargo.toml.
+//! - [`targets`] finds the library and the programs.
 //! - [`tokens`] splits Rust code into tokens. [`cfg`](mod@cfg) and [`modules`] read conditional
 //!   compilation and the module tree from them.
 //! - [`rewrite`] edits the copy that the compiler sees.
@@ -29,6 +30,7 @@ pub mod policy;
 pub mod rewrite;
 pub mod sources;
 pub mod student_manifest;
+pub mod targets;
 pub mod tokens;
 
 /// Returns whether a read failed because of the host, and not because of the upload's contents.

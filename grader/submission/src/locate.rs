@@ -21,8 +21,8 @@ mod tests;
 
 pub use error::LoadError;
 pub use folder::Folder;
-pub(super) use identify::is_spare_copy;
 use identify::{Contents, Match};
+pub(super) use identify::{is_spare_copy, package_name};
 use layout::truncate;
 pub use layout::{Layout, names};
 use search::Search;
@@ -105,6 +105,7 @@ fn find(
     let root = Folder::root(path, upload_exercise.clone());
     let mut search = explore(root, &recognised, &graded, open_archives)?;
     apply_folder_settings(&mut search.folders, course);
+    release_other_packages(&mut search.folders, course);
     // If only one exercise is wanted, code that no folder name identifies is taken to be that one.
     if let [only_wanted] = wanted {
         assume_exercise(&mut search.folders, only_wanted);
@@ -210,14 +211,7 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
             continue;
         }
 
-        // An archive is extracted to a temporary folder with an arbitrary name, so use the path
-        // within the upload instead of the one on disk.
-        let path = if folder.archived {
-            Path::new(&folder.name)
-        } else {
-            &folder.path
-        };
-        if let Some(id) = identify::by_folder(path, course) {
+        if let Some(id) = identify::by_folder(folder.named_path(), course) {
             found_by_setting.insert(id);
             folder.assign(id.clone(), Match::Exact);
         }
@@ -238,6 +232,49 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
             folder.label = None;
         }
     }
+}
+
+/// Removes the label of each crate that only resembles an exercise by name, as `loops_advanced`
+/// resembles `loops`. That is known if the exercise's own crate is there too, and has another
+/// package name. A checkout of a course has such crates if only a part of it is graded.
+fn release_other_packages(folders: &mut [Folder], course: &Sought) {
+    let mut own_packages: BTreeMap<ExerciseId, BTreeSet<String>> = BTreeMap::new();
+    for folder in folders.iter() {
+        if let Some(label) = &folder.label
+            && let Some(package) = own_package(folder, &label.id, course)
+        {
+            own_packages
+                .entry(label.id.clone())
+                .or_default()
+                .insert(package);
+        }
+    }
+
+    for folder in folders {
+        if let Some(label) = &folder.label
+            && let Some(own) = own_packages.get(&label.id)
+            && package_name(&folder.path).is_some_and(|package| !own.contains(&package))
+        {
+            folder.label = None;
+        }
+    }
+}
+
+/// Returns the package in `folder` if that is certainly the crate of the exercise `id`: it is where
+/// the course's setting says, or both it and its package are named after the exercise.
+fn own_package(folder: &Folder, id: &ExerciseId, course: &Sought) -> Option<String> {
+    if folder.contents != Contents::Crate || is_spare_copy(&folder.name) {
+        return None;
+    }
+
+    let package = package_name(&folder.path)?;
+    let path = folder.named_path();
+    let is_own = match course.get(id)? {
+        Some(setting) => path.ends_with(setting),
+        // The number of an exercise identifies a crate, whatever else is in its name.
+        None => id.number().is_none() && path.ends_with(id.as_str()) && package == id.as_str(),
+    };
+    is_own.then_some(package)
 }
 
 /// Assigns code to the only requested exercise, unless a subfolder with code names an exercise.

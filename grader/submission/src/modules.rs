@@ -92,6 +92,19 @@ pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Mod
     })
 }
 
+/// Like [`read`], but only attributes make a test item, and never the name of a module.
+pub fn read_by_attributes(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Module> {
+    with_lexer(|| Reader::new(files, cfg, BTreeSet::new()).read_tree(entry))
+}
+
+/// Returns the path of the item `name` in the module with the path `module`.
+pub fn join(module: &str, name: &str) -> String {
+    match module {
+        "" => name.to_owned(),
+        outer => format!("{outer}::{name}"),
+    }
+}
+
 /// Returns whether an inner attribute of the crate root `text` removes the whole crate from a build
 /// with `cfg` and `--test`.
 pub fn is_configured_out(text: &str, cfg: &Cfg) -> bool {
@@ -283,10 +296,7 @@ impl<'a> Reader<'a> {
         declaration: &ItemSyntax<'_>,
     ) -> Option<Pending> {
         let name = declaration.name();
-        let module_path = match module.path.as_str() {
-            "" => name.to_owned(),
-            outer => format!("{outer}::{name}"),
-        };
+        let module_path = join(&module.path, name);
 
         // `folder` is the submodule's place on disk, followed by `/`. For `mod clock;` in
         // `src/lib.rs`, it is `src/clock/`. With `#[path = "time.rs"]`, it is `src/time.rs/`.

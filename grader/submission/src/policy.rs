@@ -9,6 +9,7 @@
 use super::cfg::Cfg;
 use super::sources::{Sources, note};
 use super::student_manifest::{self, Manifest};
+use super::targets::Targets;
 use super::tokens::{Tokens, with_lexer};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
@@ -33,6 +34,7 @@ pub enum Admission {
 pub struct Admitted {
     sources: Box<Sources>,
     manifest: Box<Manifest>,
+    targets: Box<Targets>,
     exercise: Box<Exercise>,
 }
 
@@ -45,6 +47,11 @@ impl Admitted {
     /// Returns the parsed manifest.
     pub fn manifest(&self) -> &Manifest {
         &self.manifest
+    }
+
+    /// Returns the crates to build.
+    pub fn targets(&self) -> &Targets {
+        &self.targets
     }
 
     /// Returns the exercise that the sources were submitted for.
@@ -99,18 +106,18 @@ pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
         return Admission::Refused(sources.findings);
     }
 
-    if let Some(entry) = manifest.entry(&sources, &exercise.entry)
-        && entry != exercise.entry
+    let targets = Targets::find(&sources, &manifest, exercise);
+    if let Some(entry) = &targets.entry
+        && *entry != exercise.entry
     {
         let message = msg!("files-renamed-entry", entry = exercise.entry.as_str());
-        sources
-            .findings
-            .push(note("entry-renamed", &entry, message));
+        sources.findings.push(note("entry-renamed", entry, message));
     }
 
     Admission::Admitted(Admitted {
         sources: Box::new(sources),
         manifest: Box::new(manifest),
+        targets: Box::new(targets),
         exercise: Box::new(exercise.clone()),
     })
 }

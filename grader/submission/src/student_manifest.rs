@@ -1,17 +1,20 @@
 //! Reads the submission's Cargo.toml and derives the compiler settings that cargo would use.
 //!
-//! A missing or invalid manifest is not fatal: the crate is then built with the course's defaults.
+//! A manifest that is not TOML fails the build, as it does under cargo. One that is missing, or has
+//! a value that this version does not know, is replaced by the course's settings.
 
 use std::collections::HashSet;
 use std::io;
 use std::ops::Range;
 use std::path::Path;
 
-use cargo_toml::{AbstractFilesystem, Edition, Profile};
+use cargo_toml::{AbstractFilesystem, Edition, Product, Profile};
 use toml::de::{DeTable, DeValue};
 
 use super::sources::{Sources, normalize, note};
+use moulinette_model::exercise::Program;
 use moulinette_model::locale::msg;
+use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
 use moulinette_model::verdict::Finding;
 
@@ -25,7 +28,8 @@ pub(super) use workspace::{inherits, is_workspace, sets_profile_of};
 /// File name of a manifest.
 pub const FILE: &str = "Cargo.toml";
 
-const DEFAULT_ENTRY: &str = "src/lib.rs";
+/// Maximum number of `[[bin]]` tables that are read.
+const MAX_PROGRAMS: usize = 100;
 
 /// Maximum length in bytes of a name or value passed to the compiler.
 const MAX_NAME: usize = 100;
@@ -38,8 +42,10 @@ const MAX_REASON: usize = 200;
 pub struct Manifest {
     text: String,
     parsed: Option<Box<cargo_toml::Manifest>>,
-    /// Why the manifest was ignored, if it is invalid.
+    /// The reason why the manifest was ignored, if it is TOML but has an invalid value.
     pub error: Option<Finding>,
+    /// The error that fails the build, if the manifest is not TOML.
+    pub syntax_error: Option<CompileError>,
 }
 
 /// Keeps `cargo_toml` from reading the disk.
@@ -55,24 +61,26 @@ impl Manifest {
     /// Parses the manifest of `sources`.
     pub fn read(sources: &Sources) -> Self {
         let text = sources.manifest.clone().unwrap_or_default();
-        match toml::from_str::<cargo_toml::Manifest>(&text) {
+        let mut manifest = Self {
+            text,
+            parsed: None,
+            error: None,
+            syntax_error: None,
+        };
+
+        if let Err(error) = DeTable::parse(&manifest.text) {
+            manifest.syntax_error = Some(report_syntax(&manifest.text, &error));
+            return manifest;
+        }
+
+        match toml::from_str::<cargo_toml::Manifest>(&manifest.text) {
             Ok(mut parsed) => {
                 apply_workspace(&mut parsed, sources.workspace.as_deref());
-                Self {
-                    text,
-                    parsed: Some(Box::new(parsed)),
-                    error: None,
-                }
+                manifest.parsed = Some(Box::new(parsed));
             }
-            Err(error) => {
-                let finding = report_invalid(&text, &error);
-                Self {
-                    text,
-                    parsed: None,
-                    error: Some(finding),
-                }
-            }
+            Err(error) => manifest.error = Some(report_invalid(&manifest.text, &error)),
         }
+        manifest
     }
 
     fn package(&self) -> Option<&cargo_toml::Package> {
@@ -84,62 +92,68 @@ impl Manifest {
         self.package().is_some()
     }
 
-    fn library(&self) -> Option<&cargo_toml::Product> {
+    pub(crate) fn package_name(&self) -> Option<&String> {
+        Some(&self.package()?.name)
+    }
+
+    fn library(&self) -> Option<&Product> {
         self.parsed.as_ref()?.lib.as_ref()
     }
 
-    /// Returns the `path` of `[lib]`, if it is inside the crate and safe to pass to the compiler.
-    fn library_path(&self) -> Option<String> {
-        let path = normalize(self.library()?.path.as_ref()?)?;
-        let is_usable = path.len() <= MAX_NAME && !path.contains(char::is_control);
-        is_usable.then_some(path)
+    /// Returns the name by which the package's programs import its library.
+    pub fn library_name(&self) -> Option<String> {
+        let declared = self.library().and_then(|library| library.name.as_ref());
+        let name = declared.or(self.package_name())?;
+        features::is_crate_name(name).then(|| name.replace('-', "_"))
     }
 
-    /// Returns the possible crate roots in order of preference. `expected` is the exercise's entry
-    /// file.
-    pub(super) fn entry_candidates(&self, expected: &str) -> Vec<String> {
-        // Uploads of loose files have no `src` folder.
-        let loose = expected.trim_start_matches("src/");
-        let mut candidates = [expected, DEFAULT_ENTRY, loose, "lib.rs"]
-            .map(str::to_owned)
-            .to_vec();
+    /// Returns the `path` of `[lib]`.
+    pub(crate) fn library_path(&self) -> Option<String> {
+        root_file(self.library()?)
+    }
 
-        if let Some(declared) = self.library_path() {
-            candidates.insert(0, declared);
+    /// Returns whether cargo would take `src/lib.rs` for the library.
+    pub(crate) fn discovers_library(&self) -> bool {
+        self.library().is_some() || self.package().is_none_or(|package| package.autolib)
+    }
+
+    fn program_tables(&self) -> impl Iterator<Item = &Product> {
+        let tables = self.parsed.iter().flat_map(|parsed| &parsed.bin);
+        tables.take(MAX_PROGRAMS)
+    }
+
+    /// Returns the `[[bin]]` tables that have a name and a path.
+    pub(crate) fn programs(&self) -> Vec<Program> {
+        let mut programs = Vec::new();
+        for table in self.program_tables() {
+            if let (Some(name), Some(path)) = (table.name.clone(), root_file(table)) {
+                programs.push(Program { name, path });
+            }
         }
-        candidates
+        programs
     }
 
-    /// Returns the crate root, if `sources` has one. `expected` is the exercise's entry file.
-    pub fn entry(&self, sources: &Sources, expected: &str) -> Option<String> {
-        // A `src/lib.rs` that re-exports the expected file is the root, as it is for cargo.
-        let import = format!("{}::", Path::new(expected).file_stem()?.display());
-        let is_reexported = sources
-            .files
-            .get(DEFAULT_ENTRY)
-            .is_some_and(|text| text.contains(&import));
-        if is_reexported && self.library_path().is_none() {
-            return Some(DEFAULT_ENTRY.to_owned());
-        }
-
-        self.entry_candidates(expected)
-            .into_iter()
-            .find(|path| sources.files.contains_key(path))
-    }
-
-    /// Returns the edition: 2015 if `[package]` names none, as in cargo, and 2024 if it is unknown.
+    /// Returns the edition of the library, or 2024 if it is unknown.
     pub fn edition(&self) -> Edition {
-        if let Some(library) = self.library()
-            && let Some(edition) = library.edition
-        {
-            return edition;
-        }
-        if let Some(package) = self.package()
-            && let Ok(edition) = package.edition.get()
-        {
-            return *edition;
-        }
-        Edition::E2024
+        let own = self.library().and_then(|library| library.edition);
+        own.or(self.package_edition()).unwrap_or(Edition::E2024)
+    }
+
+    /// Returns the edition of the library, or else of the program whose root file is `program`.
+    /// That is 2015 if `[package]` names none, as in cargo.
+    pub fn edition_of(&self, program: Option<&str>) -> Option<Edition> {
+        let table = match program {
+            None => self.library(),
+            Some(_) => self
+                .program_tables()
+                .find(|table| root_file(table).as_deref() == program),
+        };
+        let own = table.and_then(|table| table.edition);
+        own.or(self.package_edition())
+    }
+
+    fn package_edition(&self) -> Option<Edition> {
+        self.package()?.edition.get().ok().copied()
     }
 
     /// Returns whether the edition is inherited from a workspace that was not found.
@@ -188,6 +202,13 @@ impl Manifest {
     }
 }
 
+/// Returns the `path` of a target, if it is inside the crate and safe to pass to the compiler.
+fn root_file(target: &Product) -> Option<String> {
+    let path = normalize(target.path.as_ref()?)?;
+    let is_usable = path.len() <= MAX_NAME && !path.contains(char::is_control);
+    is_usable.then_some(path)
+}
+
 /// Fills in the values that `manifest` inherits, and takes the profiles of the `workspace`.
 fn apply_workspace(manifest: &mut cargo_toml::Manifest, workspace: Option<&str>) {
     let root = workspace.and_then(|text| cargo_toml::Manifest::from_str(text).ok());
@@ -201,7 +222,19 @@ fn apply_workspace(manifest: &mut cargo_toml::Manifest, workspace: Option<&str>)
     }
 }
 
-/// Returns the finding for a manifest that cannot be parsed.
+/// Returns the error for a manifest that is not TOML.
+fn report_syntax(text: &str, error: &toml::de::Error) -> CompileError {
+    let reason = plain(error.message(), MAX_REASON);
+    CompileError {
+        file: FILE.to_owned(),
+        line: line_of(text, error.span()),
+        code: String::new(),
+        message: format!("{FILE} is not valid TOML: {reason}"),
+        rendered: String::new(),
+    }
+}
+
+/// Returns the finding for a manifest with an invalid value.
 fn report_invalid(text: &str, error: &toml::de::Error) -> Finding {
     let reason = plain(error.message(), MAX_REASON);
     let message = msg!("files-invalid-manifest", reason = reason);

@@ -82,3 +82,16 @@ fn unit_tests_keep_their_meaning_and_their_assertions() {
     grade("fn drop", "fn other").assert_verdicts("tests::counts=passed tests::drops=not_compiled");
     grade("#[derive(Clone)]", "").assert_verdicts("tests::counts=not_compiled tests::drops=passed");
 }
+
+#[test]
+fn code_that_no_test_runs_costs_the_cheapest_test() {
+    let course = Example::new("", FILES);
+    let rubric = "exercise = 'lists'
+        [[criterion]]\nid = 'most'\ntitle = 'Most'\npoints = 90\nchecks = ['spec/built', 'spec/a_first']
+        [[criterion]]\nid = 'rest'\ntitle = 'Rest'\npoints = 10\nchecks = ['spec/a_last']";
+    course.write("course/rubrics", &[("lists.toml", rubric)]);
+
+    let graded = course.grade(&[("src/lib.rs", &LIBRARY.replace("<bool>", "<u32>"))]);
+    graded.assert_verdicts("a_first=passed a_last=not_compiled built=passed");
+    assert_eq!(graded.0["mark"], 90.0);
+}

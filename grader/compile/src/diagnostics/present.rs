@@ -10,7 +10,7 @@ use moulinette_model::verdict::{Finding, FindingKind};
 /// Maximum number of errors shown. Later errors often follow from the first ones.
 const MAX_ERRORS: usize = 8;
 
-/// Maximum number of warnings reported.
+/// Maximum number of findings of each kind.
 const MAX_FINDINGS: usize = 200;
 
 /// Maximum length of a finding, in characters.
@@ -80,8 +80,12 @@ pub fn findings(messages: &[Message], directory: &Path) -> Vec<Finding> {
 
     findings.sort();
     findings.dedup();
-    findings.truncate(MAX_FINDINGS);
-    findings
+
+    // With one limit for all kinds, more warnings would push out findings that have another price.
+    let kinds = findings.chunk_by(|first, second| first.kind == second.kind);
+    kinds
+        .flat_map(|of_kind| of_kind.iter().take(MAX_FINDINGS).cloned())
+        .collect()
 }
 
 /// Converts a warning, and appends advice. Returns `None` if it is not in the student's files.

@@ -219,8 +219,11 @@ impl<'a> Collector<'a> {
             .features
             .keys()
             .filter(|feature| !enabled.contains(feature));
+        let source = package.source.as_ref();
         Ok(Library {
             name: name.to_owned(),
+            package: package.name.replace('-', "_"),
+            has_own_source: !source.is_some_and(|source| source.is_crates_io()),
             path: path.clone(),
             version: package.version.clone(),
             disabled_features: disabled.cloned().collect(),

@@ -61,6 +61,12 @@ pub struct Judged {
 pub struct Library {
     /// The name it is imported by.
     pub name: String,
+    /// The name of its package, with `_` in place of `-`.
+    #[serde(default)]
+    pub package: String,
+    /// Whether the course takes it from somewhere else than crates.io, such as a path.
+    #[serde(default)]
+    pub has_own_source: bool,
     /// The compiled file.
     pub path: PathBuf,
     /// The version of its package.

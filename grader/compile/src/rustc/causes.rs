@@ -1,135 +1,162 @@
-//! Explains why a crate that builds with cargo may have failed to build here.
+//! Explains why a crate that builds with cargo has failed to build here.
+//!
+//! A difference from cargo is only reported as the cause of an error that is about it. A manifest
+//! that asks for another version of a crate does not explain a misspelled variable.
 
-use std::collections::HashSet;
-
+use super::manifest_settings::find_prebuilt;
 use crate::diagnostics::Message;
 use crate::kit::Library;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
 use moulinette_submission::policy::Admitted;
-use moulinette_submission::sources::words;
+use moulinette_submission::sources::{BUILD_SCRIPT, Sources, words};
 use moulinette_submission::student_manifest::{ActiveDependency, FILE};
-
-/// Maximum number of skipped files, and of dependencies, that are reported.
-const MAX_CAUSES: usize = 5;
 
 /// Maximum length of a message, in characters.
 const MAX_MESSAGE: usize = 600;
 
-/// Returns the skipped files and the manifest lines that may have caused the errors in `messages`.
+/// The errors for an import, a path or an `extern crate` that cannot be resolved.
+const UNRESOLVED: [&str; 3] = ["E0432", "E0433", "E0463"];
+
+/// Returns the `shown` errors, which are the first ones among `messages`, with each cause inserted
+/// before the first error that it explains.
 ///
-/// A skipped file is one that was submitted but not loaded. `allowed` are the prebuilt crates that
-/// the submission may use, and the target `triple` selects its platform-specific dependencies.
-pub(super) fn find(
-    admitted: &Admitted,
-    allowed: &[Library],
-    triple: &str,
+/// `allowed` are the prebuilt crates that the submission may use, and the target `triple` selects
+/// its platform-specific dependencies.
+pub(super) fn insert(
+    shown: Vec<CompileError>,
     messages: &[Message],
-) -> Vec<CompileError> {
-    let errors: Vec<&Message> = messages
-        .iter()
-        .filter(|message| message.is_error())
-        .collect();
-    let error_words: HashSet<&str> = errors
-        .iter()
-        .flat_map(|error| words(&error.rendered))
-        .collect();
-
-    let mut causes = skipped_files(admitted, &errors);
-    causes.extend(mismatched_dependencies(
-        admitted,
-        allowed,
-        triple,
-        &error_words,
-    ));
-    causes.extend(build_script(admitted, &errors));
-    causes.extend(edition(admitted, &error_words));
-    causes
-}
-
-/// Reports the files that were not loaded and that an error names.
-fn skipped_files(admitted: &Admitted, errors: &[&Message]) -> Vec<CompileError> {
-    let mut causes = Vec::new();
-    for (path, reason) in &admitted.sources().skipped {
-        if errors.iter().any(|error| error.rendered.contains(path)) {
-            causes.push(cause(
-                path,
-                0,
-                &format!("this file was not loaded: {reason}"),
-            ));
-        }
-        if causes.len() == MAX_CAUSES {
-            break;
-        }
-    }
-    causes
-}
-
-/// Reports the dependencies that the code names and that differ from the prebuilt crates.
-fn mismatched_dependencies(
     admitted: &Admitted,
     allowed: &[Library],
     triple: &str,
-    error_words: &HashSet<&str>,
 ) -> Vec<CompileError> {
-    let manifest = admitted.manifest();
-    let code = admitted.sources().files.values();
-    let code_words: HashSet<&str> = code.flat_map(|text| words(text)).collect();
+    let course_cfgs = &admitted.exercise().cargo.cfg;
+    let dependencies = admitted.manifest().dependencies(triple, course_cfgs);
+    let mut errors = messages.iter().filter(|message| message.is_error());
 
-    let mut causes = Vec::new();
-    for dependency in manifest.dependencies(triple, &admitted.exercise().cargo.cfg) {
-        let is_used = code_words.contains(&*dependency.name);
-        let is_in_errors = error_words.contains(&*dependency.name);
-        if is_used && let Some(message) = mismatch(&dependency, allowed, is_in_errors) {
-            causes.push(cause(FILE, manifest.line(&dependency.keys), &message));
-        }
-        if causes.len() == MAX_CAUSES {
-            break;
-        }
+    let mut explained = Vec::new();
+    for shown_error in shown {
+        let found = errors.next().and_then(|error| {
+            skipped_file(admitted, error)
+                .or_else(|| build_script(admitted, error))
+                .or_else(|| mismatched_dependency(admitted, &dependencies, allowed, error))
+                .or_else(|| missing_workspace(admitted, error))
+        });
+        explained.extend(found.filter(|cause| !explained.contains(cause)));
+        explained.push(shown_error);
     }
-    causes
+    explained
 }
 
-/// Reports a build script whose output the crate may need.
-fn build_script(admitted: &Admitted, errors: &[&Message]) -> Option<CompileError> {
+/// Reports that the manifest names no edition, although the code needs the course's `edition`.
+pub(super) fn unset_edition(admitted: &Admitted, edition: &str) -> CompileError {
+    let message =
+        format!("no edition is set, which means Rust 2015; add `edition = \"{edition}\"`");
+    cause(FILE, admitted.manifest().line(&["package"]), &message)
+}
+
+/// Returns the compiler's own words about an error, without the code that it quotes.
+fn statements(error: &Message) -> impl Iterator<Item = &String> {
+    let labels = error.spans.iter().map(|span| &span.label);
+    [&error.text].into_iter().chain(labels).chain(&error.help)
+}
+
+/// Reports a file that was submitted but not loaded, and that the compiler could not find.
+fn skipped_file(admitted: &Admitted, error: &Message) -> Option<CompileError> {
+    for (path, reason) in &admitted.sources().skipped {
+        if path != BUILD_SCRIPT && statements(error).any(|text| text.contains(path)) {
+            let message = format!("this file was not loaded: {reason}");
+            return Some(cause(path, 0, &message));
+        }
+    }
+    None
+}
+
+/// Reports a build script, if the error is about a variable that it could have set.
+fn build_script(admitted: &Admitted, error: &Message) -> Option<CompileError> {
+    if admitted.exercise().generated || !error.text.contains("environment variable") {
+        return None;
+    }
+
     let manifest = admitted.manifest();
-    if manifest.has_build_script() && !admitted.exercise().generated {
+    if manifest.has_build_script() {
         let message =
             "build scripts are not run; remove this line and put the generated code in `src/`";
         return Some(cause(FILE, manifest.line(&["package", "build"]), message));
     }
 
     // Cargo runs `build.rs` even if the manifest does not name it.
-    let findings = &admitted.sources().findings;
-    let has_script_file = findings
-        .iter()
-        .any(|finding| finding.rule == "build-script");
-    let lacks_variable = errors
-        .iter()
-        .any(|error| error.text.contains("environment variable"));
-    if has_script_file && lacks_variable {
-        let message =
-            "build scripts are not run; put the code or values that `build.rs` generates in `src/`";
-        return Some(cause("build.rs", 0, message));
-    }
-    None
+    let reason = admitted.sources().skipped.get(BUILD_SCRIPT)?;
+    Some(cause(BUILD_SCRIPT, 0, &reason.text))
 }
 
-/// Reports an edition that the student probably did not intend.
-fn edition(admitted: &Admitted, error_words: &HashSet<&str>) -> Option<CompileError> {
+/// Reports a dependency that the error is about, and that differs from the prebuilt crate.
+fn mismatched_dependency(
+    admitted: &Admitted,
+    dependencies: &[ActiveDependency<'_>],
+    allowed: &[Library],
+    error: &Message,
+) -> Option<CompileError> {
+    dependencies.iter().find_map(|dependency| {
+        let message = match find_prebuilt(dependency, allowed) {
+            None if is_unresolved(error, &dependency.name) => {
+                describe_unavailable(&dependency.package, allowed)
+            }
+            Some(library) if concerns(error, &dependency.name, library, admitted.sources()) => {
+                mismatch(dependency, library)?
+            }
+            _ => return None,
+        };
+        let line = admitted.manifest().line(&dependency.keys);
+        Some(cause(FILE, line, &message))
+    })
+}
+
+/// Returns the pieces of code that `text` has between backticks.
+fn quoted(text: &str) -> impl Iterator<Item = &str> {
+    text.split('`').skip(1).step_by(2)
+}
+
+/// Returns whether `code` is a path that starts at the crate `name`.
+fn starts_at(code: &str, name: &str) -> bool {
+    code.split("::").find(|segment| !segment.is_empty()) == Some(name)
+}
+
+/// Returns whether the error is that the crate `name` cannot be found.
+fn is_unresolved(error: &Message, name: &str) -> bool {
+    UNRESOLVED.contains(&error.code.as_str())
+        && quoted(&error.text).any(|code| starts_at(code, name))
+}
+
+/// Returns whether the error is about an item of `library`, which is imported as `name`: it names
+/// the crate, points into its source, or has a note on a line that imports from it.
+fn concerns(error: &Message, name: &str, library: &Library, sources: &Sources) -> bool {
+    let prefix = format!("{name}::");
+    let mut code = statements(error).flat_map(|text| quoted(text));
+    let is_named = code.any(|code| code == name || code.contains(&prefix));
+
+    let folder = format!("/{}_{}/", library.package, library.version).replace('-', "_");
+    let mut spans = error.spans.iter().chain(&error.related);
+    let points_into_crate = spans.any(|span| span.file.replace('-', "_").contains(&folder));
+
+    let has_note_on_import = error.related.iter().any(|span| {
+        let text = sources.files.get(&span.file).map_or("", String::as_str);
+        let line = text.lines().nth(span.line.saturating_sub(1) as usize);
+        line.is_some_and(|line| line.contains(&format!("use {prefix}")))
+    });
+    is_named || points_into_crate || has_note_on_import
+}
+
+/// Reports an edition that is inherited from a missing workspace, if the error is about editions.
+fn missing_workspace(admitted: &Admitted, error: &Message) -> Option<CompileError> {
     let manifest = admitted.manifest();
-    let edition_line = manifest.line(&["package", "edition"]);
-    if manifest.lacks_workspace() && error_words.contains("edition") {
-        let message = "the workspace manifest was not found, so edition 2024 was used; write the edition here";
-        return Some(cause(FILE, edition_line, message));
+    let mut own_words = statements(error).flat_map(|text| words(text));
+    if !manifest.lacks_workspace() || !own_words.any(|word| word == "edition") {
+        return None;
     }
 
-    let is_unset = edition_line == 0;
-    if is_unset && manifest.edition() == cargo_toml::Edition::E2015 {
-        let message = "no edition is set, which means Rust 2015; add `edition = \"2024\"`";
-        return Some(cause(FILE, manifest.line(&["package"]), message));
-    }
-    None
+    let message = "the workspace manifest was not found, so the course's edition was used; write the edition here";
+    Some(cause(FILE, manifest.line(&["package", "edition"]), message))
 }
 
 /// Returns an error at a line of `file`, or about the whole file if `line` is 0.
@@ -143,22 +170,9 @@ fn cause(file: &str, line: u32, message: &str) -> CompileError {
     }
 }
 
-/// Describes how a dependency differs from the prebuilt crate, and what to write instead.
-///
-/// Returns `None` if no difference matters. A dependency that is not among the `allowed` crates
-/// matters only if a compiler error names it.
-///
-/// `is_in_errors` says whether a compiler error names the dependency.
-fn mismatch(
-    dependency: &ActiveDependency<'_>,
-    allowed: &[Library],
-    is_in_errors: bool,
-) -> Option<String> {
+/// Describes how a dependency differs from the prebuilt `library`, and what to write instead.
+fn mismatch(dependency: &ActiveDependency<'_>, library: &Library) -> Option<String> {
     let ActiveDependency { package, entry, .. } = dependency;
-    let Some(library) = allowed.iter().find(|library| library.name == *package) else {
-        return is_in_errors.then(|| describe_unavailable(package, allowed));
-    };
-
     let version = &library.version;
     if let Ok(wanted) = entry.try_req()
         && !wanted.matches(version)
@@ -169,15 +183,16 @@ fn mismatch(
     }
 
     // The entry is a table that names another source, such as `git` or `path`.
-    if entry.detail().is_some() && !entry.is_crates_io() {
+    let has_own_source = entry.detail().is_some() && !entry.is_crates_io();
+    if has_own_source && !library.has_own_source {
         return Some(format!(
             "the grader uses `{package}` from crates.io; replace this source with `version = \"={version}\"`"
         ));
     }
 
-    let features = missing_features(dependency, library, is_in_errors)?;
+    let features = missing_features(dependency, library)?;
     Some(format!(
-        "the grader's `{package}` {version} is built without {features}, as in the starter Cargo.toml"
+        "the grader's `{package}` {version} is built without {features}"
     ))
 }
 
@@ -190,13 +205,8 @@ fn describe_unavailable(package: &str, allowed: &[Library]) -> String {
     )
 }
 
-/// Names the features that `dependency` asks for and `library` lacks, with advice. Default features
-/// count only if a compiler error names the dependency.
-fn missing_features(
-    dependency: &ActiveDependency<'_>,
-    library: &Library,
-    is_in_errors: bool,
-) -> Option<String> {
+/// Names the features that `dependency` asks for and `library` lacks, with advice.
+fn missing_features(dependency: &ActiveDependency<'_>, library: &Library) -> Option<String> {
     let is_disabled = |feature: &str| library.disabled_features.iter().any(|name| name == feature);
 
     let requested = dependency.features.iter().copied();
@@ -209,7 +219,7 @@ fn missing_features(
         .entry
         .detail()
         .is_none_or(|detail| detail.default_features);
-    if is_in_errors && wants_defaults && is_disabled("default") {
+    if wants_defaults && is_disabled("default") {
         return Some("its default features; write `default-features = false`".to_owned());
     }
     None

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use sandbox::{Job, Termination};
 
 use super::failed_call::errors;
+use super::manifest_settings::add_program_variables;
 use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
 use super::{BuildError, Builder, Crates, causes, flag, flags};
 use crate::diagnostics::{self, Message};
@@ -52,6 +53,8 @@ struct Unit<'a> {
     entry: &'a str,
     root: &'a Path,
     emit: Emit,
+    /// An edition to use in place of the manifest's.
+    edition: Option<&'a str>,
 }
 
 impl Builder<'_> {
@@ -62,20 +65,17 @@ impl Builder<'_> {
     /// # Errors
     /// Fails only on a fault of the host or the sandbox.
     pub fn submission(&self, admitted: &Admitted, emit: Emit) -> Result<Compiled, BuildError> {
+        if let Some(error) = &admitted.manifest().syntax_error {
+            return Ok(Compiled::Rejected(vec![error.clone()]));
+        }
+
         // A folder of its own, so that submitted paths cannot collide with the grader's.
         let root = self.directory.join("crate");
         write_sources(&root, admitted.sources(), admitted.exercise())?;
 
-        // The manifest may move the root file of the first crate.
-        let expected_entry = &admitted.exercise().entry;
-        let moved_entry = admitted
-            .manifest()
-            .entry(admitted.sources(), expected_entry);
-        let entry = moved_entry.as_deref().unwrap_or(expected_entry);
-
         // A unit is one crate to compile: the library or a program. `crates` collects their output,
         // so that the programs can import the library.
-        let units = self.units(admitted.sources(), entry, &root, emit);
+        let units = self.units(admitted, &root, emit);
 
         let mut crates = Crates::default();
         let mut findings = Vec::new();
@@ -98,37 +98,34 @@ impl Builder<'_> {
         Ok(Compiled::Built { crates, findings })
     }
 
-    /// Lists the crates to compile, in order.
-    ///
-    /// The first is the library, or the first program if the exercise has no library. Its root file
-    /// is `entry`. The other programs follow, if their root files were submitted.
-    fn units<'u>(
-        &'u self,
-        sources: &Sources,
-        entry: &'u str,
-        root: &'u Path,
-        emit: Emit,
-    ) -> Vec<Unit<'u>> {
-        let mut programs = self.suite.programs();
-        let mut first = Unit {
-            program: None,
+    /// Lists the crates to compile: the library, and then the programs, which may import it.
+    fn units<'u>(&self, admitted: &'u Admitted, root: &'u Path, emit: Emit) -> Vec<Unit<'u>> {
+        let targets = admitted.targets();
+        let unit = |program, entry| Unit {
+            program,
             entry,
             root,
             emit,
+            edition: None,
         };
-        if self.suite.library().is_none() {
-            first.program = programs.next().map(|program| program.name.as_str());
+
+        let mut units = Vec::new();
+        if let Some(entry) = &targets.library {
+            let mut library = unit(None, entry.as_str());
+            // A caller that asks only for metadata cannot know that the unit tests of a program
+            // will be linked with a library that the student has added.
+            if self.suite.library().is_none() {
+                library.emit = Emit::Code;
+            }
+            units.push(library);
+        }
+        for program in &targets.programs {
+            units.push(unit(Some(program.name.as_str()), program.path.as_str()));
         }
 
-        let mut units = vec![first];
-        for program in programs {
-            if sources.files.contains_key(&program.path) {
-                units.push(Unit {
-                    program: Some(&program.name),
-                    entry: &program.path,
-                    ..first
-                });
-            }
+        // Without its entry file, the compiler reports that file as missing.
+        if targets.entry.is_none() {
+            units = vec![unit(None, admitted.exercise().entry.as_str())];
         }
         units
     }
@@ -203,15 +200,47 @@ impl Builder<'_> {
             return Ok(Ok(findings));
         }
 
-        // Likely causes outside the code, such as a missing dependency, come before the errors.
-        let mut reasons = causes::find(
-            admitted,
-            &self.kit.allowed,
-            self.toolchain.host(),
-            &messages,
-        );
-        reasons.extend(errors(&messages, &outcome, root, entry));
+        let mut reasons = errors(&messages, &outcome, root, entry);
+        if self.is_due_to_edition(admitted, unit, crates, &messages)? {
+            reasons.insert(0, causes::unset_edition(admitted, self.course_edition()));
+        } else {
+            let host = self.toolchain.host();
+            reasons = causes::insert(reasons, &messages, admitted, &self.kit.allowed, host);
+        }
         Ok(Err(Compiled::Rejected(reasons)))
+    }
+
+    /// Returns whether the manifest names no edition, and the first error among `messages` goes
+    /// away with the course's edition.
+    fn is_due_to_edition(
+        &self,
+        admitted: &Admitted,
+        unit: Unit<'_>,
+        crates: &Crates,
+        messages: &[Message],
+    ) -> Result<bool, BuildError> {
+        let manifest = admitted.manifest();
+        let is_unset = manifest.has_package() && manifest.line(&["package", "edition"]) == 0;
+        let first_error = messages.iter().find(|message| message.is_error());
+        let (true, Some(first_error)) = (is_unset, first_error) else {
+            return Ok(false);
+        };
+
+        let trial = Unit {
+            emit: Emit::Metadata,
+            edition: Some(self.course_edition()),
+            ..unit
+        };
+        let job = self.unit_job(admitted, trial, crates);
+        let (_, remaining) =
+            self.run_lowering_lints(job, admitted.sources(), &self.output(trial))?;
+
+        // Editions word the same error differently, so compare the lines.
+        let line_of = |error: &Message| {
+            diagnostics::own_location(error, unit.root).map(|(file, line, _)| (file, line))
+        };
+        let mut errors = remaining.iter().filter(|message| message.is_error());
+        Ok(!errors.any(|error| line_of(error) == line_of(first_error)))
     }
 
     /// Returns the unsafe code that the compiler reported or, if there is none, the findings of a
@@ -229,7 +258,7 @@ impl Builder<'_> {
         }
 
         let manifest = admitted.manifest();
-        let cfg = self.cfg(manifest, &manifest.features());
+        let cfg = self.cfg(manifest, &self.features(manifest));
         admitted.scan_code(files_read, &cfg)
     }
 
@@ -331,8 +360,16 @@ impl Builder<'_> {
             }
         }
 
-        self.add_manifest_settings(&mut job, admitted.manifest(), crates);
-        self.add_cargo_variables(&mut job, admitted.manifest(), unit.root);
+        let manifest = admitted.manifest();
+        let own_edition = self.edition(manifest, unit.program.and(Some(unit.entry)));
+        let edition = unit.edition.unwrap_or(&own_edition);
+        job.args.push(format!("--edition={edition}").into());
+
+        self.add_manifest_settings(&mut job, manifest, crates);
+        self.add_cargo_variables(&mut job, manifest, unit.root);
+        if let Some(name) = unit.program {
+            add_program_variables(&mut job, name);
+        }
         job.args.push(flag("--out-dir=", &self.out()));
         job.args.push(unit.root.join(unit.entry).into());
         job

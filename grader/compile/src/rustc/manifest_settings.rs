@@ -4,21 +4,45 @@ use std::path::Path;
 
 use sandbox::Job;
 
-use super::{Builder, Crates};
+use super::{Builder, Crates, extern_flag};
 use crate::kit::Library;
-use moulinette_submission::student_manifest::{self, Manifest};
+use moulinette_submission::student_manifest::{self, ActiveDependency, Manifest};
+
+/// The crates of the toolchain, which a submission's library must not replace.
+const STANDARD_CRATES: [&str; 5] = ["alloc", "core", "proc_macro", "std", "test"];
 
 impl Builder<'_> {
-    /// Adds the edition, features, profile and dependencies of a submission's manifest to a job.
+    /// Returns the edition of the submission's library, or else of the program whose root file is
+    /// `program`. If the manifest does not tell, that is the course's edition.
+    pub(super) fn edition(&self, manifest: &Manifest, program: Option<&str>) -> String {
+        match manifest.edition_of(program) {
+            Some(edition) => edition.to_string(),
+            None => self.course_edition().to_owned(),
+        }
+    }
+
+    pub(super) fn course_edition(&self) -> &str {
+        let first = self.suite.targets.first();
+        first.map_or("2024", |target| &target.edition)
+    }
+
+    /// Returns the features of the submission, or those of the course if it has no manifest.
+    pub(super) fn features<'f>(&'f self, manifest: &'f Manifest) -> Vec<&'f str> {
+        if manifest.has_package() {
+            manifest.features()
+        } else {
+            self.suite.features.iter().map(String::as_str).collect()
+        }
+    }
+
+    /// Adds the features, profile and dependencies of a submission's manifest to a job.
     pub(super) fn add_manifest_settings(
         &self,
         job: &mut Job,
         manifest: &Manifest,
         crates: &Crates,
     ) {
-        job.args
-            .push(format!("--edition={}", manifest.edition()).into());
-        for name in manifest.features() {
+        for name in self.features(manifest) {
             job.args.push(format!("--cfg=feature=\"{name}\"").into());
         }
 
@@ -39,6 +63,25 @@ impl Builder<'_> {
 
         // Let the job import the submission's own library, from `crates`, and its dependencies.
         self.link_crates(job, crates, &[&self.importable_libraries(manifest)]);
+
+        // The submission's programs know the library by the name in their own manifest.
+        if let Some(library) = &crates.library
+            && let Some(name) = self.own_library_name(manifest)
+        {
+            job.args.push(extern_flag(&name, library));
+            job.reads.extend(library.parent().map(Path::to_owned));
+        }
+    }
+
+    /// Returns the name that the submission gives its library, unless another crate has it.
+    pub(super) fn own_library_name(&self, manifest: &Manifest) -> Option<String> {
+        let default_name = || self.suite.package.replace('-', "_");
+        let name = manifest.library_name().unwrap_or_else(default_name);
+
+        let mut prebuilt = self.kit.allowed.iter().chain(&self.kit.dev);
+        let is_taken =
+            STANDARD_CRATES.contains(&&*name) || prebuilt.any(|library| library.name == name);
+        (!is_taken).then_some(name)
     }
 
     /// Returns the prebuilt crates that a submission with this `manifest` can import, under the
@@ -48,20 +91,16 @@ impl Builder<'_> {
         let mut libraries = Vec::new();
 
         // An allowed crate is available even if the manifest does not list it. The exceptions are
-        // those in `must_declare`: adding them to the manifest is part of the exercise. They are
-        // still available to a submission that has no valid manifest.
+        // those in `must_declare`: adding them to the manifest is part of the exercise.
         for library in allowed {
-            let must_declare =
-                manifest.has_package() && self.suite.must_declare.contains(&library.name);
-            if !must_declare {
+            if !self.suite.must_declare.contains(&library.name) {
                 libraries.push(library.clone());
             }
         }
 
         // Add the allowed crates that the manifest lists, each under the name that it has there.
-        let find = |name: &str| allowed.iter().find(|library| library.name == name);
         for dependency in manifest.dependencies(self.toolchain.host(), &self.suite.cargo.cfg) {
-            if let Some(library) = find(&dependency.package).or(find(&dependency.name)) {
+            if let Some(library) = find_prebuilt(&dependency, allowed) {
                 libraries.push(Library {
                     name: dependency.name,
                     ..library.clone()
@@ -83,6 +122,29 @@ impl Builder<'_> {
 
         job.reads.push(root.to_owned());
     }
+}
+
+/// Sets the variables that cargo gives only to the program `name`.
+pub(super) fn add_program_variables(job: &mut Job, name: &str) {
+    job.env
+        .retain(|(variable, _)| variable != "CARGO_CRATE_NAME");
+    job.env
+        .push(("CARGO_CRATE_NAME".into(), name.replace('-', "_").into()));
+    job.env.push(("CARGO_BIN_NAME".into(), name.into()));
+}
+
+/// Returns the crate among `allowed` that a dependency asks for. Either side may have renamed it.
+pub(super) fn find_prebuilt<'l>(
+    dependency: &ActiveDependency<'_>,
+    allowed: &'l [Library],
+) -> Option<&'l Library> {
+    // A course may have two versions of a package, which only their names tell apart.
+    let resemblance = |library: &Library| {
+        let is_same_package = [&library.package, &library.name].contains(&&dependency.package);
+        (is_same_package, library.name == dependency.name)
+    };
+    let closest = allowed.iter().max_by_key(|library| resemblance(library))?;
+    (resemblance(closest) != (false, false)).then_some(closest)
 }
 
 /// Returns whether `cargo test` would compile the package with debug assertions.

@@ -22,6 +22,8 @@ pub struct TestProgram {
     pub root: PathBuf,
     /// The tests that it has.
     pub listed: BTreeSet<String>,
+    /// The paths of the unit tests that it has in another module than the reference, by test.
+    pub moved: BTreeMap<String, String>,
     /// The reason why it lacks a unit test whose module is missing, by test.
     pub absent: BTreeMap<String, String>,
     /// The items that were disabled because they did not compile.
@@ -31,13 +33,18 @@ pub struct TestProgram {
 /// The compiled crates of a submission.
 #[derive(Debug, Clone, Default)]
 pub struct Crates {
-    /// The library, if the exercise has one.
+    /// The library, if the submission has one.
     pub library: Option<PathBuf>,
     /// The executables of its programs, by name.
     pub programs: BTreeMap<String, PathBuf>,
 }
 
 impl TestProgram {
+    /// Returns the path by which the program runs the test `name`.
+    pub fn path_of<'n>(&'n self, name: &'n str) -> &'n str {
+        self.moved.get(name).map_or(name, String::as_str)
+    }
+
     /// Returns the reason why the program lacks the test `name`, if it does.
     pub fn missing(&self, name: &str) -> Option<String> {
         if let Some(reason) = self.absent.get(name) {

@@ -6,24 +6,34 @@ use std::path::Path;
 use sandbox::{Job, Outcome};
 
 use super::failed_call::errors;
+use super::manifest_settings::add_program_variables;
 use super::restrictions::{UNSAFE_LINTS, outside_file, unsafe_code, write_sources};
 use super::test_program::is_test_data;
 use super::{BuildError, Builder, Crates, TestProgram, flag, write};
 use crate::diagnostics::{self, Message};
-use crate::harness;
 use crate::partial::Editable;
 use crate::units::{self, Merge, Merged};
 use moulinette_course::extracted::UnitTests;
-use moulinette_course::listing::{Listed, TargetKind};
 use moulinette_course::suite::Target;
 use moulinette_model::exercise::Module;
 use moulinette_submission::cfg::Cfg;
-use moulinette_submission::modules;
 use moulinette_submission::policy::Admitted;
 use moulinette_submission::sources::Sources;
 
 /// The code of the error for a name that is defined twice.
 const DUPLICATE_DEFINITION: &str = "E0428";
+
+/// A crate of a submission that the course's unit tests are compiled into.
+#[derive(Clone, Copy)]
+pub(super) struct Subject<'a> {
+    pub admitted: &'a Admitted,
+    /// The submission's compiled crates.
+    pub crates: &'a Crates,
+    /// The course's crate that the tests come from.
+    pub target: &'a Target,
+    /// The root file of the submission's crate.
+    pub entry: &'a str,
+}
 
 impl Builder<'_> {
     /// Returns the unit tests of `target` in the `reference`.
@@ -50,105 +60,6 @@ impl Builder<'_> {
         .map_err(|problem| self.checks_error(&problem.to_string(), Vec::new()))
     }
 
-    /// Compiles `target` with the unit tests of `listed` in place of the submission's own.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`BuildError::Checks`] if no part of it compiles, and [`BuildError::Refused`] if
-    /// code of the submission that only this build compiles is against the policy.
-    pub(crate) fn unit_test_program(
-        &self,
-        admitted: &Admitted,
-        crates: &Crates,
-        target: &Target,
-        listed: &Listed,
-    ) -> Result<TestProgram, BuildError> {
-        let files = &admitted.sources().files;
-        let entry = self.root_file(admitted, target);
-        if !files.contains_key(&entry) {
-            return Err(self.checks_error(&format!("the file `{entry}` is missing"), Vec::new()));
-        }
-
-        // Tests import the grader's harness crate under this name, which no submission can shadow.
-        let alias = harness::alias(admitted.sources());
-        let root = self
-            .directory
-            .join(format!("unit-{:?}-{}", target.kind, target.name));
-        let merge = Merge {
-            tests: &listed.unit_tests,
-            files,
-            entry: &entry,
-            cfg: &self.unit_cfg(admitted),
-            alias: &alias,
-            root: &root,
-        };
-        let mut program = self.merge_and_compile(admitted, crates, target, &merge)?;
-
-        // `listed.tests` are the tests that the course expects, and `program.listed` are those that
-        // the built program has. Mark an expected test as absent, with the reason, if the
-        // submission lacks the module that it belongs in.
-        for test in &listed.tests {
-            if let Some(module) = units::missing_module(merge.tests, test, &program.listed, &alias)
-            {
-                let reason = format!(
-                    "the test belongs in the module `{module}`, which is missing or made by a macro"
-                );
-                program.absent.insert(test.clone(), reason);
-            }
-        }
-        // The merge added an empty test named `alias` to each module with tests, to show that the
-        // module exists. Drop those markers from the list, along with the absent tests.
-        program
-            .listed
-            .retain(|test| !test.ends_with(&alias) && !program.absent.contains_key(test));
-        Ok(program)
-    }
-
-    /// Returns the submission's root file for `target`. Its manifest may move that of the first.
-    fn root_file(&self, admitted: &Admitted, target: &Target) -> String {
-        let is_first = self.suite.targets.first() == Some(target);
-        let expected = &admitted.exercise().entry;
-        if is_first && let Some(moved) = admitted.manifest().entry(admitted.sources(), expected) {
-            return moved;
-        }
-        target.path.clone()
-    }
-
-    /// Compiles the course's tests without the submission's own test code. If that fails, tries
-    /// again with the submission's test helpers.
-    fn merge_and_compile(
-        &self,
-        admitted: &Admitted,
-        crates: &Crates,
-        target: &Target,
-        merge: &Merge<'_>,
-    ) -> Result<TestProgram, BuildError> {
-        let keep_helpers = false;
-        let without_helpers = merge.apply(keep_helpers);
-        let error = match self.compile_merged(admitted, crates, target, merge, &without_helpers) {
-            Err(error @ BuildError::Checks { .. }) => error,
-            other => return other,
-        };
-
-        // If a `#![cfg]` removes the whole crate, the only error is the linker's about a missing
-        // `main`. Report the real cause instead.
-        let entry = merge.entry;
-        if modules::is_configured_out(&merge.files[entry], merge.cfg) {
-            let text = format!(
-                "a `#![cfg]` attribute in `{entry}` removes the whole crate, with its tests"
-            );
-            return Err(self.checks_error(&text, Vec::new()));
-        }
-
-        // The submission's `cfg(test)` fields or statements may need its other test items.
-        let keep_helpers = true;
-        let with_helpers = merge.apply(keep_helpers);
-        if with_helpers == without_helpers {
-            return Err(error);
-        }
-        self.compile_merged(admitted, crates, target, merge, &with_helpers)
-    }
-
     /// Compiles the `merged` sources into a test program, and disables the course's tests that do
     /// not compile.
     ///
@@ -157,14 +68,14 @@ impl Builder<'_> {
     ///
     /// After each compiler call, the submission is refused if it has included a file from outside
     /// its folder, or if its own files have forbidden unsafe code.
-    fn compile_merged(
+    pub(super) fn compile_merged(
         &self,
-        admitted: &Admitted,
-        crates: &Crates,
-        target: &Target,
+        subject: Subject<'_>,
         merge: &Merge<'_>,
         merged: &Merged,
+        output: &Path,
     ) -> Result<TestProgram, BuildError> {
+        let admitted = subject.admitted;
         let Merge {
             root, entry, alias, ..
         } = *merge;
@@ -178,10 +89,9 @@ impl Builder<'_> {
             write(&root.join(path), bytes)?;
         }
 
-        let output = self.out().join(root.file_name().unwrap_or_default());
-        let mut job = self.unit_test_job(admitted, crates, target, root);
+        let mut job = self.unit_test_job(subject, root);
         job.args.extend([
-            flag("--emit=dep-info=-,link=", &output),
+            flag("--emit=dep-info=-,link=", output),
             flag("--out-dir=", &self.out()),
             root.join(entry).into(),
         ]);
@@ -189,7 +99,7 @@ impl Builder<'_> {
         let is_from_course =
             |file: &str| merged.course.contains_key(file) || data_files.contains_key(file);
         let compile = || {
-            let outcome = self.run(&job, &output)?;
+            let outcome = self.run(&job, output)?;
             let has_read_outside_file = self.files_read(&outcome, root).is_none();
             if has_read_outside_file {
                 return Err(BuildError::Refused(vec![outside_file(entry)]));
@@ -210,7 +120,7 @@ impl Builder<'_> {
             role: self.test_role(),
         };
         let disabled_parts = self.compile_editing(&editable, compile)?;
-        self.finish_test_program(&output, root.to_owned(), disabled_parts)
+        self.finish_test_program(output, root.to_owned(), disabled_parts)
     }
 
     /// Returns the course's files that are written next to the `submitted` ones: test data, files
@@ -235,24 +145,26 @@ impl Builder<'_> {
         data
     }
 
-    /// Returns a compiler job for the unit tests of `target`. The caller adds the input and output.
-    fn unit_test_job(
-        &self,
-        admitted: &Admitted,
-        crates: &Crates,
-        target: &Target,
-        root: &Path,
-    ) -> Job {
+    /// Returns a compiler job for the unit tests in `subject`. The caller adds the input and output.
+    fn unit_test_job(&self, subject: Subject<'_>, root: &Path) -> Job {
+        let Subject {
+            admitted,
+            crates,
+            target,
+            entry,
+        } = subject;
         let mut job = self.test_job(admitted, crates, &target.crate_name(), root);
 
-        // Link the manifest's dependencies and the submission's library, unless `target` is that
-        // library, which cannot import itself.
+        let is_library = admitted.targets().library.as_deref() == Some(entry);
+        let edition = self.edition(admitted.manifest(), (!is_library).then_some(entry));
+        job.args.push(format!("--edition={edition}").into());
+        if !is_library {
+            add_program_variables(&mut job, &target.name);
+        }
+
+        // Link the manifest's dependencies and the submission's library, which cannot import itself.
         let no_own_crates = Crates::default();
-        let own_crates = if target.kind == TargetKind::Lib {
-            &no_own_crates
-        } else {
-            crates
-        };
+        let own_crates = if is_library { &no_own_crates } else { crates };
         self.add_manifest_settings(&mut job, admitted.manifest(), own_crates);
 
         // Link the prebuilt dev-dependencies, and nothing more from the submission.
@@ -309,7 +221,7 @@ impl Builder<'_> {
     }
 
     /// Returns the configuration of a build of unit tests, without `test`.
-    fn unit_cfg(&self, admitted: &Admitted) -> Cfg {
+    pub(super) fn unit_cfg(&self, admitted: &Admitted) -> Cfg {
         let manifest = admitted.manifest();
         let mut features = manifest.features();
         features.extend(self.suite.features.iter().map(String::as_str));

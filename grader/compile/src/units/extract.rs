@@ -273,7 +273,7 @@ pub(super) fn macros_of(tests: &UnitTests) -> Macros {
 }
 
 /// Returns each piece of the tests' code, after the reference's file that it comes from.
-fn texts(tests: &UnitTests) -> impl Iterator<Item = (&String, &String)> {
+pub(super) fn texts(tests: &UnitTests) -> impl Iterator<Item = (&String, &String)> {
     let items = tests.items.iter().map(|item| (&item.file, &item.text));
     items.chain(&tests.modules)
 }

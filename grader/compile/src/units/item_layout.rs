@@ -65,6 +65,11 @@ pub(super) fn lay_out(
 fn lines_in_submission(items: &[&TestItem], module: &Module, text: &str) -> Option<Vec<usize>> {
     let mut lines = Vec::new();
     for item in items {
+        // Messages name the reference's file, so they must not have the lines of another.
+        if item.file != module.file {
+            return None;
+        }
+
         let copy = module
             .items
             .iter()

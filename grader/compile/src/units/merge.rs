@@ -38,6 +38,8 @@ pub struct Merge<'a> {
     pub entry: &'a str,
     /// The configuration, without `test`.
     pub cfg: &'a Cfg,
+    /// The name under which the submission's programs import its library.
+    pub library_name: &'a str,
     /// The name under which the harness is imported.
     pub alias: &'a str,
     /// The folder that the result will be written to.
@@ -82,8 +84,18 @@ struct Additions {
 }
 
 impl Merge<'_> {
+    /// Returns the submission's modules. With `keep_helpers`, one that is merely named `tests`
+    /// counts as library code, since it may have an `impl` or a macro that the library needs.
+    pub fn modules(&self, keep_helpers: bool) -> Vec<Module> {
+        if keep_helpers {
+            modules::read_by_attributes(self.files, self.entry, self.cfg)
+        } else {
+            modules::read(self.files, self.entry, self.cfg)
+        }
+    }
+
     /// Merges the sources. With `keep_helpers`, the submission's `#[cfg(test)]` items stay, unless
-    /// they are tests or the course has them too.
+    /// they are tests or the course has them too, and so do the imports of its test modules.
     pub fn apply(&self, keep_helpers: bool) -> Merged {
         // Find the macros of the submission that could replace those that the course's tests call.
         let macro_plan = self.plan_macros();
@@ -100,15 +112,17 @@ impl Merge<'_> {
         // For each of the submission's modules, collect the edits that swap its tests for the
         // course's.
         let mut patches: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
-        for module in modules::read(self.files, self.entry, self.cfg) {
-            if !module.is_test {
-                let module_patches =
-                    self.merge_module(&module, keep_helpers, &macro_plan, &mut course_files);
-                patches
-                    .entry(module.file)
-                    .or_default()
-                    .extend(module_patches);
-            }
+        let modules = self.modules(keep_helpers);
+        for module in modules.iter().filter(|module| !module.is_test) {
+            let module_patches = self.merge_module(
+                module,
+                &modules,
+                keep_helpers,
+                &macro_plan,
+                &mut course_files,
+            );
+            let file_patches = patches.entry(module.file.clone()).or_default();
+            file_patches.extend(module_patches);
         }
 
         // Apply the edits, and rename the submission's macros that would shadow one that the tests
@@ -152,6 +166,7 @@ impl Merge<'_> {
     fn merge_module(
         &self,
         module: &Module,
+        all_modules: &[Module],
         keep_helpers: bool,
         macro_plan: &MacroPlan,
         course_files: &mut Files,
@@ -181,6 +196,9 @@ impl Merge<'_> {
         // `extern crate` items.
         let start = self.add_included_file(&destination, Position::Start, macro_plan, course_files);
         let mut end = self.add_included_file(&destination, Position::End, macro_plan, course_files);
+        if keep_helpers {
+            end += &self.own_imports(all_modules, &destination.course_items);
+        }
         end += &self.closing_items(module, &destination.course_items);
         module_patches(module, text, &replaced, Additions { start, end })
     }
@@ -317,8 +335,7 @@ fn is_replaced(item: &Item, text: &str, course_items: &[&TestItem], keep_helpers
         return true;
     }
 
-    let may_give_way = item.is_test || is_module;
-    may_give_way
+    item.is_test
         && course_items
             .iter()
             .any(|course_item| is_duplicate(item, text, course_item))

@@ -6,6 +6,7 @@ use std::path::Path;
 use super::*;
 use moulinette_course::extracted::UnitTests;
 use moulinette_submission::cfg::Cfg;
+use moulinette_submission::modules;
 use moulinette_submission::sources::Sources;
 
 fn files(files: &[(&str, &str)]) -> BTreeMap<String, String> {
@@ -36,6 +37,7 @@ fn merged(reference: &str, submitted: &str, keep_helpers: bool) -> Merged {
         files: &files(&[("src/lib.rs", submitted)]),
         entry: "src/lib.rs",
         cfg: &cfg(),
+        library_name: "demo",
         alias: "h",
         root: Path::new("/r"),
     };
@@ -187,4 +189,47 @@ fn malformed_and_deep_submissions_are_merged() {
     ] {
         assert_eq!(merged("mod tests {}", submitted, false).course.len(), 1);
     }
+}
+
+/// Returns the placement of the `listed` tests of `reference`, and the modules of `submitted`.
+fn placed(reference: &str, listed: &[&str], submitted: &str) -> (Placement, Vec<modules::Module>) {
+    let tests = extracted(&[("src/lib.rs", reference)]);
+    let listed: Vec<String> = listed.iter().map(|path| (*path).to_owned()).collect();
+    let modules = modules::read(&files(&[("src/lib.rs", submitted)]), "src/lib.rs", &cfg());
+    (Placement::unchanged(&tests, &listed), modules)
+}
+
+#[test]
+fn tests_follow_the_submitted_copy_but_not_a_namesake_of_the_course() {
+    let module = "#[cfg(test)] mod tests { #[test] fn works() {} }";
+    let reference = format!("{module} mod a {{ {module} }}");
+    let listed = ["tests::works", "a::tests::works"];
+    let follow = |submitted: &str| {
+        let (placement, modules) = placed(&reference, &listed, submitted);
+        Some(placement.follow(&modules)?.paths["tests::works"].clone())
+    };
+
+    let moved = follow(&format!("mod a {{ {module} }} mod b {{ {module} }}"));
+    assert_eq!(moved.as_deref(), Some("b::tests::works"));
+    let deleted = follow(&format!("mod a {{ {module} }}"));
+    assert_eq!(deleted.as_deref(), Some("tests::works"));
+    assert_eq!(follow("mod b {}"), None);
+}
+
+#[test]
+fn only_test_modules_are_renamed_for_a_library_module() {
+    let reference = "#[cfg(test)] mod tests { #[test] fn tests() {} }
+        #[test] fn parse() { tests::tests(); }";
+    let submitted = "pub mod tests {} mod parse {}";
+    let (placement, modules) = placed(reference, &["tests::tests", "parse"], submitted);
+    let renamed = placement.avoid_clashes(&modules, "h");
+
+    assert_eq!(
+        Vec::from_iter(renamed.paths.values()),
+        ["parse", "tests_h::tests"]
+    );
+    assert_eq!(
+        renamed.tests.items[1].text,
+        "#[test] fn parse() { tests_h::tests(); }"
+    );
 }

@@ -9,7 +9,7 @@ use crate::diagnostic::Diagnostic;
 use crate::suite::Suite;
 use crate::{Course, config, discovery, skeleton};
 use moulinette_model::check::CheckInfo;
-use moulinette_model::exercise::Exercise;
+use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
@@ -53,7 +53,7 @@ impl Package {
         let crates = workspace_crates(course).map_err(Invalid)?;
         let mut exercise = read_settings(course, id, &crates).map_err(Invalid)?;
         let suite = Suite::unlisted(course, &exercise).map_err(|problem| Invalid(vec![problem]))?;
-        exercise.programs = program_paths(&suite);
+        exercise.programs = list_programs(&suite);
 
         Ok(Self {
             rubric: placeholder_rubric(id).map_err(Invalid)?,
@@ -78,7 +78,7 @@ impl Package {
         let mut exercise = read_settings(course, id, crates)?;
         let (suite, public_checks) =
             Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
-        exercise.programs = program_paths(&suite);
+        exercise.programs = list_programs(&suite);
 
         // A handout, the course as packaged for students, lacks the sources of hidden checks. Its
         // manifest stores what is otherwise computed from them: the list of checks, and the key (a
@@ -200,11 +200,15 @@ fn read_settings(
     Ok(exercise)
 }
 
-fn program_paths(suite: &Suite) -> Vec<String> {
-    suite
-        .programs()
-        .map(|program| program.path.clone())
-        .collect()
+fn list_programs(suite: &Suite) -> Vec<Program> {
+    let mut programs = Vec::new();
+    for target in suite.programs() {
+        programs.push(Program {
+            name: target.name.clone(),
+            path: target.path.clone(),
+        });
+    }
+    programs
 }
 
 /// Returns the rubric of a new exercise, for one invented check.

@@ -255,7 +255,11 @@ impl Testing<'_> {
         let crates = &self.tests.crates;
         let folder = self.folder("run", test)?;
 
-        let mut job = self.job(test, &program.path, &folder);
+        let placed = Test {
+            name: program.path_of(&test.name).to_owned(),
+            ..test.clone()
+        };
+        let mut job = self.job(&placed, &program.path, &folder);
         job.reads.push(program.root.clone());
         job.reads.extend(crates.programs.values().cloned());
         job.env.extend(crates.variables());

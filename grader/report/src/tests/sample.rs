@@ -164,6 +164,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         verdict,
         detail: detail.to_owned(),
         printed: String::new(),
+        is_stand_in: false,
         counterexample: None,
         resource: None,
         measurement: None,

@@ -1,19 +1,26 @@
 //! Reports files that were not graded but may hold the work, such as `src/lib (1).rs`.
 //!
-//! Names say little, so a file counts if it defines the same items as one that was graded. The
-//! result is a note for the student and the instructor, and never changes a mark.
+//! Names say little, so a file counts if it defines the same items as one that was graded, and is
+//! not part of another package. The result is a note for the student and the instructor, and never
+//! changes a mark.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::env;
+use std::fs::DirBuilder;
+use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
 use walkdir::{DirEntry, WalkDir};
 
 use super::file::{normalize_text, read_inside};
 use super::read::{LoadLimits, LoadOutcome};
-use crate::archive;
-use crate::locate::{Folder, Layout};
+use crate::archive::{self, Budget};
+use crate::locate::{Folder, Layout, package_name};
 use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::Manifest;
+use crate::targets::Targets;
+use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::verdict::MISPLACED_ENTRY;
@@ -33,18 +40,36 @@ pub(super) struct Search<'a> {
     /// The Rust files outside all exercises, by their path in the upload.
     outside: Files,
     limits: &'a LoadLimits,
+    /// The allowance for opening the archives inside exercises.
+    budget: RefCell<Budget>,
 }
 
 impl<'a> Search<'a> {
-    /// Reads the Rust files that belong to no exercise.
+    /// Reads the Rust files that belong to no exercise and to no other package.
     pub(super) fn new(layout: &Layout, limits: &'a LoadLimits) -> Self {
+        let mut other_packages = BTreeSet::new();
+        for folder in &layout.unassigned {
+            if folder.label.is_none() && package_name(&folder.path).is_some() {
+                other_packages.insert(Path::new(&folder.name));
+            }
+        }
+        let is_in_other_package = |folder: &Folder| {
+            let mut ancestors = Path::new(&folder.name).ancestors();
+            ancestors.any(|outer| other_packages.contains(outer))
+        };
+
         let outside = layout
             .unassigned
             .iter()
+            .filter(|folder| !is_in_other_package(folder))
             .flat_map(|folder| read_loose_files(folder, limits))
             .take(limits.files)
             .collect();
-        Self { outside, limits }
+        Self {
+            outside,
+            limits,
+            budget: RefCell::default(),
+        }
     }
 
     /// Adds a finding to the `outcome` of reading `folder` for each file that may hold the work.
@@ -57,23 +82,28 @@ impl<'a> Search<'a> {
         let LoadOutcome::Received(sources) = &mut outcome else {
             return outcome;
         };
-        let Some(entry) = Manifest::read(sources).entry(sources, &exercise.entry) else {
+        let targets = Targets::find(sources, &Manifest::read(sources), exercise);
+        let Some(entry) = &targets.entry else {
             return outcome;
         };
 
-        // `graded` maps the path of each file that is part of the crate to its text.
-        let graded = find_modules(sources, &entry, exercise);
+        // `graded` maps the path of each file that is part of a crate to its text.
+        let graded = find_modules(sources, &targets);
         let mut reported = 0;
         for (path, text) in self.read_candidates(folder) {
-            let is_used = graded.contains_key(&path) || sources.assets.contains_key(&path);
-            // An archive is listed with an empty text, which must not match an empty graded file.
-            let is_archive = archive::stem(&path).is_some();
-            let is_exact_copy = !is_archive && graded.values().any(|other| *other == text);
-            if is_used || is_exact_copy {
+            if graded.contains_key(&path) || sources.assets.contains_key(&path) {
                 continue;
             }
-            // Find the graded file of which this one seems to be another version.
-            let Some(original) = find_original(&path, &text, &graded, &entry) else {
+
+            // Find the graded file of which this one seems to be, or to hold, another version.
+            let original = if archive::stem(&path).is_some() {
+                let files = self.read_archive(&folder.path.join(&path));
+                let mut files = files.iter();
+                files.find_map(|(path, text)| find_original(path, text, &graded, entry))
+            } else {
+                find_original(&path, &text, &graded, entry)
+            };
+            let Some(original) = original else {
                 continue;
             };
 
@@ -91,11 +121,29 @@ impl<'a> Search<'a> {
         outcome
     }
 
+    /// Returns the Rust files in an archive, or none if it cannot be opened.
+    fn read_archive(&self, path: &Path) -> Files {
+        let Ok(scratch) = Workdir::create(&env::temp_dir()) else {
+            return Files::new();
+        };
+        let folder = scratch.path().join("archive");
+        let is_extracted = DirBuilder::new().mode(0o700).create(&folder).is_ok()
+            && archive::extract(path, &folder, &mut self.budget.borrow_mut()).is_ok();
+        if !is_extracted {
+            return Files::new();
+        }
+
+        read_files(&folder, self.limits.depth, None, self.limits)
+            .take(self.limits.files)
+            .collect()
+    }
+
     /// Returns the path and text of the files in `folder`, then of those outside all exercises.
     /// Paths are relative to `folder`, so the latter start with `../`.
     fn read_candidates(&self, folder: &Folder) -> impl Iterator<Item = (String, String)> {
-        let inside =
-            read_files(&folder.path, self.limits.depth, self.limits).take(self.limits.files);
+        let package = package_name(&folder.path);
+        let inside = read_files(&folder.path, self.limits.depth, package, self.limits);
+        let inside = inside.take(self.limits.files);
 
         // If the upload itself is the exercise, nothing is outside it.
         let outside_count = if folder.depth == 0 {
@@ -116,14 +164,19 @@ impl<'a> Search<'a> {
 
 /// Returns the graded file of which the file at `path` may be another version.
 ///
-/// At the top of the exercise, an archive or a file with the name of the `entry` file stands for
-/// that file. Any other file must define at least half of the public items of a graded one.
+/// At the top of the exercise, a file with the name of the `entry` file stands for that file. Any
+/// other file must define at least half of the public items of a graded one. An exact copy of a
+/// graded file is no other version.
 fn find_original<'a>(path: &str, text: &str, graded: &'a Files, entry: &'a str) -> Option<&'a str> {
+    if graded.values().any(|other| other == text) {
+        return None;
+    }
+
     let is_at_top = !path.contains('/');
     let is_named_like_entry = entry
         .to_lowercase()
         .ends_with(&format!("/{}", path.to_lowercase()));
-    if is_at_top && (is_named_like_entry || archive::stem(path).is_some()) {
+    if is_at_top && is_named_like_entry {
         return Some(entry);
     }
 
@@ -154,16 +207,16 @@ fn item_name(line: &str) -> Option<&str> {
     }
 }
 
-/// Returns the `entry` file, the root files of the programs, and all loaded files that these
-/// declare as modules or include, directly or indirectly. The search is textual, and may find too
-/// many.
-fn find_modules(sources: &Sources, entry: &str, exercise: &Exercise) -> Files {
-    let root = Path::new(entry).parent().unwrap_or(Path::new(""));
+/// Returns the root files of the `targets`, and all loaded files that these declare as modules or
+/// include, directly or indirectly. The search is textual, and may find too many.
+fn find_modules(sources: &Sources, targets: &Targets) -> Files {
     let mut unused = sources.files.clone();
     let mut used: Files = unused
-        .extract_if(.., |path, _| {
-            path == entry || exercise.programs.contains(path)
-        })
+        .extract_if(.., |path, _| targets.roots().any(|root| root == path))
+        .collect();
+    let root_folders: Vec<&Path> = targets
+        .roots()
+        .filter_map(|root| Path::new(root).parent())
         .collect();
 
     // Each round adds the files that those of the earlier rounds refer to.
@@ -177,7 +230,9 @@ fn find_modules(sources: &Sources, entry: &str, exercise: &Exercise) -> Files {
 
         let newly_used: Files = unused
             .extract_if(.., |path, _| {
-                may_declare_any || is_declared(path, root, &declared) || is_quoted(path, &code)
+                let mut roots = root_folders.iter();
+                let is_module = roots.any(|root| is_declared(path, root, &declared));
+                may_declare_any || is_module || is_quoted(path, &code)
             })
             .collect();
         if newly_used.is_empty() {
@@ -222,7 +277,7 @@ fn read_loose_files(
     folder: &Folder,
     limits: &LoadLimits,
 ) -> impl Iterator<Item = (String, String)> {
-    read_files(&folder.path, 1, limits)
+    read_files(&folder.path, 1, None, limits)
         .filter(|(name, _)| archive::stem(name).is_none())
         .map(|(name, text)| {
             let path = Path::new(&folder.name).join(name);
@@ -231,9 +286,11 @@ fn read_loose_files(
 }
 
 /// Returns the archives and readable Rust files at most `depth` levels below `folder`, in order.
+/// If `folder` holds a `package`, the folders of other packages are left out.
 fn read_files(
     folder: &Path,
     depth: usize,
+    package: Option<String>,
     limits: &LoadLimits,
 ) -> impl Iterator<Item = (String, String)> {
     WalkDir::new(folder)
@@ -241,16 +298,22 @@ fn read_files(
         .max_depth(depth)
         .sort_by_file_name()
         .into_iter()
-        .filter_entry(is_searched)
+        .filter_entry(move |entry| is_searched(entry, package.as_deref()))
         .take(MAX_ENTRIES)
         .flatten()
         .filter_map(move |entry| read_entry(folder, &entry, limits))
 }
 
-fn is_searched(entry: &DirEntry) -> bool {
+fn is_searched(entry: &DirEntry, package: Option<&str>) -> bool {
+    if entry.depth() == 0 {
+        return true;
+    }
+
     let name = entry.file_name().to_string_lossy();
     let is_skipped = name.starts_with('.') || OTHER_TARGETS.contains(&&*name);
-    entry.depth() == 0 || !is_skipped
+    let is_other_package = entry.file_type().is_dir()
+        && package.is_some_and(|own| package_name(entry.path()).is_some_and(|name| name != own));
+    !is_skipped && !is_other_package
 }
 
 /// Returns the path in `folder` and the text of a readable Rust file. An archive has an empty text.

@@ -12,8 +12,9 @@ use std::{fs, io};
 use super::file::{FileError, decode, normalize_text, read_inside};
 use crate::is_host_fault;
 use crate::locate::LoadError;
-use crate::sources::{Sources, file_name, note, words};
+use crate::sources::{BUILD_SCRIPT, Sources, file_name, note, words};
 use crate::student_manifest::{self, Manifest};
+use crate::targets::{self, PROGRAMS_FOLDER, Targets};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -78,33 +79,36 @@ pub(super) fn exercise(
 
     let mut reader = Reader::new(folder, limits);
     reader.load_manifests();
-    // A submission's build script is never run. It gets a note, unless the exercise uses generated
-    // code and is expected to have one.
-    if !exercise.generated && folder.join("build.rs").exists() {
-        let finding = note("build-script", "build.rs", msg!("files-build-script"));
-        reader.sources.findings.push(finding);
+    // A submission's build script is never run. That is reported only if the build needs it.
+    if !exercise.generated && folder.join(BUILD_SCRIPT).exists() {
+        let skipped = &mut reader.sources.skipped;
+        skipped.insert(BUILD_SCRIPT.to_owned(), msg!("files-build-script"));
     }
 
     // Every possible crate root is loaded, because the choice depends on their contents.
     let manifest = Manifest::read(&reader.sources);
-    let candidates = manifest.entry_candidates(&exercise.entry);
-    for path in &candidates {
-        match folder.join(path).symlink_metadata() {
-            Ok(_) => reader.load(path),
-            // A candidate that does not exist is skipped. Only errors of the host are recorded.
-            Err(error) => reader.record_host_fault(path, &error),
-        }
+    let mut candidates = targets::candidates(&manifest, exercise);
+    reader.load_existing(&candidates);
+
+    let mut targets = Targets::find(&reader.sources, &manifest, exercise);
+    if targets.programs.is_empty() && targets::is_single_program(exercise) {
+        candidates.extend(reader.list_programs());
+        reader.load_existing(&candidates);
+        targets = Targets::find(&reader.sources, &manifest, exercise);
     }
 
-    let outcome = match manifest.entry(&reader.sources, &exercise.entry) {
-        Some(entry) => {
-            reader.load_named_files(&entry, &exercise.programs);
-            LoadOutcome::Received(reader.sources)
-        }
-        None => {
-            let finding = reader.explain_missing_entry(&candidates, &exercise.entry);
-            LoadOutcome::Malformed(vec![finding])
-        }
+    // A library must not be graded in place of a program that is there but cannot be read.
+    let is_program_unreadable = targets::entry_program(exercise).is_some()
+        && targets.programs.is_empty()
+        && candidates
+            .iter()
+            .any(|path| reader.sources.skipped.contains_key(path));
+    let outcome = if targets.entry.is_some() && !is_program_unreadable {
+        reader.load_named_files(&targets);
+        LoadOutcome::Received(reader.sources)
+    } else {
+        let finding = reader.explain_missing_entry(&candidates, &exercise.entry);
+        LoadOutcome::Malformed(vec![finding])
     };
 
     // A read that failed because of the host overrides the outcome, so that the submission is not
@@ -211,14 +215,42 @@ impl<'a> Reader<'a> {
         None
     }
 
+    /// Loads those of `paths` that exist.
+    fn load_existing(&mut self, paths: &[String]) {
+        for path in paths {
+            match self.folder.join(path).symlink_metadata() {
+                Ok(_) => self.load(path),
+                Err(error) => self.record_host_fault(path, &error),
+            }
+        }
+    }
+
+    /// Returns the paths that the roots of programs in `src/bin` would have.
+    fn list_programs(&mut self) -> Vec<String> {
+        let folder = self.folder.join(PROGRAMS_FOLDER);
+        let is_real_folder = folder.canonicalize().is_ok_and(|real| real == folder);
+        if !is_real_folder {
+            return Vec::new();
+        }
+
+        let mut roots = Vec::new();
+        for Listed { path, is_dir } in self.list(PROGRAMS_FOLDER) {
+            if is_dir {
+                roots.push(format!("{path}/main.rs"));
+            } else if path.ends_with(".rs") && !file_name(&path).starts_with('.') {
+                roots.push(path);
+            }
+        }
+        roots
+    }
+
     /// Loads files and lists folders until no loaded file names another one. The paths of the
-    /// `entry` file and of the `programs` count as named from the start.
+    /// `targets` count as named from the start.
     ///
     /// A file or folder is named if the words of its name occur in the loaded code, as `mod clock;`
     /// names `clock.rs`. Loading a file adds its words, which may name further files.
-    fn load_named_files(&mut self, entry: &str, programs: &[String]) {
-        self.add_words(entry);
-        for path in programs {
+    fn load_named_files(&mut self, targets: &Targets) {
+        for path in targets.roots() {
             self.add_words(path);
         }
 

@@ -105,13 +105,29 @@ fn a_folder_of_one_exercise_is_a_submission_of_it() {
 const STARTER: &str = "pub fn mean() { todo!() }\npub fn sum() { todo!() }\n";
 const WORK: &str = "pub fn mean() {}\nfn sum() {}\n";
 
+/// Returns a tar archive whose `src/lib.rs` has this text.
+fn archive_of(text: &str) -> Vec<u8> {
+    let mut header = tar::Header::new_gnu();
+    header.set_size(text.len() as u64);
+
+    let mut builder = tar::Builder::new(Vec::new());
+    builder
+        .append_data(&mut header, "src/lib.rs", text.as_bytes())
+        .expect("appended");
+    builder.into_inner().expect("finished")
+}
+
 /// Returns the files that are reported as misplaced in ex00, whose entry file has this text.
 fn misplaced(entry: &str, files: &[(&str, &str)]) -> Vec<String> {
     let root = TempDir::new().expect("a folder");
     write(&root, "ex00/Cargo.toml", b"[package]\nname = \"ex00\"\n");
     write(&root, "ex00/src/lib.rs", entry.as_bytes());
     for (path, text) in files {
-        write(&root, path, text.as_bytes());
+        if path.ends_with(".tar") {
+            write(&root, path, &archive_of(text));
+        } else {
+            write(&root, path, text.as_bytes());
+        }
     }
     let Some((_, LoadOutcome::Received(sources))) = read_all(&root).exercises.pop_first() else {
         panic!("ex00 was not loaded beside {files:?}");
@@ -132,7 +148,7 @@ fn another_version_of_a_graded_file_is_reported_wherever_it_is() {
         "Lib.rs",
         "ex00/src/lib.rs",
         "solution/src/lib.rs",
-        "final.tar.gz",
+        "final.tar",
         "src/lib (1).rs",
         "src/Lib.rs",
         "src/lib.rs.txt",
@@ -168,6 +184,8 @@ fn copies_modules_and_unrelated_files_are_not_reported_as_misplaced() {
         ("", "ex01/src/lib.rs", WORK),
         ("", "notes.rs", "pub fn other() {}"),
         ("", "handout.tar.gz", ""),
+        ("", "ex00/handin.tar", STARTER),
+        ("", "ex00/data.zip", "not an archive"),
         ("mod a;", "ex00/src/a.rs", WORK),
         ("mod r#type;", "ex00/src/type/mod.rs", WORK),
         ("#[path = \"b.rs\"] mod a;", "ex00/src/b.rs", WORK),
@@ -181,4 +199,20 @@ fn copies_modules_and_unrelated_files_are_not_reported_as_misplaced() {
         let found = misplaced(&format!("{STARTER}{declaration}"), &[(path, text)]);
         assert!(found.is_empty(), "{path} after `{declaration}`: {found:?}");
     }
+}
+
+#[test]
+fn files_of_other_packages_are_not_reported_as_misplaced() {
+    for folder in ["next", "week2/next", "ex00/next"] {
+        let manifest = format!("{folder}/Cargo.toml");
+        let code = format!("{folder}/src/lib.rs");
+        let files = [(&*manifest, "package.name = 'next'"), (&*code, WORK)];
+        assert_eq!(misplaced(STARTER, &files), [""; 0], "{folder}");
+    }
+
+    let unpacked_twice = [
+        ("ex00/ex00/Cargo.toml", "package.name = 'ex00'"),
+        ("ex00/ex00/src/lib.rs", WORK),
+    ];
+    assert_eq!(misplaced(STARTER, &unpacked_twice), ["ex00/src/lib.rs"]);
 }

@@ -1,6 +1,6 @@
 //! A folder of an upload, and how good a candidate it is for an exercise.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use super::identify::{Contents, Match, is_spare_copy};
 use moulinette_model::ids::ExerciseId;
@@ -81,6 +81,16 @@ impl Folder {
             archived: self.archived,
             contents: Contents::Empty,
             label: self.label.clone(),
+        }
+    }
+
+    /// Returns the path that ends with the names of the folder and of those above it. An archive is
+    /// extracted to a folder with an arbitrary name, so its path on disk does not.
+    pub(super) fn named_path(&self) -> &Path {
+        if self.archived {
+            Path::new(&self.name)
+        } else {
+            &self.path
         }
     }
 

@@ -159,8 +159,8 @@ fn leading_exercise(words: &[String]) -> Option<ExerciseId> {
     ExerciseId::from_folder(&format!("ex{number:02}"))
 }
 
-/// Returns the exercise that the package name in the folder's Cargo.toml refers to.
-pub(crate) fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<ExerciseId> {
+/// Returns the name of the package in the folder's Cargo.toml.
+pub(crate) fn package_name(folder: &Path) -> Option<String> {
     let path = folder.join("Cargo.toml");
     let metadata = path.symlink_metadata().ok()?;
     if !metadata.is_file() || metadata.len() > MAX_MANIFEST_BYTES {
@@ -168,9 +168,13 @@ pub(crate) fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<Exercis
     }
 
     let manifest: toml::Table = fs::read_to_string(path).ok()?.parse().ok()?;
-    let package = manifest.get("package")?.get("name")?.as_str()?;
-    let (id, _) = by_name(package, course)?;
-    Some(id)
+    let name = manifest.get("package")?.get("name")?.as_str()?;
+    Some(name.to_owned())
+}
+
+/// Returns the exercise that the package name in the folder's Cargo.toml refers to.
+pub(crate) fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<(ExerciseId, Match)> {
+    by_name(&package_name(folder)?, course)
 }
 
 /// Returns whether `path` is named like a backup or a copy of the starter code.

@@ -115,9 +115,13 @@ impl Layout {
 
     /// Adds a note if the package in the `chosen` folder is named after another exercise.
     fn note_other_package(&mut self, id: &ExerciseId, chosen: &Folder, recognised: &[ExerciseId]) {
-        if let Some(other) = identify::by_package(&chosen.path, recognised)
-            && other != *id
-        {
+        let Some((other, quality)) = identify::by_package(&chosen.path, recognised) else {
+            return;
+        };
+
+        // A package such as `list_sort` may merely share a word with the exercise `list`.
+        let is_clearly_named = quality <= Match::OtherCase || other.number().is_some();
+        if other != *id && is_clearly_named {
             self.notes.push(msg!(
                 "note-other-package",
                 exercise = id.as_str(),

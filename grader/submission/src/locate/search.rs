@@ -84,7 +84,7 @@ impl Search {
         if is_named || !folder.has_code() {
             return;
         }
-        let Some(id) = identify::by_package(&folder.path, &self.course) else {
+        let Some((id, _)) = identify::by_package(&folder.path, &self.course) else {
             return;
         };
 

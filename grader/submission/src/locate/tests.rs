@@ -344,3 +344,33 @@ fn the_folder_setting_wins_over_similar_names() {
             .is_single_exercise
     );
 }
+
+#[test]
+fn other_packages_of_a_checkout_are_not_copies_of_an_exercise() {
+    let course = Sought::from([
+        ("loops".parse().unwrap(), None),
+        ("sort".parse().unwrap(), Some("a/first".to_owned())),
+    ]);
+    let upload = folder(&[]);
+    for (name, package) in [
+        ("a/loops", "loops"),
+        ("a/first", "sort_loops"),
+        ("b/loops", "more"),
+        ("b/loops_advanced", "loops_advanced"),
+        ("b/sort", "merge"),
+    ] {
+        let path = upload.path().join(name);
+        fs::create_dir_all(path.join("src")).unwrap();
+        fs::write(path.join("src/lib.rs"), CODE).unwrap();
+        fs::write(
+            path.join("Cargo.toml"),
+            format!("package.name = '{package}'"),
+        )
+        .unwrap();
+    }
+    let layout = locate(upload.path(), &course, &[], &[]).unwrap();
+
+    assert_eq!(chosen(&layout), ["a/loops", "a/first"]);
+    assert_eq!(layout.notes, []);
+    assert!(layout.copies.values().all(|copies| copies.len() == 1));
+}

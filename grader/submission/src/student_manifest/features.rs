@@ -151,7 +151,7 @@ fn is_feature_name(name: &str) -> bool {
             .all(|c| c.is_alphanumeric() || "_-+.".contains(c))
 }
 
-fn is_crate_name(name: &str) -> bool {
+pub(super) fn is_crate_name(name: &str) -> bool {
     name.len() <= MAX_NAME
         && name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
         && name

@@ -19,7 +19,7 @@ fn edition_follows_cargo_and_falls_back_to_2024() {
         Edition::E2024
     );
 
-    let invalid = read("edition = ");
+    let invalid = read("edition = 7");
     assert_eq!(
         (invalid.edition(), invalid.error.map(|error| error.line)),
         (Edition::E2024, Some(3))
@@ -85,25 +85,20 @@ fn values_are_inherited_from_the_workspace() {
 }
 
 #[test]
-fn entry_is_the_manifest_path_then_the_expected_file_then_lib_rs() {
-    for (manifest, lib, other, entry) in [
-        ("[lib]\npath = './code/a.rs'", "", "code/a.rs", "code/a.rs"),
-        ("[lib]\npath = 'src/crdt.rs'", "", "src/b.rs", "src/lib.rs"),
-        ("", "", "src/crdt.rs", "src/crdt.rs"),
-        (
-            "",
-            "mod crdt; pub use crdt::*;",
-            "src/crdt.rs",
-            "src/lib.rs",
-        ),
-    ] {
-        let mut sources = sources(manifest, lib);
-        sources.files.insert(other.to_owned(), String::new());
-        assert_eq!(
-            Manifest::read(&sources)
-                .entry(&sources, "src/crdt.rs")
-                .as_deref(),
-            Some(entry)
-        );
-    }
+fn syntax_error_is_fatal_and_has_its_line() {
+    let manifest = read("edition = ");
+
+    assert_eq!(manifest.error, None);
+    assert_eq!(manifest.syntax_error.map(|error| error.line), Some(3));
+}
+
+#[test]
+fn edition_of_a_target_applies_to_it_alone() {
+    let manifest = read("edition = '2021'\n[lib]\nedition = '2018'");
+
+    assert_eq!(manifest.edition_of(None), Some(Edition::E2018));
+    assert_eq!(
+        manifest.edition_of(Some("src/main.rs")),
+        Some(Edition::E2021)
+    );
 }

@@ -14,8 +14,8 @@ use moulinette_model::verdict::Verdict;
 
 /// If all public checks passed although a test program had errors, fails one of them.
 ///
-/// If a check has failed already, nothing changes. This ensures that a further mistake never raises
-/// the mark.
+/// That check is only a stand-in. Results do not depend on the rubric, so it is scoring that moves
+/// the verdict to the cheapest test, which keeps a further mistake from raising the mark.
 pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [CheckRecord]) {
     let Some(tests) = &programs.tests else {
         return;
@@ -48,6 +48,7 @@ pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [Check
             && let Some(check) = checks.iter_mut().find(|check| check.id == test.id)
         {
             check.verdict = Verdict::NotCompiled;
+            check.is_stand_in = true;
             check.detail = if suite.is_secret(&suite.listing.programs[index]) {
                 // The error could quote the source of a secret test.
                 WITHHELD.to_owned()

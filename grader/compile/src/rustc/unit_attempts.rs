@@ -1,0 +1,212 @@
+//! Finds the way of merging the course's unit tests into a submission that loses the fewest.
+//!
+//! Most submissions need one attempt, with the tests where the reference has them and none of the
+//! student's test code. If a part of the tests does not compile, further attempts keep the student's
+//! test helpers, and put the tests where the student has moved their own copy.
+
+use std::collections::BTreeSet;
+
+use super::unit_tests::Subject;
+use super::{BuildError, Builder, Crates, TestProgram};
+use crate::harness;
+use crate::units::{self, Merge, Merged, Placement};
+use moulinette_course::listing::{Listed, TargetKind};
+use moulinette_course::suite::Target;
+use moulinette_submission::modules;
+use moulinette_submission::policy::Admitted;
+
+/// The attempts to build one program of unit tests.
+struct Attempts<'a> {
+    builder: &'a Builder<'a>,
+    /// The root file and the sources of each attempt so far.
+    tried: Vec<(String, Merged)>,
+    /// The program that has lost the least, or else the latest error.
+    best: Result<TestProgram, BuildError>,
+}
+
+impl Builder<'_> {
+    /// Compiles `target` with the unit tests of `listed` in place of the submission's own.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`BuildError::Checks`] if no part of it compiles, and [`BuildError::Refused`] if
+    /// code of the submission that only this build compiles is against the policy.
+    pub(crate) fn unit_test_program(
+        &self,
+        admitted: &Admitted,
+        crates: &Crates,
+        target: &Target,
+        listed: &Listed,
+    ) -> Result<TestProgram, BuildError> {
+        let targets = admitted.targets();
+        let library = targets.library.as_deref();
+        // The code of a program, and its tests, may have moved to a library that the student added.
+        let added_library = library.filter(|_| self.suite.library().is_none());
+        let own_root = match target.kind {
+            TargetKind::Lib => library,
+            _ => targets.program(&target.name),
+        };
+        let subject = |entry| Subject {
+            admitted,
+            crates,
+            target,
+            entry,
+        };
+
+        let missing = format!("the file `{}` is missing", target.path);
+        let mut attempts = Attempts {
+            builder: self,
+            tried: Vec::new(),
+            best: Err(self.checks_error(&missing, Vec::new())),
+        };
+
+        let unchanged = Placement::unchanged(&listed.unit_tests, &listed.tests);
+        if let Some(entry) = own_root {
+            attempts.try_placement(subject(entry), &unchanged)?;
+        }
+
+        let cfg = self.unit_cfg(admitted);
+        for entry in own_root.into_iter().chain(added_library) {
+            if attempts.is_complete() {
+                break;
+            }
+            let modules = modules::read(&admitted.sources().files, entry, &cfg);
+            if let Some(moved) = unchanged.follow(&modules) {
+                attempts.try_placement(subject(entry), &moved)?;
+            }
+        }
+        attempts.best
+    }
+}
+
+impl Attempts<'_> {
+    /// Returns whether an attempt has compiled all the tests.
+    fn is_complete(&self) -> bool {
+        let best = self.best.as_ref();
+        best.is_ok_and(|program| count_losses(program) == 0)
+    }
+
+    /// Compiles the tests at `placement` without the submission's own test code, and then with its
+    /// test helpers if anything is lost.
+    fn try_placement(
+        &mut self,
+        subject: Subject<'_>,
+        placement: &Placement,
+    ) -> Result<(), BuildError> {
+        let builder = self.builder;
+        let Subject {
+            admitted,
+            target,
+            entry,
+            ..
+        } = subject;
+
+        let name = format!("unit-{:?}-{}", target.kind, target.name);
+        let library_name = builder.own_library_name(admitted.manifest());
+        let original = Merge {
+            tests: &placement.tests,
+            files: &admitted.sources().files,
+            entry,
+            cfg: &builder.unit_cfg(admitted),
+            library_name: library_name.as_deref().unwrap_or_default(),
+            // Tests import the grader's harness under this name, which no submission can shadow.
+            alias: &harness::alias(admitted.sources()),
+            root: &builder.directory.join(&name),
+        };
+
+        for keep_helpers in [false, true] {
+            if self.is_complete() {
+                break;
+            }
+
+            let placement =
+                placement.avoid_clashes(&original.modules(keep_helpers), original.alias);
+            let merge = Merge {
+                tests: &placement.tests,
+                ..original
+            };
+            let attempt = (entry.to_owned(), merge.apply(keep_helpers));
+            if self.tried.contains(&attempt) {
+                continue;
+            }
+
+            let output = builder.out().join(format!("{name}-{}", self.tried.len()));
+            let built = match builder.compile_merged(subject, &merge, &attempt.1, &output) {
+                Ok(program) => Ok(restore_paths(program, &placement, merge.alias)),
+                Err(error) => Err(self.explain(error, &merge)),
+            };
+            self.record(built)?;
+            self.tried.push(attempt);
+        }
+        Ok(())
+    }
+
+    /// If a `#![cfg]` removes the whole crate, the only error is the linker's about a missing
+    /// `main`. Returns the real cause in its place, and any other error as it is.
+    fn explain(&self, error: BuildError, merge: &Merge<'_>) -> BuildError {
+        let entry = merge.entry;
+        let is_compile_error = matches!(error, BuildError::Checks { .. });
+        if !is_compile_error || !modules::is_configured_out(&merge.files[entry], merge.cfg) {
+            return error;
+        }
+
+        let text =
+            format!("a `#![cfg]` attribute in `{entry}` removes the whole crate, with its tests");
+        self.builder.checks_error(&text, Vec::new())
+    }
+
+    /// Keeps the result of an attempt if it is the best so far.
+    ///
+    /// # Errors
+    ///
+    /// Passes on a fault of the host, and a refusal unless an attempt without the refused code has
+    /// produced a program.
+    fn record(&mut self, built: Result<TestProgram, BuildError>) -> Result<(), BuildError> {
+        match (built, &self.best) {
+            (Ok(program), Ok(best)) if count_losses(&program) >= count_losses(best) => {}
+            (Err(BuildError::Checks { .. } | BuildError::Refused(_)), Ok(_)) => {}
+            (built @ (Ok(_) | Err(BuildError::Checks { .. })), _) => self.best = built,
+            (Err(error), _) => return Err(error),
+        }
+        Ok(())
+    }
+}
+
+/// Counts the tests and other parts that a program lacks. A lost import alone counts as one.
+fn count_losses(program: &TestProgram) -> usize {
+    let has_error = program.lost.first.is_some();
+    program.absent.len() + program.lost.parts.len() + usize::from(has_error)
+}
+
+/// Makes `program` list its tests by their paths in the reference, and records as absent those whose
+/// module the submission lacks.
+fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -> TestProgram {
+    let mut present = BTreeSet::new();
+    for (test, path) in &placement.paths {
+        if let Some(module) = units::missing_module(&placement.tests, path, &program.listed, alias)
+        {
+            let reason = format!(
+                "the test belongs in the module `{module}`, which is missing or made by a macro"
+            );
+            program.absent.insert(test.clone(), reason);
+        } else if program.listed.contains(path) {
+            present.insert(test.clone());
+        }
+
+        if path != test {
+            program.moved.insert(test.clone(), path.clone());
+        }
+    }
+
+    // Tests that the course does not list stay, which shows a listing that is out of date. The empty
+    // tests named `alias` only proved that their modules exist.
+    program.listed.retain(|path| {
+        let is_course_test = placement.paths.contains_key(path);
+        !is_course_test && !path.contains(alias)
+    });
+    for path in program.moved.values() {
+        program.listed.remove(path);
+    }
+    program.listed.append(&mut present);
+    program
+}

@@ -1,0 +1,64 @@
+//! Keeps the imports that a student has added to their copy of a test module.
+//!
+//! A student who moves a function elsewhere may import it in `mod tests`, which the course's module
+//! then replaces. The imports move to a module beside it, whose names reach the course's tests
+//! through `use super::*`. With the alias `h`:
+//!
+//! ```text
+//! mod tests { use crate::text::parse; }   =>   mod imports_h { pub(super) use crate::text::parse; }
+//!                                              use self::imports_h::*;
+//! ```
+//!
+//! A glob import never clashes with a name that the outer module has already.
+
+use super::Merge;
+use super::extract::texts;
+use moulinette_course::extracted::TestItem;
+use moulinette_submission::modules::{Module, join};
+
+impl Merge<'_> {
+    /// Returns the code that keeps the imports of those among the submission's `modules` that the
+    /// `course_items` replace. It is empty if the student has added none.
+    pub(super) fn own_imports(&self, modules: &[Module], course_items: &[&TestItem]) -> String {
+        let mut imports = String::new();
+        for course_item in course_items {
+            let path = join(&course_item.module, &course_item.name);
+            let Some(copy) = modules
+                .iter()
+                .find(|module| module.is_test && module.path == path)
+            else {
+                continue;
+            };
+
+            for item in &copy.items {
+                let text = &self.files[&copy.file][item.bytes.clone()];
+                if self.imports_own_item(text) {
+                    // The lines of the submission must not move.
+                    imports += &format!("pub(super) {} ", text.replace('\n', " "));
+                }
+            }
+        }
+        if imports.is_empty() {
+            return imports;
+        }
+
+        let name = format!("imports_{}", self.alias);
+        format!("mod {name} {{ {imports}}} use self::{name}::*; ")
+    }
+
+    /// Returns whether the item `text` imports from the submission, and is not the course's own.
+    /// Imports from other crates stay behind, since the course may not have those.
+    fn imports_own_item(&self, text: &str) -> bool {
+        let Some((start, _)) = text.split_once("::") else {
+            return false;
+        };
+        let Some(origin) = start.strip_prefix("use ") else {
+            return false;
+        };
+
+        let is_own = ["crate", "super", self.library_name].contains(&origin.trim());
+        let is_from_course = texts(self.tests).any(|(_, code)| code.contains(text));
+        let has_line_comment = text.contains("//");
+        is_own && !is_from_course && !has_line_comment
+    }
+}

@@ -1,0 +1,200 @@
+//! Decides where in a submission the course's unit tests go.
+//!
+//! They normally keep their paths. There are two exceptions, both for work that passes under cargo:
+//!
+//! - A student who moves code to another module often moves its tests along. The course's tests can
+//!   [follow](Placement::follow) the student's copy.
+//! - The student's library may have an ordinary module with the name of a test module. The course's
+//!   module is then [renamed](Placement::avoid_clashes), so that both exist.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::extract::{item_of, module_segments};
+use moulinette_course::extracted::UnitTests;
+use moulinette_course::source_edit::{Patch, patch};
+use moulinette_submission::modules::{Module, join};
+use moulinette_submission::tokens::{Tokens, with_lexer};
+
+/// The course's unit tests, arranged for one submission.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Placement {
+    /// The code, with the modules that it goes into.
+    pub tests: UnitTests,
+    /// The path of each test in the submission's crate, by its path in the reference.
+    pub paths: BTreeMap<String, String>,
+}
+
+impl Placement {
+    /// Leaves the `tests`, whose paths are `listed`, where the reference has them.
+    pub fn unchanged(tests: &UnitTests, listed: &[String]) -> Self {
+        let paths = listed.iter().map(|path| (path.clone(), path.clone()));
+        Self {
+            tests: tests.clone(),
+            paths: paths.collect(),
+        }
+    }
+
+    /// Moves the tests of each module to the one among `modules` that has the submission's copy of
+    /// them. Returns `None` if these modules have no copy of any test.
+    pub fn follow(&self, modules: &[Module]) -> Option<Self> {
+        let submitted = test_functions(modules);
+
+        // The tests of each module of the reference, with their paths below it.
+        let mut groups: BTreeMap<&str, Vec<(&String, String)>> = BTreeMap::new();
+        for path in self.paths.keys() {
+            if let Some(item) = item_of(&self.tests, path) {
+                let depth = module_segments(&item.module).count();
+                let below: Vec<&str> = path.split("::").skip(depth).collect();
+                let group = groups.entry(&item.module).or_default();
+                group.push((path, below.join("::")));
+            }
+        }
+
+        let mut moved = self.clone();
+        let mut has_copy = false;
+        for (module, group) in groups {
+            let tails: Vec<&str> = group.iter().map(|(_, tail)| tail.as_str()).collect();
+            let Some(destination) = self.find_copy(module, &tails, &submitted) else {
+                continue;
+            };
+            has_copy = true;
+            if destination == module {
+                continue;
+            }
+
+            for (path, tail) in &group {
+                moved.paths.insert((*path).clone(), join(destination, tail));
+            }
+            for (item, original) in moved.tests.items.iter_mut().zip(&self.tests.items) {
+                if original.module == module {
+                    destination.clone_into(&mut item.module);
+                }
+            }
+        }
+        has_copy.then_some(moved)
+    }
+
+    /// Returns the module with most of the `submitted` test functions whose paths end like those of
+    /// the course's tests in `module`, which are `tails`.
+    fn find_copy<'s>(
+        &self,
+        module: &str,
+        tails: &[&str],
+        submitted: &'s [String],
+    ) -> Option<&'s str> {
+        let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+        for function in submitted {
+            for tail in tails {
+                let owner = match function.strip_suffix(tail) {
+                    Some("") => Some(""),
+                    Some(start) => start.strip_suffix("::"),
+                    None => None,
+                };
+
+                // Another module of the course may have a test of the same name.
+                if let Some(owner) = owner
+                    && (owner == module || !self.paths.contains_key(function))
+                {
+                    *counts.entry(owner).or_default() += 1;
+                }
+            }
+        }
+
+        let ranked = counts.into_iter();
+        let (owner, _) = ranked.max_by_key(|(owner, count)| (*count, *owner == module))?;
+        Some(owner)
+    }
+
+    /// Appends `_` and the `alias` to the names of the test modules that the submission's `modules`
+    /// already use for library code.
+    pub fn avoid_clashes(&self, modules: &[Module], alias: &str) -> Self {
+        let mut library_modules = BTreeSet::new();
+        for module in modules.iter().filter(|module| !module.is_test) {
+            library_modules.insert(&module.path);
+        }
+
+        let mut names = BTreeSet::new();
+        for item in &self.tests.items {
+            let is_taken = library_modules.contains(&join(&item.module, &item.name));
+            if is_taken && declares_module(&item.text, &item.name) {
+                names.insert(item.name.as_str());
+            }
+        }
+
+        let mut renamed = self.clone();
+        for name in names {
+            renamed.rename_modules(name, alias);
+        }
+        renamed
+    }
+
+    /// Renames all of the course's modules that are called `name`, since a path in the tests may
+    /// lead to any of them.
+    fn rename_modules(&mut self, name: &str, alias: &str) {
+        let new_name = format!("{name}_{alias}");
+
+        // The start of a path, up to the test's item, consists of the submission's modules. Its end
+        // is a function.
+        for path in self.paths.values_mut() {
+            let Some(item) = item_of(&self.tests, path) else {
+                continue;
+            };
+            let depth = module_segments(&item.module).count();
+            let mut segments: Vec<&str> = path.split("::").collect();
+            let last = segments.len() - 1;
+            for segment in segments.iter_mut().take(last).skip(depth) {
+                if *segment == name {
+                    *segment = &new_name;
+                }
+            }
+            *path = segments.join("::");
+        }
+
+        for item in &mut self.tests.items {
+            if item.name == name && declares_module(&item.text, name) {
+                item.name.clone_from(&new_name);
+            }
+            item.text = rename_in(&item.text, name, alias);
+        }
+        for text in self.tests.modules.values_mut() {
+            *text = rename_in(text, name, alias);
+        }
+    }
+}
+
+/// Returns the paths of the test functions in `modules`.
+fn test_functions(modules: &[Module]) -> Vec<String> {
+    let mut paths = Vec::new();
+    for module in modules {
+        for item in module.items.iter().filter(|item| item.is_test_function) {
+            paths.push(join(&module.path, &item.name));
+        }
+    }
+    paths
+}
+
+/// Returns whether the item `text` is `mod NAME`.
+fn declares_module(text: &str, name: &str) -> bool {
+    with_lexer(|| {
+        let tokens = Tokens::read(text);
+        let mut top_level = tokens.siblings(0);
+        top_level.any(|at| tokens.keyword(at) == Some("mod") && tokens.word(at + 1) == Some(name))
+    })
+}
+
+/// Appends `_` and the `alias` to `name` wherever it is declared as a module or leads a path on.
+fn rename_in(text: &str, name: &str, alias: &str) -> String {
+    let patches = with_lexer(|| {
+        let tokens = Tokens::read(text);
+        let mut patches: Vec<Patch> = Vec::new();
+        for at in 0..tokens.len() {
+            let is_declared = at > 0 && tokens.keyword(at - 1) == Some("mod");
+            if tokens.word(at) == Some(name) && (is_declared || tokens.separator(at + 1)) {
+                let end = tokens.span(at).byte_range().end;
+                patches.push((end..end, format!("_{alias}")));
+            }
+        }
+        patches
+    });
+    patch(text, patches)
+}

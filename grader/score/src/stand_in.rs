@@ -1,0 +1,78 @@
+//! Charges code that no test runs, and that does not compile, to the test that costs least.
+//!
+//! Such code costs one test, unless a test has failed anyway. If that test were worth more than
+//! another, breaking the other would lift the charge and raise the mark. The cheapest test is never
+//! worth more than a real failure, under any rubric.
+
+use std::mem;
+
+use crate::criteria::Hand;
+use crate::exercise::points_before_penalties;
+use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::result::ExerciseResult;
+use moulinette_model::run_results::RunResults;
+use moulinette_model::scorecard::CheckScore;
+use moulinette_model::verdict::Verdict;
+
+/// Moves the verdict of the stand-in among `checks`, if there is one, to the cheapest public test.
+/// Among equals, the stand-in keeps it.
+pub(crate) fn move_to_cheapest(
+    result: &ExerciseResult<'_>,
+    hand: Hand<'_>,
+    checks: &mut [CheckScore],
+) {
+    let Some(stand_in) = find_stand_in(&result.results, checks) else {
+        return;
+    };
+
+    let mut failed = Vec::new();
+    for (index, check) in checks.iter().enumerate() {
+        if index != stand_in && !check.verdict.earns() {
+            failed.push(&check.id);
+        }
+    }
+    let points_without = |charged: &CheckId| {
+        let verdict_of = |id: &CheckId| {
+            if id == charged || failed.contains(&id) {
+                Verdict::Failed
+            } else {
+                Verdict::Passed
+            }
+        };
+        points_before_penalties(result.rubric, hand, verdict_of)
+    };
+
+    let mut cheapest = stand_in;
+    let mut most_points = points_without(&checks[stand_in].id);
+    for (index, check) in checks.iter().enumerate() {
+        if check.id.kind() != CheckKind::Spec {
+            continue;
+        }
+        let points = points_without(&check.id);
+        if points > most_points {
+            cheapest = index;
+            most_points = points;
+        }
+    }
+
+    let verdict = mem::replace(&mut checks[stand_in].verdict, Verdict::Passed);
+    let detail = mem::take(&mut checks[stand_in].detail);
+    checks[cheapest].verdict = verdict;
+    checks[cheapest].detail = detail;
+
+    // The command for one test may not build the program that has the error.
+    checks[stand_in].command = None;
+}
+
+/// Returns the index in `checks` of the test that the run stage has charged.
+fn find_stand_in(results: &RunResults, checks: &[CheckScore]) -> Option<usize> {
+    let RunResults::Graded {
+        checks: records, ..
+    } = results
+    else {
+        return None;
+    };
+
+    let record = records.iter().find(|record| record.is_stand_in)?;
+    checks.iter().position(|check| check.id == record.id)
+}
