@@ -11,6 +11,7 @@ use super::archive;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
+mod checkout;
 mod error;
 mod folder;
 mod identify;
@@ -105,7 +106,7 @@ fn find(
     let root = Folder::root(path, upload_exercise.clone());
     let mut search = explore(root, &recognised, &graded, open_archives)?;
     apply_folder_settings(&mut search.folders, course);
-    release_other_packages(&mut search.folders, course);
+    checkout::release_other_packages(&mut search.folders, course);
     // If only one exercise is wanted, code that no folder name identifies is taken to be that one.
     if let [only_wanted] = wanted {
         assume_exercise(&mut search.folders, only_wanted);
@@ -232,49 +233,6 @@ fn apply_folder_settings(folders: &mut [Folder], course: &Sought) {
             folder.label = None;
         }
     }
-}
-
-/// Removes the label of each crate that only resembles an exercise by name, as `loops_advanced`
-/// resembles `loops`. That is known if the exercise's own crate is there too, and has another
-/// package name. A checkout of a course has such crates if only a part of it is graded.
-fn release_other_packages(folders: &mut [Folder], course: &Sought) {
-    let mut own_packages: BTreeMap<ExerciseId, BTreeSet<String>> = BTreeMap::new();
-    for folder in folders.iter() {
-        if let Some(label) = &folder.label
-            && let Some(package) = own_package(folder, &label.id, course)
-        {
-            own_packages
-                .entry(label.id.clone())
-                .or_default()
-                .insert(package);
-        }
-    }
-
-    for folder in folders {
-        if let Some(label) = &folder.label
-            && let Some(own) = own_packages.get(&label.id)
-            && package_name(&folder.path).is_some_and(|package| !own.contains(&package))
-        {
-            folder.label = None;
-        }
-    }
-}
-
-/// Returns the package in `folder` if that is certainly the crate of the exercise `id`: it is where
-/// the course's setting says, or both it and its package are named after the exercise.
-fn own_package(folder: &Folder, id: &ExerciseId, course: &Sought) -> Option<String> {
-    if folder.contents != Contents::Crate || is_spare_copy(&folder.name) {
-        return None;
-    }
-
-    let package = package_name(&folder.path)?;
-    let path = folder.named_path();
-    let is_own = match course.get(id)? {
-        Some(setting) => path.ends_with(setting),
-        // The number of an exercise identifies a crate, whatever else is in its name.
-        None => id.number().is_none() && path.ends_with(id.as_str()) && package == id.as_str(),
-    };
-    is_own.then_some(package)
 }
 
 /// Assigns code to the only requested exercise, unless a subfolder with code names an exercise.

@@ -20,7 +20,7 @@ const MAX_FINDING_CHARS: usize = 400;
 const REMEDIES: &[(&str, &str)] = &[
     (
         "dead_code",
-        "use it, make it public if the statement asks for it, or remove it",
+        "use it, make it public if the statement asks for it, or remove it if no test needs it",
     ),
     ("deprecated", "use the suggested replacement"),
     (

@@ -349,12 +349,17 @@ fn the_folder_setting_wins_over_similar_names() {
 fn other_packages_of_a_checkout_are_not_copies_of_an_exercise() {
     let course = Sought::from([
         ("loops".parse().unwrap(), None),
+        ("from".parse().unwrap(), None),
+        ("intro_01".parse().unwrap(), Some("intro".to_owned())),
         ("sort".parse().unwrap(), Some("a/first".to_owned())),
     ]);
     let upload = folder(&[]);
     for (name, package) in [
         ("a/loops", "loops"),
         ("a/first", "sort_loops"),
+        ("a/intro", "intro_01"),
+        ("b/intro", "intro_02"),
+        ("b/try_from", "tryfrom"),
         ("b/loops", "more"),
         ("b/loops_advanced", "loops_advanced"),
         ("b/sort", "merge"),
@@ -370,7 +375,7 @@ fn other_packages_of_a_checkout_are_not_copies_of_an_exercise() {
     }
     let layout = locate(upload.path(), &course, &[], &[]).unwrap();
 
-    assert_eq!(chosen(&layout), ["a/loops", "a/first"]);
+    assert_eq!(chosen(&layout), ["a/intro", "a/loops", "a/first"]);
     assert_eq!(layout.notes, []);
     assert!(layout.copies.values().all(|copies| copies.len() == 1));
 }
