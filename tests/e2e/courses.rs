@@ -18,6 +18,7 @@ mod doctests;
 mod handouts;
 mod integration;
 mod interface;
+mod leaks;
 mod limits;
 mod output;
 mod partial;

@@ -1,8 +1,7 @@
 //! Turns starter and solution crates into a course. See `docs/courses.md`.
 //!
 //! 1. `pairing` finds the crates, and pairs each starter with its solution. `ids` names the pairs.
-//! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory. Its `settings` are
-//!    guessed from the solution's sources.
+//! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory, with narrow `settings`.
 //! 3. `trial` grades the drafts in a temporary course, in rounds: a solution that fails for want of
 //!    a setting is tried again with it. `failures` finds that setting, or else skips the test.
 //! 4. The drafts that pass become the course. The [`Summary`] says why the others were left out.
@@ -32,6 +31,7 @@ mod ids;
 mod pairing;
 mod settings;
 mod standalone_manifest;
+mod starter_tests;
 mod summary;
 mod tests_folder;
 mod trial;

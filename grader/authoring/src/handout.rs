@@ -14,6 +14,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use crate::leaks;
 use moulinette_compile::context::{Context, Environment};
 use moulinette_compile::interface;
 use moulinette_course::handout::{
@@ -56,6 +57,10 @@ pub fn write(
     for folder in course.path_crates() {
         portable_manifest::require_public(folder)?;
     }
+    let with_kits = exercises
+        .iter()
+        .map(|context| (&*context.package, Some(&*context.kit)));
+    leaks::require_none(course, with_kits)?;
 
     let mut out = Writer::new(root);
     out.write_program("bin/moulinette", program)?;

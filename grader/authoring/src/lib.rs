@@ -2,10 +2,11 @@
 //!
 //! In the order in which an instructor meets them: [`adopt`] makes a course from existing crates,
 //! [`verify`] tests it, [`handout`] packs its public part for students, and [`repository`] writes
-//! the folder in which a student works.
+//! the folder in which a student works. [`leaks`] keeps the solution out of both.
 
 pub mod adopt;
 pub mod handout;
+pub mod leaks;
 pub mod repository;
 pub mod verify;
 mod written;

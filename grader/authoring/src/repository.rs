@@ -18,6 +18,7 @@ use std::path::Path;
 use clap::ValueEnum;
 use fs_err as fs;
 
+use crate::leaks::{self, Leaks};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_course::portable_manifest::Manifest;
@@ -77,6 +78,9 @@ pub enum RepositoryError {
     /// A starter depends on part of a solution.
     #[error(transparent)]
     Solution(#[from] SolutionCrate),
+    /// A file for students has a passage of a solution.
+    #[error(transparent)]
+    Leaks(#[from] Leaks),
     /// A file cannot be written.
     #[error(transparent)]
     Io(#[from] io::Error),
@@ -97,6 +101,10 @@ pub fn write(
     rust: &str,
     ci: Option<Ci>,
 ) -> Result<Summary, RepositoryError> {
+    // A repository has no generated code, so no kit is needed.
+    let without_kits = catalog.packages.values().map(|package| (package, None));
+    leaks::require_none(course, without_kits)?;
+
     let mut writer = Writer {
         root,
         summary: Summary::default(),

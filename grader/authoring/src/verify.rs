@@ -5,9 +5,10 @@
 use std::fmt;
 use std::ops::Range;
 
+use crate::leaks;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::Grader;
+use moulinette_engine::grade::{BuildStage, Grader};
 use moulinette_engine::run::RunError;
 use moulinette_model::rules::CourseRules;
 
@@ -127,6 +128,7 @@ pub async fn exercise(
             ..Verification::default()
         });
     }
+    problems.extend(find_leaks(grader, package).await?);
     let plan = Plan::new(course, package, rules, selection, &mut problems);
 
     // 2. Grade the cases.
@@ -175,6 +177,20 @@ pub async fn exercise(
         proven_tests,
         cached: outcomes.iter().filter(|outcome| outcome.cached).count(),
     })
+}
+
+/// Returns a problem for each file for students that has a passage of the solution.
+async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, RunError> {
+    let stage = BuildStage::new(grader, package);
+    let mut kit = None;
+    if package.exercise.generated {
+        kit = Some(&*stage.context().await?.kit);
+    }
+
+    let found = leaks::find(&grader.env.course, package, kit).into_iter();
+    Ok(found
+        .map(|leak| Problem::new(&leak.location, leak.message()))
+        .collect())
 }
 
 /// The index of the reference among the cases of a [`Plan`] that has it.

@@ -3,6 +3,7 @@
 use clap::Args;
 
 use super::{CliError, Common, Exit, output, selection, session};
+use moulinette_authoring::leaks;
 use moulinette_authoring::verify::concepts::Coverage;
 use moulinette_authoring::verify::{self, Selection, Verification};
 use moulinette_course::catalog::{Catalog, Package};
@@ -129,6 +130,12 @@ fn verify_exercises(
         // Mention functions that look like tests, but that the compiler did not list as such.
         if let Some(unlisted) = package.suite.describe_unlisted(&grader.env.course, id) {
             output::print(&format!("  note: {unlisted}"))?;
+        }
+        // The instructor has chosen all other files, so only a trial's decisions are news.
+        if package.suite.needs_trial() {
+            for line in leaks::describe_files(&grader.env.course, package) {
+                output::print(&format!("  {line}"))?;
+            }
         }
         for problem in &verification.problems {
             output::print(&format!("  {problem}"))?;

@@ -17,9 +17,11 @@
 pub mod child_limits;
 pub mod context;
 pub mod control;
+pub mod crate_code;
 pub mod diagnostics;
 mod doctests;
 pub mod harness;
+pub mod includes;
 pub mod incremental;
 pub mod instrumentation;
 pub mod interface;

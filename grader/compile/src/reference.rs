@@ -13,11 +13,20 @@ use moulinette_submission::policy::{self, Admission, Admitted};
 use moulinette_submission::student_manifest;
 
 /// The top-level entries of a crate that are left out when it is treated as a submission.
-const SKIPPED_ENTRIES: [&str; 5] = ["Cargo.lock", "benches", "build.rs", "examples", "tests"];
+const SKIPPED_ENTRIES: [&str; 4] = ["Cargo.lock", "benches", "build.rs", "examples"];
 
 /// Returns the reference solution as a submission. It has no files if the course omits references.
 pub fn sources(course: &Course, package: &Package) -> Sources {
-    sources_below(course, &format!("reference/{}/", package.exercise.id))
+    let mut sources = sources_below(course, &format!("reference/{}/", package.exercise.id));
+
+    // Unit tests are compiled next to these files, and must not depend on a secret one.
+    let suite = &package.suite;
+    let observed = &suite.listing.files.secret;
+    sources.assets.retain(|path, _| {
+        let is_listed = suite.secret.contains(path) && !observed.contains(path);
+        !(is_listed && path.starts_with("tests/"))
+    });
+    sources
 }
 
 /// Returns the starter crate as a submission.
@@ -26,6 +35,7 @@ pub fn starter(course: &Course, package: &Package) -> Sources {
 }
 
 /// Returns the course's crate in the folder `root`, which ends with a slash, as a submission.
+/// The files in `tests/` are not its code, but it may include them.
 fn sources_below(course: &Course, root: &str) -> Sources {
     let mut sources = Sources::default();
     for (full_path, bytes) in course.below(root) {
@@ -37,7 +47,7 @@ fn sources_below(course: &Course, root: &str) -> Sources {
 
         if path == student_manifest::FILE {
             sources.manifest = Some(to_text(bytes));
-        } else if path.ends_with(".rs") {
+        } else if path.ends_with(".rs") && top_level != "tests" {
             sources.files.insert(path.to_owned(), to_text(bytes));
         } else {
             sources.assets.insert(path.to_owned(), bytes.to_vec());

@@ -171,6 +171,7 @@ pub fn list(context: &Context) -> Result<Listing, PrepareError> {
         // If the reference redefines a standard macro, the tests must call the student's version.
         tested_macros: Macros::of(solution_files.values()).redefined(),
         programs,
+        ..Listing::default()
     })
 }
 

@@ -28,6 +28,7 @@ pub mod diagnostic;
 pub mod discovery;
 pub mod embedded;
 pub mod extracted;
+pub mod file_use;
 mod files;
 pub mod handout;
 pub mod listing;

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::Course;
+use super::catalog::exercise_key;
 use super::extracted::{Example, UnitTests};
+use super::file_use::FileUse;
 use moulinette_model::ids::ExerciseId;
 
 const HEADER: &str =
@@ -19,6 +21,9 @@ pub struct Listing {
     /// The standard macros that the reference defines anew, so that tests must call the student's.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub tested_macros: BTreeSet<String>,
+    /// The files of the reference that the tests use.
+    #[serde(default, skip_serializing_if = "FileUse::is_empty")]
+    pub files: FileUse,
     /// The test programs. One that has test code but no test still has to compile.
     #[serde(default, rename = "program", skip_serializing_if = "Vec::is_empty")]
     pub programs: Vec<Listed>,
@@ -65,10 +70,13 @@ impl Listing {
         format!("exercises/{exercise}/tests.lock")
     }
 
-    /// Returns the exercise's listing, unless it is missing, invalid or not for this `digest`.
+    /// Returns the exercise's listing, unless it is missing, invalid, not for this `digest`, or
+    /// from a failed trial with other settings.
     pub fn read(course: &Course, exercise: &ExerciseId, digest: &str) -> Option<Self> {
         let listing: Self = toml::from_slice(course.bytes(&Self::path(exercise))?).ok()?;
-        (listing.digest == digest).then_some(listing)
+        let failed_with = listing.files.failed_with.as_ref();
+        let is_trial_current = failed_with.is_none_or(|key| *key == exercise_key(course, exercise));
+        (listing.digest == digest && is_trial_current).then_some(listing)
     }
 
     /// Returns the text of the file.

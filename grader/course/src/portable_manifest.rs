@@ -162,6 +162,10 @@ impl Manifest {
                 entries.retain(|entry| !has_name(entry, name));
                 continue;
             }
+            // Nor do they get the reference's tests that are not graded.
+            if !suite.files.contains_key(path) {
+                continue;
+            }
 
             let has_default_path =
                 path == format!("tests/{name}.rs") || path == format!("tests/{name}/main.rs");

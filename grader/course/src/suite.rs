@@ -19,6 +19,7 @@ mod checks;
 mod files;
 mod skip;
 mod targets;
+mod undecided;
 
 /// The path of `spec.rs` in a crate.
 pub const SPEC: &str = "tests/spec.rs";
@@ -44,6 +45,13 @@ pub struct Suite {
     pub files: BTreeMap<String, Vec<u8>>,
     /// The paths in `files` that students must not see.
     pub secret: BTreeSet<String>,
+    /// The files of the reference that only a trial can show to belong to the tests. Until the
+    /// tests are listed, `files` has them all.
+    #[serde(skip)]
+    pub undecided: BTreeSet<String>,
+    /// Whether the exercise has generated code that students could not generate from the starter.
+    #[serde(skip)]
+    pub has_private_script: bool,
     /// The setting `tests.optional_fields`.
     pub optional_fields: bool,
     /// The table `[cargo]` of the exercise.
@@ -106,9 +114,11 @@ impl Suite {
         let mut suite = targets::read(course, exercise, &crates.reference)?;
         suite.optional_fields = exercise.tests.optional_fields;
         suite.cargo = exercise.cargo.clone();
-        suite.files = crates.select_files(&suite.targets)?;
-        suite.secret = crates.select_secrets(&suite.files)?;
-        suite.listing.digest = crates.listing_digest(&suite.files);
+        suite.undecided = crates.undecided(&suite.targets);
+        suite.has_private_script = crates.has_private_script();
+        suite.files = crates.select_files(&suite.targets, &suite.undecided)?;
+        suite.secret = crates.select_secrets(&suite.files, &BTreeSet::new())?;
+        suite.listing.digest = crates.listing_digest(&suite);
         Ok(suite)
     }
 
@@ -134,12 +144,42 @@ impl Suite {
         };
         suite.listing = listing;
 
+        // Of the undecided files, keep those that the tests were seen to use.
+        let crates = files::Crates::read(course, exercise)?;
+        let used = &suite.listing.files;
+        let kept = &used.of_tests() & &suite.undecided;
+        suite.files = crates.select_files(&suite.targets, &kept)?;
+        suite.secret = crates.select_secrets(&suite.files, &used.secret)?;
+
         let mut graded = checks::list(course, exercise, &suite)?;
         suite.skipped = skip::remove(course, exercise, &mut graded)?;
 
         let (tests, checks) = graded.into_iter().unzip();
         suite.tests = tests;
         Ok((suite, checks))
+    }
+
+    /// Returns whether only a trial can show which files of the reference students get.
+    pub fn needs_trial(&self) -> bool {
+        !self.undecided.is_empty() || self.has_private_script
+    }
+
+    /// Adds all tests of `listing` to an unlisted suite, graded or not, and returns their checks.
+    pub(super) fn add_every_test(
+        &mut self,
+        course: &Course,
+        exercise: &Exercise,
+        listing: &Listing,
+    ) -> Vec<CheckInfo> {
+        let mut grading_all = exercise.clone();
+        grading_all.tests.ignored = true;
+
+        self.listing = listing.clone();
+        // The only error is that no test is graded.
+        let listed = checks::list(course, &grading_all, self).unwrap_or_default();
+        let (tests, checks) = listed.into_iter().unzip();
+        self.tests = tests;
+        checks
     }
 
     /// Removes the secret tests and files. Only their paths remain.

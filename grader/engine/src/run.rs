@@ -23,6 +23,7 @@ mod job;
 mod judging;
 mod performance;
 pub mod public;
+pub(crate) mod reads;
 mod repeat;
 pub mod replay;
 pub mod result_cache;

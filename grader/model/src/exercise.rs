@@ -40,6 +40,10 @@ pub struct Exercise {
     /// ignored.
     #[serde(default)]
     pub generated: bool,
+    /// Files or folders that students may get although they hold passages of the solution, as
+    /// `verify` names them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub may_publish: Vec<String>,
     /// Whether the library of a submission, and of the reference, is compiled with `opt-level = 1`.
     #[serde(default)]
     pub optimised: bool,
@@ -98,8 +102,11 @@ pub struct TestSettings {
     pub ignored: bool,
     /// Integration tests and data that students never see.
     pub secret: Vec<String>,
-    /// Files that tests read, besides those in `tests/` and those of the starter.
+    /// Files that students get, besides those that tests are seen to include or read.
     pub data: Vec<String>,
+    /// The files that the solution opens of its own accord. A submission runs with its own copies.
+    #[serde(skip)]
+    pub own_files: Vec<String>,
     /// Whether a test can pass although it gives an empty value, such as `None`, to a field that the
     /// submission lacks. Code that no test reaches then need not compile either.
     pub optional_fields: bool,
@@ -115,6 +122,7 @@ impl Default for TestSettings {
             ignored: false,
             secret: Vec::new(),
             data: Vec::new(),
+            own_files: Vec::new(),
             optional_fields: false,
             skip: BTreeMap::new(),
         }

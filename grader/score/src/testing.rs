@@ -94,6 +94,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         crates: Vec::new(),
         network: Network::None,
         generated: false,
+        may_publish: Vec::new(),
         optimised: false,
         allows: Vec::new(),
         allowed_lints: Vec::new(),

@@ -251,7 +251,7 @@ fn a_workspace_is_adopted_with_its_helper_profile_and_data() {
         &summary,
         &[
             "students get: support",
-            "tests.data = [\"inputs\"]: lab",
+            "passes its path: `inputs/n.txt`",
             "left out 0 crates",
         ],
     );

@@ -14,6 +14,7 @@ use super::helper_crates::Helpers;
 use super::ids::Name;
 use super::settings::Settings;
 use super::standalone_manifest::Manifest;
+use super::starter_tests::StarterTests;
 use super::{AdoptError, Files, Inputs, cargo_config, tests_folder};
 use moulinette_course::skeleton;
 
@@ -31,6 +32,7 @@ pub(super) struct Draft {
     pub helpers: BTreeSet<String>,
     /// Test files of the starter that are not graded.
     pub unused_tests: Vec<String>,
+    pub starter_tests: StarterTests,
     /// Whether the starter shows students any unit test.
     pub shows_unit_tests: bool,
     pub differences: Differences,
@@ -75,21 +77,10 @@ impl Draft {
         template.manifest.add_dev_dependencies(&reference.manifest);
         let differences = Differences::find(solution, &template.files, &reference.files);
 
-        // `moulinette init` gives students the reference's tests, unless they are made secret. So
-        // the template must not have its own copy of those files.
-        for path in reference.files.keys() {
-            if path.starts_with("tests/") {
-                template.files.remove(path);
-            }
-        }
+        let starter_tests = StarterTests::take(&mut template.files, &reference.files);
         add_lockfile(&mut reference)?;
 
-        let mut settings = Settings::guess(
-            solution,
-            &reference.files,
-            &template.files,
-            inputs.include_ignored,
-        );
+        let mut settings = Settings::new(solution, inputs.include_ignored);
         settings.kinds = test_kinds;
         let cargo = cargo_config::read(pair)?;
         settings.cargo = cargo.config;
@@ -103,6 +94,7 @@ impl Draft {
             copies: Files::new(),
             helpers: BTreeSet::new(),
             unused_tests: test_files(&template.files),
+            starter_tests,
             shows_unit_tests: has_unit_tests(&template.files),
             differences,
             config_warnings: cargo.warnings,

@@ -1,4 +1,4 @@
-//! The settings that a solution needs: guessed from its sources, then widened if it fails.
+//! The settings that a solution needs: narrow at first, and widened if it fails.
 //!
 //! Limits take one of two values, so that they rarely depend on a measurement.
 
@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 use cargo_metadata::Target;
 use toml::{Table, Value};
 
-use super::Files;
 use super::crates::Crate;
 use moulinette_engine::run::public::THREAD_REFUSED;
 use moulinette_model::cargo_config::CargoConfig;
@@ -72,8 +71,6 @@ pub(super) struct Settings {
     network: bool,
     /// Whether the solution has a build script.
     generated: bool,
-    /// The files and folders outside `tests/` that tests read.
-    data: BTreeSet<String>,
     limits: ProcessLimits,
 }
 
@@ -96,20 +93,13 @@ impl Key {
 }
 
 impl Settings {
-    /// Returns the settings that the sources of the `reference` clearly need. `ignored` tells
-    /// whether tests with `#[ignore]` are graded.
-    pub(crate) fn guess(
-        solution: &Crate,
-        reference: &Files,
-        template: &Files,
-        ignored: bool,
-    ) -> Self {
-        let code = Code::of(reference);
+    /// Returns the settings with which the `solution` is first tried. `ignored` tells whether tests
+    /// with `#[ignore]` are graded.
+    pub(crate) fn new(solution: &Crate, ignored: bool) -> Self {
         let mut settings = Self {
             ignored,
             // A build script may generate code.
             generated: solution.package.targets.iter().any(Target::is_custom_build),
-            data: guess_data(&code, reference, template),
             ..Self::default()
         };
 
@@ -242,9 +232,6 @@ impl Settings {
         if self.ignored {
             keys.push(Key::new("tests", "ignored", true));
         }
-        if !self.data.is_empty() {
-            keys.push(Key::new("tests", "data", Vec::from_iter(self.data.clone())));
-        }
 
         if !self.cargo.cfg.is_empty() {
             keys.push(Key::new("cargo", "cfg", self.cargo.cfg.clone()));
@@ -316,72 +303,4 @@ fn restricted_module(finding: &Finding) -> Option<&'static str> {
         .iter()
         .map(|(name, _)| *name)
         .find(|name| finding.message.text.starts_with(&format!("`{name}")))
-}
-
-/// Returns the files and folders of the `reference` that its `code` seems to read, and that
-/// students would not get otherwise.
-fn guess_data(code: &Code, reference: &Files, template: &Files) -> BTreeSet<String> {
-    let mut data = BTreeSet::new();
-    for (path, bytes) in reference {
-        let reaches_students = path.starts_with("tests/") || template.get(path) == Some(bytes);
-        let is_source = path.ends_with(".rs") || path.starts_with("Cargo.");
-        if reaches_students || is_source {
-            continue;
-        }
-
-        // Students get the data, so a file that no code names stays private.
-        if let Some(named) = code.outermost_named(path) {
-            data.insert(named.to_owned());
-        }
-    }
-    data
-}
-
-/// The lines of Rust files, without those that are ordinary comments.
-struct Code {
-    text: String,
-}
-
-impl Code {
-    fn of(files: &Files) -> Self {
-        let mut text = String::new();
-        for (path, bytes) in files {
-            if !path.ends_with(".rs") {
-                continue;
-            }
-            for line in String::from_utf8_lossy(bytes).lines() {
-                if !line.trim_start().starts_with("// ") {
-                    text += line;
-                    text += "\n";
-                }
-            }
-        }
-        Self { text }
-    }
-
-    /// Returns the outermost folder of `path` that the code names, or else the file if it names
-    /// that. For `inputs/day1/a.txt` and the string `"day1/"`, the result is `inputs/day1`. The
-    /// folder `src` never counts.
-    fn outermost_named<'p>(&self, path: &'p str) -> Option<&'p str> {
-        let mut candidates = Vec::new();
-        for (slash, _) in path.match_indices('/') {
-            candidates.push(&path[..slash]);
-        }
-        candidates.push(path);
-
-        candidates
-            .into_iter()
-            .find(|candidate| *candidate != "src" && self.names(candidate))
-    }
-
-    /// Returns whether the last name of `path` seems to be part of a path in a string.
-    fn names(&self, path: &str) -> bool {
-        const BOUNDARIES: [char; 2] = ['"', '/'];
-        let name = path.rsplit('/').next().unwrap_or(path);
-        self.text.match_indices(name).any(|(start, _)| {
-            let before = &self.text[..start];
-            let after = &self.text[start + name.len()..];
-            before.ends_with(BOUNDARIES) && after.starts_with(BOUNDARIES)
-        })
-    }
 }

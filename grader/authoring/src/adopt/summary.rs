@@ -51,6 +51,7 @@ impl Summary {
         let id = &draft.name.id;
         let mut lines = vec![headline(draft, &counts)];
         lines.extend(warnings(draft, &counts));
+        lines.extend(counts.files);
         self.adopted.insert(id.clone(), lines.join(NEXT_LINE));
 
         self.tests += counts.tests;

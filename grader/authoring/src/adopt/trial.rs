@@ -3,6 +3,7 @@
 use super::AdoptError;
 use super::draft::Draft;
 use super::failures::Solution;
+use crate::leaks;
 use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::KitError;
 use moulinette_compile::reference;
@@ -41,7 +42,7 @@ const CRATE_FAULTS: [&str; 6] = [
 /// The result of a trial that gave no reason to leave the exercise out.
 pub(super) enum Trial {
     Passed(Counts),
-    /// The settings were widened or a test was skipped, and the draft must be tried again.
+    /// The settings, the files or the skipped tests have changed, and the draft must be tried again.
     Repeat,
 }
 
@@ -58,6 +59,8 @@ pub(super) struct Counts {
     pub starter_passes: Option<usize>,
     /// Names the test functions that the compiler did not list.
     pub unlisted: Option<String>,
+    /// Says which files of the solution's folder are published.
+    pub files: Vec<String>,
 }
 
 /// Tries `draft`, which must be in the course of `grader`, and updates its settings. A failure is
@@ -88,6 +91,12 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Trial, AdoptEr
     let Some(checks) = judge_solution(grader, &course, package, draft).await? else {
         return Ok(Trial::Repeat);
     };
+    if draft
+        .starter_tests
+        .restore_unused(package, &mut draft.copies)
+    {
+        return Ok(Trial::Repeat);
+    }
 
     // `starter_passes` is the number of checks that the starter passes, or `None` if it does not
     // compile.
@@ -236,6 +245,7 @@ fn count_tests(
         unit_tests,
         starter_passes,
         unlisted: suite.describe_unlisted(course, &draft.name.id),
+        files: leaks::describe_files(course, package),
     }
 }
 

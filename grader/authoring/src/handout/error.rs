@@ -2,6 +2,7 @@
 
 use std::io;
 
+use crate::leaks::Leaks;
 use moulinette_course::catalog::Invalid;
 use moulinette_course::handout::Damaged;
 use moulinette_course::portable_manifest::SolutionCrate;
@@ -59,6 +60,9 @@ pub enum HandoutError {
     /// The handout would contain part of a solution.
     #[error(transparent)]
     Solution(#[from] SolutionCrate),
+    /// A published file has a passage of a solution.
+    #[error(transparent)]
+    Leaks(#[from] Leaks),
     /// The finished handout cannot be read back.
     #[error(transparent)]
     Damaged(#[from] Damaged),

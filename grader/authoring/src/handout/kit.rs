@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::HandoutError;
 use super::writer::Writer;
+use crate::leaks;
 use moulinette_compile::kit::{ExerciseKit, published};
 use moulinette_course::catalog::Package;
 use moulinette_course::handout::Options;
@@ -19,7 +20,10 @@ pub(super) fn write(
     options: Options,
 ) -> Result<(), HandoutError> {
     let id = &package.exercise.id;
-    let built = without_secret_tests(whole_kit, package);
+    let mut built = without_secret_tests(whole_kit, package);
+    if !options.secret_tests {
+        leaks::withhold_script_outputs(&mut built, package);
+    }
     let layout = Layout::new(id, &built, out);
 
     // The index is the description of the kit, with each path replaced by its place in the handout.

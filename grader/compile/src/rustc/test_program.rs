@@ -284,5 +284,14 @@ pub fn test_files<'a>(
             files.insert(path, bytes);
         }
     }
+
+    // A submission reads its own copy of a file that the solution opens of its own accord.
+    let settings = &admitted.exercise().tests;
+    for path in &settings.own_files {
+        let is_given = settings.data.contains(path) && files.contains_key(path.as_str());
+        if !is_given && let Some(bytes) = sources.assets.get(path) {
+            files.insert(path, bytes);
+        }
+    }
     files
 }

@@ -11,7 +11,14 @@ const KEY_DIGITS: usize = 16;
 const UNUSED_FILES: [&str; 3] = [".md", "/mutants.toml", "/tests.lock"];
 
 /// The keys of exercise.toml that no verdict depends on.
-const PROSE_KEYS: [&str; 5] = ["title", "summary", "requirement", "core", "invariant"];
+const PROSE_KEYS: [&str; 6] = [
+    "title",
+    "summary",
+    "requirement",
+    "core",
+    "invariant",
+    "may_publish",
+];
 
 /// Returns a digest of the files that an exercise's judge and verdicts depend on.
 ///

@@ -6,6 +6,7 @@ use super::Invalid;
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
 use super::key::{exercise_key, package_key, subset_key};
 use crate::diagnostic::Diagnostic;
+use crate::listing::Listing;
 use crate::suite::Suite;
 use crate::{Course, config, discovery, skeleton};
 use moulinette_model::check::CheckInfo;
@@ -54,6 +55,7 @@ impl Package {
         let mut exercise = read_settings(course, id, &crates).map_err(Invalid)?;
         let suite = Suite::unlisted(course, &exercise).map_err(|problem| Invalid(vec![problem]))?;
         exercise.programs = list_programs(&suite);
+        exercise.tests.data.extend(suite.undecided.iter().cloned());
 
         Ok(Self {
             rubric: placeholder_rubric(id).map_err(Invalid)?,
@@ -65,6 +67,17 @@ impl Package {
             exercise,
             suite,
         })
+    }
+
+    /// Returns a copy of an [unlisted](Self::unlisted) package with a check for each test of
+    /// `listing`, graded or not.
+    #[must_use]
+    pub fn for_trial(&self, course: &Course, listing: &Listing) -> Self {
+        let mut package = self.clone();
+        package.checks = package
+            .suite
+            .add_every_test(course, &self.exercise, listing);
+        package
     }
 
     /// Reads an exercise, and stops at the first file with problems. `crates` are the dependencies
@@ -79,6 +92,9 @@ impl Package {
         let (suite, public_checks) =
             Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
         exercise.programs = list_programs(&suite);
+        let used = &suite.listing.files;
+        exercise.tests.data.extend(used.of_tests());
+        exercise.tests.own_files = used.solution.iter().cloned().collect();
 
         // A handout, the course as packaged for students, lacks the sources of hidden checks. Its
         // manifest stores what is otherwise computed from them: the list of checks, and the key (a

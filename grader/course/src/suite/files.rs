@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{CrateFiles, SPEC, Target, TargetKind};
+use super::{CrateFiles, SPEC, Suite, Target, TargetKind, undecided};
 use crate::diagnostic::Diagnostic;
 use crate::{Course, hash_file};
 use moulinette_model::exercise::{Exercise, TestKind};
@@ -51,31 +51,50 @@ impl<'a> Crates<'a> {
         })
     }
 
+    /// Returns the paths of the files and folders of the reference that tests get without a trial:
+    /// the root files of integration tests, and those that `[tests]` names in exercise.toml.
+    fn given_places<'p>(&'p self, targets: &'p [Target]) -> Vec<&'p String> {
+        let settings = &self.exercise.tests;
+        let mut places: Vec<_> = settings.secret.iter().chain(&settings.data).collect();
+        for target in targets {
+            if target.kind == TargetKind::Test && target.has_tests {
+                places.push(&target.path);
+            }
+        }
+        places
+    }
+
+    /// Returns the paths for [`Suite::undecided`].
+    pub(super) fn undecided(&self, targets: &[Target]) -> BTreeSet<String> {
+        let places = self.given_places(targets);
+        let mut paths = undecided::find(&self.reference, &self.starter);
+        paths.retain(|path| !places.iter().any(|place| is_in(path, place)));
+        paths
+    }
+
+    /// Returns the value of [`Suite::has_private_script`].
+    pub(super) fn has_private_script(&self) -> bool {
+        self.exercise.generated && undecided::has_private_script(&self.reference, &self.starter)
+    }
+
     /// Returns the integration tests and data files for [`super::Suite::files`], by path in the
     /// crate.
     ///
     /// From the starter, these are all files other than Rust code. From the reference, they are the
-    /// folder `tests/`, the root files of integration tests, and the files and folders that
-    /// `secret` and `data` name under `[tests]` in exercise.toml. `Cargo.lock` is never included.
+    /// [given places](Self::given_places) and the files that are `used`. `Cargo.lock` is never
+    /// included.
     ///
     /// Fails if a path in `secret` or `data` does not exist, or contains code of the solution.
     pub(super) fn select_files(
         &self,
         targets: &[Target],
+        used: &BTreeSet<String>,
     ) -> Result<BTreeMap<String, Vec<u8>>, Diagnostic> {
         let settings = &self.exercise.tests;
-
-        // A place is the path of a file or a folder to take from the reference.
-        let mut places = Vec::new();
         for place in settings.secret.iter().chain(&settings.data) {
             self.check_place(place)?;
-            places.push(place);
         }
-        for target in targets {
-            if target.kind == TargetKind::Test {
-                places.push(&target.path);
-            }
-        }
+        let places = self.given_places(targets);
 
         let mut files = BTreeMap::new();
         for (&path, bytes) in &self.starter {
@@ -85,7 +104,7 @@ impl<'a> Crates<'a> {
         }
         // The reference's copy replaces the starter's.
         for (&path, bytes) in &self.reference {
-            if path.starts_with("tests/") || places.iter().any(|place| is_in(path, place)) {
+            if used.contains(path) || places.iter().any(|place| is_in(path, place)) {
                 files.insert(path.to_owned(), bytes.to_vec());
             }
         }
@@ -120,18 +139,21 @@ impl<'a> Crates<'a> {
         Ok(())
     }
 
-    /// Returns the paths of `files` that `tests.secret` covers. Fails if the starter has one of
-    /// them.
+    /// Returns the paths of `files` that `tests.secret` covers, or that are `observed` to be used
+    /// only by secret tests. Fails if the starter has one of them.
     pub(super) fn select_secrets(
         &self,
         files: &BTreeMap<String, Vec<u8>>,
+        observed: &BTreeSet<String>,
     ) -> Result<BTreeSet<String>, Diagnostic> {
         let id = &self.exercise.id;
         let places = &self.exercise.tests.secret;
 
         let mut secrets = BTreeSet::new();
-        for path in files.keys() {
-            let is_secret = places.iter().any(|place| is_in(path, place));
+        for (path, bytes) in files {
+            let is_listed = places.iter().any(|place| is_in(path, place));
+            let is_handed_out = self.starter.get(path.as_str()) == Some(&bytes.as_slice());
+            let is_secret = is_listed || (observed.contains(path) && !is_handed_out);
             if !is_secret {
                 continue;
             }
@@ -145,9 +167,8 @@ impl<'a> Crates<'a> {
         Ok(secrets)
     }
 
-    /// Returns a digest of everything that can change the list of tests. `files` are the selected
-    /// ones.
-    pub(super) fn listing_digest(&self, files: &BTreeMap<String, Vec<u8>>) -> String {
+    /// Returns a digest of everything that can change the listing of the unlisted `suite`.
+    pub(super) fn listing_digest(&self, suite: &Suite) -> String {
         let kinds = &self.exercise.tests.kinds;
         let mut hasher = blake3::Hasher::new();
         hash_file(&mut hasher, "", format!("{kinds:?}").as_bytes());
@@ -158,8 +179,20 @@ impl<'a> Crates<'a> {
             hash_file(&mut hasher, "", format!("{config:?}").as_bytes());
         }
 
-        // Only unit tests and doctests are in `src/`.
-        let reads_sources = kinds.iter().any(|kind| *kind != TestKind::Integration);
+        let needs_trial = suite.needs_trial();
+        if needs_trial {
+            let question = format!("{:?} {:?}", suite.undecided, suite.secret);
+            hash_file(&mut hasher, "", question.as_bytes());
+        }
+        // The starter's code decides which generated files are published.
+        if suite.has_private_script {
+            for (path, bytes) in &self.starter {
+                hash_file(&mut hasher, path, bytes);
+            }
+        }
+
+        // Only unit tests and doctests are in `src/`, but a trial runs the solution too.
+        let reads_sources = needs_trial || kinds.iter().any(|kind| *kind != TestKind::Integration);
         for (path, bytes) in &self.reference {
             if reads_sources || !path.starts_with("src/") {
                 hash_file(&mut hasher, path, bytes);
@@ -167,7 +200,7 @@ impl<'a> Crates<'a> {
         }
 
         // Macros can make a test for each data file.
-        for path in files.keys() {
+        for path in suite.files.keys() {
             hash_file(&mut hasher, path, b"");
         }
 

@@ -6,7 +6,7 @@ use futures_util::future::try_join_all;
 
 use super::{BuildStage, Grader};
 use crate::run::RunError;
-use moulinette_compile::context::PrepareError;
+use moulinette_compile::context::{Context, PrepareError};
 use moulinette_compile::kit::Kit;
 use moulinette_compile::rustc::BuildError;
 use moulinette_compile::suite;
@@ -16,6 +16,9 @@ use moulinette_course::listing::Listing;
 use moulinette_host::cache;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::ExerciseId;
+
+mod file_use;
+mod paths;
 
 /// Returns those of the `wanted` exercises (all, if empty) whose `tests.lock` is out of date, as
 /// packages without tests. Invalid exercises are left for the catalog to report.
@@ -63,8 +66,10 @@ pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError
 
     let stage = BuildStage::new(grader, package);
     let context = stage.context().await?;
-    let text = match context.job(Stage::Build, suite::list).await {
-        Err(PrepareError::Build(BuildError::Checks { exercise, text, .. })) => {
+    let text = match list_tests_and_files(context).await {
+        Err(RunError::Prepare(PrepareError::Build(BuildError::Checks {
+            exercise, text, ..
+        }))) => {
             let problems = vec![text];
             return Err(RunError::Reference { exercise, problems });
         }
@@ -80,6 +85,13 @@ pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError
     Ok(text)
 }
 
+/// Asks the compiler for the tests, and then observes which files they use.
+async fn list_tests_and_files(context: &Context) -> Result<Listing, RunError> {
+    let mut listing = context.job(Stage::Build, suite::list).await?;
+    listing.files = file_use::observe(context, &listing).await?;
+    Ok(listing)
+}
+
 /// Returns the text that [`list`] has kept in the kit, if any.
 pub fn read_kept(
     kit: &Kit,
@@ -88,7 +100,10 @@ pub fn read_kept(
     engine_digest: &str,
 ) -> Option<String> {
     let kept = cache::read_checked(&kept_path(kit, course, package))?;
-    kept.strip_prefix(engine_digest).map(str::to_owned)
+    // The kit outlasts edits of the starter's code, which can change the list.
+    let is_current = kept.contains(&package.suite.listing.digest);
+    let text = kept.strip_prefix(engine_digest)?;
+    is_current.then(|| text.to_owned())
 }
 
 fn kept_path(kit: &Kit, course: &Course, package: &Package) -> PathBuf {

@@ -46,6 +46,11 @@ pub enum RunError {
         /// The step or the test that went wrong.
         reason: Box<TrialError>,
     },
+    /// The files that tests read could not be observed.
+    #[error(
+        "cannot observe which files the tests read: {0}; raise the host's limits on inotify, or list the files in `data` under `[tests]`"
+    )]
+    Observe(std::io::Error),
     /// A working directory could not be created.
     #[error(transparent)]
     Workdir(#[from] WorkdirError),

@@ -136,6 +136,17 @@ impl Testing<'_> {
         Ok((self.attempt(test, program, &execution), output))
     }
 
+    /// Returns the copies of the package that a test can read: the one that it runs in, and the one
+    /// that it was compiled in.
+    pub(super) fn readable_copies(&self, id: &CheckId) -> Result<Vec<PathBuf>, RunError> {
+        match self.find(id) {
+            Lookup::Runnable(test, program) => {
+                Ok(vec![self.folder("run", test)?, program.root.clone()])
+            }
+            Lookup::Settled(_) => Ok(Vec::new()),
+        }
+    }
+
     fn full_timeouts(&self) -> Timeouts {
         timeouts(&self.context.package.exercise.limits.limits())
     }

@@ -134,6 +134,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         crates: vec!["serde".to_owned()],
         network: Network::None,
         generated: false,
+        may_publish: Vec::new(),
         optimised: false,
         allows: Vec::new(),
         allowed_lints: Vec::new(),

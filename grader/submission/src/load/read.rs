@@ -105,6 +105,7 @@ pub(super) fn exercise(
             .any(|path| reader.sources.skipped.contains_key(path));
     let outcome = if targets.entry.is_some() && !is_program_unreadable {
         reader.load_named_files(&targets);
+        reader.load_existing(&exercise.tests.own_files);
         LoadOutcome::Received(reader.sources)
     } else {
         let finding = reader.explain_missing_entry(&candidates, &exercise.entry);

@@ -1,0 +1,143 @@
+//! Visits a file and, if it is an archive, its members at any depth. Formats are told by content.
+
+use std::io::{Cursor, Read};
+
+use flate2::read::MultiGzDecoder;
+use zip::result::ZipError;
+
+/// The number of archives and compressed streams that may enclose a file.
+const MAX_DEPTH: usize = 8;
+/// The number of bytes that may be unpacked from one published file.
+const MAX_BYTES: u64 = 128 << 20;
+
+/// The first bytes of the compressed formats that cannot be read, with their names.
+const OTHER_FORMATS: [(&[u8], &str); 6] = [
+    (b"\xfd7zXZ\0", "xz"),
+    (b"BZh91AY&SY", "bzip2"),
+    (b"\x28\xb5\x2f\xfd", "Zstandard"),
+    (b"\x04\x22\x4d\x18", "LZ4"),
+    (b"7z\xbc\xaf\x27\x1c", "7z"),
+    (b"Rar!\x1a\x07", "RAR"),
+];
+
+/// The reason why an archive was not searched to its end.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Unsearchable {
+    #[error("it has data in the {0} format")]
+    Format(&'static str),
+    #[error("it has a member that is encrypted, or compressed in an unusual way")]
+    Member,
+    #[error("it has archives more than {MAX_DEPTH} levels deep")]
+    TooDeep,
+    #[error("it unpacks to more than {} MiB", MAX_BYTES >> 20)]
+    TooLarge,
+}
+
+enum Format {
+    Gzip,
+    Tar,
+    Zip,
+    Other(&'static str),
+}
+
+impl Format {
+    fn detect(bytes: &[u8]) -> Option<Self> {
+        match bytes {
+            [0x1f, 0x8b, ..] => Some(Self::Gzip),
+            [b'P', b'K', 3, 4, ..] => Some(Self::Zip),
+            _ if bytes.get(257..262) == Some(b"ustar") => Some(Self::Tar),
+            _ => OTHER_FORMATS
+                .into_iter()
+                .find(|(start, _)| bytes.starts_with(start))
+                .map(|(_, name)| Self::Other(name)),
+        }
+    }
+}
+
+/// Returns whether `bytes` are an archive or a compressed stream.
+pub(super) fn is_archive(bytes: &[u8]) -> bool {
+    Format::detect(bytes).is_some()
+}
+
+/// Calls `visit` with the path and the contents of each member of `bytes`, and last with an empty
+/// path and `bytes` themselves. A damaged archive, which may well be the input of a test, is read as
+/// far as possible.
+pub(super) fn walk(bytes: &[u8], visit: &mut dyn FnMut(&str, &[u8])) -> Result<(), Unsearchable> {
+    let mut walk = Walk {
+        visit,
+        remaining_bytes: MAX_BYTES,
+    };
+    walk.file("", bytes, 0)
+}
+
+struct Walk<'a> {
+    visit: &'a mut dyn FnMut(&str, &[u8]),
+    remaining_bytes: u64,
+}
+
+impl Walk<'_> {
+    fn file(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
+        match Format::detect(bytes) {
+            None => {}
+            Some(_) if depth == MAX_DEPTH => return Err(Unsearchable::TooDeep),
+            Some(Format::Other(name)) => return Err(Unsearchable::Format(name)),
+            Some(Format::Gzip) => self.member(path, MultiGzDecoder::new(bytes), depth)?,
+            Some(Format::Tar) => self.tar(path, bytes, depth)?,
+            Some(Format::Zip) => self.zip(path, bytes, depth)?,
+        }
+        (self.visit)(path, bytes);
+        Ok(())
+    }
+
+    /// Unpacks and visits a member of an archive at this `depth`.
+    fn member(&mut self, path: &str, reader: impl Read, depth: usize) -> Result<(), Unsearchable> {
+        let mut bytes = Vec::new();
+        // After an error, `bytes` has the part before the damage.
+        let _ = reader
+            .take(self.remaining_bytes + 1)
+            .read_to_end(&mut bytes);
+
+        let remaining = self.remaining_bytes.checked_sub(bytes.len() as u64);
+        self.remaining_bytes = remaining.ok_or(Unsearchable::TooLarge)?;
+        self.file(path, &bytes, depth + 1)
+    }
+
+    fn tar(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
+        let mut archive = tar::Archive::new(bytes);
+        let Ok(entries) = archive.entries() else {
+            return Ok(());
+        };
+        for entry in entries.map_while(Result::ok) {
+            let inner = join(path, &entry.path_bytes());
+            self.member(&inner, entry, depth)?;
+        }
+        Ok(())
+    }
+
+    fn zip(&mut self, path: &str, bytes: &[u8], depth: usize) -> Result<(), Unsearchable> {
+        let Ok(mut archive) = zip::ZipArchive::new(Cursor::new(bytes)) else {
+            return Ok(());
+        };
+        for index in 0..archive.len() {
+            match archive.by_index(index) {
+                Ok(entry) => {
+                    let inner = join(path, entry.name_raw());
+                    self.member(&inner, entry, depth)?;
+                }
+                Err(ZipError::InvalidArchive(_) | ZipError::Io(_)) => {}
+                Err(_) => return Err(Unsearchable::Member),
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns the path of the member `name` of the archive at `path`.
+fn join(path: &str, name: &[u8]) -> String {
+    let name = String::from_utf8_lossy(name);
+    if path.is_empty() {
+        name.into_owned()
+    } else {
+        format!("{path}/{name}")
+    }
+}

@@ -1,0 +1,125 @@
+//! Tells the instructor what becomes of each file in the folder of a solution.
+
+use std::collections::BTreeMap;
+
+use moulinette_course::Course;
+use moulinette_course::catalog::Package;
+use moulinette_course::suite::Suite;
+
+/// The number of unused files that are named. All other files are.
+const MAX_UNUSED: usize = 8;
+
+/// The decision about a file, and its reason.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Decision {
+    Test,
+    Included,
+    Read,
+    Listed,
+    Secret,
+    OfSolution,
+    Unused,
+}
+
+impl Decision {
+    /// Returns the decision about the reference's file at `path`, unless it is the solution's code
+    /// or describes the package.
+    fn about(path: &str, suite: &Suite, is_provided: bool) -> Option<Self> {
+        let used = &suite.listing.files;
+        let mut programs = suite.listing.programs.iter();
+        let is_copied = programs.any(|listed| listed.unit_tests.included.contains_key(path));
+        let is_root = suite.targets.iter().any(|target| target.path == path);
+
+        if suite.secret.contains(path) {
+            Some(Self::Secret)
+        } else if is_copied || used.included.contains(path) {
+            Some(Self::Included)
+        } else if used.read.contains(path) {
+            Some(Self::Read)
+        } else if is_provided {
+            Some(if is_root { Self::Test } else { Self::Listed })
+        } else if used.solution.contains(path) {
+            Some(Self::OfSolution)
+        } else {
+            suite.undecided.contains(path).then_some(Self::Unused)
+        }
+    }
+
+    fn is_published(self) -> bool {
+        self < Self::Secret
+    }
+
+    fn heading(self) -> &'static str {
+        match self {
+            Self::Test => "published, as a test",
+            Self::Included => "published, since a test includes it",
+            Self::Read => "published, since a test reads it or passes its path",
+            Self::Listed => "published, since `data` names it",
+            Self::Secret => "secret",
+            Self::OfSolution => {
+                "private, since only the solution opens it (if students need it, add it to `data` under `[tests]`)"
+            }
+            Self::Unused => "private, since no test uses it",
+        }
+    }
+}
+
+/// Returns a line for each decision about the reference's files, with the files that it concerns.
+/// Files that the starter has too, unchanged, are left out.
+pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
+    let id = &package.exercise.id;
+    let suite = &package.suite;
+    let folder = format!("reference/{id}/");
+
+    let mut names_by_decision: BTreeMap<Decision, Vec<String>> = BTreeMap::new();
+    for (location, bytes) in course.below(&folder) {
+        let path = &location[folder.len()..];
+        let of_starter = course.bytes(&format!("templates/{id}/{path}"));
+        let is_provided = suite.files.get(path).is_some_and(|given| given == bytes);
+        if of_starter != Some(bytes)
+            && let Some(decision) = Decision::about(path, suite, is_provided)
+        {
+            let mut name = format!("`{path}`");
+            if decision.is_published() && of_starter.is_some() {
+                name += " (in place of the starter's)";
+            }
+            names_by_decision.entry(decision).or_default().push(name);
+        }
+    }
+
+    let mut lines = Vec::new();
+    for (decision, mut names) in names_by_decision {
+        if decision == Decision::Unused && names.len() > MAX_UNUSED {
+            let others = names.split_off(MAX_UNUSED).len();
+            names.push(format!("and {others} more"));
+        }
+        lines.push(format!("{}: {}", decision.heading(), names.join(", ")));
+    }
+    lines.extend(describe_script(package));
+    lines
+}
+
+/// Returns the line about the outputs of the reference's build script, if they are not all public.
+fn describe_script(package: &Package) -> Option<String> {
+    if !package.suite.has_private_script {
+        return None;
+    }
+
+    let used = &package.suite.listing.files;
+    let files = used
+        .generated
+        .iter()
+        .map(|path| format!("`OUT_DIR/{path}`"));
+    let variables = used.variables.iter().map(|name| format!("`${name}`"));
+    let published: Vec<String> = files.chain(variables).collect();
+
+    let mut line =
+        "private, since the starter cannot generate it: the output of `build.rs`".to_owned();
+    if !published.is_empty() {
+        line += &format!(
+            ", except {}, for the starter or a test",
+            published.join(", ")
+        );
+    }
+    Some(line)
+}

@@ -1,0 +1,62 @@
+//! Separates the code in the `src/` of a reference or a starter from its unit tests.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use moulinette_course::Course;
+use moulinette_course::source_edit::{Patch, patch};
+use moulinette_course::suite::Suite;
+use moulinette_submission::cfg::Cfg;
+use moulinette_submission::modules;
+
+/// The Rust files in the `src/` of one crate of the course. Paths are relative to the crate.
+#[derive(Debug, Default)]
+pub struct CrateCode {
+    /// The text of each file without its unit tests. A file that has only tests is left out.
+    pub code: BTreeMap<String, String>,
+    /// The text of each item or file that exists only for tests.
+    pub tests: Vec<String>,
+    /// The files that are modules of the library, of a program or of their tests.
+    pub modules: BTreeSet<String>,
+}
+
+impl CrateCode {
+    /// Reads the crate in the course's `folder`, such as `reference/ex00`, which has the targets of
+    /// `suite`.
+    pub fn read(course: &Course, folder: &str, suite: &Suite) -> Self {
+        let mut texts = course.texts(folder);
+        texts.retain(|path, _| path.starts_with("src/") && path.ends_with(".rs"));
+
+        let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
+        let host = format!("{}-unknown-linux-gnu", std::env::consts::ARCH);
+        let cfg = Cfg::new(&host, &features, true).with_options(&suite.cargo.cfg);
+
+        let mut split = Self::default();
+        // This has an entry for each file with code, even if it has no tests to cut out.
+        let mut cuts_by_file: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
+        let roots = suite.library().into_iter().chain(suite.programs());
+        for module in roots.flat_map(|target| modules::read(&texts, &target.path, &cfg)) {
+            split.modules.insert(module.file.clone());
+            if module.is_test {
+                continue;
+            }
+
+            let cuts = cuts_by_file.entry(module.file.clone()).or_default();
+            for item in module.items.iter().filter(|item| item.is_test) {
+                let text = &texts[&module.file][item.bytes.clone()];
+                split.tests.push(text.to_owned());
+                cuts.push((item.bytes.clone(), String::new()));
+            }
+        }
+
+        for (path, text) in texts {
+            if let Some(cuts) = cuts_by_file.remove(&path) {
+                split.code.insert(path, patch(&text, cuts));
+            } else if split.modules.contains(&path) {
+                split.tests.push(text);
+            } else {
+                split.code.insert(path, text);
+            }
+        }
+        split
+    }
+}

@@ -1,0 +1,70 @@
+//! Finds the files of a reference that students get only if a trial shows that tests use them.
+
+use std::collections::BTreeSet;
+
+use super::CrateFiles;
+use crate::file_use::is_kept_by_test_crate;
+
+/// The path of a build script.
+const BUILD_SCRIPT: &str = "build.rs";
+
+/// The files that describe the package. Tests see the starter's.
+const PACKAGE_FILES: [&str; 3] = ["Cargo.toml", "Cargo.lock", BUILD_SCRIPT];
+
+/// Returns the files of the `reference` that tests may use, and that the `starter` does not provide.
+pub(super) fn find(reference: &CrateFiles<'_>, starter: &CrateFiles<'_>) -> BTreeSet<String> {
+    let mut undecided = BTreeSet::new();
+    for (&path, &bytes) in reference {
+        if !PACKAGE_FILES.contains(&path) && is_undecided(path, bytes, starter.get(path).copied()) {
+            undecided.insert(path.to_owned());
+        }
+    }
+    undecided
+}
+
+fn is_undecided(path: &str, bytes: &[u8], of_starter: Option<&[u8]>) -> bool {
+    let is_code = path.ends_with(".rs");
+    if !path.starts_with("src/") {
+        // Tests get all files of the starter but its code.
+        return is_code || of_starter != Some(bytes);
+    }
+
+    // In `src/`, tests see the student's copy of a file unless it is their data. A file that the
+    // solution changes there is the student's to change.
+    let is_changed = of_starter.is_some_and(|original| original != bytes);
+    let is_work = is_code || (is_changed && !is_kept_by_test_crate(path));
+    !is_work
+}
+
+/// Returns whether students cannot generate what the build script of the `reference` does, because
+/// the `starter` lacks that script or a file that it names.
+pub(super) fn has_private_script(reference: &CrateFiles<'_>, starter: &CrateFiles<'_>) -> bool {
+    let Some(script) = reference.get(BUILD_SCRIPT).map(|bytes| code_of(bytes)) else {
+        return true;
+    };
+    if starter
+        .get(BUILD_SCRIPT)
+        .map(|bytes| code_of(bytes))
+        .as_ref()
+        != Some(&script)
+    {
+        return true;
+    }
+
+    reference.iter().any(|(path, bytes)| {
+        let is_private = !PACKAGE_FILES.contains(path) && starter.get(path) != Some(bytes);
+        let name = path.rsplit('/').next().unwrap_or(path);
+        is_private && script.contains(name)
+    })
+}
+
+/// Returns Rust code without white space, and without the lines that are comments.
+fn code_of(bytes: &[u8]) -> String {
+    let mut code = String::new();
+    for line in String::from_utf8_lossy(bytes).lines() {
+        if !line.trim_start().starts_with("//") {
+            code.extend(line.split_whitespace());
+        }
+    }
+    code
+}

@@ -1,0 +1,207 @@
+//! Decides which files of a reference belong to its tests, from a trial. See `docs/publishing.md`.
+//!
+//! In the trial, the tests have all files that await a decision. The compiler reports those that it
+//! includes, and the kernel those that are read. A test and the solution share a process, though,
+//! so [`Paths`] tells whose path it was.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::paths::Paths;
+use crate::run::reads::{self, Question};
+use crate::run::{RunError, RunOptions};
+use moulinette_compile::context::Context;
+use moulinette_compile::crate_code::CrateCode;
+use moulinette_compile::includes::{self, Built};
+use moulinette_course::catalog::exercise_key;
+use moulinette_course::file_use::{FileUse, is_kept_by_test_crate};
+use moulinette_course::listing::Listing;
+use moulinette_course::suite::Suite;
+use moulinette_host::scheduler::Stage;
+use moulinette_model::ids::CheckId;
+
+/// Returns the use that the tests in `listing` make of the reference's files. The package of
+/// `unlisted` has no tests yet.
+pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<FileUse, RunError> {
+    let suite = &unlisted.package.suite;
+    if !suite.needs_trial() {
+        return Ok(FileUse::default());
+    }
+
+    let package = unlisted.package.for_trial(&unlisted.env.course, listing);
+    let context = Context {
+        package: Arc::new(package),
+        ..unlisted.clone()
+    };
+    let built = context.job(Stage::Build, includes::of_reference).await?;
+
+    let trial = Trial::new(&context, &built);
+    let mut used = FileUse::default();
+    trial.add_files(&mut used, false).await?;
+    trial.add_files(&mut used, true).await?;
+    if suite.has_private_script {
+        trial.add_script_outputs(&mut used).await?;
+    }
+    Ok(used)
+}
+
+/// The compiled tests of a reference.
+struct Trial<'a> {
+    context: &'a Context,
+    suite: &'a Suite,
+    built: &'a Built,
+    code: CrateCode,
+    /// The paths that the solution names outside its tests.
+    solution_paths: Paths,
+}
+
+impl<'a> Trial<'a> {
+    fn new(context: &'a Context, built: &'a Built) -> Self {
+        let suite = &context.package.suite;
+        let folder = format!("reference/{}", context.package.exercise.id);
+        let code = CrateCode::read(&context.env.course, &folder, suite);
+        Self {
+            context,
+            suite,
+            built,
+            solution_paths: Paths::of(code.code.values()),
+            code,
+        }
+    }
+
+    /// Adds the files of the secret tests to `used`, or else those of the public ones, which must
+    /// come first.
+    async fn add_files(&self, used: &mut FileUse, is_secret: bool) -> Result<(), RunError> {
+        let test_paths = Paths::of(&self.test_code(is_secret));
+        let mut undecided = &self.suite.undecided - &used.of_tests();
+
+        let included = self.included(&undecided, &test_paths, is_secret);
+        undecided.retain(|path| !included.contains(path) && self.may_be_data(path));
+
+        let is_named = |path: &&String| test_paths.names(path) || self.solution_paths.names(path);
+        let question = Question {
+            tests: self.tests(is_secret),
+            named: undecided.iter().filter(is_named).cloned().collect(),
+            files: undecided,
+        };
+        // The default seed makes the list the same for every grading.
+        let options = RunOptions::default();
+        let reads = reads::observe(self.context, &self.built.programs, &options, question).await?;
+        if reads.has_failure {
+            let id = &self.context.package.exercise.id;
+            used.failed_with = Some(exercise_key(&self.context.env.course, id));
+        }
+
+        let (read, of_solution): (BTreeSet<_>, BTreeSet<_>) = reads
+            .files
+            .into_iter()
+            .partition(|path| self.is_path_of_tests(path, &test_paths));
+        used.solution.extend(of_solution);
+        if is_secret {
+            used.secret = &included | &read;
+        } else {
+            used.included = included;
+            used.read = read;
+        }
+        Ok(())
+    }
+
+    /// Returns those of the `undecided` files that the tests' own code includes.
+    fn included(
+        &self,
+        undecided: &BTreeSet<String>,
+        test_paths: &Paths,
+        is_secret: bool,
+    ) -> BTreeSet<String> {
+        let mut included = undecided & self.compiled_files(is_secret);
+        // Unit tests are compiled with the solution, so the compiler lists its files for them too.
+        // In `src/`, students write their own.
+        included.retain(|path| {
+            let is_shared = !path.starts_with("src/") && test_paths.names(path);
+            is_shared || !self.built.solution.files.contains(path)
+        });
+        included
+    }
+
+    /// Returns whether a test could use the file when it runs. Code could only be read by accident,
+    /// unless it is an example in `tests/` that no test is compiled from.
+    fn may_be_data(&self, path: &str) -> bool {
+        let is_example = path.starts_with("tests/") && !self.built.secret.files.contains(path);
+        is_example || !path.ends_with(".rs")
+    }
+
+    /// Returns whether a file that was read during a test was opened by the test or on its behalf.
+    fn is_path_of_tests(&self, path: &str, test_paths: &Paths) -> bool {
+        if self.solution_paths.names(path) || test_paths.names(path) {
+            return test_paths.precision(path) >= self.solution_paths.precision(path);
+        }
+
+        // The path was computed. If the solution may have done that, the file stays private.
+        is_kept_by_test_crate(path) || !self.solution_paths.uses_file_system
+    }
+
+    fn compiled_files(&self, is_secret: bool) -> &BTreeSet<String> {
+        if is_secret {
+            &self.built.secret.files
+        } else {
+            &self.built.public.files
+        }
+    }
+
+    /// Returns the source text of the secret tests, or else of the public ones.
+    fn test_code(&self, is_secret: bool) -> Vec<String> {
+        let mut texts = Vec::new();
+        for path in self.compiled_files(is_secret) {
+            if path.ends_with(".rs")
+                && let Some(bytes) = self.suite.files.get(path)
+            {
+                texts.push(String::from_utf8_lossy(bytes).into_owned());
+            }
+        }
+        if is_secret {
+            return texts;
+        }
+
+        for listed in &self.suite.listing.programs {
+            if !listed.unit_tests.is_empty() {
+                texts.extend_from_slice(&self.code.tests);
+            }
+            texts.extend(listed.examples.iter().map(|example| example.code.clone()));
+        }
+        texts
+    }
+
+    fn tests(&self, is_secret: bool) -> Vec<CheckId> {
+        let tests = self.suite.tests.iter();
+        let chosen = tests.filter(|test| test.is_secret == is_secret && test.program.is_some());
+        chosen.map(|test| test.id.clone()).collect()
+    }
+
+    /// Adds the outputs of the build script that the starter or the public tests are compiled with.
+    async fn add_script_outputs(&self, used: &mut FileUse) -> Result<(), RunError> {
+        let Built {
+            public, solution, ..
+        } = self.built;
+        let starter = self.context.job(Stage::Build, includes::of_starter).await?;
+
+        // As for other files, an output that the solution uses counts only if a test names it.
+        let test_code = self.test_code(false).concat();
+        let of_tests = |listed: &BTreeSet<String>, of_solution: &BTreeSet<String>| {
+            let mut names = listed.clone();
+            names.retain(|name| !of_solution.contains(name) || is_quoted(name, &test_code));
+            names
+        };
+        used.generated = &of_tests(&public.generated, &solution.generated) | &starter.generated;
+        used.variables = &of_tests(&public.variables, &solution.variables) | &starter.variables;
+
+        let printed = &self.context.kit.script_env;
+        used.variables
+            .retain(|name| printed.iter().any(|(known, _)| known == name));
+        Ok(())
+    }
+}
+
+/// Returns whether a string in `code` is `name`, or is a path that ends with it.
+fn is_quoted(name: &str, code: &str) -> bool {
+    code.contains(&format!("\"{name}\"")) || code.contains(&format!("/{name}\""))
+}

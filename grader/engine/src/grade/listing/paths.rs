@@ -1,0 +1,148 @@
+//! Tells how precisely some code names a file, from its string literals.
+//!
+//! This never shows that a file is used. It only attributes a use that was observed.
+
+use wildmatch::WildMatch;
+
+use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
+
+/// The folders that say nothing about whose file is in them.
+const COMMON_FOLDERS: [&str; 2] = ["src", "tests"];
+
+/// The string literals of some code, read as paths.
+pub(super) struct Paths {
+    /// The components of each literal, with `*` for the placeholders of a format string.
+    patterns: Vec<Vec<String>>,
+    /// Whether the code uses a module `fs`.
+    pub uses_file_system: bool,
+}
+
+impl Paths {
+    /// Reads the literals of Rust `texts`. Comments do not count.
+    pub(super) fn of<'t>(texts: impl IntoIterator<Item = &'t String>) -> Self {
+        let texts: Vec<&String> = texts.into_iter().collect();
+        with_lexer(|| {
+            let mut paths = Self {
+                patterns: Vec::new(),
+                uses_file_system: false,
+            };
+            for text in &texts {
+                paths.add(&Tokens::read(text));
+            }
+            paths.patterns.sort();
+            paths.patterns.dedup();
+            paths
+        })
+    }
+
+    fn add(&mut self, tokens: &Tokens) {
+        for at in 0..tokens.len() {
+            self.uses_file_system |= matches!(tokens.word(at), Some("fs" | "fs_err"));
+
+            if let Some(Kind::Literal(literal)) = tokens.kind(at)
+                && let Some((_, rest)) = literal.split_once('"')
+                && let Some((contents, _)) = rest.rsplit_once('"')
+            {
+                self.patterns.push(components(contents));
+            }
+        }
+    }
+
+    /// Returns whether the code names the file at `path`, or a folder that it is in.
+    pub(super) fn names(&self, path: &str) -> bool {
+        self.precision(path) > 0
+    }
+
+    /// Returns the number of characters of `path` that the literals spell out together. It is 0
+    /// unless they name the start of the path, since a file's name alone does not lead to it.
+    pub(super) fn precision(&self, path: &str) -> usize {
+        let names: Vec<&str> = path.split('/').collect();
+        let mut best = vec![0; names.len()];
+        for pattern in self.patterns.iter().filter(|pattern| !pattern.is_empty()) {
+            for (start, window) in names.windows(pattern.len()).enumerate() {
+                let pairs = pattern.iter().zip(window);
+                let spelled: Option<Vec<usize>> =
+                    pairs.map(|(part, name)| spelled_out(part, name)).collect();
+
+                for (offset, count) in spelled.into_iter().flatten().enumerate() {
+                    best[start + offset] = best[start + offset].max(count);
+                }
+            }
+        }
+
+        let first = usize::from(names.len() > 1 && COMMON_FOLDERS.contains(&names[0]));
+        if best[first] == 0 {
+            return 0;
+        }
+        best[first..].iter().sum()
+    }
+}
+
+/// Splits the contents of a literal: `{root}/../cases/{n}.txt` gives `cases` and `*.txt`.
+fn components(literal: &str) -> Vec<String> {
+    let mut pattern = String::new();
+    let mut rest = literal;
+    while let Some((before, after)) = rest.split_once('{')
+        && let Some((_, after)) = after.split_once('}')
+    {
+        pattern += before;
+        pattern += "*";
+        rest = after;
+    }
+    pattern += rest;
+
+    let parts = pattern.split('/').filter(|part| !part.is_empty());
+    let relative = parts.skip_while(|part| matches!(*part, "." | ".." | "*"));
+    relative.map(str::to_owned).collect()
+}
+
+/// Returns the number of characters of the file or folder `name` that `pattern` spells out, if it
+/// matches. An extension may be left out, and counts as one character unless it stands alone.
+fn spelled_out(pattern: &str, name: &str) -> Option<usize> {
+    let count = |text: &str| text.chars().filter(|c| !matches!(c, '*' | '?')).count();
+    let stem_of = |text: &'_ str| text.rfind('.').unwrap_or(text.len());
+
+    if pattern == &name[..stem_of(name)] {
+        return Some(count(pattern));
+    }
+    if !WildMatch::new(pattern).matches(name) {
+        return None;
+    }
+
+    let (stem, extension) = pattern.split_at(stem_of(pattern));
+    let has_both = count(stem) > 0 && !extension.is_empty();
+    Some(count(stem) + usize::from(has_both))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn precision(code: &str, path: &str) -> usize {
+        Paths::of([&code.to_owned()]).precision(path)
+    }
+
+    #[test]
+    fn path_belongs_to_the_code_that_names_it_best() {
+        // Each row has a file, the code that owns it, and the other code.
+        let rows = [
+            ("in/a.txt", r#"f("in/a.txt")"#, r#"f("in/{}.txt")"#),
+            ("in/a.txt", r#"f("{root}/in/{n}.txt")"#, r#"f("a")"#),
+            ("in/key.txt", r#"f("in").join("key.txt")"#, r#"f("in")"#),
+            ("in/config.toml", r#"f("in")"#, r#"join("config.toml")"#),
+            ("a.txt", r#"f("a")"#, r#"f("{}.txt")"#),
+            ("key.txt", r#"f("/key.txt")"#, r#"f("key")"#),
+            ("tests/in/a.txt", r#"f(r"in/*.txt")"#, r#"f("tests")"#),
+        ];
+        for (path, owner, other) in rows {
+            assert!(precision(owner, path) > precision(other, path), "{owner}");
+        }
+    }
+
+    #[test]
+    fn comments_messages_and_neighbours_name_no_file() {
+        let code =
+            "/// Reads \"in/key.txt\".\nfn f() { g(\"in/a.txt\", \"no in/key.txt\"); } // \"in\"";
+        assert_eq!(precision(code, "in/key.txt"), 0);
+    }
+}

@@ -1,0 +1,180 @@
+//! Students get the files that public tests use, and nothing else of a solution's folder.
+
+use std::fs;
+
+use super::handouts::{search, student};
+use super::{Example, Files, Graded, MANIFEST};
+use crate::support::{Outcome, command, finish};
+
+/// The files that must stay private have this text.
+const MARKER: &str = "private_marker";
+
+const SOLUTION: &str = r#"#![doc = include_str!("../README.md")]
+include!(concat!(env!("OUT_DIR"), "/answer.rs"));
+pub const HINT: &str = include_str!("../tests/hint.txt");
+pub fn length(path: &str) -> usize { std::fs::read(path).unwrap().len() }
+pub fn count(folder: &str) -> usize { std::fs::read_dir(folder).unwrap().count() }
+pub fn answer() -> usize { length("inputs/key.txt") + length(&["ta", "ble.txt"].concat()) + TWO }
+"#;
+
+/// Correct work, which has none of the solution's files.
+const WORK: &str = "pub fn length(path: &str) -> usize { std::fs::read(path).unwrap().len() }
+pub fn count(folder: &str) -> usize { std::fs::read_dir(folder).unwrap().count() }
+pub fn answer() -> usize { 30 }\n";
+
+const STARTER: &str = "pub fn length(_: &str) -> usize { todo!() }
+pub fn count(_: &str) -> usize { todo!() }
+pub fn answer() -> usize { todo!() }\n";
+
+const UNIT_TEST: &str = r#"
+#[test] fn unit() { assert_eq!(include_bytes!("../unit.txt").len() + 27, answer()); }"#;
+
+const SCRIPT: &str = r#"fn main() {
+    let code = format!("const TWO: usize = 2; // {}", std::fs::read_to_string("seed.txt").unwrap());
+    std::fs::write(std::env::var("OUT_DIR").unwrap() + "/answer.rs", code).unwrap();
+    println!("cargo::rustc-env=WORD=private_marker");
+}"#;
+
+const PUBLIC: &str = r#"mod common;
+// Compare with "NOTES.md".
+#[test] fn passed() { assert_eq!(lists::length("inputs/a.txt"), common::ONE); }
+#[test] fn listed() { assert_eq!(lists::count("tree"), 2); }
+#[test] fn compiled_in() {
+    let expected = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/expected.txt"));
+    assert_eq!(lists::answer().to_string(), expected.unwrap());
+}
+#[test] fn written() {
+    std::fs::write("out.txt", "abc").unwrap();
+    assert_eq!(lists::length("out.txt"), 3);
+}"#;
+
+const SECRET: &str = r#"mod cases;
+mod common;
+#[test] fn more() { assert_eq!(lists::length(cases::PATH), 13 + common::ONE); }"#;
+
+/// The files that the starter has too.
+const TESTS: Files<'_> = &[
+    ("Cargo.toml", MANIFEST),
+    ("tests/public.rs", PUBLIC),
+    ("tests/common/mod.rs", "pub const ONE: usize = 1;"),
+    ("tests/more.rs", SECRET),
+    (
+        "tests/cases/mod.rs",
+        "pub const PATH: &str = \"tests/more.txt\"; // private_marker",
+    ),
+    ("tests/more.txt", MARKER),
+    ("tests/sample.txt", "for students to try"),
+];
+
+const OF_SOLUTION: Files<'_> = &[
+    ("build.rs", SCRIPT),
+    ("inputs/a.txt", "a"),
+    ("expected.txt", "30"),
+    ("unit.txt", "abc"),
+    ("tree/one", ""),
+    ("tree/two", ""),
+    ("README.md", MARKER),
+    ("NOTES.md", MARKER),
+    ("seed.txt", MARKER),
+    ("out.txt", MARKER),
+    ("table.txt", MARKER),
+    ("inputs/key.txt", MARKER),
+    ("inputs/spare.txt", MARKER),
+    ("tests/hint.txt", MARKER),
+    ("tests/unused/mod.rs", "// private_marker"),
+];
+
+fn adopt(example: &Example) -> Outcome {
+    let mut adopt = command();
+    let arguments = "new course course --starters start --solutions done";
+    adopt.args(arguments.split(' ')).current_dir(example.path());
+    finish(adopt)
+}
+
+#[test]
+#[ignore = "adopts a course, and packs and searches its handout"]
+fn only_the_files_that_public_tests_use_are_published() {
+    let example = Example::new("", &[]);
+    fs::remove_dir_all(example.path().join("course")).unwrap();
+    example.write("start", TESTS);
+    example.write("start", &[("src/lib.rs", STARTER)]);
+    example.write("done", TESTS);
+    example.write("done", OF_SOLUTION);
+    example.write("done", &[("src/lib.rs", &format!("{SOLUTION}{UNIT_TEST}"))]);
+
+    let summary = adopt(&example).expect(0).stdout;
+    for line in [
+        "as a test: `tests/more.rs`, `tests/public.rs`\n",
+        "includes it: `tests/cases/mod.rs`, `tests/common/mod.rs`, `unit.txt`\n",
+        "its path: `expected.txt`, `inputs/a.txt`, `tests/more.txt`, `tree/one`, `tree/two`\n",
+        "`[tests]`): `inputs/key.txt`, `table.txt`\n",
+        "no test uses it: `NOTES.md`, `README.md`, `inputs/spare.txt`, `out.txt`, `seed.txt`,",
+        "the output of `build.rs`\n",
+    ] {
+        assert!(summary.contains(line), "`{line}` is not in:\n{summary}");
+    }
+
+    // The module and the data of a test follow it when it is made secret.
+    let settings = example.path().join("course/exercises/lists/exercise.toml");
+    let text = fs::read_to_string(&settings).unwrap();
+    fs::write(settings, text + "[tests]\nsecret = ['tests/more.rs']\n").unwrap();
+    example.run("handout handout").expect(0);
+    student(&example, "init work").expect(0);
+    assert_eq!(search(&example, "handout", MARKER), "");
+    assert_eq!(search(&example, "work", MARKER), "");
+    assert!(example.path().join("work/lists/tests/sample.txt").exists());
+
+    let public = "passed=passed listed=passed compiled_in=passed written=passed unit=passed";
+    example.write("work/lists", &[("src/lib.rs", WORK)]);
+    let card = student(&example, "grade work --format json")
+        .expect(0)
+        .json();
+    Graded(card).assert_verdicts(public);
+    let graded = example.grade(&[("src/lib.rs", WORK)]);
+    graded.assert_verdicts(&format!("{public} more=passed"));
+}
+
+#[test]
+fn trial_is_repeated_when_a_setting_lets_a_test_go_on() {
+    let test = r#"#[test] fn late() {
+        assert!(std::process::Command::new("/bin/true").status().unwrap().success());
+        assert_eq!(std::fs::read_to_string(["la", "te.txt"].concat()).unwrap(), lists::TEXT);
+    }"#;
+    let library = ("src/lib.rs", "pub const TEXT: &str = \"1\";");
+    let example = Example::new("", &[library, ("tests/a.rs", test), ("late.txt", "1")]);
+    let report = example.run("verify --case template").stdout;
+    assert!(report.contains("no test uses it: `late.txt`"), "{report}");
+
+    let settings = example.path().join("course/exercises/lists/exercise.toml");
+    let text = fs::read_to_string(&settings).unwrap();
+    fs::write(settings, text + "allows = ['std::process']\n").unwrap();
+    example.grade(&[library]).assert_verdicts("late=passed");
+}
+
+#[test]
+fn copy_of_the_solution_stops_every_command_that_publishes() {
+    let solution = "pub fn double(n: u32) -> u32 { n * 2 }\n";
+    let test = "#[test] fn doubles() { assert_eq!(lists::double(2), 4); }";
+    let example = Example::new("", &[("src/lib.rs", solution), ("tests/a.rs", test)]);
+    example.write("course/templates/lists", &[("src/lib.rs.orig", solution)]);
+
+    for arguments in [
+        "verify --case template",
+        "init work",
+        "handout one",
+        "handout two --gradescope",
+    ] {
+        let outcome = example.run(arguments);
+        let printed = format!("{}{}", outcome.stdout, outcome.stderr);
+        let message = "templates/lists/src/lib.rs.orig: students would get this file";
+        assert!(printed.contains(message), "{printed}");
+        assert_ne!(outcome.code, 0);
+    }
+    assert!(!example.path().join("work").exists());
+    assert_eq!(search(&example, "one", "double"), "");
+
+    let settings = example.path().join("course/exercises/lists/exercise.toml");
+    let text = fs::read_to_string(&settings).unwrap();
+    fs::write(settings, text + "may_publish = ['src/lib.rs.orig']\n").unwrap();
+    example.run("init work").expect(0);
+}
