@@ -18,19 +18,19 @@ pub const GRADE: [&str; 5] = [
 ];
 
 /// The part of a scorecard that is compared. Older builds have these fields too.
-#[derive(Deserialize)]
+#[derive(PartialEq, Deserialize)]
 pub struct Results {
     mark: f64,
     exercises: Vec<Exercise>,
 }
 
-#[derive(Deserialize)]
+#[derive(PartialEq, Deserialize)]
 struct Exercise {
     id: String,
     checks: Vec<Check>,
 }
 
-#[derive(Deserialize)]
+#[derive(PartialEq, Deserialize)]
 struct Check {
     id: String,
     verdict: String,

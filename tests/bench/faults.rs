@@ -2,7 +2,7 @@
 //! with the undisturbed mark or with none, and that the next run gives the undisturbed mark.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::{env, thread};
@@ -11,6 +11,7 @@ use clap::Args;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
+use crate::students::{self, LOOPS, MISBEHAVING, WAITS};
 use crate::{Result, print_table};
 
 mod fault;
@@ -73,10 +74,7 @@ impl Campaign {
             Some(program) => program.canonicalize()?,
             None => env::current_exe()?.with_file_name("moulinette-under-test"),
         };
-        let subjects = SUBJECTS
-            .iter()
-            .map(|(sample, edit)| Subject::prepare(&program, sample, *edit));
-        let subjects = subjects.collect::<Result<Vec<_>>>()?;
+        let groups = [prepare_samples(&program)?, prepare_students(&program)?];
         let faults = Fault::all()?;
         let next = AtomicU64::new(self.first);
         let table = Mutex::new(BTreeMap::<_, Counts>::new());
@@ -89,7 +87,9 @@ impl Campaign {
                 // The stride is prime, so a short campaign meets different faults and a long one
                 // all.
                 let fault = faults[(number * 17) as usize % faults.len()];
-                let column = trial(number, fault, &subjects)
+                // Two gradings in three are of a sample, because only those can lose points.
+                let subjects = &groups[usize::from(number % 3 == 2)];
+                let column = trial(number, fault, subjects)
                     .map_err(|error| format!("grading {number}: {error}"))?;
                 let mut table = table.lock().map_err(|error| error.to_string())?;
                 table.entry(fault).or_default()[column] += 1;
@@ -103,6 +103,24 @@ impl Campaign {
         })?;
         report(&table.into_inner()?)
     }
+}
+
+fn prepare_samples(program: &Path) -> Result<Vec<Subject>> {
+    SUBJECTS
+        .iter()
+        .map(|(sample, edit)| Subject::of_sample(program, sample, *edit))
+        .collect()
+}
+
+/// Prepares the misbehaving students whose undisturbed results are always the same.
+fn prepare_students(program: &Path) -> Result<Vec<Subject>> {
+    let course = students::course::create(&crate::work()?)?;
+    MISBEHAVING
+        .iter()
+        .chain([&LOOPS, &WAITS])
+        .filter(|student| student.is_repeatable())
+        .map(|student| Subject::of_student(program, &course, student))
+        .collect()
 }
 
 /// Runs one disturbed grading and the next run. Returns the column of [`Counts`] for it.

@@ -29,6 +29,8 @@ mod program;
 mod rescore;
 mod sandbox;
 mod stage;
+mod stall;
+mod students;
 mod table;
 mod term;
 mod trace;
@@ -72,6 +74,8 @@ enum Command {
     Faults(faults::Campaign),
     /// Compare the grading time of deadlocks and endless loops with other builds
     Hangs(hangs::Hangs),
+    /// Check that one misbehaving student neither stalls a class nor changes its marks
+    Stall(stall::Stall),
     /// Compare `cohort` on a generated class with a loop of `cargo test` and with other builds
     Cohort(cohort::Cohort),
     /// Compare the first grading in a new course with another build, and later ones with `cargo test`
@@ -119,6 +123,7 @@ fn main() -> ExitCode {
         Command::Sandbox(cost) => cost.run(),
         Command::Faults(campaign) => campaign.run(),
         Command::Hangs(hangs) => hangs.run(),
+        Command::Stall(stall) => stall.run(),
         Command::Cohort(cohort) => cohort.run(),
         Command::NewCourse(new_course) => new_course.run(),
         Command::Load(cost) => cost.run(),

@@ -14,6 +14,7 @@ mod advice;
 mod cargo_config;
 mod corrections;
 mod crates;
+mod disk;
 mod doctests;
 mod handouts;
 mod integration;

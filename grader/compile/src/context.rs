@@ -155,6 +155,7 @@ impl Context {
             is_measured: false,
             has_debug_info: false,
             control: Some(self),
+            exhausted: None,
         }
     }
 }

@@ -6,11 +6,13 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{fs, io};
 
+use judge::disk::remove_tree;
+
 use super::context::{Context, PrepareError};
 use super::programs::{Built, DebugInfo, Programs, build_checks, build_in_new_dir};
 use super::rustc::{BuildError, Builder, OUT};
 use moulinette_host::scheduler::{self, Stage};
-use moulinette_host::workdir::{Workdir, remove_tree};
+use moulinette_host::workdir::Workdir;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 use moulinette_submission::policy::Admitted;

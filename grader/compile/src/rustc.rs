@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use sandbox::{Job, Outcome, Profile, Sandbox};
 
@@ -28,6 +29,7 @@ mod failed_call;
 pub(super) mod flags;
 mod integration_test;
 mod library;
+mod limits;
 mod lints;
 mod manifest_settings;
 mod probe;
@@ -83,6 +85,8 @@ pub struct Builder<'a> {
     pub has_debug_info: bool,
     /// The control for a call that fails without evidence. With `None`, such a call is not repeated.
     pub control: Option<&'a dyn Control>,
+    /// Receives the first call that reaches a limit. Later calls then end alike, without running.
+    pub exhausted: Option<&'a OnceLock<Outcome>>,
 }
 
 impl Builder<'_> {
@@ -219,15 +223,24 @@ impl Builder<'_> {
     /// Runs a compiler job that writes the file `output`, and repeats it if it fails without
     /// evidence. Unless this returns an error, the host is not the cause of the outcome.
     fn run(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
+        if let Some(outcome) = self.exhausted.and_then(OnceLock::get) {
+            return Ok(outcome.clone());
+        }
+
         let is_final = |outcome: &Outcome| {
-            is_built(outcome, output) || failed_call::has_evidence(outcome, job, self.sandbox)
+            is_built(outcome, output)
+                || self.has_filled_disk(outcome)
+                || failed_call::has_evidence(outcome, job, self.sandbox)
         };
-        self.with_retries(|| self.run_once(job, output), is_final)
+        let outcome = self.with_retries(|| self.run_once(job, output), is_final)?;
+        self.record_exhaustion(&outcome);
+        Ok(outcome)
     }
 
     /// Runs a compiler job once. Fails if its output is truncated, or if the kit is damaged.
     fn run_once(&self, job: &Job, output: &Path) -> Result<Outcome, BuildError> {
-        let outcome = self.sandbox.run(job)?;
+        let mut outcome = self.sandbox.run(job)?;
+        self.limit_total_output(&mut outcome);
         if is_built(&outcome, output) {
             // The metadata of a program is an empty file.
             let may_be_empty = output.extension() == Some("rmeta".as_ref())

@@ -1,7 +1,7 @@
 //! Builds the test programs of an exercise with a submission, or lists them on the reference.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use super::context::{Context, PrepareError};
 use super::macros::Macros;
@@ -68,8 +68,24 @@ pub(super) fn build(
     let mut order: Vec<usize> = indices.iter().copied().collect();
     order.sort_by_key(|index| suite.is_secret(&listings[*index]));
 
+    let exhausted = OnceLock::new();
+    let builder = &Builder {
+        exhausted: Some(&exhausted),
+        ..*builder
+    };
+
     let mut programs = BTreeMap::new();
     for index in order {
+        // Each further program could cost the whole limit again. Cargo would stop here too.
+        if let Some(outcome) = exhausted.get() {
+            let reason = format!(
+                "the compiler {} on an earlier test program",
+                outcome.termination
+            );
+            programs.insert(index, Err(NotCompiled::Other { reason }));
+            continue;
+        }
+
         let listed = &listings[index];
         let program = match build_one(builder, admitted, crates, listed) {
             Ok(program) => {

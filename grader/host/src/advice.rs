@@ -98,6 +98,11 @@ pub fn is_noexec(directory: &Path) -> bool {
 
 /// Returns whether the disk of `directory` has too little space for a build.
 pub fn is_full(directory: &Path) -> bool {
+    lacks_space(directory, MIN_FREE_BYTES)
+}
+
+/// Returns whether the disk of `directory` has fewer than `bytes` free.
+pub fn lacks_space(directory: &Path, bytes: u64) -> bool {
     let Ok(disk) = statvfs(directory) else {
         return false;
     };
@@ -105,7 +110,7 @@ pub fn is_full(directory: &Path) -> bool {
     // Some file systems report no size at all.
     let has_size = disk.blocks() > 0;
     let free_bytes = disk.blocks_available() * disk.fragment_size();
-    has_size && free_bytes < MIN_FREE_BYTES
+    has_size && free_bytes < bytes
 }
 
 /// Returns the file of the C runtime that a linker's `message` reports as missing.

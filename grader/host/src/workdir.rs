@@ -6,14 +6,11 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use judge::disk::remove_tree;
 use nix::fcntl::OFlag;
 use nix::unistd::geteuid;
 
 use super::permissions;
-
-mod removal;
-
-pub use removal::remove_tree;
 
 /// The prefix of working directory names.
 const PREFIX: &str = "moulinette-";
@@ -106,6 +103,11 @@ impl Workdir {
                 .map_err(|error| WorkdirError(self.path.clone(), error))?;
         }
         Ok(root)
+    }
+
+    /// Removes a subdirectory, so that [`Self::scratch_with`] fills it again.
+    pub fn discard(&self, scratch: &Path) -> Result<(), WorkdirError> {
+        remove_tree(scratch).map_err(|error| WorkdirError(self.path.clone(), error))
     }
 
     /// Removes the directory. Unlike dropping it, this reports errors.

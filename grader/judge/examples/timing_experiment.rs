@@ -213,12 +213,13 @@ fn grade(
 }
 
 /// Returns the command that starts this program as a runner that is `factor` times slower.
-fn launcher(factor: u32) -> Vec<String> {
+fn launcher(factor: u32) -> judge::Launcher {
     let myself = std::env::current_exe()
         .map(|path| path.display().to_string())
         .unwrap_or_default();
     let script = format!("FACTOR={factor} exec \"$0\" \"$@\" 3<&0 4>&1 </dev/null >/dev/null");
-    vec!["sh".to_owned(), "-c".to_owned(), script, myself]
+    let argv = vec!["sh".to_owned(), "-c".to_owned(), script, myself];
+    judge::Launcher::new(argv, None)
 }
 
 impl Tally {

@@ -63,6 +63,7 @@
 mod checkers;
 mod counterexample;
 pub mod diagram;
+pub mod disk;
 pub mod generators;
 mod in_process;
 mod process;
@@ -81,6 +82,7 @@ pub use checkers::{history, invariants, randomness, replicas};
 pub use counterexample::{Counterexample, Line};
 pub use in_process::InProcess;
 pub use process::error::StartError;
+pub use process::launcher::Launcher;
 pub use process::monitor;
 pub use process::remote::Remote;
 pub use program::{Check, main, test};

@@ -5,6 +5,7 @@ mod children;
 mod deadlock;
 pub(crate) mod error;
 mod frames;
+pub(crate) mod launcher;
 pub mod monitor;
 mod pipes;
 pub(crate) mod remote;

@@ -8,6 +8,7 @@ use std::time::Instant;
 use runner::{Driver, Protocol};
 
 use crate::in_process::InProcess;
+use crate::process::launcher::Launcher;
 use crate::process::remote::Remote;
 use crate::property::{PropertyRunner, UNCONTROLLED, Verdict};
 use crate::replay::StoredScript;
@@ -146,8 +147,8 @@ impl<L: Protocol> Judge<'_, L> {
     /// them in a sandbox of its own and never in this process.
     fn replay(
         &mut self,
-        launcher: Vec<String>,
-        reference_launcher: Option<Vec<String>>,
+        launcher: Launcher,
+        reference_launcher: Option<Launcher>,
         cases: Vec<(String, StoredScript)>,
         timeouts: Timeouts,
         detailed: bool,

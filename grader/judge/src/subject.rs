@@ -3,6 +3,7 @@
 use runner::Protocol;
 use runner::wire::Answer;
 
+use crate::disk::OutOfDisk;
 use crate::timeouts::Hang;
 
 /// The events that a driver recorded, one list per step. Untrusted.
@@ -83,6 +84,8 @@ pub enum Termination {
     StackOverflow,
     /// Exceeded the memory limit.
     OutOfMemory,
+    /// Reached the disk limit.
+    OutOfDisk(OutOfDisk),
     /// Could not be loaded within the memory limit.
     Unstartable,
     /// Deadlocked or exceeded a timeout.
@@ -103,6 +106,7 @@ impl std::fmt::Display for Termination {
             }
             Self::StackOverflow => f.write_str("stack overflow (look for endless or very deep recursion)"),
             Self::OutOfMemory => f.write_str("the process ran out of memory"),
+            Self::OutOfDisk(excess) => write!(f, "{excess}"),
             Self::Unstartable => f.write_str(
                 "the program cannot start: its statics or thread-locals are larger than the memory it may use",
             ),

@@ -18,6 +18,7 @@
 
 use std::time::Instant;
 
+use crate::process::launcher::Launcher;
 use crate::timeouts::{Hang, Hangs, Timeouts};
 use crate::violation::Violation;
 use crate::wire::{Bound, Budget, Event, Status};
@@ -75,8 +76,8 @@ impl Order {
 impl Bench {
     /// Creates a bench from two command lines. The processes start on first use.
     pub fn new(
-        candidate: &[String],
-        baseline: &[String],
+        candidate: &Launcher,
+        baseline: &Launcher,
         timeouts: Timeouts,
         settings: Settings,
     ) -> Self {
@@ -94,8 +95,8 @@ impl Bench {
 
     /// Creates a bench with the default settings, for a submission with the confirmed `hangs`.
     pub(crate) fn for_grading(
-        candidate: &[String],
-        baseline: &[String],
+        candidate: &Launcher,
+        baseline: &Launcher,
         timeouts: Timeouts,
         hangs: Hangs,
     ) -> Self {

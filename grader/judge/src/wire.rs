@@ -4,17 +4,18 @@
 use serde::{Deserialize, Serialize};
 
 use crate::counterexample::Counterexample;
+use crate::process::launcher::Launcher;
 use crate::replay::{ReplayedCall, StoredScript};
 use crate::timeouts::{Hangs, Timeouts};
 
 /// The request that a judge reads from standard input.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Request {
     /// Run hidden checks.
     Check {
-        /// The command line that starts a runner, its script channel on standard input and output.
-        launcher: Vec<String>,
+        /// Starts a runner.
+        launcher: Launcher,
         /// The checks, by name, in the order to run them.
         checks: Vec<String>,
         /// The seed of generated scripts.
@@ -28,11 +29,11 @@ pub enum Request {
     },
     /// Run stored scripts. Each is answered by an [`Event::Check`].
     Replay {
-        /// The command line that starts a runner.
-        launcher: Vec<String>,
-        /// The command line that starts the reference's runner, for scripts that are not trusted.
+        /// Starts a runner.
+        launcher: Launcher,
+        /// Starts the reference's runner, for scripts that are not trusted.
         /// Without it, the reference runs in the judge's process.
-        reference: Option<Vec<String>>,
+        reference: Option<Launcher>,
         /// The name of a check, and a script that failed it.
         cases: Vec<(String, StoredScript)>,
         /// The limits of one script.
@@ -43,9 +44,9 @@ pub enum Request {
     /// Measure budgets.
     Measure {
         /// Starts the submission's bench.
-        candidate: Vec<String>,
+        candidate: Launcher,
         /// Starts the reference's bench, compiled with the same flags.
-        baseline: Vec<String>,
+        baseline: Launcher,
         /// The budgets.
         budgets: Vec<Budget>,
         /// The limits of one request to a bench.
@@ -189,6 +190,8 @@ pub enum Status {
     Crashed,
     /// The submission exceeded the memory limit.
     OutOfMemory,
+    /// The submission reached the disk limit.
+    OutOfDisk,
     /// A required item is missing or does not compile.
     NotCompiled,
     /// A search gave up, or a measurement is impossible or too close to the limit.

@@ -5,7 +5,7 @@
 use std::process::{Command, Stdio};
 
 use judge::wire::{Bound, Budget, Event, Request, Status};
-use judge::{Hangs, Timeouts};
+use judge::{Hangs, Launcher, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
 const TIMEOUTS: Timeouts = Timeouts {
@@ -13,8 +13,8 @@ const TIMEOUTS: Timeouts = Timeouts {
     idle_ms: 600,
 };
 
-fn stand_in(fault: &str) -> Vec<String> {
-    [TOY, "stand-in", fault].map(str::to_owned).to_vec()
+fn stand_in(fault: &str) -> Launcher {
+    Launcher::new([TOY, "stand-in", fault].map(str::to_owned).into(), None)
 }
 
 fn run_judge(request: &Request) -> Status {

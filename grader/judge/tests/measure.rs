@@ -8,13 +8,14 @@ use std::time::Duration;
 
 use judge::timing::{Bench, Outcome, Settings};
 use judge::wire::{Bound, Budget, Event, Figures, Request, Status};
-use judge::{BenchError, Hang, Hangs, Timeouts};
+use judge::{BenchError, Hang, Hangs, Launcher, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
 
-fn launcher(part: &str) -> Vec<String> {
+fn launcher(part: &str) -> Launcher {
     let script = format!("TOY={part} exec \"$0\" \"$@\" 3<&0 4>&1 </dev/null >/dev/null");
-    ["sh", "-c", &script, TOY].map(str::to_owned).to_vec()
+    let argv = ["sh", "-c", &script, TOY].map(str::to_owned);
+    Launcher::new(argv.into(), None)
 }
 
 /// Measures one budget of a candidate against the baseline.

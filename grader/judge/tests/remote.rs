@@ -5,8 +5,9 @@
 use std::io::Write;
 use std::process::{Command, Output, Stdio};
 
+use judge::disk::DiskLimit;
 use judge::wire::{Event, Request, Status};
-use judge::{Hang, Hangs, StoredScript, Timeouts};
+use judge::{Hang, Hangs, Launcher, StoredScript, Timeouts};
 
 const TOY: &str = env!("CARGO_BIN_EXE_toy");
 const TIMEOUTS: Timeouts = Timeouts {
@@ -23,7 +24,7 @@ fn launcher(before: &str) -> Vec<String> {
 /// Returns a request to run `checks` with shrinking.
 fn request(launcher: Vec<String>, checks: &[&str]) -> Request {
     Request::Check {
-        launcher,
+        launcher: Launcher::new(launcher, None),
         checks: checks.iter().map(ToString::to_string).collect(),
         seed: 1,
         shrinks: true,
@@ -166,8 +167,8 @@ fn replay_against(
 ) -> (Status, Option<String>) {
     let steps = steps.to_owned();
     let events = ask(&Request::Replay {
-        launcher: launcher(""),
-        reference,
+        launcher: Launcher::new(launcher(""), None),
+        reference: reference.map(|argv| Launcher::new(argv, None)),
         cases: vec![(name.to_owned(), StoredScript { part, steps })],
         timeouts: TIMEOUTS,
         detailed: true,
@@ -412,6 +413,34 @@ fn memory_that_runs_out_is_exhaustion() {
 }
 
 #[test]
+fn the_disk_limit_applies_to_each_script_and_the_files_are_removed() {
+    let folder = std::env::temp_dir().join(format!("judge-disk-{}", std::process::id()));
+    std::fs::create_dir(&folder).unwrap();
+    let argv = launcher(&format!("cd '{}';", folder.display()));
+    let disk = DiskLimit {
+        folder: folder.clone(),
+        bytes: 2 << 20,
+    };
+
+    let events = ask(&Request::Check {
+        launcher: Launcher::new(argv, Some(disk)),
+        checks: ["fills", "litters", "sums"].map(str::to_owned).into(),
+        seed: 1,
+        shrinks: true,
+        hangs: Hangs::default(),
+        timeouts: Timeouts::default(),
+    });
+    std::fs::remove_dir(&folder).unwrap();
+
+    let verdicts = events.iter().filter_map(|event| match event {
+        Event::Check { verdict, .. } => Some(*verdict),
+        _ => None,
+    });
+    let expected = [Status::OutOfDisk, Status::Passed, Status::Passed];
+    assert_eq!(verdicts.collect::<Vec<_>>(), expected, "{events:?}");
+}
+
+#[test]
 fn a_hang_is_classified_and_names_the_call() {
     for (name, how, hang) in [
         ("loops", "Loop", Hang::Busy),
@@ -500,7 +529,7 @@ fn shrinking_can_be_disabled() {
 /// Returns the number of scripts that a failing check runs, and the length of its counterexample.
 fn runs_and_lines(shrinks: bool) -> (u32, usize) {
     let events = ask(&Request::Check {
-        launcher: launcher(""),
+        launcher: Launcher::new(launcher(""), None),
         checks: vec!["careless_sums".to_owned()],
         seed: 1,
         shrinks,

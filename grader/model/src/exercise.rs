@@ -222,6 +222,10 @@ pub struct ProcessLimits {
     /// Output of a check, KiB.
     #[schemars(range(min = 1, max = 16_384))]
     pub output_kib: u64,
+    /// The files that a check or script may write, MiB. Each file or folder counts as at least
+    /// 4 KiB.
+    #[schemars(range(min = 1, max = 16_384))]
+    pub disk_mib: u64,
     /// Maximum number of concurrent threads.
     #[schemars(range(min = 1, max = 4096))]
     pub threads: u64,
@@ -236,6 +240,7 @@ impl Default for ProcessLimits {
             cpu_ms: 2000,
             memory_mib: 512,
             output_kib: 256,
+            disk_mib: 64,
             threads: 8,
             compile_cpu_ms: 60_000,
         }
@@ -267,19 +272,21 @@ impl ProcessLimits {
             memory: self.memory_mib << 20,
             stacks,
             output: self.output_kib << 10,
-            file_size: 16 << 20,
+            disk: self.disk_mib << 20,
             tasks: self.threads + 4,
         }
     }
 
     /// Returns the sandbox limits for a compiler run. The wall-clock limit is three times the CPU
-    /// limit.
+    /// limit. The disk limit is twice that of a check, if that is more than the usual one.
     pub fn compiling(&self) -> Limits {
         let cpu = Duration::from_millis(self.compile_cpu_ms);
+        let usual = Limits::compile();
         Limits {
             cpu,
             wall: cpu * 3,
-            ..Limits::compile()
+            disk: usual.disk.max(2 * (self.disk_mib << 20)),
+            ..usual
         }
     }
 }

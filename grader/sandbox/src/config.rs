@@ -21,8 +21,8 @@ pub struct Limits {
     /// [`Profile::Run`] job is dropped; any other job is killed. A job that writes more than this
     /// to its channel is also killed.
     pub output: u64,
-    /// The largest size of one file, in bytes.
-    pub file_size: u64,
+    /// Bytes on disk. The sandbox applies this to each file, and the caller to their sum.
+    pub disk: u64,
     /// The number of processes and threads that may exist at once.
     pub tasks: u64,
 }
@@ -44,7 +44,7 @@ impl Limits {
             memory: 2 << 30,
             stacks: 0,
             output: 8 << 20,
-            file_size: 256 << 20,
+            disk: 128 << 20,
             tasks: 64,
         }
     }
@@ -57,7 +57,7 @@ impl Limits {
             memory: 4 << 30,
             stacks: 0,
             output: 64 << 20,
-            file_size: 64 << 20,
+            disk: 64 << 20,
             tasks: 256,
         }
     }

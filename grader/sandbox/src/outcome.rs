@@ -70,7 +70,7 @@ impl fmt::Display for Termination {
             Self::Exhausted(Resource::Processes) => {
                 f.write_str("started too many processes or threads")
             }
-            Self::Exhausted(Resource::Disk) => f.write_str("wrote too large a file"),
+            Self::Exhausted(Resource::Disk) => f.write_str("wrote too much to disk"),
         }
     }
 }

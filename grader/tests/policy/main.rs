@@ -82,6 +82,7 @@ impl Fixture {
             is_measured: false,
             has_debug_info: false,
             control: None,
+            exhausted: None,
         };
         builder.submission(&admitted, Emit::Code)
     }

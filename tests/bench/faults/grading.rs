@@ -1,6 +1,7 @@
 //! Starts gradings of the campaign, and compares their results with the undisturbed ones.
 
 use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::fmt;
 use std::fs::{self, File, Permissions};
 use std::io::{Read, Seek};
@@ -16,6 +17,7 @@ use tempfile::TempDir;
 
 use super::processes::{self, Role};
 use crate::Result;
+use crate::students::{Student, course};
 
 /// A grading that takes longer than this is reported as hung.
 const TIMEOUT: Duration = Duration::from_secs(600);
@@ -29,6 +31,8 @@ pub struct Subject {
     pub processes: Vec<(Role, Duration)>,
     pub duration: Duration,
     program: PathBuf,
+    /// The options that select another course than the built-in one.
+    course_options: Vec<OsString>,
     exercise: String,
     files: BTreeMap<PathBuf, String>,
     results: Value,
@@ -70,7 +74,7 @@ impl fmt::Display for Ending {
 
 impl Subject {
     /// Exports `sample`, inserts `edit.1` into the function `edit.0`, and grades the result.
-    pub fn prepare(program: &Path, sample: &str, edit: Option<(&str, &str)>) -> Result<Self> {
+    pub fn of_sample(program: &Path, sample: &str, edit: Option<(&str, &str)>) -> Result<Self> {
         let course = moulinette_course::Course::embedded(moulinette::embedded())
             .with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
         let exported = TempDir::new()?;
@@ -95,19 +99,52 @@ impl Subject {
             let start = text.find(function).unwrap_or_default();
             text.insert_str(start + text[start..].find('{').ok_or("no body")? + 1, code);
         }
+
+        let name = match edit {
+            Some((_, code)) => format!("{sample} + `{code:.24}`"),
+            None => sample.to_owned(),
+        };
+        let exercise = sample.split('/').next().unwrap_or(sample);
+        Self::prepare(program, Vec::new(), exercise, name, files)
+    }
+
+    /// Grades the submission of `student` to their small course, which is in `folder`.
+    pub fn of_student(program: &Path, folder: &Path, student: &Student) -> Result<Self> {
+        let options = vec!["--course".into(), folder.into()];
+        let files = BTreeMap::from([
+            ("Cargo.toml".into(), course::MANIFEST.to_owned()),
+            ("src/lib.rs".into(), student.source()),
+        ]);
+        Self::prepare(
+            program,
+            options,
+            course::EXERCISE,
+            student.name.to_owned(),
+            files,
+        )
+    }
+
+    /// Grades `files` without a fault, and records the processes and results.
+    fn prepare(
+        program: &Path,
+        course_options: Vec<OsString>,
+        exercise: &str,
+        name: String,
+        files: BTreeMap<PathBuf, String>,
+    ) -> Result<Self> {
         let mut subject = Self {
-            name: edit.map_or(sample.to_owned(), |(_, code)| {
-                format!("{sample} + `{code:.24}`")
-            }),
+            name,
             processes: Vec::new(),
             duration: Duration::ZERO,
             program: program.to_owned(),
-            exercise: sample.split('/').next().unwrap_or(sample).to_owned(),
+            course_options,
+            exercise: exercise.to_owned(),
             files,
             results: Value::Null,
         };
         if !Command::new(program)
             .args(["kit", "build", "-q", &subject.exercise])
+            .args(&subject.course_options)
             .output()?
             .status
             .success()
@@ -125,10 +162,10 @@ impl Subject {
         }
         let duration = running.started.elapsed();
         let [stdout, stderr] = running.output()?;
-        let card: Value =
-            serde_json::from_str(&stdout).map_err(|_| format!("{sample}: {stderr}"))?;
+        let name = &subject.name;
+        let card: Value = serde_json::from_str(&stdout).map_err(|_| format!("{name}: {stderr}"))?;
         if card["provisional"] == true {
-            return Err(format!("the undisturbed mark of {sample} is provisional").into());
+            return Err(format!("the undisturbed mark of {name} is provisional").into());
         }
         eprintln!(
             "{}: mark {}, {} processes",
@@ -189,6 +226,7 @@ impl<'a> Upload<'a> {
                 "--exercise",
             ])
             .arg(&self.subject.exercise)
+            .args(&self.subject.course_options)
             .arg(self.directory().join("upload"))
             // With slots of its own, a stopped grader holds up no other.
             .env("MOULINETTE_SLOTS", self.directory().join("slots"))

@@ -29,7 +29,7 @@ const BUDGETS: [&str; 2] = ["merge-time", "compare-allocations"];
 
 /// Low limits, so that hangs end quickly. The memory limit must be reachable within the CPU limit:
 /// a fresh virtual machine can take 0.3 s to fault in 128 MiB.
-const LIMITS: &str = "[limits]\ncpu_ms = 500\nmemory_mib = 64\noutput_kib = 64\nthreads = 8\ncompile_cpu_ms = 4000\n";
+const LIMITS: &str = "[limits]\ncpu_ms = 500\nmemory_mib = 64\noutput_kib = 64\ndisk_mib = 4\nthreads = 8\ncompile_cpu_ms = 4000\n";
 
 /// Writes the course to a temporary directory.
 pub fn create(budgets: bool) -> TempDir {

@@ -1,10 +1,11 @@
 //! The settings that a solution needs: narrow at first, and widened if it fails.
 //!
-//! Limits take one of two values, so that they rarely depend on a measurement.
+//! Limits take one of a few values, so that they rarely depend on a measurement.
 
 use std::collections::BTreeSet;
 
 use cargo_metadata::Target;
+use sandbox::{Clock, Termination};
 use toml::{Table, Value};
 
 use super::crates::Crate;
@@ -30,6 +31,13 @@ const RAISED_THREADS: u64 = 2048;
 const RAISED_MEMORY_MIB: u64 = 4096;
 /// The limit for a solution that prints too much, in KiB.
 const RAISED_OUTPUT_KIB: u64 = 16_384;
+/// The limit on a compiler run, in milliseconds. A build that does not end then costs a class about
+/// as much as a test that hangs. A solution that needs more gets the default.
+const USUAL_COMPILE_CPU_MS: u64 = 2 * USUAL_CPU_MS;
+/// The highest limit for a solution that writes too much, in MiB.
+const MAX_DISK_MIB: u64 = 4096;
+/// The trial divides the limits on the disk and the compiler by this, to leave students a margin.
+const TRIAL_DIVISOR: u64 = 4;
 
 /// Permissions that tests may need. Each weakens the sandbox.
 #[derive(Debug, Clone, Copy)]
@@ -72,6 +80,8 @@ pub(super) struct Settings {
     /// Whether the solution has a build script.
     generated: bool,
     limits: ProcessLimits,
+    /// Whether the trial is over.
+    is_final: bool,
 }
 
 /// One key of exercise.toml.
@@ -105,6 +115,7 @@ impl Settings {
 
         settings.limits.cpu_ms = USUAL_CPU_MS;
         settings.limits.threads = USUAL_THREADS;
+        settings.limits.compile_cpu_ms = USUAL_COMPILE_CPU_MS;
         settings
     }
 
@@ -154,9 +165,26 @@ impl Settings {
     pub(crate) fn raise_limits(&mut self, failures: &[&CheckRecord]) -> bool {
         let tried = self.limits;
         for failure in failures {
-            self.raise_limit(failure);
+            self.raise_limit(failure, &tried);
         }
+
+        let uncompiled = failures
+            .iter()
+            .filter(|it| it.verdict == Verdict::NotCompiled);
+        let errors: Vec<&str> = uncompiled.map(|it| it.detail.as_str()).collect();
+        self.raise_compiler_limits(&errors.join("\n"));
         self.limits != tried
+    }
+
+    /// Raises the limit that has ended the compiler, if its `errors` name one.
+    pub(crate) fn raise_compiler_limits(&mut self, errors: &str) {
+        let names = |termination: Termination| errors.contains(&termination.to_string());
+        if names(Termination::TimedOut(Clock::Cpu)) {
+            self.limits.compile_cpu_ms = ProcessLimits::default().compile_cpu_ms;
+        }
+        if names(Termination::Exhausted(Resource::Disk)) {
+            self.limits.disk_mib = more_disk(&self.limits);
+        }
     }
 
     /// Grants `permissions` and those of `narrow`, and no others. Returns whether that is new.
@@ -186,8 +214,8 @@ impl Settings {
         self.limits = narrow.limits;
     }
 
-    /// Raises the limit that a `failure` ran into, if any.
-    fn raise_limit(&mut self, failure: &CheckRecord) {
+    /// Raises the limit that a `failure` ran into, if any. The test ran with the limits `tried`.
+    fn raise_limit(&mut self, failure: &CheckRecord, tried: &ProcessLimits) {
         // A process that cannot be started gives `EAGAIN`.
         let signs = [THREAD_REFUSED, "os error 11", "code: 11,"];
         let could_not_spawn = signs.iter().any(|sign| failure.detail.contains(sign));
@@ -195,6 +223,7 @@ impl Settings {
         match failure.resource {
             Some(Resource::Memory) => self.limits.memory_mib = RAISED_MEMORY_MIB,
             Some(Resource::Output) => self.limits.output_kib = RAISED_OUTPUT_KIB,
+            Some(Resource::Disk) => self.limits.disk_mib = more_disk(tried),
             Some(Resource::Processes) => self.limits.threads = RAISED_THREADS,
             _ if could_not_spawn => self.limits.threads = RAISED_THREADS,
             _ if failure.verdict == Verdict::TimedOut => self.limits.cpu_ms = RAISED_CPU_MS,
@@ -202,14 +231,29 @@ impl Settings {
         }
     }
 
-    /// Leaves room for solutions that are slower than the one that passed `checks`.
+    /// Ends the trial, and leaves room for solutions that need more than the one that passed
+    /// `checks`.
     pub(crate) fn add_margin(&mut self, checks: &[CheckRecord]) {
+        self.is_final = true;
+
         let is_near_limit = checks
             .iter()
             .any(|check| check.cpu_ms * CPU_MARGIN > USUAL_CPU_MS as f64);
         if is_near_limit {
             self.limits.cpu_ms = RAISED_CPU_MS;
         }
+    }
+
+    /// Returns the limits for exercise.toml, which are tighter during the trial.
+    fn written_limits(&self) -> ProcessLimits {
+        let mut limits = self.limits;
+        if !self.is_final {
+            limits.disk_mib /= TRIAL_DIVISOR;
+            if limits.compile_cpu_ms == USUAL_COMPILE_CPU_MS {
+                limits.compile_cpu_ms /= TRIAL_DIVISOR;
+            }
+        }
+        limits
     }
 
     /// Returns the entries of exercise.toml that are not at their defaults, table by table. Each
@@ -241,7 +285,7 @@ impl Settings {
         }
 
         let default_limits = Table::try_from(ProcessLimits::default()).unwrap_or_default();
-        for (name, value) in Table::try_from(self.limits).unwrap_or_default() {
+        for (name, value) in Table::try_from(self.written_limits()).unwrap_or_default() {
             if default_limits.get(&name) != Some(&value) {
                 keys.push(Key::new("limits", &name, value));
             }
@@ -280,6 +324,8 @@ impl Settings {
         for Key { table, name, value } in self.keys() {
             match name.as_str() {
                 "cpu_ms" if self.limits.cpu_ms == USUAL_CPU_MS => {}
+                // This key is written only with its usual value.
+                "compile_cpu_ms" => {}
                 "threads" if self.limits.threads == USUAL_THREADS => {}
                 // These follow from the options of the command.
                 "ignored" | "kinds" => {}
@@ -295,6 +341,11 @@ impl Settings {
         }
         lines
     }
+}
+
+/// Returns the disk limit to try after `tried`, in MiB.
+fn more_disk(tried: &ProcessLimits) -> u64 {
+    (tried.disk_mib * 4).min(MAX_DISK_MIB)
 }
 
 /// Returns the restricted module, such as `std::process`, whose use `finding` reports.

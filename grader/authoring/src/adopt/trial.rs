@@ -74,6 +74,7 @@ pub(super) async fn run(grader: &Grader, draft: &mut Draft) -> Result<Trial, Ado
     };
 
     draft.settings.allow_unsafe_for(&reason);
+    draft.settings.raise_compiler_limits(&reason);
     if draft.settings == tried_settings {
         return Err(AdoptError::Input(shorten(&reason)));
     }

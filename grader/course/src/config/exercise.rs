@@ -93,6 +93,7 @@ fn validate_limits(exercise: &Exercise, source: &mut Source<'_>) {
     source.require_range("limits.cpu_ms", limits.cpu_ms, 10..=600_000);
     source.require_range("limits.memory_mib", limits.memory_mib, 16..=4096);
     source.require_range("limits.output_kib", limits.output_kib, 1..=16_384);
+    source.require_range("limits.disk_mib", limits.disk_mib, 1..=16_384);
     source.require_range("limits.threads", limits.threads, 1..=4096);
     source.require_range(
         "limits.compile_cpu_ms",

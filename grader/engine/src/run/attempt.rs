@@ -126,6 +126,9 @@ fn doubt(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> Opt
 fn has_evidence(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> bool {
     let limits = &conditions.limits;
     match (record.verdict, record.resource) {
+        // A judge has counted the runner's files. The kernel's signal for one large file, which
+        // ends the job itself, may also come from a limit of the host.
+        (Verdict::Exhausted, Some(Resource::Disk)) => outcome.termination.success(),
         // A thread panicked with an error that a host under strain gives.
         _ if os_error::is_reported(&outcome.stderr) => false,
         // If the host refuses a thread or a socket, the submission may return that as an ordinary

@@ -13,6 +13,7 @@ use moulinette_compile::context::Context;
 use moulinette_compile::control::failure;
 use moulinette_compile::rustc::{BuildError, Crates, Executable};
 use moulinette_compile::scaffold;
+use moulinette_host::advice;
 use moulinette_model::exercise::{Exercise, Network};
 
 /// The control program echoes this over its channel.
@@ -31,7 +32,25 @@ pub(super) fn run(context: &Context) -> Result<(), RunError> {
             context.control.get_or_init(|| built)
         }
     };
-    start(context, control)
+    start(context, control)?;
+    require_disk_space(context)
+}
+
+/// Fails if the host's disk would be full before a check has reached its own limit. Writing that
+/// much would take too long.
+fn require_disk_space(context: &Context) -> Result<(), RunError> {
+    let limits = &context.package.exercise.limits;
+    let scratch = &context.env.scratch;
+    if !advice::lacks_space(scratch, limits.limits().disk) {
+        return Ok(());
+    }
+
+    let how = format!(
+        "lacks the {} MiB in `{}` that a check may write; free some space or set TMPDIR",
+        limits.disk_mib,
+        scratch.display()
+    );
+    Err(failure(context, &how).into())
 }
 
 /// Compiles the control program. It links the same prebuilt crates as a submission's runner: those

@@ -29,7 +29,7 @@ impl Checking<'_> {
         // The judge uses this command to start the submission in the sandbox.
         let launcher = self.script_launcher()?;
         let request = Request::Check {
-            launcher: judging::argv(&launcher)?,
+            launcher: judging::for_judge(&launcher, self.scratch, &self.limits)?,
             checks: names.iter().map(|name| (*name).to_owned()).collect(),
             seed: self.seed,
             shrinks: self.shrinks,

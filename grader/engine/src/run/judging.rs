@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use judge::disk::DiskLimit;
 use judge::wire::{self, Event, Request};
 use nix::libc::{SIGHUP, SIGINT, SIGKILL, SIGTERM};
 
@@ -22,8 +23,20 @@ const MAX_OUTPUT_BYTES: u64 = 64 << 20;
 /// An error shows about this many characters from the end of a judge's standard error.
 const MAX_STDERR_CHARS: usize = 2000;
 
-/// Returns a launcher's command line as UTF-8.
-pub(super) fn argv(launcher: &Launcher) -> Result<Vec<String>, JudgeError> {
+/// Returns `launcher` in the form that a judge reads. Its runners work in `folder`, with `limits`.
+pub(super) fn for_judge(
+    launcher: &Launcher,
+    folder: &Path,
+    limits: &Limits,
+) -> Result<judge::Launcher, JudgeError> {
+    if folder.to_str().is_none() {
+        return Err(JudgeError::NotUtf8(folder.into()));
+    }
+    let disk = DiskLimit {
+        folder: folder.to_owned(),
+        bytes: limits.disk,
+    };
+
     let mut argv = Vec::new();
     for argument in launcher.argv() {
         let Some(text) = argument.to_str() else {
@@ -31,7 +44,7 @@ pub(super) fn argv(launcher: &Launcher) -> Result<Vec<String>, JudgeError> {
         };
         argv.push(text.to_owned());
     }
-    Ok(argv)
+    Ok(judge::Launcher::new(argv, Some(disk)))
 }
 
 /// The output of a judge.
@@ -159,6 +172,7 @@ pub(super) fn verdict(verdict: wire::Status) -> (Verdict, Option<Resource>) {
         wire::Status::TimedOut => (Verdict::TimedOut, None),
         wire::Status::Crashed => (Verdict::Crashed, None),
         wire::Status::OutOfMemory => (Verdict::Exhausted, Some(Resource::Memory)),
+        wire::Status::OutOfDisk => (Verdict::Exhausted, Some(Resource::Disk)),
         wire::Status::NotCompiled => (Verdict::NotCompiled, None),
         wire::Status::Inconclusive => (Verdict::Inconclusive, None),
     }

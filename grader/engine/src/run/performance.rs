@@ -129,8 +129,8 @@ impl Measuring<'_> {
         let candidate = self.launcher(&self.candidate.path, &self.candidate_scratch, self.env)?;
         let baseline = self.launcher(self.baseline, &self.baseline_scratch, &[])?;
         let request = Request::Measure {
-            candidate: judging::argv(&candidate)?,
-            baseline: judging::argv(&baseline)?,
+            candidate: judging::for_judge(&candidate, &self.candidate_scratch, &limits)?,
+            baseline: judging::for_judge(&baseline, &self.baseline_scratch, &limits)?,
             budgets: budgets.iter().copied().map(to_request).collect(),
             timeouts: timeouts(&limits),
             hangs,

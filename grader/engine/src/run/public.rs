@@ -7,9 +7,10 @@ use std::cell::Cell;
 use std::ffi::OsString;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Instant;
 
+use judge::disk::{DiskLimit, Meter};
 use judge::monitor::{Monitor, POLL_INTERVAL};
 use judge::{Cost, Hang, Hangs, Timeouts};
 use sandbox::{Job, Profile, Watchdog};
@@ -22,6 +23,7 @@ use moulinette_compile::rustc::{TestProgram, test_files};
 use moulinette_compile::suite::Tests;
 use moulinette_compile::{harness, prebuilt, units};
 use moulinette_course::suite::Test;
+use moulinette_host::advice;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::ids::CheckId;
 use moulinette_model::repetition::RepetitionCause;
@@ -31,6 +33,7 @@ mod execution;
 mod printed;
 mod uncompiled;
 
+use execution::DiskUse;
 pub use execution::Execution;
 pub use uncompiled::charge_uncompiled;
 
@@ -210,6 +213,15 @@ impl Testing<'_> {
 
         let conditions = Conditions::of(&self.context.package.exercise, self.context.sandbox());
         let mut attempt = Attempt::new(record, &execution.outcome, conditions);
+        match execution.disk {
+            DiskUse::Within => {}
+            // The grader has counted these files itself.
+            DiskUse::Exceeded(_) => attempt.doubt = None,
+            DiskUse::HostFull if attempt.has_failed() => {
+                attempt.doubt = Some(RepetitionCause::FullDisk);
+            }
+            DiskUse::HostFull => {}
+        }
         // The test's own `#[timeout]` may have expired only because the host is busy.
         if execution.is_overdue() {
             attempt.doubt.get_or_insert(RepetitionCause::Unknown);
@@ -339,7 +351,7 @@ impl Testing<'_> {
         env
     }
 
-    /// Runs a job under a watchdog that applies `limits` and detects deadlocks.
+    /// Runs a job under a watchdog that applies `limits` and the disk limit, and detects deadlocks.
     fn start(&self, mut job: Job, limits: Timeouts) -> Result<Execution, RunError> {
         // The keys of a `RandomState` are random, so the submission cannot guess the token.
         let token = RandomState::new().hash_one(&job.args);
@@ -347,17 +359,48 @@ impl Testing<'_> {
 
         let full = timeouts(&job.limits);
         let detected = Arc::new(OnceLock::new());
-        job.watchdog = Some(watchdog(limits, full, Arc::clone(&detected)));
+        let meter = Arc::new(Mutex::new(Meter::start(DiskLimit {
+            folder: job.dir.clone(),
+            bytes: job.limits.disk,
+        })));
+        job.watchdog = Some(watchdog(
+            limits,
+            full,
+            Arc::clone(&detected),
+            Arc::clone(&meter),
+        ));
         job.limits.wall *= WALL_FACTOR;
 
         let outcome = self.context.sandbox().run(&job)?;
-        Ok(Execution::new(outcome, token, detected.get().copied()))
+        let mut meter = meter.lock().unwrap_or_else(PoisonError::into_inner);
+        let execution = match meter.check() {
+            Ok(()) => {
+                let mut execution = Execution::new(outcome, token, detected.get().copied());
+                if advice::is_full(&job.dir) {
+                    execution.disk = DiskUse::HostFull;
+                }
+                execution
+            }
+            Err(excess) => Execution::out_of_disk(outcome, excess),
+        };
+
+        // As under cargo, a test finds the files of earlier ones. But they must not pile up.
+        if meter.has_left_much() {
+            self.workdir.discard(&job.dir)?;
+        }
+        Ok(execution)
     }
 }
 
 /// Returns a watchdog that ends a process which deadlocks or exceeds `limits`, and stores the
-/// reason in `detected`. `full` are the exercise's limits before any reduction.
-fn watchdog(limits: Timeouts, full: Timeouts, detected: Arc<OnceLock<Hang>>) -> Watchdog {
+/// reason in `detected`. `full` are the exercise's limits before any reduction. It also ends a
+/// process that reaches the limit of `meter`, which remembers that.
+fn watchdog(
+    limits: Timeouts,
+    full: Timeouts,
+    detected: Arc<OnceLock<Hang>>,
+    meter: Arc<Mutex<Meter>>,
+) -> Watchdog {
     let spawned = Instant::now();
     // The process ID is known only at the first poll.
     let mut wait = None;
@@ -365,7 +408,9 @@ fn watchdog(limits: Timeouts, full: Timeouts, detected: Arc<OnceLock<Hang>>) -> 
         let wait = wait.get_or_insert_with(|| Monitor::new(pid, spawned).wait(limits, full));
         match wait.poll() {
             Some(hang) => detected.set(hang).is_ok(),
-            None => false,
+            None => meter
+                .lock()
+                .is_ok_and(|mut meter| meter.poll(&wait.pids()).is_err()),
         }
     })
 }

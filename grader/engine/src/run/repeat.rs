@@ -11,7 +11,7 @@ use moulinette_model::exercise::Network;
 use moulinette_model::ids::CheckId;
 use moulinette_model::repetition::{Repetition, RepetitionCause as Cause};
 use moulinette_model::run_results::CheckRecord;
-use moulinette_model::verdict::Verdict;
+use moulinette_model::verdict::{Resource, Verdict};
 
 /// Calls `run` for `ids`, and again for the checks whose attempt is in doubt. Returns the record of
 /// each check, in order.
@@ -31,10 +31,13 @@ pub(super) fn settle(
         let mut attempts = run(&pending)?;
         attempts.sort_by_key(|attempt| pending.iter().position(|id| *id == attempt.record.id));
 
-        // A program can hide a failed write behind any wrong answer.
+        // A program can hide a failed write behind any wrong answer. One that has reached its own
+        // limit would have done so on any disk.
         if advice::is_full(&context.env.scratch) {
             for attempt in attempts.iter_mut().filter(|attempt| attempt.has_failed()) {
-                attempt.doubt = Some(Cause::FullDisk);
+                if attempt.record.resource != Some(Resource::Disk) {
+                    attempt.doubt = Some(Cause::FullDisk);
+                }
             }
         }
         Ok(attempts)

@@ -161,9 +161,17 @@ impl Checking<'_> {
     ) -> Result<(Vec<Attempt>, Vec<ReplayedCall>), JudgeError> {
         let launcher = self.script_launcher()?;
         let reference_launcher = reference.map(Checking::script_launcher).transpose()?;
+        let confined_reference = match reference.zip(reference_launcher.as_ref()) {
+            Some((checking, launcher)) => Some(judging::for_judge(
+                launcher,
+                checking.scratch,
+                &checking.limits,
+            )?),
+            None => None,
+        };
         let request = Request::Replay {
-            launcher: judging::argv(&launcher)?,
-            reference: reference_launcher.as_ref().map(judging::argv).transpose()?,
+            launcher: judging::for_judge(&launcher, self.scratch, &self.limits)?,
+            reference: confined_reference,
             cases: cases.iter().map(to_request).collect(),
             timeouts: timeouts(&self.limits),
             detailed: reference.is_some(),

@@ -13,8 +13,10 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::error::{ReceiveError, StartError};
+use super::launcher::{FolderUse, Launcher};
 use super::monitor::{Monitor, Wait};
 use super::pipes::Pipes;
+use crate::disk::OutOfDisk;
 use crate::sanitize::sanitize;
 use crate::subject::Termination;
 use crate::timeouts::Timeouts;
@@ -39,20 +41,26 @@ pub(crate) struct Process {
     started: bool,
     /// See [`Self::waited`].
     waited: Duration,
+    /// Absent if the runner has no disk limit.
+    folder: Option<FolderUse>,
 }
 
 impl Process {
     /// Starts a runner, the sandboxed program that contains the submission, in a new process group.
-    /// `launcher` is its command line, to which `mode` is appended.
+    /// `mode` is appended to the command line of `launcher`.
     ///
     /// The first message to the runner has a random nonce, which its replies must repeat.
     pub(crate) fn start(
-        launcher: &[String],
+        launcher: &Launcher,
         mode: &str,
         full_timeouts: Timeouts,
     ) -> Result<Self, StartError> {
+        let folder = launcher.use_folder();
         let spawned = Instant::now();
-        let (program, arguments) = launcher.split_first().ok_or(StartError::EmptyLauncher)?;
+        let (program, arguments) = launcher
+            .argv
+            .split_first()
+            .ok_or(StartError::EmptyLauncher)?;
         let mut child = Command::new(program)
             .args(arguments)
             .arg(mode)
@@ -76,6 +84,7 @@ impl Process {
             nonce,
             started: false,
             waited: Duration::ZERO,
+            folder,
         };
         process.pipes.set_nonblocking().map_err(StartError::Pipes)?;
 
@@ -106,6 +115,14 @@ impl Process {
     /// Returns the total size in bytes of the messages received.
     pub(crate) fn received_bytes(&self) -> u64 {
         self.pipes.frames.decoded_bytes()
+    }
+
+    /// Fails if the runner has reached its disk limit. It should be waiting, or have ended.
+    pub(crate) fn check_disk(&mut self) -> Result<(), OutOfDisk> {
+        match &mut self.folder {
+            Some(folder) => folder.meter.check(),
+            None => Ok(()),
+        }
     }
 
     /// Queues a message. Bytes that do not fit in the pipe are written during [`Self::receive`].
@@ -154,6 +171,10 @@ impl Process {
             }
 
             self.pipes.transfer(wait.interval());
+            if let Some(folder) = &mut self.folder {
+                let sampled = folder.meter.poll(&wait.pids());
+                sampled.map_err(ReceiveError::OutOfDisk)?;
+            }
 
             // The process is inspected only once per interval, however often its pipes are ready.
             if !wait.is_due() {
@@ -185,10 +206,16 @@ impl Process {
     ///
     /// Fails if the handshake failed through a fault of the host or the launcher.
     pub(crate) fn diagnose(&mut self, error: ReceiveError) -> Result<Termination, StartError> {
+        // Reaching the disk limit may have caused any other end.
+        if let Err(excess) = self.check_disk() {
+            return Ok(Termination::OutOfDisk(excess));
+        }
+
         match error {
             ReceiveError::Unstarted => self.classify_startup_failure(),
             ReceiveError::Ended => Ok(self.classify_exit()),
             ReceiveError::Hung(hang) => Ok(Termination::Hung(hang)),
+            ReceiveError::OutOfDisk(excess) => Ok(Termination::OutOfDisk(excess)),
             ReceiveError::Invalid => Ok(Termination::InvalidReply),
         }
     }
@@ -216,6 +243,13 @@ impl Process {
     fn classify_exit(&mut self) -> Termination {
         let status = self.wait_for_exit();
         let stderr = self.pipes.stderr_text();
+
+        if let Some(WaitStatus::Signaled(_, Signal::SIGXFSZ, _)) = status
+            && let Some(folder) = &self.folder
+            && let Some(excess) = folder.meter.oversized_file()
+        {
+            return Termination::OutOfDisk(excess);
+        }
 
         match status {
             Some(WaitStatus::Exited(_, code)) => Termination::Exited(code),

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use crate::disk::OutOfDisk;
 use crate::subject::Termination;
 use crate::timeouts::Hang;
 
@@ -41,6 +42,8 @@ pub(crate) enum ReceiveError {
     Ended,
     /// The process deadlocked or exceeded a timeout.
     Hung(Hang),
+    /// The process reached its disk limit.
+    OutOfDisk(OutOfDisk),
     /// The bytes received are not a valid frame.
     Invalid,
 }

@@ -109,6 +109,11 @@ impl Wait {
         self.waited
     }
 
+    /// Returns the ID of the process, and those of the children that it had at the last poll.
+    pub fn pids(&self) -> Vec<u32> {
+        [&[self.monitor.pid], self.children.pids.as_slice()].concat()
+    }
+
     /// Returns the time between polls. It grows during a long wait, because each poll reads several
     /// files per thread.
     pub(crate) fn interval(&self) -> Duration {
@@ -145,7 +150,7 @@ impl Wait {
 
         // While all processes sleep, real time counts as waiting. If one is awake, it may have been
         // waiting for a CPU or a disk, so only the time that it really ran counts.
-        let pids = [&[self.monitor.pid], self.children.pids.as_slice()].concat();
+        let pids = self.pids();
         let is_asleep = !pids.iter().copied().any(is_awake);
         self.waited += if is_asleep { passed } else { ran.min(passed) };
 

@@ -9,6 +9,7 @@ use runner::Protocol;
 
 use super::child::Process;
 use super::error::StartError;
+use super::launcher::Launcher;
 use crate::in_process::InProcess;
 use crate::subject::{Subject, Termination, Traced, Transcript};
 use crate::timeouts::{Hangs, Timeouts};
@@ -28,7 +29,7 @@ const FIRST_BATCH: usize = 2;
 
 /// Runs scripts in a runner process, started when it is needed.
 pub struct Remote<L: Protocol> {
-    launcher: Vec<String>,
+    launcher: Launcher,
     /// The full limits of one script.
     timeouts: Timeouts,
     hangs: Hangs,
@@ -48,6 +49,8 @@ pub struct Remote<L: Protocol> {
     batch_limit: usize,
     /// Whether the last script ended its process.
     terminated: bool,
+    /// Whether any script has run out of memory, which takes long to repeat.
+    has_exhausted_memory: bool,
     fault: Option<StartError>,
     /// The output of the last process that ended, if output is captured.
     output: Option<Vec<u8>>,
@@ -67,7 +70,7 @@ impl<L: Protocol> Remote<L> {
     /// comes from the public checks, and `reference` calibrates reduced timeouts. Without it, they
     /// are never reduced.
     pub fn new(
-        launcher: Vec<String>,
+        launcher: Launcher,
         timeouts: Timeouts,
         hangs: Hangs,
         reference: Option<InProcess<L>>,
@@ -85,6 +88,7 @@ impl<L: Protocol> Remote<L> {
             unreproduced: Vec::new(),
             batch_limit: FIRST_BATCH,
             terminated: false,
+            has_exhausted_memory: false,
             fault: None,
             output: None,
             reference,
@@ -169,24 +173,21 @@ impl<L: Protocol> Remote<L> {
             self.end_process();
         }
     }
-}
 
-impl<L: Protocol> Subject<L> for Remote<L> {
-    /// Runs as many of `scripts` as fit in a batch, and returns a transcript for each one that ran.
-    /// Stops at the first script that crashes or hangs.
-    fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
+    /// Runs the scripts of `batch`, and returns a transcript for each one that ran. Stops at the
+    /// first script that crashes or hangs.
+    fn run_batch(&mut self, batch: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
         // Ask for a reply after every step in two cases. After a confirmed hang, the time limits
-        // are reduced and apply to single steps. And a single script that follows a crash or a hang
-        // is likely to end the same way, so its steps are reported at once to save a repetition.
+        // are reduced and apply to single steps. And if a script is likely to end its process as an
+        // earlier one did, its steps are reported at once to save a repetition.
         let has_reduced_limits = self.hangs.any();
-        let may_terminate_again = self.terminated && scripts.len() == 1;
+        let may_terminate_again = self.has_exhausted_memory || self.terminated && batch.len() == 1;
         let replies = if has_reduced_limits || may_terminate_again {
             Replies::PerStep
         } else {
             Replies::PerScript
         };
 
-        let batch = &scripts[..scripts.len().min(self.batch_limit)];
         let exchange = self.exchange(batch, replies, self.timeouts);
         let mut transcripts = exchange.completed;
         let Some(failure) = exchange.failure else {
@@ -195,18 +196,49 @@ impl<L: Protocol> Subject<L> for Remote<L> {
         };
 
         // Repeat the script to find the step at fault, unless that is known or irrelevant. No step
-        // is to blame if the host failed (`self.fault`) or the whole check ran out of time
-        // (`TooSlow`).
+        // is to blame if the host failed (`self.fault`), or if many steps reached a limit together.
         let is_step_known = replies == Replies::PerStep;
-        let is_step_irrelevant =
-            self.fault.is_some() || failure.termination == Some(Termination::TooSlow);
-        if is_step_known || is_step_irrelevant {
+        let is_cumulative = matches!(
+            failure.termination,
+            Some(Termination::TooSlow | Termination::OutOfDisk(_))
+        );
+        if is_step_known || is_cumulative || self.fault.is_some() {
             transcripts.push(failure);
         } else {
             let script = &batch[transcripts.len()];
             transcripts.push(self.repeat_stepwise(script, failure));
         }
         transcripts
+    }
+
+    /// Like [`Self::run_batch`], but gives each script a new runner with an empty folder.
+    fn run_separately(&mut self, batch: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
+        let mut transcripts = Vec::new();
+        for script in batch.chunks(1) {
+            self.end_process();
+            transcripts.extend(self.run_batch(script));
+
+            let ends_batch = |last: &Transcript<_>| last.termination.is_some() || last.gave_up;
+            if transcripts.last().is_some_and(ends_batch) {
+                break;
+            }
+        }
+        transcripts
+    }
+}
+
+impl<L: Protocol> Subject<L> for Remote<L> {
+    /// Runs as many of `scripts` as fit in a batch, and returns a transcript for each one that ran.
+    /// Stops at the first script that crashes or hangs.
+    fn run_all(&mut self, scripts: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
+        let batch = &scripts[..scripts.len().min(self.batch_limit)];
+        let transcripts = self.run_batch(batch);
+
+        // The disk limit applies per script, but the folder also had the files of earlier ones.
+        match transcripts.last().and_then(|last| last.termination) {
+            Some(Termination::OutOfDisk(_)) => self.run_separately(batch),
+            _ => transcripts,
+        }
     }
 
     fn trace(&mut self, script: &[L::Step]) -> Option<Traced<L>> {

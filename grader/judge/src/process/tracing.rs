@@ -7,6 +7,7 @@ use runner::trace::{Event, MAX_EVENTS};
 use runner::wire::{Answer, Batch, Reply};
 
 use super::child::Process;
+use super::launcher::Launcher;
 use crate::subject::Traced;
 use crate::timeouts::Timeouts;
 
@@ -15,7 +16,7 @@ const MAX_BYTES: u64 = 4 << 20;
 
 /// Returns the answers and the events of `script`, or `None` after any fault.
 pub(super) fn run<L: Protocol>(
-    launcher: &[String],
+    launcher: &Launcher,
     timeouts: Timeouts,
     script: &[L::Step],
 ) -> Option<Traced<L>> {

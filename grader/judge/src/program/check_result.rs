@@ -25,6 +25,7 @@ impl CheckResult {
             Verdict::OutOfMemory(example) => {
                 Self::with_counterexample(Status::OutOfMemory, example)
             }
+            Verdict::OutOfDisk(message) => Self::with_message(Status::OutOfDisk, &message),
             Verdict::NotCompiled(message) => Self::with_message(Status::NotCompiled, &message),
             Verdict::Inconclusive(message) => Self::with_message(Status::Inconclusive, &message),
             Verdict::Error(message) => {

@@ -174,6 +174,11 @@ fn verdict_without_script(fault: &Fault) -> Option<Verdict> {
             let message = Termination::TooSlow.to_string();
             Some(Verdict::TimedOut(Counterexample::without_steps(&message)))
         }
+        // So does the step during which a sample finds too many files.
+        Fault::Ended {
+            termination: Termination::OutOfDisk(excess),
+            ..
+        } => Some(Verdict::OutOfDisk(excess.to_string())),
         _ => None,
     }
 }

@@ -90,6 +90,8 @@ pub(super) fn shrink<L: Protocol>(
 fn allowed_runs<L: Protocol>(failure: &Failure<L>, cases: u32) -> u32 {
     match failure.fault.termination() {
         Some(Termination::Hung(_)) => WAITING_RUNS,
+        // Each run fills the whole memory again. One is enough to try the failing step alone.
+        Some(Termination::OutOfMemory) => 1,
         Some(_) => CRASH_RUNS,
         None if failure.transcript.gave_up => WAITING_RUNS,
         None => (BASE_RUNS + cases * RUNS_PER_CASE).min(MAX_RUNS),

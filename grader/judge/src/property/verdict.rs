@@ -17,6 +17,8 @@ pub enum Verdict {
     TimedOut(Counterexample),
     /// A script exceeded the memory limit.
     OutOfMemory(Counterexample),
+    /// A script reached the disk limit. Contains the message.
+    OutOfDisk(String),
     /// A required item is missing. Contains the compiler's message.
     NotCompiled(String),
     /// The check could neither confirm nor refute the property. Contains the reason.

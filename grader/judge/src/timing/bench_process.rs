@@ -6,6 +6,7 @@ use runner::wire::{WorkOutcome, WorkReply, WorkRequest};
 
 use super::error::BenchError;
 use crate::process::child::Process;
+use crate::process::launcher::Launcher;
 use crate::sanitize::sanitize;
 use crate::subject::Termination;
 use crate::timeouts::{Cost, Hang, Hangs, Timeouts};
@@ -33,7 +34,7 @@ impl Batch {
 
 /// A process that runs workloads, started when it is needed.
 pub(crate) struct BenchProcess {
-    launcher: Vec<String>,
+    launcher: Launcher,
     timeouts: Timeouts,
     /// The hangs confirmed by the public checks, which reduce the timeouts.
     pub hangs: Hangs,
@@ -49,9 +50,9 @@ pub(crate) struct BenchProcess {
 }
 
 impl BenchProcess {
-    pub(crate) fn new(launcher: &[String], timeouts: Timeouts) -> Self {
+    pub(crate) fn new(launcher: &Launcher, timeouts: Timeouts) -> Self {
         Self {
-            launcher: launcher.to_vec(),
+            launcher: launcher.clone(),
             timeouts,
             hangs: Hangs::default(),
             reference: Cost::default(),
@@ -214,6 +215,7 @@ fn termination_error(termination: Termination, request: &WorkRequest, cpu: Durat
         }
         Termination::Hung(_) => Status::TimedOut,
         Termination::OutOfMemory => Status::OutOfMemory,
+        Termination::OutOfDisk(_) => Status::OutOfDisk,
         _ => Status::Crashed,
     };
     BenchError::Submission(status, termination.to_string())

@@ -27,6 +27,10 @@ pub enum Fault {
     Recurse,
     /// Uses all memory.
     Hoard,
+    /// Leaves a small file in the working directory.
+    Litter,
+    /// Writes 4 MiB of files there, and ignores errors.
+    Fill,
     /// Loops for ever.
     Loop,
     /// Sleeps for ever.
@@ -61,6 +65,12 @@ impl Drop for Bomb {
     }
 }
 
+/// Writes a new file of `length` bytes.
+fn leave_file(length: usize) {
+    let number = std::fs::read_dir(".").map_or(0, Iterator::count);
+    let _ = std::fs::write(number.to_string(), vec![1; length]);
+}
+
 /// Injects the fault.
 pub fn inject(how: Fault) {
     let channel = || {
@@ -88,6 +98,8 @@ pub fn inject(how: Fault) {
                 hoard.push(black_box(vec![1; 8 << 20]));
             }
         }
+        Fault::Litter => leave_file(64 << 10),
+        Fault::Fill => (0..8).for_each(|_| leave_file(512 << 10)),
         Fault::Loop => loop {
             black_box(());
         },

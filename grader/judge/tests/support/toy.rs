@@ -221,7 +221,7 @@ macro_rules! faults {
 faults! {
     panics: Panic, raves: Rave, panics_twice: PanicTwice, exits: Exit, aborts: Abort, recurses: Recurse, hoards: Hoard, loops: Loop,
     sleeps: Sleep, dozes: Doze, writes_junk: Junk, writes_blanks: Blank, announces_much: Huge, makes_noise: Noise, lingers: Linger, dawdles: Dawdle,
-    locks_twice: LockTwice, misses_wake_up: LostWakeUp, aborts_once: AbortOnce,
+    locks_twice: LockTwice, misses_wake_up: LostWakeUp, aborts_once: AbortOnce, litters: Litter, fills: Fill,
 }
 
 const CHECKS: &[Check<Script>] = &[

@@ -168,6 +168,23 @@ fn a_large_file_is_refused() {
 }
 
 #[test]
+fn space_cannot_be_reserved_without_writing() {
+    let sandbox = full();
+    if lacks_layer(&sandbox, "seccomp") {
+        return;
+    }
+
+    let dir = scratch();
+    let script = "touch file; exec fallocate --keep-size --length 512KiB file";
+    let mut job = shell(dir.path(), script);
+    job.children = true;
+    let outcome = sandbox.run(&job).unwrap();
+
+    assert_eq!(outcome.termination, Termination::Exited(1));
+    assert!(text(&outcome.stderr).contains("support"), "{outcome:?}");
+}
+
+#[test]
 fn exceeding_the_memory_limit_is_reported() {
     let dir = scratch();
     let binary = program(

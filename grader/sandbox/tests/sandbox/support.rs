@@ -50,7 +50,7 @@ pub fn limits() -> Limits {
         memory: 256 << 20,
         stacks: 0,
         output: 64 << 10,
-        file_size: 1 << 20,
+        disk: 1 << 20,
         tasks: 16,
     }
 }

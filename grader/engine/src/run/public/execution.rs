@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use judge::disk::OutOfDisk;
 use judge::{Cost, Hang};
 use nix::libc::SIGABRT;
-use sandbox::{Clock, Outcome, Termination};
+use sandbox::{Clock, Outcome, Resource, Termination};
 
 use crate::run::checks::record;
 use moulinette_compile::child_limits;
@@ -21,12 +22,23 @@ const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
 /// proptest repeats the message of a failed case after this.
 const PROPTEST_FAILURE: &str = "Test failed: ";
 
+/// The state of the disk at the end of a test.
+#[derive(Clone, Copy)]
+pub(super) enum DiskUse {
+    Within,
+    /// The test's own files reached its limit.
+    Exceeded(OutOfDisk),
+    /// The host's disk was full, although the test stayed within its limit.
+    HostFull,
+}
+
 /// One finished process of a public check.
 pub struct Execution {
     pub(super) outcome: Outcome,
     /// The reply, if it is authentic.
     reply: Option<Reply>,
     pub(super) hang: Option<Hang>,
+    pub(super) disk: DiskUse,
 }
 
 impl Execution {
@@ -51,6 +63,21 @@ impl Execution {
             outcome,
             reply,
             hang,
+            disk: DiskUse::Within,
+        }
+    }
+
+    /// Describes a process that reached the disk limit. Whether it ended before that was seen is a
+    /// matter of timing, so its own result is dropped.
+    pub(super) fn out_of_disk(mut outcome: Outcome, excess: OutOfDisk) -> Self {
+        outcome.termination = Termination::Exhausted(Resource::Disk);
+        outcome.stdout.clear();
+        outcome.stderr.clear();
+        Self {
+            outcome,
+            reply: None,
+            hang: None,
+            disk: DiskUse::Exceeded(excess),
         }
     }
 
@@ -113,6 +140,9 @@ impl Execution {
 
     /// Returns the verdict and the message that explains it.
     pub(crate) fn verdict(&self) -> (Verdict, String) {
+        if let DiskUse::Exceeded(excess) = self.disk {
+            return (Verdict::Exhausted, excess.to_string());
+        }
         if let Some(hang) = self.hang {
             return (
                 Verdict::TimedOut,

@@ -83,6 +83,7 @@ impl<L: Protocol> Remote<L> {
 
             if let Some(termination) = transcript.termination {
                 self.end_process();
+                self.has_exhausted_memory |= termination == Termination::OutOfMemory;
                 if replies == Replies::PerStep {
                     // The step at fault is known. If it hung, later time limits may be reduced.
                     self.record_hang(termination, steps, transcript.answers.len());
@@ -97,6 +98,16 @@ impl<L: Protocol> Remote<L> {
                 // The runner ends a batch there as well.
                 break;
             }
+        }
+
+        // The runner waits now, so this finds an excess that fell between two samples.
+        if let Some(process) = &mut self.process
+            && let Err(excess) = process.check_disk()
+        {
+            self.end_process();
+            completed.clear();
+            let termination = Termination::OutOfDisk(excess);
+            failure = Some(Transcript::terminated(Vec::new(), termination));
         }
 
         self.terminated = failure.is_some();

@@ -110,7 +110,7 @@ fn of_untrusted(policy: &Policy) -> [Rlimit; 9] {
         Rlimit::new(DATA, Resource::RLIMIT_DATA, data),
         Rlimit::new(ADDRESS_SPACE, Resource::RLIMIT_AS, address_space),
         Rlimit::new("rlimit-cpu", Resource::RLIMIT_CPU, cpu_seconds),
-        Rlimit::new("rlimit-fsize", Resource::RLIMIT_FSIZE, limits.file_size),
+        Rlimit::new("rlimit-fsize", Resource::RLIMIT_FSIZE, limits.disk),
         Rlimit::new("rlimit-nofile", Resource::RLIMIT_NOFILE, open_files),
         Rlimit::new("rlimit-stack", Resource::RLIMIT_STACK, STACK),
         Rlimit::new("rlimit-memlock", Resource::RLIMIT_MEMLOCK, LOCKED_MEMORY),

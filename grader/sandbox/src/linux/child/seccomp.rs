@@ -1,8 +1,9 @@
 //! The seccomp system call filter.
 //!
-//! Two filters are stacked. The first answers `ENOSYS` to some newer calls. The second is an
-//! allowlist, partly with argument checks, and answers `EPERM` to the rest. If both deny a call the
-//! later filter wins, so the allowlist includes the calls of the first.
+//! Three filters are stacked. The first two answer `ENOSYS` or `EOPNOTSUPP` to some calls for which
+//! programs have a fallback. The last is an allowlist, partly with argument checks, and answers
+//! `EPERM` to the rest. If two deny a call the later one wins, so the allowlist includes the calls
+//! of the others.
 //!
 //! A submission's program cannot fork unless its job allows it, so its per-process limits usually
 //! cover the whole job. No job can leave its process group or session.
@@ -56,13 +57,15 @@ pub(super) fn restrict(rights: Rights) -> Result<()> {
     let architecture = architecture()?;
 
     // The first action is for calls that match no rule, and the second for those that match.
-    let denylist = SeccompFilter::new(
-        absent(rights),
-        SeccompAction::Allow,
-        SeccompAction::Errno(libc::ENOSYS as u32),
-        architecture,
-    )?;
-    install(denylist)?;
+    let unsupported = with_any_arguments(calls::UNSUPPORTED);
+    for (rules, errno) in [
+        (absent(rights), libc::ENOSYS),
+        (unsupported, libc::EOPNOTSUPP),
+    ] {
+        let denied = SeccompAction::Errno(errno as u32);
+        let denylist = SeccompFilter::new(rules, SeccompAction::Allow, denied, architecture)?;
+        install(denylist)?;
+    }
 
     let allowlist = SeccompFilter::new(
         allowed(rights)?,
@@ -99,7 +102,13 @@ fn absent(rights: Rights) -> Rules {
 
 /// Returns the rules of the allowlist.
 fn allowed(rights: Rights) -> Result<Rules, BackendError> {
-    let mut unconditional = [calls::RUN, calls::RUN_LEGACY, calls::ABSENT].concat();
+    let mut unconditional = [
+        calls::RUN,
+        calls::RUN_LEGACY,
+        calls::ABSENT,
+        calls::UNSUPPORTED,
+    ]
+    .concat();
     if rights.fork {
         unconditional.extend(calls::FORK);
     }

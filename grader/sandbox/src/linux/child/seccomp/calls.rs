@@ -58,7 +58,6 @@ pub(super) const RUN: &[i64] = &[
     libc::SYS_faccessat,
     libc::SYS_faccessat2,
     libc::SYS_fadvise64,
-    libc::SYS_fallocate,
     libc::SYS_fchdir,
     libc::SYS_fchmod,
     libc::SYS_fdatasync,
@@ -217,6 +216,10 @@ pub(super) const LOOPBACK: &[i64] = &[
     libc::SYS_sendto,
     libc::SYS_setsockopt,
 ];
+
+/// Calls that fail with `EOPNOTSUPP`, as on some file systems. `fallocate` could take a whole disk
+/// between two samples of a job's files, and without making any file longer.
+pub(super) const UNSUPPORTED: &[i64] = &[libc::SYS_fallocate];
 
 /// Calls that fail with `ENOSYS`, so that libraries fall back to older calls whose arguments the
 /// filter can check.

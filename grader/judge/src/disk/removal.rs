@@ -1,16 +1,20 @@
 //! Removes directory trees created by untrusted programs.
 
 use std::ffi::{CStr, CString};
+use std::fs::{self, Permissions};
 use std::io;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use nix::dir::Dir;
 use nix::errno::Errno;
-use nix::fcntl::{OFlag, open, openat, renameat};
-use nix::sys::stat::{FchmodatFlags, Mode, fchmod, fchmodat};
+use nix::fcntl::{AT_FDCWD, OFlag, open, openat, renameat};
+use nix::sys::stat::{Mode, fchmod};
 use nix::unistd::{UnlinkatFlags, unlinkat};
+
+use super::usage::Folder;
 
 /// The number of directory entries to read at a time.
 const BATCH: usize = 1024;
@@ -45,6 +49,13 @@ pub fn remove_tree(path: &Path) -> io::Result<()> {
     empty_top(top.as_fd())?;
     unlinkat(&parent, name.as_c_str(), UnlinkatFlags::RemoveDir)?;
     Ok(())
+}
+
+/// Like [`remove_tree`], but keeps the directory itself.
+pub fn remove_contents(path: &Path) -> io::Result<()> {
+    let path = CString::new(path.as_os_str().as_bytes())?;
+    let top = open_directory(AT_FDCWD, &path)?;
+    Ok(empty_top(top.as_fd())?)
 }
 
 /// Removes everything in `top`. Emptying a directory adds entries to `top`, so it is listed again
@@ -155,24 +166,25 @@ fn open_directory(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<OwnedFd> {
     Ok(directory)
 }
 
-/// Restores the owner's permissions. The entry is known not to be a symlink, and no process is left
-/// that could replace it.
+/// Restores the owner's permissions on a directory, without following a symlink.
 fn reopen(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<()> {
-    fchmodat(parent, name, Mode::S_IRWXU, FchmodatFlags::FollowSymlink)
+    let directory = Folder::open(parent, name)?;
+    fs::set_permissions(directory.path(), Permissions::from_mode(0o700))
+        .map_err(|error| Errno::try_from(error).unwrap_or(Errno::EIO))
 }
 
 #[cfg(test)]
 mod tests {
-    use std::fs;
-    use std::os::unix::fs::{PermissionsExt, symlink};
+    use std::os::unix::fs::symlink;
 
     use nix::sys::stat::mkdirat;
 
     use super::*;
+    use crate::disk::tests::TempFolder;
 
     #[test]
     fn links_are_removed_and_not_followed() {
-        let place = tempfile::tempdir().unwrap();
+        let place = TempFolder::new();
         let outside = place.path().join("outside");
         fs::create_dir(&outside).unwrap();
         fs::write(outside.join("kept"), "").unwrap();
@@ -189,7 +201,7 @@ mod tests {
 
     #[test]
     fn a_tree_deeper_than_any_path_is_removed() {
-        let place = tempfile::tempdir().unwrap();
+        let place = TempFolder::new();
         let tree = place.path().join("tree");
         fs::create_dir(&tree).unwrap();
         let mut directory = open(&tree, OFlag::O_DIRECTORY, Mode::empty()).unwrap();
@@ -204,7 +216,7 @@ mod tests {
 
     #[test]
     fn removal_handles_permissions_many_entries_and_name_clashes() {
-        let place = tempfile::tempdir().unwrap();
+        let place = TempFolder::new();
         let tree = place.path().join("tree");
         for folder in ["a/b/c", "moved-1/x", "moved-2/x"] {
             fs::create_dir_all(tree.join(folder)).unwrap();
@@ -214,7 +226,7 @@ mod tests {
             fs::write(tree.join(format!("a/b/c/{number}")), "").unwrap();
         }
         for folder in ["a/b/c", "a/b", "a"] {
-            fs::set_permissions(tree.join(folder), fs::Permissions::from_mode(0o000)).unwrap();
+            fs::set_permissions(tree.join(folder), Permissions::from_mode(0o000)).unwrap();
         }
         remove_tree(&tree).unwrap();
         assert!(!tree.exists());

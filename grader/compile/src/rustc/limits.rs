@@ -1,0 +1,47 @@
+//! The limits that span several compiler calls of one submission.
+//!
+//! Generic code and statics of a submission are compiled again into every test program. A limit per
+//! call would therefore let it take as many times the time and the space as there are programs.
+
+use judge::disk;
+use sandbox::{Outcome, Resource, Termination};
+
+use super::Builder;
+
+/// The disk space that each test program adds to the limit of a build, in bytes.
+const BYTES_PER_PROGRAM: u64 = 16 << 20;
+
+const OUT_OF_DISK: Termination = Termination::Exhausted(Resource::Disk);
+
+impl Builder<'_> {
+    /// Turns `outcome` into a failure if the outputs of all calls so far are too large.
+    pub(super) fn limit_total_output(&self, outcome: &mut Outcome) {
+        // The tests are not listed yet while the reference is built for that purpose.
+        let programs = self.suite.listing.programs.len();
+        let program_count = programs.max(self.suite.targets.len()) as u64;
+        let limit = self.limits.disk + program_count * BYTES_PER_PROGRAM;
+
+        // The state of incremental builds is large, and on the student's own machine.
+        if self.incremental.is_none() && disk::usage(&self.out()) >= limit {
+            outcome.termination = OUT_OF_DISK;
+            outcome.stderr.clear();
+        }
+    }
+
+    /// Returns whether a call was ended for its files, and they really reach its limit. The host
+    /// may have a lower limit of its own.
+    pub(super) fn has_filled_disk(&self, outcome: &Outcome) -> bool {
+        outcome.termination == OUT_OF_DISK && disk::usage(&self.out()) >= self.limits.disk
+    }
+
+    /// Stores `outcome` in [`Self::exhausted`] if the call reached a limit.
+    pub(super) fn record_exhaustion(&self, outcome: &Outcome) {
+        let has_reached_limit = matches!(
+            outcome.termination,
+            Termination::TimedOut(_) | Termination::Exhausted(_)
+        );
+        if has_reached_limit && let Some(exhausted) = self.exhausted {
+            exhausted.get_or_init(|| outcome.clone());
+        }
+    }
+}

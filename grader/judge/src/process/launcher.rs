@@ -1,0 +1,58 @@
+//! The command that starts runners, and the folder that they write to.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use serde::{Deserialize, Serialize};
+
+use crate::disk::{self, DiskLimit, Meter};
+
+/// The means to start a runner. Clones share their folder.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Launcher {
+    /// The command line. The runner's channel is its standard input and output.
+    pub(super) argv: Vec<String>,
+    disk: Option<DiskLimit>,
+    /// The number of runners that use the folder.
+    #[serde(skip)]
+    runners: Arc<AtomicUsize>,
+}
+
+impl Launcher {
+    /// Wraps the command line `argv`. The folder of `disk` is emptied whenever no runner is left.
+    pub fn new(argv: Vec<String>, disk: Option<DiskLimit>) -> Self {
+        Self {
+            argv,
+            disk,
+            runners: Arc::default(),
+        }
+    }
+
+    /// Registers a runner that is about to start, if it has a disk limit.
+    pub(super) fn use_folder(&self) -> Option<FolderUse> {
+        let limit = self.disk.clone()?;
+        self.runners.fetch_add(1, Ordering::Relaxed);
+        Some(FolderUse {
+            meter: Meter::start(limit.clone()),
+            limit,
+            runners: Arc::clone(&self.runners),
+        })
+    }
+}
+
+/// One runner's use of the folder. Drop it after the runner has ended.
+pub(super) struct FolderUse {
+    pub meter: Meter,
+    limit: DiskLimit,
+    runners: Arc<AtomicUsize>,
+}
+
+impl Drop for FolderUse {
+    fn drop(&mut self) {
+        let was_last = self.runners.fetch_sub(1, Ordering::Relaxed) == 1;
+        if was_last {
+            // The grader removes the whole folder in the end.
+            let _ = disk::remove_contents(&self.limit.folder);
+        }
+    }
+}
