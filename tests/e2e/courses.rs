@@ -19,6 +19,7 @@ mod doctests;
 mod handouts;
 mod integration;
 mod interface;
+mod layouts;
 mod leaks;
 mod limits;
 mod output;

@@ -1,6 +1,7 @@
 //! Turns starter and solution crates into a course. See `docs/courses.md`.
 //!
-//! 1. `pairing` finds the crates, and pairs each starter with its solution. `ids` names the pairs.
+//! 1. `candidates` finds the crates, and `pairing` gives each solution its starter and its tests.
+//!    `ids` names the pairs.
 //! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory, with narrow `settings`.
 //! 3. `trial` grades the drafts in a temporary course, in rounds: a solution that fails for want of
 //!    a setting is tried again with it. `failures` finds that setting, or else skips the test.
@@ -19,20 +20,25 @@ use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_host::scheduler;
 
+mod candidates;
 mod cargo_config;
 mod crates;
 mod differences;
 mod draft;
+mod empty_starter;
 mod existing;
 mod failures;
 mod file_tree;
 mod helper_crates;
 mod ids;
 mod pairing;
+mod partners;
+mod rename;
 mod settings;
 mod standalone_manifest;
 mod starter_tests;
 mod summary;
+mod tests_crate;
 mod tests_folder;
 mod trial;
 
@@ -48,8 +54,8 @@ pub type Files = BTreeMap<String, Vec<u8>>;
 /// The crates to adopt. Each path is a crate, a workspace or a folder with crates at any depth.
 #[derive(Debug, Clone, Copy)]
 pub struct Inputs<'a> {
-    /// The crates that students start from.
-    pub starters: &'a Path,
+    /// The crates that students start from. Without them, students get empty crates.
+    pub starters: Option<&'a Path>,
     /// The finished crates.
     pub solutions: &'a Path,
     /// The tests to grade, in place of those in the `tests/` of each solution.

@@ -14,7 +14,7 @@ use moulinette_model::ids::ExerciseId;
 pub enum NewAction {
     /// Make a course from starter and solution crates, or start one with an example exercise
     Course {
-        /// The directory of the course. With --starters, an existing course is extended and updated
+        /// The directory of the course. With --solutions, an existing course is extended and updated
         dir: PathBuf,
         /// The ID of the example exercise
         #[arg(
@@ -22,7 +22,7 @@ pub enum NewAction {
             short,
             value_name = "ID",
             default_value = "example",
-            conflicts_with = "starters"
+            conflicts_with = "solutions"
         )]
         exercise: ExerciseId,
         /// The crates to adopt.
@@ -39,17 +39,17 @@ pub enum NewAction {
 /// The options of `moulinette new course` that adopt existing crates.
 #[derive(Debug, Args)]
 pub struct AdoptArgs {
-    /// The starters: a crate, a workspace or a folder of crates
+    /// The starters: a crate, a workspace or a folder of crates [default: empty crates]
     #[arg(long, value_name = "DIR", requires = "solutions")]
     starters: Option<PathBuf>,
-    /// The solutions, with the same folder names or package names as the starters
-    #[arg(long, value_name = "DIR", requires = "starters")]
+    /// The solutions, named like the starters, or with an ending such as _ref
+    #[arg(long, value_name = "DIR")]
     solutions: Option<PathBuf>,
     /// Grade the tests in this folder [default: those of the solutions]
-    #[arg(long, value_name = "DIR", requires = "starters")]
+    #[arg(long, value_name = "DIR", requires = "solutions")]
     tests: Option<PathBuf>,
     /// Also grade the tests that are marked #[ignore]
-    #[arg(long, requires = "starters")]
+    #[arg(long, requires = "solutions")]
     include_ignored: bool,
 }
 
@@ -61,12 +61,12 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
             exercise,
             crates,
         } => {
-            // With `--starters` and `--solutions`, existing crates become the exercises. Otherwise
+            // With `--solutions`, existing crates become the exercises. Otherwise
             // the course starts with an example exercise.
-            if let (Some(starters), Some(solutions)) = (&crates.starters, &crates.solutions) {
+            if let Some(solutions) = &crates.solutions {
                 let inputs = Inputs {
                     runtimes: Program::current().embedded.runtimes,
-                    starters,
+                    starters: crates.starters.as_deref(),
                     solutions,
                     tests: crates.tests.as_deref(),
                     include_ignored: crates.include_ignored,

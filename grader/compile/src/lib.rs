@@ -14,6 +14,7 @@
 //! the host from the student's. [`mod@reference`] and [`prebuilt`] compile the course's solutions.
 //! [`interface`] compares the submission's signatures with the starter's.
 
+mod cargo_run;
 pub mod child_limits;
 pub mod context;
 pub mod control;

@@ -137,6 +137,13 @@ pub(super) fn build_one(
         return Err(builder.checks_error(&problem, Vec::new()));
     };
 
+    if admitted.exercise().starts_programs() {
+        let path = crates.cargo().unwrap_or_default();
+        crates
+            .write_cargo(&builder.suite.package)
+            .map_err(|source| BuildError::Write { path, source })?;
+    }
+
     match listed.kind {
         TargetKind::Lib | TargetKind::Bin => {
             builder.unit_test_program(admitted, crates, target, listed)

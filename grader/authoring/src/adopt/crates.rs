@@ -1,13 +1,14 @@
 //! The crates that are adopted, as `cargo metadata` describes them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::path::{Path, PathBuf};
 
-use cargo_metadata::{Metadata, MetadataCommand, Package};
+use cargo_metadata::{Metadata, MetadataCommand, Package, Target};
 use fs_err as fs;
 
 use super::file_tree::{read_files, read_files_except, relative};
+use super::partners::Role;
 use super::{AdoptError, Files};
 
 /// A package as cargo describes it.
@@ -24,10 +25,23 @@ pub(super) struct Crate {
 
 /// The crates of one exercise.
 pub(super) struct Pair {
+    /// In a course without starters, this is the solution, which gives the exercise its names.
     pub starter: Crate,
+    pub has_starter: bool,
     pub solution: Crate,
-    /// The matching crate of `--tests`, if that folder has one.
+    /// The crate whose tests replace those of the solution, if there is one.
     pub tests: Option<Crate>,
+}
+
+impl Pair {
+    pub fn without_starter(solution: &Crate) -> Self {
+        Self {
+            starter: solution.clone(),
+            has_starter: false,
+            solution: solution.clone(),
+            tests: None,
+        }
+    }
 }
 
 impl Crate {
@@ -58,22 +72,45 @@ impl Crate {
         read_files_except(&self.dir, is_nested_crate)
     }
 
-    /// Returns the root file of the library, if there is one, and then those of the programs. The
-    /// paths are relative to the crate.
-    pub(crate) fn roots(&self) -> Vec<String> {
-        let dir = self.package.manifest_path.with_file_name("");
+    /// Returns whether its folder or its package has a name such as `lab_test`.
+    pub fn is_named_like_tests(&self) -> bool {
+        let names = [self.folder_name(), self.package.name.as_str()];
+        names.iter().any(|name| Role::Tests.stem(name).is_some())
+    }
 
-        let mut libraries = Vec::new();
-        let mut programs = Vec::new();
-        for target in &self.package.targets {
-            let root = relative(target.src_path.as_std_path(), dir.as_std_path());
-            if target.is_lib() || target.is_rlib() {
-                libraries.push(root);
-            } else if target.is_bin() {
-                programs.push(root);
+    /// Returns the canonical folders of the other crates that it depends on by path.
+    pub fn path_dependencies(&self) -> BTreeSet<PathBuf> {
+        let mut folders = BTreeSet::new();
+        for dependency in &self.package.dependencies {
+            if let Some(path) = &dependency.path
+                && let Ok(dir) = path.canonicalize()
+                && dir != self.dir
+            {
+                folders.insert(dir);
             }
         }
-        [libraries, programs].concat()
+        folders
+    }
+
+    pub fn library(&self) -> Option<&Target> {
+        let mut targets = self.package.targets.iter();
+        targets.find(|target| target.is_lib() || target.is_rlib())
+    }
+
+    pub fn programs(&self) -> impl Iterator<Item = &Target> {
+        self.package.targets.iter().filter(|target| target.is_bin())
+    }
+
+    /// Returns the path in the crate of the root file of one of its targets.
+    pub fn root(&self, target: &Target) -> String {
+        let dir = self.package.manifest_path.with_file_name("");
+        relative(target.src_path.as_std_path(), dir.as_std_path())
+    }
+
+    /// Returns the root file of the library, if there is one, and then those of the programs.
+    pub(crate) fn roots(&self) -> Vec<String> {
+        let targets = self.library().into_iter().chain(self.programs());
+        targets.map(|target| self.root(target)).collect()
     }
 
     /// Returns whether both crates have the same files in `src/`.

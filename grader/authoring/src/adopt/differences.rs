@@ -6,7 +6,7 @@ use super::Files;
 use super::crates::Crate;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::modules::{self, Module};
-use moulinette_submission::tokens::{Tokens, with_lexer};
+use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 
 /// The keywords that precede the name of an item.
 const DEFINITIONS: [&str; 8] = [
@@ -17,6 +17,10 @@ const DEFINITIONS: [&str; 8] = [
 pub(super) struct Differences {
     /// Whether the starter has a test file or unit tests that the solution changes.
     pub changes_tests: bool,
+    /// The names of the test items that the solution changes, by file.
+    pub changed_tests: BTreeMap<String, Vec<String>>,
+    /// Whether the starter shows students any unit test.
+    pub shows_unit_tests: bool,
     /// Whether the library and the programs differ outside their tests.
     pub changes_code: bool,
     /// The solution's items that its unit tests use, and that no file for students mentions.
@@ -30,12 +34,120 @@ impl Differences {
         let graded = Items::read(solution, reference);
 
         let changes_unit_tests = !shown.tests.is_empty() && shown.tests != graded.tests;
+        let changed_tests = changed_tests(solution, template, reference);
+        let mut sources = template.clone();
+        sources.retain(|path, _| path.starts_with("src/"));
         Self {
-            changes_tests: changes_unit_tests || changes_test_file(template, reference),
+            changes_tests: changes_unit_tests
+                || changes_test_file(template, reference)
+                || !changed_tests.is_empty(),
+            changed_tests,
+            shows_unit_tests: !shown.tests.is_empty() || has_test_functions(&sources),
             changes_code: shown.code != graded.code,
             unknown_items: unknown_items(&graded, &public_words(template, reference)),
         }
     }
+}
+
+/// Returns the names of the test items that both crates have with different code, by file.
+///
+/// Files are compared one by one, because the starter may not declare all its modules yet.
+fn changed_tests(
+    solution: &Crate,
+    template: &Files,
+    reference: &Files,
+) -> BTreeMap<String, Vec<String>> {
+    let shown_texts = rust_texts(template);
+    let graded_texts = rust_texts(reference);
+
+    // A file holds only tests if its outermost module does. That one is read first.
+    let mut is_test_file = BTreeMap::new();
+    for root in solution.roots() {
+        for module in modules::read(&graded_texts, &root, &host_cfg()) {
+            is_test_file.entry(module.file).or_insert(module.is_test);
+        }
+    }
+
+    let mut changed = BTreeMap::new();
+    for (path, graded_text) in &graded_texts {
+        let is_test_file = match is_test_file.get(path) {
+            Some(is_test) => *is_test,
+            None if path.starts_with("tests/") => true,
+            None => continue,
+        };
+        let Some(shown_text) = shown_texts.get(path).filter(|text| *text != graded_text) else {
+            continue;
+        };
+
+        let shown = test_items(shown_text, is_test_file);
+        let mut names = Vec::new();
+        for (name, code) in test_items(graded_text, is_test_file) {
+            if shown.get(&name).is_some_and(|other| *other != code) {
+                names.push(name);
+            }
+        }
+        if !names.is_empty() {
+            changed.insert(path.clone(), names);
+        }
+    }
+    changed
+}
+
+/// Returns the tokens of the named test items of one file, by their paths in that file.
+fn test_items(text: &str, is_test_file: bool) -> BTreeMap<String, Vec<String>> {
+    let mut items = BTreeMap::new();
+    for module in inline_modules(text) {
+        for item in &module.items {
+            let is_test = is_test_file || module.is_test || item.is_test;
+            let is_named = !matches!(item.name.as_str(), "" | "*");
+            if is_test && is_named && item.keyword != "mod" {
+                let path = format!("{}::{}", module.path, item.name);
+                let code = significant_tokens(&text[item.bytes.clone()]);
+                items.insert(path.trim_start_matches(':').to_owned(), code);
+            }
+        }
+    }
+    items
+}
+
+/// Returns the modules of one file, as if it were the root of a crate.
+fn inline_modules(text: &str) -> Vec<Module> {
+    const ROOT: &str = "lib.rs";
+    let files = BTreeMap::from([(ROOT.to_owned(), text.to_owned())]);
+    modules::read(&files, ROOT, &host_cfg())
+}
+
+/// Returns whether any of `files` has a test function, even in a module that is not declared.
+pub(super) fn has_test_functions(files: &Files) -> bool {
+    let texts = rust_texts(files);
+    let mut modules = texts.values().flat_map(|text| inline_modules(text));
+    modules.any(|module| module.items.iter().any(|item| item.is_test_function))
+}
+
+/// Returns the tokens of `code`, without commas and the attributes that are not a student's work.
+fn significant_tokens(code: &str) -> Vec<String> {
+    with_lexer(|| {
+        let tokens = Tokens::read(code);
+        let mut kept = Vec::new();
+        let mut at = 0;
+        while at < tokens.len() {
+            if let Some((name, end)) = tokens.attribute(at)
+                && matches!(tokens.word(name), Some("doc" | "ignore" | "allow"))
+            {
+                at = end;
+                continue;
+            }
+
+            match tokens.kind(at) {
+                Some(Kind::Punct(',', _)) => {}
+                Some(Kind::Punct(character, _)) => kept.push(character.to_string()),
+                Some(Kind::Open(delimiter, _)) => kept.push(format!("{delimiter:?}")),
+                other => kept.push(format!("{other:?}")),
+            }
+            at += 1;
+        }
+        kept
+    })
 }
 
 /// Returns whether both crates have a file in `tests/`, with different contents.
@@ -162,4 +274,25 @@ fn words(code: &str) -> Vec<String> {
             .map(str::to_owned)
             .collect()
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn layout_comments_and_ignore_do_not_change_a_test() {
+        let read = |text: &str| test_items(text, false);
+        let original = read("fn code() {} mod tests { #[test] #[ignore] fn t() { f(1, &a); } }");
+
+        let formatted =
+            "fn code() { 1; }\nmod tests {\n/// Doc.\n#[test]\nfn t() {\n// A.\nf(1, &a,);\n}\n}";
+        assert_eq!(Vec::from_iter(original.keys()), ["tests::t"]);
+        assert_eq!(read(formatted), original);
+        assert_ne!(read(&formatted.replace("&a", "&mut a")), original);
+        assert_ne!(
+            read(&formatted.replace("#[test]", "#[test] #[should_panic]")),
+            original
+        );
+    }
 }

@@ -8,14 +8,16 @@ use fs_err as fs;
 use toml::Value;
 
 use super::crates::{Crate, Pair};
-use super::differences::Differences;
+use super::differences::{Differences, rust_texts};
 use super::failures::Failures;
 use super::helper_crates::Helpers;
 use super::ids::Name;
 use super::settings::Settings;
 use super::standalone_manifest::Manifest;
 use super::starter_tests::StarterTests;
-use super::{AdoptError, Files, Inputs, cargo_config, tests_folder};
+use super::{
+    AdoptError, Files, Inputs, cargo_config, empty_starter, rename, tests_crate, tests_folder,
+};
 use moulinette_course::skeleton;
 
 /// An exercise that may become part of the course.
@@ -33,13 +35,15 @@ pub(super) struct Draft {
     /// Test files of the starter that are not graded.
     pub unused_tests: Vec<String>,
     pub starter_tests: StarterTests,
-    /// Whether the starter shows students any unit test.
-    pub shows_unit_tests: bool,
+    /// Whether its crate of tests has doctests, which are not graded.
+    pub drops_doctests: bool,
     pub differences: Differences,
     /// Remarks on cargo's configuration, such as the settings that are not applied.
     pub config_warnings: BTreeSet<String>,
     /// The helpers that are exercises themselves.
     unsolved: Vec<String>,
+    /// The dependencies that were removed, because they are solutions without a starter.
+    withheld: Vec<String>,
     title: String,
     summary: String,
     /// The root file of the solution, such as `src/lib.rs`.
@@ -47,11 +51,21 @@ pub(super) struct Draft {
 }
 
 /// The contents of a crate on its way into the course.
-struct CrateCopy<'c> {
-    source: &'c Crate,
-    files: Files,
+pub(super) struct CrateCopy<'c> {
+    pub source: &'c Crate,
+    pub files: Files,
     /// Replaces the `Cargo.toml` among `files`.
-    manifest: Manifest,
+    pub manifest: Manifest,
+}
+
+impl<'c> CrateCopy<'c> {
+    fn read(source: &'c Crate) -> Result<Self, AdoptError> {
+        Ok(Self {
+            source,
+            files: source.files()?,
+            manifest: Manifest::read(source)?,
+        })
+    }
 }
 
 impl Draft {
@@ -66,19 +80,48 @@ impl Draft {
         let Pair {
             starter, solution, ..
         } = pair;
-        let (mut template, mut reference) = read_pair(pair)?;
-
-        // `--tests` names a folder whose tests replace those of the solution. Without it, the list
-        // of kinds is empty, and exercise.toml keeps its default.
-        let test_kinds = match inputs.tests {
-            Some(tests_root) => replace_tests(&mut reference, tests_root, pair)?,
-            None => Vec::new(),
+        let mut reference = CrateCopy::read(solution)?;
+        let mut template = if pair.has_starter {
+            CrateCopy::read(starter)?
+        } else {
+            empty_starter::of(&reference)
         };
+
+        // Other tests may replace those of the solution. If not, the list of kinds is empty, and
+        // exercise.toml keeps its default.
+        let separate_tests = pair
+            .tests
+            .as_ref()
+            .filter(|tests| tests_crate::is_separate(tests, pair));
+        let mut drops_doctests = false;
+        let mut test_kinds = Vec::new();
+        if let Some(tests) = separate_tests {
+            tests_crate::merge(tests, pair, &mut template, &mut reference)?;
+            test_kinds.push("integration");
+            drops_doctests = tests.library().is_some()
+                && tests_folder::has_examples(&rust_texts(&tests.files()?));
+        } else if inputs.tests.is_some() || pair.tests.is_some() {
+            let tests_root = inputs.tests.unwrap_or(inputs.solutions);
+            test_kinds = replace_tests(&mut reference, tests_root, pair)?;
+        }
+        rename::to_starter(&mut reference, pair);
+
+        // The trial shows whether the exercise can do without the solutions of others.
+        let is_withheld = |path: &Path| {
+            let is_itself = path.canonicalize().is_ok_and(|dir| dir == solution.dir);
+            helpers.is_withheld(path) && !is_itself
+        };
+        template.manifest.remove_dependencies(is_withheld);
+        let withheld = reference.manifest.remove_dependencies(is_withheld);
+
         template.manifest.add_dev_dependencies(&reference.manifest);
         let differences = Differences::find(solution, &template.files, &reference.files);
 
         let starter_tests = StarterTests::take(&mut template.files, &reference.files);
-        add_lockfile(&mut reference)?;
+        add_lockfile(&mut reference, solution)?;
+        if let Some(tests) = separate_tests {
+            add_lockfile(&mut reference, tests)?;
+        }
 
         let mut settings = Settings::new(solution, inputs.include_ignored);
         settings.kinds = test_kinds;
@@ -95,10 +138,11 @@ impl Draft {
             helpers: BTreeSet::new(),
             unused_tests: test_files(&template.files),
             starter_tests,
-            shows_unit_tests: has_unit_tests(&template.files),
+            drops_doctests,
             differences,
             config_warnings: cargo.warnings,
             unsolved: Vec::new(),
+            withheld,
             title: title(starter).to_owned(),
             summary: summary(starter).to_owned(),
             entry: entry(solution)?,
@@ -158,13 +202,8 @@ impl Draft {
         let is_new = self.helpers.insert(name.clone());
         if is_new {
             // The tests of a helper are never built.
-            let mut manifest = Manifest::read(&helper)?;
-            manifest.table.remove("dev-dependencies");
-            let copy = CrateCopy {
-                source: &helper,
-                files: helper.files()?,
-                manifest,
-            };
+            let mut copy = CrateCopy::read(&helper)?;
+            copy.manifest.table.remove("dev-dependencies");
             self.add_crate(&format!("crates/{name}"), copy, helpers)?;
         }
         Ok(format!("../../crates/{name}"))
@@ -242,6 +281,13 @@ impl Draft {
                 "\nit was built with the starter of `{name}`, since students get the sources of path crates"
             );
         }
+        if !self.withheld.is_empty() {
+            let names = self.withheld.join("`, `");
+            reason = format!(
+                "it depends on the exercise `{names}`, whose solution students must not get; \
+                 copy the code that it needs into it\nwithout that crate, {reason}"
+            );
+        }
         for warning in &self.config_warnings {
             reason += &format!("\n{warning}");
         }
@@ -252,24 +298,6 @@ impl Draft {
         }
         reason
     }
-}
-
-/// Reads the starter and the solution of `pair`.
-fn read_pair(pair: &Pair) -> Result<(CrateCopy<'_>, CrateCopy<'_>), AdoptError> {
-    let starter_files = pair.starter.files()?;
-    let solution_files = pair.solution.files()?;
-
-    let starter = CrateCopy {
-        source: &pair.starter,
-        files: starter_files,
-        manifest: Manifest::read(&pair.starter)?,
-    };
-    let solution = CrateCopy {
-        source: &pair.solution,
-        files: solution_files,
-        manifest: Manifest::read(&pair.solution)?,
-    };
-    Ok((starter, solution))
 }
 
 /// Replaces the tests of `reference` with those that `tests_root`, the folder given as `--tests`,
@@ -290,17 +318,6 @@ fn replace_tests(
     // The `[[test]]` targets of the manifest describe the files that were just replaced.
     reference.manifest.table.remove("test");
 
-    // Tests that were written for the starter import the crate by the starter's name. The reference
-    // therefore takes that name, unless one of its files uses the solution's name.
-    let solution_prefix = format!("{}::", pair.solution.import_name());
-    let uses_solution_name = reference
-        .files
-        .values()
-        .any(|bytes| String::from_utf8_lossy(bytes).contains(&solution_prefix));
-    if !uses_solution_name {
-        reference.manifest.rename(&pair.starter.package.name);
-    }
-
     // If the given tests are a whole crate, take its unit tests, dev-dependencies and `[[test]]`
     // targets too.
     if let Some(tests_crate) = &pair.tests {
@@ -320,10 +337,11 @@ fn replace_tests(
     Ok(kinds)
 }
 
-/// Gives a crate with dependencies the lockfile of its workspace, if there is one.
-fn add_lockfile(copy: &mut CrateCopy<'_>) -> Result<(), AdoptError> {
-    let lockfile = copy.source.workspace.join("Cargo.lock");
-    if lockfile.exists() && !copy.source.package.dependencies.is_empty() {
+/// Gives `copy` the lockfile of the workspace of `source`, if that crate has dependencies and there
+/// is one.
+fn add_lockfile(copy: &mut CrateCopy<'_>, source: &Crate) -> Result<(), AdoptError> {
+    let lockfile = source.workspace.join("Cargo.lock");
+    if lockfile.exists() && !source.package.dependencies.is_empty() {
         copy.files
             .insert("Cargo.lock".to_owned(), fs::read(lockfile)?);
     }
@@ -337,14 +355,6 @@ fn test_files(files: &Files) -> Vec<String> {
         .filter(|path| path.starts_with("tests/") && path.ends_with(".rs"))
         .cloned()
         .collect()
-}
-
-/// Returns whether a file in `src/` seems to have a unit test.
-fn has_unit_tests(files: &Files) -> bool {
-    files.iter().any(|(path, bytes)| {
-        let text = String::from_utf8_lossy(bytes);
-        path.starts_with("src/") && (text.contains("test]") || text.contains("cfg(test)"))
-    })
 }
 
 /// Returns the name of the starter's folder, or else of its package.

@@ -3,7 +3,7 @@
 //! Each helper is copied to one folder in `crates/`. Students get those sources, so where a helper
 //! exists both as a starter and as a solution, the starter is the one that is used.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use super::AdoptError;
@@ -16,6 +16,8 @@ pub(super) struct Helpers {
     names: BTreeMap<PathBuf, String>,
     /// The starter to use in place of a solution, by the solution's folder.
     substitutes: BTreeMap<PathBuf, Substitute>,
+    /// The folders of the solutions that have no starter to use in their place.
+    withheld: BTreeSet<PathBuf>,
 }
 
 /// A starter that is used in place of its solution.
@@ -31,6 +33,7 @@ impl Helpers {
             cargo,
             names: BTreeMap::new(),
             substitutes: BTreeMap::new(),
+            withheld: BTreeSet::new(),
         }
     }
 
@@ -41,6 +44,17 @@ impl Helpers {
             is_solved,
         };
         self.substitutes.insert(solution.to_owned(), substitute);
+    }
+
+    /// Keeps `solution` from becoming a helper.
+    pub(crate) fn withhold(&mut self, solution: &Path) {
+        self.withheld.insert(solution.to_owned());
+    }
+
+    /// Returns whether `path` leads to a solution that must not become a helper.
+    pub(crate) fn is_withheld(&self, path: &Path) -> bool {
+        path.canonicalize()
+            .is_ok_and(|dir| self.withheld.contains(&dir))
     }
 
     /// Returns whether the crate in `dir` is replaced by a starter with other sources.
@@ -57,6 +71,12 @@ impl Helpers {
             None => dir,
         };
         let helper = self.cargo.describe(used_dir)?;
+        if self.withheld.contains(dir) {
+            return Err(AdoptError::Input(format!(
+                "it needs the solution of the exercise `{}`, which students must not get",
+                helper.package.name
+            )));
+        }
 
         if !self.names.contains_key(&helper.dir) {
             let name = self.free_name(&helper.package.name);

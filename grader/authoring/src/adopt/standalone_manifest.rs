@@ -59,11 +59,41 @@ impl Manifest {
         })
     }
 
-    /// Sets the name of the package.
-    pub fn rename(&mut self, name: &str) {
-        if let Some(Value::Table(package)) = self.table.get_mut("package") {
-            package.insert("name".to_owned(), name.into());
+    /// Returns a manifest with only the `keys` of this one, and without its comments.
+    pub fn excerpt(&self, keys: &[&str]) -> Self {
+        let mut table = self.table.clone();
+        table.retain(|key, _| keys.contains(&key));
+        Self {
+            text: String::new(),
+            original: Table::new(),
+            table,
         }
+    }
+
+    /// Returns a top-level table, and creates it if needed.
+    pub fn section(&mut self, key: &str) -> &mut Table {
+        let value = self.table.entry(key).or_insert(Table::new().into());
+        value.as_table_mut().expect("cargo has read the manifest")
+    }
+
+    /// Removes the dependencies and dev-dependencies on the paths for which `is_unwanted` holds.
+    /// Returns their names.
+    pub fn remove_dependencies(&mut self, is_unwanted: impl Fn(&Path) -> bool) -> Vec<String> {
+        let mut removed = Vec::new();
+        for key in ["dependencies", "dev-dependencies"] {
+            let Some(Value::Table(entries)) = self.table.get_mut(key) else {
+                continue;
+            };
+            entries.retain(|name, entry| {
+                let path = entry.get("path").and_then(Value::as_str);
+                let is_removed = path.is_some_and(|path| is_unwanted(Path::new(path)));
+                if is_removed {
+                    removed.push(name.to_owned());
+                }
+                !is_removed
+            });
+        }
+        removed
     }
 
     /// Adds the dev-dependencies of `other` that this manifest lacks, so that its tests compile.

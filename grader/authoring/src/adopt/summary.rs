@@ -175,8 +175,13 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
         warnings.push(unlisted.clone());
     }
 
+    if draft.drops_doctests {
+        let warning = "the examples in the documentation of its crate of tests are not graded";
+        warnings.push(warning.to_owned());
+    }
+
     let grades_unit_tests = counts.unit_tests > 0;
-    if grades_unit_tests && !draft.shows_unit_tests {
+    if grades_unit_tests && !differences.shows_unit_tests {
         let tests = count(counts.unit_tests, "unit test");
         warnings.push(format!(
             "the starter lacks the solution's {tests}; if students cannot know what is tested, \
@@ -193,8 +198,16 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
     let differs_only_in_tests = differences.changes_tests && !differences.changes_code;
     if differs_only_in_tests {
         let warning =
-            "the starter already has the solution's code, and work inside tests is not graded";
+            "the starter already has the solution's code, so all the work lies inside tests";
         warnings.push(warning.to_owned());
+    }
+    if !differences.changed_tests.is_empty() {
+        let warning = "work inside tests is not graded: the solution's version replaces the \
+                       student's in these. List those that need no other work under `[tests.skip]`";
+        warnings.push(warning.to_owned());
+    }
+    for (path, names) in &differences.changed_tests {
+        warnings.push(format!("  {path}: `{}`", names.join("`, `")));
     }
     warnings
 }

@@ -1,7 +1,7 @@
 //! Finds the tests of one exercise in the folder that `--tests` names.
 //!
-//! Test files replace the solution's `tests/`. If the tests are a crate, its unit tests also
-//! replace those of the solution, module by module.
+//! Test files replace the solution's `tests/`. If the tests are a version of the exercise's crate,
+//! its unit tests also replace those of the solution, module by module.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use super::crates::{Crate, Pair};
 use super::differences::{host_cfg, rust_texts};
 use super::file_tree::read_files;
+use super::rename::literals;
 use super::{AdoptError, Files};
 use moulinette_course::source_edit::{Patch, patch};
 use moulinette_submission::modules::{self, Module};
@@ -22,10 +23,7 @@ type Texts = BTreeMap<String, String>;
 /// The tests are in a crate, a folder or a file of `root` that is named like the exercise. If the
 /// folder given as `--starters` is itself the starter crate, they may also be directly in `root`.
 pub(super) fn read(root: &Path, pair: &Pair) -> Result<Files, AdoptError> {
-    let Some(place) = possible_places(root, pair)
-        .into_iter()
-        .find(|place| place.exists())
-    else {
+    let Some(place) = find(root, pair) else {
         let problem = format!(
             "`{}` has no tests named `{}`",
             root.display(),
@@ -50,6 +48,13 @@ pub(super) fn read(root: &Path, pair: &Pair) -> Result<Files, AdoptError> {
     Ok(in_crate)
 }
 
+/// Returns the crate, folder or file in `root` that has the tests of `pair`.
+pub(super) fn find(root: &Path, pair: &Pair) -> Option<PathBuf> {
+    possible_places(root, pair)
+        .into_iter()
+        .find(|place| place.exists())
+}
+
 /// Returns the paths below `root` at which the tests of `pair` may be, likeliest first.
 fn possible_places(root: &Path, pair: &Pair) -> Vec<PathBuf> {
     let mut names: Vec<&str> = Vec::new();
@@ -69,8 +74,10 @@ fn possible_places(root: &Path, pair: &Pair) -> Vec<PathBuf> {
         places.push(tests_crate.dir.clone());
     }
     for name in names {
-        places.push(root.join(name));
-        places.push(root.join(format!("{name}.rs")));
+        for ending in ["", "_test", "_tests", "-test", "-tests"] {
+            places.push(root.join(format!("{name}{ending}")));
+            places.push(root.join(format!("{name}{ending}.rs")));
+        }
     }
     places
 }
@@ -102,13 +109,18 @@ pub(super) fn take_unit_tests(
 
     // Doctests cannot be copied into the solution. If the given crate has any, the solution's own
     // doctests are graded instead.
-    let has_examples = given
-        .iter()
-        .any(|(path, text)| path.starts_with("src/") && text.contains("```"));
-    if has_examples {
+    if has_examples(&given) {
         kinds.push("doc");
     }
     Ok(kinds)
+}
+
+/// Returns whether a doc comment in `src/` has a block of code.
+pub(super) fn has_examples(texts: &Texts) -> bool {
+    texts.iter().any(|(path, text)| {
+        let has_code = |bytes: Range<usize>| text[bytes].contains("```");
+        path.starts_with("src/") && literals(text).into_iter().any(has_code)
+    })
 }
 
 /// The changes that give a solution the unit tests of another crate.

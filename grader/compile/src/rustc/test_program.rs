@@ -248,10 +248,13 @@ impl Builder<'_> {
 }
 
 impl Crates {
-    /// Returns the `CARGO_BIN_EXE_*` variables.
+    /// Returns the variables `CARGO_BIN_EXE_*` and `CARGO`.
     pub fn variables(&self) -> impl Iterator<Item = (OsString, OsString)> {
         let programs = self.programs.iter();
-        programs.map(|(name, path)| (format!("CARGO_BIN_EXE_{name}").into(), path.into()))
+        let cargo = self.cargo().map(|path| ("CARGO".into(), path.into()));
+        programs
+            .map(|(name, path)| (format!("CARGO_BIN_EXE_{name}").into(), path.into()))
+            .chain(cargo)
     }
 }
 

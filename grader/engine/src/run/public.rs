@@ -286,6 +286,14 @@ impl Testing<'_> {
         job.reads.push(program.root.clone());
         job.reads.extend(crates.programs.values().cloned());
         job.env.extend(crates.variables());
+        if job.children
+            && let Some(cargo) = crates.cargo()
+        {
+            let tools = cargo.parent().unwrap_or(&cargo).display();
+            let search_path = format!("{tools}:/usr/local/bin:/usr/bin:/bin");
+            job.env.push(("PATH".into(), search_path.into()));
+            job.reads.push(cargo);
+        }
         // Unlike `folder`, this copy is read-only, so the submission cannot rewrite a snapshot.
         job.env
             .push(("INSTA_WORKSPACE_ROOT".into(), program.root.clone().into()));
