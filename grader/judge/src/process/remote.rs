@@ -177,12 +177,12 @@ impl<L: Protocol> Remote<L> {
     /// Runs the scripts of `batch`, and returns a transcript for each one that ran. Stops at the
     /// first script that crashes or hangs.
     fn run_batch(&mut self, batch: &[Vec<L::Step>]) -> Vec<Transcript<L::Response>> {
-        // Ask for a reply after every step in two cases. After a confirmed hang, the time limits
-        // are reduced and apply to single steps. And if a script is likely to end its process as an
-        // earlier one did, its steps are reported at once to save a repetition.
+        // Ask for a reply after every step if the runner is erratic, and in two more cases. After a
+        // confirmed hang, the time limits are reduced and apply to single steps. And if a script is
+        // likely to end its process as an earlier one did, that saves a repetition.
         let has_reduced_limits = self.hangs.any();
         let may_terminate_again = self.has_exhausted_memory || self.terminated && batch.len() == 1;
-        let replies = if has_reduced_limits || may_terminate_again {
+        let replies = if has_reduced_limits || may_terminate_again || self.is_erratic() {
             Replies::PerStep
         } else {
             Replies::PerScript
@@ -202,11 +202,13 @@ impl<L: Protocol> Remote<L> {
             failure.termination,
             Some(Termination::TooSlow | Termination::OutOfDisk(_))
         );
-        if is_step_known || is_cumulative || self.fault.is_some() {
-            transcripts.push(failure);
-        } else {
-            let script = &batch[transcripts.len()];
-            transcripts.push(self.repeat_stepwise(script, failure));
+        let needs_repetition = !is_step_known && !is_cumulative && self.fault.is_none();
+        match failure.termination {
+            Some(termination) if needs_repetition => {
+                let unfinished = &batch[transcripts.len()..];
+                transcripts.extend(self.repeat_stepwise(unfinished, termination));
+            }
+            _ => transcripts.push(failure),
         }
         transcripts
     }

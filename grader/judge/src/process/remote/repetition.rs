@@ -1,6 +1,6 @@
-//! Repeats a script that ended its runner, to find the step at fault.
+//! Repeats the scripts among which a runner ended, to find the script and the step at fault.
 //!
-//! If the script then runs to its end, the search goes on. The grader is told of the termination,
+//! If they then all run to their end, the search goes on. The grader is told of the termination,
 //! because a check that passes only in this way has not shown that the submission is right.
 
 use std::time::Duration;
@@ -13,7 +13,7 @@ use super::{Remote, Usage};
 use crate::subject::{Termination, Transcript};
 use crate::timeouts::Hang;
 
-/// Terminations that may fail to recur before the current script is reported as failed.
+/// The number of terminations that may fail to recur.
 const MAX_TOLERATED: u32 = 3;
 
 /// The resident size from which a runner may have leaked its memory, in KiB.
@@ -25,17 +25,21 @@ impl<L: Protocol> Remote<L> {
         std::mem::take(&mut self.unreproduced)
     }
 
-    /// Repeats `script` in a new process that reports each step, and returns its transcript. It has
-    /// just ended a process at an unknown step, with the transcript `failure`.
+    /// Returns whether so many terminations have not recurred that the next one must count. Every
+    /// step is then reported at once, so that it counts against the right script.
+    pub(super) fn is_erratic(&self) -> bool {
+        self.tolerated >= MAX_TOLERATED
+    }
+
+    /// Repeats `scripts` in a new process that reports each step. One of them has just ended a
+    /// process with `termination`. It may be any, since a runner holds back replies to whole scripts.
+    ///
+    /// Returns the new transcripts, up to the first script that ends the process again.
     pub(super) fn repeat_stepwise(
         &mut self,
-        script: &[L::Step],
-        failure: Transcript<L::Response>,
-    ) -> Transcript<L::Response> {
-        let Some(termination) = failure.termination else {
-            return failure;
-        };
-
+        scripts: &[Vec<L::Step>],
+        termination: Termination,
+    ) -> Vec<Transcript<L::Response>> {
         // After a timeout of the whole script, a quarter of the limit is enough to find the step.
         let mut limits = self.timeouts;
         match termination {
@@ -45,19 +49,18 @@ impl<L: Protocol> Remote<L> {
         }
 
         let before = self.usage();
-        let mut repetition = self.exchange(&[script.to_vec()], Replies::PerStep, limits);
-        let Some(transcript) = repetition.completed.pop() else {
-            return repetition.failure.unwrap_or(failure);
-        };
+        let repetition = self.exchange(scripts, Replies::PerStep, limits);
+        let mut transcripts = repetition.completed;
+        if let Some(located_failure) = repetition.failure {
+            transcripts.push(located_failure);
+            return transcripts;
+        }
 
         self.tolerated += 1;
-        if self.tolerated > MAX_TOLERATED {
-            return failure;
-        }
         if !self.is_explained(termination, before) {
             self.unreproduced.push(termination);
         }
-        transcript
+        transcripts
     }
 
     /// Returns whether it is known why `termination` did not recur in a repetition, at whose start
