@@ -134,6 +134,18 @@ pub fn arguments(name: &str) -> [&str; 6] {
     ]
 }
 
+/// The arguments with which libtest prints its tests for [`listed_tests`], and runs none.
+pub const LIST_ARGUMENTS: [&str; 2] = ["--list", "--format=terse"];
+
+/// Returns the names in the list of tests that libtest has `printed`.
+pub fn listed_tests(printed: &[u8]) -> Vec<String> {
+    String::from_utf8_lossy(printed)
+        .lines()
+        .filter_map(|line| line.strip_suffix(": test"))
+        .map(str::to_owned)
+        .collect()
+}
+
 /// Returns the input for the harness of one process.
 pub fn request(token: u64) -> Vec<u8> {
     let passed = status(token, true);

@@ -225,7 +225,7 @@ impl Builder<'_> {
         })?;
 
         let mut job = Job::new(program, scratch, self.limits, Profile::Run);
-        job.args = vec!["--list".into(), "--format=terse".into()];
+        job.args = harness::LIST_ARGUMENTS.map(OsString::from).into();
         job.args.extend(arguments.iter().map(OsString::from));
 
         // A failure may be a fault of the host, so the job may be repeated.
@@ -239,11 +239,7 @@ impl Builder<'_> {
             return Err(self.checks_error(&text, Vec::new()));
         }
 
-        let printed = String::from_utf8_lossy(&outcome.stdout);
-        let names = printed
-            .lines()
-            .filter_map(|line| line.strip_suffix(": test"));
-        Ok(names.map(str::to_owned).collect())
+        Ok(harness::listed_tests(&outcome.stdout))
     }
 }
 

@@ -38,6 +38,9 @@ pub enum TrialError {
     /// The tests could not be compiled.
     #[error(transparent)]
     Build(#[from] SelfTestError),
+    /// The test with this description is missing from the program's list.
+    #[error("libtest did not list {0}")]
+    Unlisted(&'static str),
     /// A test got another verdict than the known one.
     #[error("{test} got the verdict `{}` instead of `{}`", actual.as_str(), expected.as_str())]
     Verdict {
@@ -101,8 +104,15 @@ pub fn try_toolchain(
         ..ProcessLimits::default()
     };
 
+    let mut job = Job::new(program, folder, limits.limits(), Profile::Run);
+    job.args = harness::LIST_ARGUMENTS.map(OsString::from).into();
+    let listed = harness::listed_tests(&sandbox.run(&job)?.stdout);
+
     for (name, test) in trial_tests() {
-        let mut job = Job::new(&program, &folder, limits.limits(), Profile::Run);
+        if !listed.contains(&name) {
+            return Err(TrialError::Unlisted(test.description));
+        }
+
         job.args = harness::arguments(&name).map(OsString::from).into();
         job.env = vec![(harness::TEST_VARIABLE.into(), name.into())];
         job.channel = Some(harness::request(TOKEN));
