@@ -144,7 +144,9 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     // Different mistakes can give the same wrong answer, so the message alone is not enough.
     match (&left.counterexample, &right.counterexample) {
         (Some(left), Some(right)) => left.steps == right.steps,
-        (None, None) => left.requirements.first() == right.requirements.first(),
+        (None, None) => {
+            left.requirements.first() == right.requirements.first() && left.printed == right.printed
+        }
         _ => false,
     }
 }
