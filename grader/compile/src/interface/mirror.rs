@@ -41,7 +41,7 @@ impl Mirror {
             return Self::default();
         };
         let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
-        let cfg = Cfg::new("", &features, true);
+        let cfg = Cfg::new("", &features, true).with_options(&suite.cargo.cfg);
         let tree = modules::read(&sources.files, &library.path, &cfg);
 
         with_lexer(|| {
