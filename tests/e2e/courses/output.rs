@@ -62,7 +62,7 @@ fn snapshots_are_compared_and_cannot_be_replaced() {
         "tests/snapshots/all__outer.snap",
     ];
     let course = Example::new(
-        "tests.data = ['src/snapshots']",
+        "",
         &[
             ("Cargo.toml", &manifest),
             ("src/lib.rs", &format!("{RIGHT}\n{unit_tests}")),
