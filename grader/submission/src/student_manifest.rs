@@ -117,6 +117,11 @@ impl Manifest {
         self.library().is_some() || self.package().is_none_or(|package| package.autolib)
     }
 
+    /// Returns whether cargo would look for programs that the manifest does not declare.
+    pub(crate) fn discovers_programs(&self) -> bool {
+        self.package().is_none_or(|package| package.autobins)
+    }
+
     fn program_tables(&self) -> impl Iterator<Item = &Product> {
         let tables = self.parsed.iter().flat_map(|parsed| &parsed.bin);
         tables.take(MAX_PROGRAMS)

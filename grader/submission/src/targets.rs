@@ -34,11 +34,20 @@ impl Targets {
 
         let mut programs = Vec::new();
         for program in &exercise.programs {
-            let mut found = first_loaded(program_candidates(manifest, program), sources);
-            if found.is_none() && is_single_program(exercise) {
-                found = only_program(sources, manifest);
+            let mut candidates = program_candidates(manifest, program);
+            if is_single_program(exercise)
+                && let Some(only) = only_program(sources, manifest)
+            {
+                // Cargo ignores a `src/main.rs` that is left over beside the declared program.
+                let position = if manifest.discovers_programs() {
+                    candidates.len()
+                } else {
+                    0
+                };
+                candidates.insert(position, only);
             }
-            if let Some(path) = found {
+
+            if let Some(path) = first_loaded(candidates, sources) {
                 let name = program.name.clone();
                 programs.push(Program { name, path });
             }
@@ -147,7 +156,8 @@ fn program_candidates(manifest: &Manifest, program: &Program) -> Vec<String> {
 fn only_program(sources: &Sources, manifest: &Manifest) -> Option<String> {
     let declared = manifest.programs();
     let mut roots = sources.files.keys().filter(|path| {
-        is_discovered_program(path) || declared.iter().any(|program| program.path == **path)
+        let is_declared = declared.iter().any(|program| program.path == **path);
+        is_declared || (manifest.discovers_programs() && is_discovered_program(path))
     });
 
     let first = roots.next()?;
@@ -231,6 +241,18 @@ mod tests {
             assert_eq!(targets.entry.as_deref(), Some(path));
             assert_eq!(targets.library.as_deref(), Some("src/lib.rs"));
         }
+    }
+
+    #[test]
+    fn main_rs_is_ignored_without_autobins() {
+        let manifest = "autobins = false\n[[bin]]\nname = 'mine'\npath = 'run.rs'";
+        let targets = find(
+            DEFAULT_PROGRAM,
+            manifest,
+            &[("src/main.rs", ""), ("run.rs", "")],
+        );
+
+        assert_eq!(targets.program("tool"), Some("run.rs"));
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Finds the way of merging the course's unit tests into a submission that loses the fewest.
 //!
 //! Most submissions need one attempt, with the tests where the reference has them and none of the
-//! student's test code. If a part of the tests does not compile, further attempts keep the student's
-//! test helpers, and put the tests where the student has moved their own copy.
+//! student's test code. If a part of the tests does not compile, further attempts keep the
+//! student's test helpers, and put the tests where the student has moved their own copy.
 
 use std::collections::BTreeSet;
 
@@ -178,8 +178,8 @@ fn count_losses(program: &TestProgram) -> usize {
     program.absent.len() + program.lost.parts.len() + usize::from(has_error)
 }
 
-/// Makes `program` list its tests by their paths in the reference, and records as absent those whose
-/// module the submission lacks.
+/// Makes `program` list its tests by their paths in the reference, and records as absent those
+/// whose module the submission lacks.
 fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -> TestProgram {
     let mut present = BTreeSet::new();
     for (test, path) in &placement.paths {
@@ -198,8 +198,8 @@ fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -
         }
     }
 
-    // Tests that the course does not list stay, which shows a listing that is out of date. The empty
-    // tests named `alias` only proved that their modules exist.
+    // Tests that the course does not list stay, which shows a listing that is out of date. The
+    // empty tests named `alias` only proved that their modules exist.
     program.listed.retain(|path| {
         let is_course_test = placement.paths.contains_key(path);
         !is_course_test && !path.contains(alias)

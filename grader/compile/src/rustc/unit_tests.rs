@@ -145,7 +145,7 @@ impl Builder<'_> {
         data
     }
 
-    /// Returns a compiler job for the unit tests in `subject`. The caller adds the input and output.
+    /// Returns the job for the unit tests in `subject`. The caller adds the input and output.
     fn unit_test_job(&self, subject: Subject<'_>, root: &Path) -> Job {
         let Subject {
             admitted,
@@ -162,7 +162,7 @@ impl Builder<'_> {
             add_program_variables(&mut job, &target.name);
         }
 
-        // Link the manifest's dependencies and the submission's library, which cannot import itself.
+        // Link the dependencies and the submission's library, which cannot import itself.
         let no_own_crates = Crates::default();
         let own_crates = if is_library { &no_own_crates } else { crates };
         self.add_manifest_settings(&mut job, admitted.manifest(), own_crates);

@@ -5,8 +5,8 @@
 //! through `use super::*`. With the alias `h`:
 //!
 //! ```text
-//! mod tests { use crate::text::parse; }   =>   mod imports_h { pub(super) use crate::text::parse; }
-//!                                              use self::imports_h::*;
+//! mod tests { use crate::a::f; }   =>   mod imports_h { pub(super) use crate::a::f; }
+//!                                       use self::imports_h::*;
 //! ```
 //!
 //! A glob import never clashes with a name that the outer module has already.

@@ -15,7 +15,7 @@ use moulinette_model::ids::ExerciseId;
 /// Removes the label of each folder whose package is not that of the exercise it resembles.
 pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
     let own_packages = find_own_packages(folders, course);
-    // An upload without any crate in its expected place is no checkout, and its names prove nothing.
+    // An upload without any crate in its expected place is no checkout.
     if own_packages.is_empty() {
         return;
     }
@@ -44,8 +44,8 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
     }
 }
 
-/// Returns the packages of the crates that are where the course expects an exercise. Of several, one
-/// that is named after the exercise wins.
+/// Returns the packages of the crates that are where the course expects an exercise. Of several,
+/// one that is named after the exercise wins.
 fn find_own_packages(
     folders: &[Folder],
     course: &Sought,
@@ -74,7 +74,7 @@ fn find_own_packages(
     own_packages
 }
 
-/// Returns whether `folder` is a crate with the name that the course gives to that of exercise `id`.
+/// Returns whether `folder` is a crate with the name that the course expects for exercise `id`.
 fn is_in_place(folder: &Folder, id: &ExerciseId, course: &Sought) -> bool {
     if folder.contents != Contents::Crate || is_spare_copy(&folder.name) {
         return false;
