@@ -1,0 +1,300 @@
+//! Takes some combinations through the program as one course, the way an instructor would.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{fs, thread};
+
+use serde_json::Value;
+use toml::Table;
+
+use crate::combination::{Combination, Kind, Layout};
+use crate::course_tests::SECRET_FILE;
+use crate::markers::Found;
+use crate::package::{Files, Package, Role, Work};
+use crate::verdicts::{self, Comparison, Verdicts};
+use crate::{Result, cargo};
+
+/// The exit status of an adoption that leaves out every exercise.
+const NOTHING_ADOPTED: i32 = 3;
+
+/// The result for one combination.
+pub enum Outcome {
+    /// The verdicts equal cargo's or differ as documented, and nothing private is published.
+    Agrees(Comparison),
+    /// Adoption refused a flawed exercise, with the true reason.
+    Refused,
+    /// `folder` has the inputs and outputs of all commands.
+    Failed {
+        problems: Vec<String>,
+        folder: PathBuf,
+    },
+}
+
+/// The options of an adoption. Combinations with the same ones are adopted together.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Options {
+    has_starters: bool,
+    has_test_crates: bool,
+    includes_ignored: bool,
+}
+
+/// The program, and the folder that it runs in.
+struct Batch<'a> {
+    program: &'a Path,
+    root: &'a Path,
+    combinations: &'a [Combination],
+}
+
+/// The output of the program for a batch.
+struct Results {
+    summary: String,
+    /// The scorecards of the right and the wrong work, and the published markers. `None` if nothing
+    /// was adopted.
+    course: Option<([Value; 2], Found)>,
+}
+
+/// Returns the outcome of each combination. Keeps the files if any fails.
+pub fn run(program: &Path, combinations: &[Combination]) -> Result<Vec<Outcome>> {
+    let mut folder = tempfile::Builder::new().prefix("compare-").tempdir()?;
+    let batch = Batch {
+        program,
+        root: folder.path(),
+        combinations,
+    };
+
+    let outcomes = match batch.run_program() {
+        Ok(results) => batch.judge_all(&results)?,
+        // One exercise can make a command fail for all. Halving the batch finds it.
+        Err(_) if combinations.len() > 1 => {
+            let (first, second) = combinations.split_at(combinations.len() / 2);
+            let mut outcomes = run(program, first)?;
+            outcomes.extend(run(program, second)?);
+            return Ok(outcomes);
+        }
+        Err(error) => vec![batch.fail(vec![error.to_string()])],
+    };
+
+    let has_failure = outcomes
+        .iter()
+        .any(|it| matches!(it, Outcome::Failed { .. }));
+    folder.disable_cleanup(has_failure);
+    Ok(outcomes)
+}
+
+/// Writes `files` below `root`.
+pub fn write(root: &Path, files: &Files) -> Result<()> {
+    for (path, bytes) in files {
+        let file = root.join(path);
+        fs::create_dir_all(file.parent().unwrap_or(root))?;
+        fs::write(file, bytes)?;
+    }
+    Ok(())
+}
+
+impl Options {
+    fn of(combination: &Combination) -> Self {
+        Self {
+            has_starters: combination.layout != Layout::NoStarter,
+            has_test_crates: combination.layout == Layout::TestCrate,
+            includes_ignored: combination.kind == Kind::IncludeIgnored,
+        }
+    }
+}
+
+impl Batch<'_> {
+    /// Adopts, grades and hands out the exercises.
+    fn run_program(&self) -> Result<Results> {
+        let mut groups: BTreeMap<Options, Vec<&Combination>> = BTreeMap::new();
+        for combination in self.combinations {
+            let group = groups.entry(Options::of(combination)).or_default();
+            group.push(combination);
+        }
+
+        let mut summary = String::new();
+        for (index, (options, group)) in groups.into_iter().enumerate() {
+            summary += &self.adopt(&format!("crates-{index}"), options, &group)?;
+        }
+        fs::write(self.root.join("adoption.log"), &summary)?;
+
+        let mut course = None;
+        if self.root.join("course").exists() {
+            self.make_tests_secret()?;
+            let cards = [self.grade(Work::Right)?, self.grade(Work::Wrong)?];
+            course = Some((cards, self.publish()?));
+        }
+        Ok(Results { summary, course })
+    }
+
+    /// Writes the instructor's crates to `folder`, adds them to the course, and returns the summary.
+    fn adopt(&self, folder: &str, options: Options, group: &[&Combination]) -> Result<String> {
+        let crates = self.root.join(folder);
+        for combination in group {
+            let solution = Package::new(combination, Role::Solution);
+            write(&crates.join("solutions"), &solution.files()?)?;
+            if options.has_starters {
+                let starter = Package::new(combination, Role::Starter);
+                write(&crates.join("starters"), &starter.files()?)?;
+            }
+            if options.has_test_crates {
+                let tests = solution.test_crate("../../solutions");
+                write(&crates.join("tests"), &tests)?;
+            }
+        }
+
+        let mut arguments = format!("new course course --solutions {folder}/solutions");
+        if options.has_starters {
+            arguments += &format!(" --starters {folder}/starters");
+        }
+        if options.has_test_crates {
+            arguments += &format!(" --tests {folder}/tests");
+        }
+        if options.includes_ignored {
+            arguments += " --include-ignored";
+        }
+        self.call(self.program, &arguments, &[0, NOTHING_ADOPTED])
+    }
+
+    fn make_tests_secret(&self) -> Result<()> {
+        for combination in self.combinations {
+            let Some(id) = self.find_exercise(combination) else {
+                continue;
+            };
+            if combination.kind != Kind::Secret {
+                continue;
+            }
+
+            let path = self
+                .root
+                .join(format!("course/exercises/{id}/exercise.toml"));
+            let mut settings: Table = fs::read_to_string(&path)?.parse()?;
+            let tests = settings.entry("tests").or_insert(Table::new().into());
+            let tests = tests.as_table_mut().ok_or("`tests` is not a table")?;
+            tests.insert("secret".to_owned(), vec![SECRET_FILE].into());
+            fs::write(path, settings.to_string())?;
+        }
+        Ok(())
+    }
+
+    /// Grades one submission with work on all adopted exercises, and returns its scorecard.
+    fn grade(&self, work: Work) -> Result<Value> {
+        let name = work.name();
+        for combination in self.combinations {
+            if self.find_exercise(combination).is_some() {
+                let files = Package::new(combination, Role::Upload(work)).files()?;
+                write(&self.root.join(name), &files)?;
+            }
+        }
+
+        let options = format!("--course course --no-cache --format json --output {name}.json");
+        let card = self.call(self.program, &format!("grade {name} {options}"), &[0])?;
+        Ok(serde_json::from_str(&card)?)
+    }
+
+    /// Writes the handout and a student's repository, and returns the markers in them. `init` runs
+    /// from the handout, and from the course, as it does for an instructor's template repository.
+    fn publish(&self) -> Result<Found> {
+        self.call(self.program, "handout handout --course course", &[0])?;
+        self.call(self.program, "init template --course course", &[0])?;
+        let published_program = self.root.join("handout/bin/moulinette");
+        self.call(&published_program, "init student", &[0])?;
+
+        let found = Found::search(self.root, &["handout", "template", "student"])?;
+        // It is large, and no help in examining a failure.
+        fs::remove_file(published_program)?;
+        Ok(found)
+    }
+
+    /// Runs a program, and returns its standard output. Fails unless it has one of the `statuses`.
+    fn call(&self, program: &Path, arguments: &str, statuses: &[i32]) -> Result<String> {
+        let output = Command::new(program)
+            .args(arguments.split(' '))
+            .args(["--quiet", "--lang", "en"])
+            .current_dir(self.root)
+            .output()?;
+
+        let code = output.status.code();
+        if !code.is_some_and(|code| statuses.contains(&code)) {
+            let errors = String::from_utf8_lossy(&output.stderr);
+            return Err(format!("`{arguments}` ended with {}:\n{errors}", output.status).into());
+        }
+        Ok(String::from_utf8(output.stdout)?)
+    }
+
+    /// Returns the ID of the exercise, if it was adopted.
+    fn find_exercise(&self, combination: &Combination) -> Option<String> {
+        let entries = self.root.join("course/exercises").read_dir().ok()?;
+        let mut ids = entries
+            .flatten()
+            .map(|entry| entry.file_name().display().to_string());
+        ids.find(|id| id.contains(&combination.tag()))
+    }
+
+    fn judge_all(&self, results: &Results) -> Result<Vec<Outcome>> {
+        let mut outcomes = Vec::new();
+        for combination in self.combinations {
+            outcomes.push(self.judge(combination, results)?);
+        }
+        Ok(outcomes)
+    }
+
+    fn judge(&self, combination: &Combination, results: &Results) -> Result<Outcome> {
+        let summary = lines_about(combination, &results.summary);
+        let adopted = self.find_exercise(combination).zip(results.course.as_ref());
+
+        let (id, (cards, found)) = match (adopted, combination.flaw) {
+            (Some(adopted), None) => adopted,
+            (None, Some(flaw)) if summary.contains(flaw.reason()) => return Ok(Outcome::Refused),
+            (None, _) => return Ok(self.fail(vec![format!("adoption refuses:\n{summary}")])),
+            (Some(_), Some(_)) => return Ok(self.fail(vec!["adoption misses the flaw".into()])),
+        };
+
+        let graded = cards.each_ref().map(|card| {
+            let mut exercises = card["exercises"].as_array().into_iter().flatten();
+            let exercise = exercises.find(|exercise| exercise["id"] == id.as_str());
+            exercise.unwrap_or(&Value::Null)
+        });
+        let expected = self.run_cargo(combination)?;
+        let mut comparison = verdicts::compare(combination, &expected, graded, &summary);
+        comparison.problems.extend(found.problems(combination));
+
+        if comparison.problems.is_empty() {
+            Ok(Outcome::Agrees(comparison))
+        } else {
+            Ok(self.fail(comparison.problems))
+        }
+    }
+
+    /// Returns cargo's verdicts for the right and the wrong work.
+    fn run_cargo(&self, combination: &Combination) -> Result<[Verdicts; 2]> {
+        thread::scope(|scope| {
+            let right = scope.spawn(|| cargo::test(self.root, combination, Work::Right));
+            let wrong = cargo::test(self.root, combination, Work::Wrong);
+            Ok([right.join().map_err(|_| "a thread panicked")??, wrong?])
+        })
+    }
+
+    fn fail(&self, problems: Vec<String>) -> Outcome {
+        Outcome::Failed {
+            problems,
+            folder: self.root.to_owned(),
+        }
+    }
+}
+
+/// Returns the entries of a `summary` that name a combination. An entry is a line with the more
+/// deeply indented ones below it.
+fn lines_about(combination: &Combination, summary: &str) -> String {
+    let mut text = String::new();
+    let mut is_inside = false;
+    for line in summary.lines() {
+        if !line.starts_with("    ") {
+            is_inside = line.contains(&combination.tag());
+        }
+        if is_inside {
+            text += line.trim_start();
+            text += "\n";
+        }
+    }
+    text
+}
