@@ -70,7 +70,7 @@ impl Leak {
             }
         };
         format!(
-            "students would get this file, but {fault}; remove the file, or allow it with `may_publish = [{:?}]` in `{}`",
+            "students would get this, but {fault}; remove it, or allow it with `may_publish = [{:?}]` in `{}`",
             self.name, self.settings
         )
     }
@@ -159,7 +159,10 @@ impl Search {
             }
         }
         for (path, bytes) in published::private_files(course, package) {
-            passages.add_file(path, bytes);
+            // Archives of the solution and of the starter can begin with the same members.
+            if !archives::is_archive(bytes) {
+                passages.add_file(path, bytes);
+            }
         }
 
         let mut public = BTreeSet::new();

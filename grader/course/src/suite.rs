@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use super::diagnostic::Diagnostic;
+use super::extracted::Example;
 use super::listing::{Listed, Listing, TargetKind};
 use super::{Course, discovery};
 use moulinette_model::cargo_config::CargoConfig;
@@ -204,9 +205,29 @@ impl Suite {
             published.push((format!("exercises/{id}/suite/{path}"), bytes.clone()));
         }
 
-        let index = serde_json::to_vec_pretty(self).expect("a suite is plain data");
+        // An example that is not graded may be a piece of the solution from its documentation.
+        let mut reduced = self.clone();
+        for listed in &mut reduced.listing.programs {
+            listed
+                .examples
+                .retain(|example| self.grades_example(example));
+        }
+
+        let index = serde_json::to_vec_pretty(&reduced).expect("a suite is plain data");
         published.push((format!("exercises/{id}/suite.json"), index));
         published
+    }
+
+    /// Returns whether a doctest is a check.
+    pub fn grades_example(&self, example: &Example) -> bool {
+        self.tests.iter().any(|test| test.id.name() == example.name)
+    }
+
+    /// Returns the doctests that are checks.
+    pub fn graded_examples(&self) -> impl Iterator<Item = &Example> {
+        let programs = self.listing.programs.iter();
+        let examples = programs.flat_map(|listed| &listed.examples);
+        examples.filter(|example| self.grades_example(example))
     }
 
     /// Reads from a handout what [`Self::publish`] wrote.

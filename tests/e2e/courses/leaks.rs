@@ -17,6 +17,14 @@ pub fn count(folder: &str) -> usize { std::fs::read_dir(folder).unwrap().count()
 pub fn answer() -> usize { length("inputs/key.txt") + length(&["ta", "ble.txt"].concat()) + TWO }
 "#;
 
+const README: &str = "private_marker
+```ignore
+private_marker
+```
+```
+assert_eq!(lists::answer(), 30);
+```";
+
 /// Correct work, which has none of the solution's files.
 const WORK: &str = "pub fn length(path: &str) -> usize { std::fs::read(path).unwrap().len() }
 pub fn count(folder: &str) -> usize { std::fs::read_dir(folder).unwrap().count() }
@@ -73,7 +81,7 @@ const OF_SOLUTION: Files<'_> = &[
     ("unit.txt", "abc"),
     ("tree/one", ""),
     ("tree/two", ""),
-    ("README.md", MARKER),
+    ("README.md", README),
     ("NOTES.md", MARKER),
     ("seed.txt", MARKER),
     ("out.txt", MARKER),
@@ -108,7 +116,8 @@ fn only_the_files_that_public_tests_use_are_published() {
         "includes it: `tests/cases/mod.rs`, `tests/common/mod.rs`, `unit.txt`\n",
         "its path: `expected.txt`, `inputs/a.txt`, `tests/more.txt`, `tree/one`, `tree/two`\n",
         "`[tests]`): `inputs/key.txt`, `table.txt`\n",
-        "no test uses it: `NOTES.md`, `README.md`, `inputs/spare.txt`, `out.txt`, `seed.txt`,",
+        "no test uses it: `NOTES.md`, `inputs/spare.txt`, `out.txt`, `seed.txt`,",
+        "are doctests: `README.md`\n",
         "the output of `build.rs`\n",
     ] {
         assert!(summary.contains(line), "`{line}` is not in:\n{summary}");
@@ -124,7 +133,7 @@ fn only_the_files_that_public_tests_use_are_published() {
     assert_eq!(search(&example, "work", MARKER), "");
     assert!(example.path().join("work/lists/tests/sample.txt").exists());
 
-    let public = "passed=passed listed=passed compiled_in=passed written=passed unit=passed";
+    let public = "passed=passed listed=passed compiled_in=passed written=passed unit=passed doc::crate::2=passed";
     example.write("work/lists", &[("src/lib.rs", WORK)]);
     let card = student(&example, "grade work --format json")
         .expect(0)
@@ -158,6 +167,9 @@ fn copy_of_the_solution_stops_every_command_that_publishes() {
     let example = Example::new("", &[("src/lib.rs", solution), ("tests/a.rs", test)]);
     example.write("course/templates/lists", &[("src/lib.rs.orig", solution)]);
 
+    let documented = format!("//! ```\n//! {solution}//! ```\n{solution}");
+    example.write("course/reference/lists", &[("src/lib.rs", &documented)]);
+
     for arguments in [
         "verify --case template",
         "init work",
@@ -166,8 +178,9 @@ fn copy_of_the_solution_stops_every_command_that_publishes() {
     ] {
         let outcome = example.run(arguments);
         let printed = format!("{}{}", outcome.stdout, outcome.stderr);
-        let message = "templates/lists/src/lib.rs.orig: students would get this file";
+        let message = "templates/lists/src/lib.rs.orig: students would get this";
         assert!(printed.contains(message), "{printed}");
+        assert!(printed.contains("may_publish = [\"spec/doc::"), "{printed}");
         assert_ne!(outcome.code, 0);
     }
     assert!(!example.path().join("work").exists());
@@ -175,6 +188,10 @@ fn copy_of_the_solution_stops_every_command_that_publishes() {
 
     let settings = example.path().join("course/exercises/lists/exercise.toml");
     let text = fs::read_to_string(&settings).unwrap();
-    fs::write(settings, text + "may_publish = ['src/lib.rs.orig']\n").unwrap();
+    fs::write(
+        settings,
+        text + "may_publish = ['src/lib.rs.orig', 'spec']\n",
+    )
+    .unwrap();
     example.run("init work").expect(0);
 }

@@ -17,8 +17,8 @@ const MIN_ALONE: usize = 32;
 const MAX_OF_BODY: usize = 96;
 /// The longest passage of a whole Rust file. Its imports and declarations are less telling.
 const MAX_OF_CODE: usize = 256;
-/// The longest passage of any other private file.
-const MAX_OF_FILE: usize = 1024;
+/// The longest passage of any other private file. This bounds the time for repetitive data.
+const MAX_OF_FILE: usize = 16 << 10;
 
 /// The length of the start by which passages are looked up.
 const KEY_LENGTH: usize = 8;
@@ -32,7 +32,7 @@ pub(super) enum Kind {
     Code,
     /// One of its functions, or a part of one.
     Function,
-    /// The start of another private file.
+    /// Another private file, or the start of a large one.
     File,
 }
 
@@ -100,7 +100,7 @@ impl Passages {
         }
     }
 
-    /// Adds the start of the private file `source`.
+    /// Adds the private file `source` as one passage.
     pub(super) fn add_file(&mut self, source: &str, bytes: &[u8]) {
         let kept = bytes.iter().copied().filter(|byte| is_kept(*byte));
         let text: Vec<u8> = kept.take(MAX_OF_FILE).collect();
@@ -127,7 +127,7 @@ impl Passages {
             key = shift(key, *byte);
             for &index in &self.buckets[bucket(key)] {
                 let start = (last + 1).saturating_sub(KEY_LENGTH);
-                if text[start..].starts_with(&self.list[index].text) {
+                if !found.contains(&index) && text[start..].starts_with(&self.list[index].text) {
                     found.insert(index);
                 }
             }

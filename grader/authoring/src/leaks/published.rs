@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use super::passages::normalize;
 use moulinette_compile::crate_code::CrateCode;
@@ -21,11 +22,11 @@ const PUBLIC_SOURCES: [&str; 6] = [
     "workload",
 ];
 
-/// A published file that is searched.
+/// A published file or doctest that is searched.
 pub(super) struct File<'a> {
     /// Its path in the course, or below `OUT_DIR`.
     pub location: String,
-    /// Its path in the student's crate, or else its location.
+    /// Its path in the student's crate, the ID of its check, or else its location.
     pub name: String,
     pub bytes: Cow<'a, [u8]>,
     /// Whether the build script wrote it.
@@ -91,6 +92,10 @@ impl<'a> Published<'a> {
             let is_test = path.starts_with("tests/") && is_test_code(path, bytes, solution);
 
             if is_module || is_task || is_test {
+                // Without the marks of doc comments, its examples read like the reference's.
+                let text = String::from_utf8_lossy(bytes);
+                let uncommented = text.replace("///", "").replace("//!", "");
+                self.written.push(uncommented.into_bytes().into());
                 self.written.push(bytes.into());
                 continue;
             }
@@ -123,10 +128,12 @@ impl<'a> Published<'a> {
         for text in &solution.tests {
             self.written.push(text.clone().into_bytes().into());
         }
-        for listed in &suite.listing.programs {
-            for example in &listed.examples {
-                self.written.push(example.code.as_bytes().into());
-            }
+        // Any code in the solution's documentation is a doctest, even if it explains the answer.
+        for example in suite.graded_examples() {
+            let location = format!("reference/{id}/{}", example.rustdoc_name);
+            let name = format!("spec/{}", example.name);
+            self.searched
+                .push(File::new(&location, &name, example.code.as_bytes()));
         }
     }
 
@@ -227,7 +234,7 @@ pub(crate) fn withhold_script_outputs(kit: &mut ExerciseKit, package: &Package) 
         let Ok(inside) = path.strip_prefix(&out_dir) else {
             return true;
         };
-        let name = std::path::Path::new("OUT_DIR").join(inside);
+        let name = Path::new("OUT_DIR").join(inside);
         let is_allowed = allowed.iter().any(|place| name.starts_with(place));
         is_allowed || used.generated.contains(&*inside.to_string_lossy())
     });

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use super::passages::normalize;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_course::extracted::Example;
 use moulinette_course::suite::Suite;
 
 /// The number of unused files that are named. All other files are.
@@ -16,6 +18,7 @@ enum Decision {
     Included,
     Read,
     Listed,
+    Examples,
     Secret,
     OfSolution,
     Unused,
@@ -24,7 +27,8 @@ enum Decision {
 impl Decision {
     /// Returns the decision about the reference's file at `path`, unless it is the solution's code
     /// or describes the package.
-    fn about(path: &str, suite: &Suite, is_provided: bool) -> Option<Self> {
+    fn about(path: &str, bytes: &[u8], suite: &Suite) -> Option<Self> {
+        let is_provided = suite.files.get(path).is_some_and(|given| given == bytes);
         let used = &suite.listing.files;
         let mut programs = suite.listing.programs.iter();
         let is_copied = programs.any(|listed| listed.unit_tests.included.contains_key(path));
@@ -40,13 +44,17 @@ impl Decision {
             Some(if is_root { Self::Test } else { Self::Listed })
         } else if used.solution.contains(path) {
             Some(Self::OfSolution)
+        } else if !suite.undecided.contains(path) {
+            None
+        } else if has_graded_example(bytes, suite) {
+            Some(Self::Examples)
         } else {
-            suite.undecided.contains(path).then_some(Self::Unused)
+            Some(Self::Unused)
         }
     }
 
     fn is_published(self) -> bool {
-        self < Self::Secret
+        self < Self::Examples
     }
 
     fn heading(self) -> &'static str {
@@ -55,6 +63,7 @@ impl Decision {
             Self::Included => "published, since a test includes it",
             Self::Read => "published, since a test reads it or passes its path",
             Self::Listed => "published, since `data` names it",
+            Self::Examples => "published in part, since its examples are doctests",
             Self::Secret => "secret",
             Self::OfSolution => {
                 "private, since only the solution opens it (if students need it, add it to `data` under `[tests]`)"
@@ -62,6 +71,29 @@ impl Decision {
             Self::Unused => "private, since no test uses it",
         }
     }
+}
+
+/// Returns whether a fenced block of a Markdown file is the code of a graded doctest. rustdoc does
+/// not say which included file an example is from.
+fn has_graded_example(markdown: &[u8], suite: &Suite) -> bool {
+    let text = str::from_utf8(markdown).unwrap_or_default();
+    for block in text.split("```").skip(1).step_by(2) {
+        // The first line names the language, and `#` hides a line.
+        let lines = block.lines().skip(1);
+        let code: String = lines
+            .map(|line| line.trim().trim_start_matches("# "))
+            .collect();
+        let code = normalize(code.as_bytes());
+
+        let is_block = |example: &Example| {
+            let program = normalize(example.code.as_bytes());
+            program.windows(code.len()).any(|window| window == code)
+        };
+        if !code.is_empty() && suite.graded_examples().any(is_block) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Returns a line for each decision about the reference's files, with the files that it concerns.
@@ -75,9 +107,8 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
     for (location, bytes) in course.below(&folder) {
         let path = &location[folder.len()..];
         let of_starter = course.bytes(&format!("templates/{id}/{path}"));
-        let is_provided = suite.files.get(path).is_some_and(|given| given == bytes);
         if of_starter != Some(bytes)
-            && let Some(decision) = Decision::about(path, suite, is_provided)
+            && let Some(decision) = Decision::about(path, bytes, suite)
         {
             let mut name = format!("`{path}`");
             if decision.is_published() && of_starter.is_some() {
@@ -99,13 +130,13 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Returns the line about the outputs of the reference's build script, if they are not all public.
+/// Returns the line about the outputs of a private build script, if there are any.
 fn describe_script(package: &Package) -> Option<String> {
-    if !package.suite.has_private_script {
+    let used = &package.suite.listing.files;
+    if !used.has_script_outputs {
         return None;
     }
 
-    let used = &package.suite.listing.files;
     let files = used
         .generated
         .iter()

@@ -24,6 +24,7 @@ fn leaks(settings: &str, further: &[(&str, &[u8])]) -> Vec<String> {
     let mut files = Files::new();
     for (path, text) in [
         ("exercises/lab/exercise.toml", exercise.as_str()),
+        ("Cargo.toml", ""),
         ("rubrics/course.toml", ""),
         ("reference/lab/Cargo.toml", MANIFEST),
         ("reference/lab/src/lib.rs", SOLUTION),
@@ -156,6 +157,7 @@ fn public_code_and_expected_output_are_no_leak() {
         ("reference/lab/src/lib.rs", solution.as_bytes()),
         ("templates/lab/src/lib.rs", starter.as_bytes()),
         ("templates/lab/upload.zip", &archive),
+        ("reference/lab/upload.zip", &archive[..archive.len() - 1]),
         ("templates/lab/expected.txt", verse.as_bytes()),
         ("templates/lab/README.md", SOLUTION.as_bytes()),
         ("exercises/lab/statement.md", SOLUTION.as_bytes()),

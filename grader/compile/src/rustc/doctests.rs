@@ -48,7 +48,7 @@ impl Builder<'_> {
         let examples: Vec<_> = listed
             .examples
             .iter()
-            .filter(|example| self.is_graded(example))
+            .filter(|example| self.suite.grades_example(example))
             .collect();
         let Some(first) = examples.first() else {
             return Err(self.checks_error("no example is graded", Vec::new()));
@@ -76,13 +76,6 @@ impl Builder<'_> {
             listed: test_names.collect(),
             ..TestProgram::default()
         })
-    }
-
-    fn is_graded(&self, example: &Example) -> bool {
-        self.suite
-            .tests
-            .iter()
-            .any(|test| test.id.name() == example.name)
     }
 
     /// Returns a crate with one file for each of the `examples`, of which there is at least one.

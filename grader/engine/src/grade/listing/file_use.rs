@@ -5,6 +5,7 @@
 //! so [`Paths`] tells whose path it was.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::paths::Paths;
@@ -179,6 +180,14 @@ impl<'a> Trial<'a> {
 
     /// Adds the outputs of the build script that the starter or the public tests are compiled with.
     async fn add_script_outputs(&self, used: &mut FileUse) -> Result<(), RunError> {
+        let kit = &self.context.kit;
+        let is_generated = |path: &PathBuf| kit.generated.iter().any(|out| path.starts_with(out));
+        used.has_script_outputs =
+            kit.digests.keys().any(is_generated) || !kit.script_env.is_empty();
+        if !used.has_script_outputs {
+            return Ok(());
+        }
+
         let Built {
             public, solution, ..
         } = self.built;
@@ -194,7 +203,7 @@ impl<'a> Trial<'a> {
         used.generated = &of_tests(&public.generated, &solution.generated) | &starter.generated;
         used.variables = &of_tests(&public.variables, &solution.variables) | &starter.variables;
 
-        let printed = &self.context.kit.script_env;
+        let printed = &kit.script_env;
         used.variables
             .retain(|name| printed.iter().any(|(known, _)| known == name));
         Ok(())
