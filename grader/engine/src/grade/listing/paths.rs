@@ -100,7 +100,7 @@ fn components(literal: &str) -> Vec<String> {
 /// matches. An extension may be left out, and counts as one character unless it stands alone.
 fn spelled_out(pattern: &str, name: &str) -> Option<usize> {
     let count = |text: &str| text.chars().filter(|c| !matches!(c, '*' | '?')).count();
-    let stem_of = |text: &'_ str| text.rfind('.').unwrap_or(text.len());
+    let stem_of = |text: &str| text.rfind('.').unwrap_or(text.len());
 
     if pattern == &name[..stem_of(name)] {
         return Some(count(pattern));
