@@ -30,9 +30,9 @@ const WORK: &str = "pub fn length(path: &str) -> usize { std::fs::read(path).unw
 pub fn count(folder: &str) -> usize { std::fs::read_dir(folder).unwrap().count() }
 pub fn answer() -> usize { 30 }\n";
 
-const STARTER: &str = "pub fn length(_: &str) -> usize { todo!() }
-pub fn count(_: &str) -> usize { todo!() }
-pub fn answer() -> usize { todo!() }\n";
+const STARTER: &str = "pub fn length(_: &str) -> usize { panic!() }
+pub fn count(_: &str) -> usize { panic!() }
+pub fn answer() -> usize { panic!() }\n";
 
 const UNIT_TEST: &str = r#"
 #[test] fn unit() { assert_eq!(include_bytes!("../unit.txt").len() + 27, answer()); }"#;
