@@ -109,7 +109,7 @@ pub const MISBEHAVING: &[Student] = &[
     ),
     Student::runs(
         "starts-threads",
-        "exhausted",
+        "failed",
         "for _ in 0..100 { thread::spawn(|| thread::sleep(Duration::from_secs(60))); }",
     ),
     Student::runs(

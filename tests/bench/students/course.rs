@@ -19,6 +19,7 @@ const SETTINGS: &str = "
 id = 'calc'
 title = 'Calculator'
 summary = 'An example'
+entry = 'src/lib.rs'
 allows = ['std::fs']
 limits = { cpu_ms = 1000, compile_cpu_ms = 2000, memory_mib = 128, disk_mib = 16, threads = 16 }
 requirement = [{ id = 'R1', text = '`double` doubles.' }]

@@ -134,6 +134,8 @@ fn a_compiler_limit_is_reached_only_once() {
     let graded = course.grade(&[("src/lib.rs", slow)]);
 
     graded.assert_verdicts("first=not_compiled second=not_compiled");
-    let detail = graded.detail("second");
-    assert!(detail.contains("on an earlier test program"), "{detail}");
+    let is_skipped = graded
+        .detail("second")
+        .contains("on an earlier test program");
+    assert!(is_skipped, "{:#}", graded.0["exercises"][0]);
 }
