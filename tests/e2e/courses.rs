@@ -31,6 +31,7 @@ mod settings;
 mod skipped;
 mod toolchains;
 mod units;
+mod weeks;
 
 /// Files by relative path.
 pub type Files<'a> = &'a [(&'a str, &'a str)];

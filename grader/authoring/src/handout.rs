@@ -122,6 +122,7 @@ fn write_exercise(
     Ok(PublishedExercise {
         key: reduced.key,
         checks: reduced.checks,
+        parts: reduced.parts,
         omitted_tests: reduce::count_omitted_tests(whole, options),
         is_judged: all_checks.any(|check| check.id.kind() != CheckKind::Spec),
         changed_signatures: interface::changed_signatures(course, whole),

@@ -193,6 +193,29 @@ async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, 
         .collect())
 }
 
+/// Verifies the part of an exercise that one assignment counts: the reference must pass it without
+/// the code of the other tests, and the starter must not.
+pub async fn part(
+    grader: &Grader,
+    package: &Package,
+    rules: &CourseRules,
+) -> Result<Vec<Problem>, RunError> {
+    let course = &grader.env.course;
+    let mut cases = vec![reference_and_template::reference_case(
+        course, package, rules,
+    )];
+    cases.extend(reference_and_template::template_case(course, package));
+    let outcomes = case::run(grader, package, &cases).await?;
+
+    let mut problems = Vec::new();
+    for (case, outcome) in cases.iter().zip(&outcomes) {
+        for message in &outcome.differences {
+            problems.push(Problem::new(&case.location, message));
+        }
+    }
+    Ok(problems)
+}
+
 /// The index of the reference among the cases of a [`Plan`] that has it.
 const REFERENCE: usize = 0;
 

@@ -1,14 +1,13 @@
 //! `moulinette list` and `moulinette show`: describe the exercises and assignments.
 
 use super::{CliError, Common, Exit, output, selection, session};
-use moulinette_course::catalog::Package;
+use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::{Course, portable_manifest, statement};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
 use moulinette_model::exercise::{Exercise, Module, Requirement};
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::{self, tr};
-use moulinette_model::rules::CourseRules;
 
 /// Lists the exercises: id, title, summary, checks and topics.
 pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
@@ -41,7 +40,7 @@ pub(super) fn list(common: &Common) -> Result<Exit, CliError> {
             text.push('\n');
         }
     }
-    text += &describe_assignments(&course, &catalog.rules);
+    text += &describe_assignments(&course, &catalog);
 
     output::print(&text)?;
     Ok(Exit::Done)
@@ -96,7 +95,8 @@ fn topics(exercise: &Exercise, known: &Concepts) -> Option<String> {
 }
 
 /// Describes the selected assignment, or all of them, one per line.
-fn describe_assignments(course: &Course, rules: &CourseRules) -> String {
+fn describe_assignments(course: &Course, catalog: &Catalog) -> String {
+    let rules = &catalog.rules;
     let known = course.entries("exercises");
     let mut text = String::new();
     for assignment in &rules.assignments {
@@ -111,7 +111,14 @@ fn describe_assignments(course: &Course, rules: &CourseRules) -> String {
             .iter()
             .map(ExerciseId::as_str)
             .collect();
-        let exercises = ids.join(" ");
+        let mut exercises = Vec::new();
+        for id in &assignment.exercises {
+            exercises.push(match assignment.tests.get(id) {
+                Some(tests) => format!("{id} ({})", tests.join(", ")),
+                None => id.to_string(),
+            });
+        }
+        let exercises = exercises.join(" ");
         text.push('\n');
         text += &tr!("assignment", name = assignment.name, exercises = exercises);
 
@@ -128,7 +135,8 @@ fn describe_assignments(course: &Course, rules: &CourseRules) -> String {
 
         // A handout, the students' copy of the course, may hold only some of the exercises.
         let has_all_exercises = ids.iter().all(|id| known.iter().any(|name| name == *id));
-        if course.handout().is_some() && !has_all_exercises {
+        let is_complete = has_all_exercises && !catalog.lacks_tests_of(&assignment.name);
+        if course.handout().is_some() && !is_complete {
             text += &format!(" ({})", tr!("needs-another-handout"));
         }
     }

@@ -296,7 +296,9 @@ fn select(
     common: &Common,
 ) -> Result<Catalog, CliError> {
     let Some(earlier) = earlier else {
-        return selection::named_or_released(course, &args.exercises, common);
+        let catalog = selection::named_or_released(course, &args.exercises, common)?;
+        require_fixed_tests(&catalog)?;
+        return Ok(catalog);
     };
     let changes_assignment =
         common.assignment.is_some() && common.assignment != earlier.manifest.assignment;
@@ -314,6 +316,20 @@ fn select(
         args.exercises.clone()
     };
     selection::catalog(course, &exercises, &as_before)
+}
+
+/// Fails if the tests of a new class would depend on the day, since it could not be scored again.
+fn require_fixed_tests(catalog: &Catalog) -> Result<(), CliError> {
+    let mut assignments = catalog.rules.assignments.iter();
+    if catalog.rules.selected_assignment.is_none()
+        && let Some(unreleased) = assignments.find(|it| catalog.lacks_tests_of(&it.name))
+    {
+        return Err(CliError::Usage(format!(
+            "the tests of `{}` are not released yet; choose the assignment to grade with `--assignment`",
+            unreleased.name
+        )));
+    }
+    Ok(())
 }
 
 /// Returns `--seed`, or else the seed of the existing class, or else a random one.

@@ -76,7 +76,10 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
 
     let request = args.request();
     let course = session::course(common)?;
-    let catalog = Arc::new(selection::catalog(&course, &args.exercises, common)?);
+    let mut catalog = selection::catalog(&course, &args.exercises, common)?;
+    let time = args.submitted_at.unwrap_or_else(Timestamp::now);
+    let unreleased = selection::retain_released_tests(&mut catalog, time, &args.exercises, common)?;
+    let catalog = Arc::new(catalog);
 
     // The baseline is the earlier scorecard that `--baseline` compares with. An output file may be
     // the baseline's own file. Such outputs are taken out of `reports`, and are handled separately.
@@ -87,7 +90,11 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
         None => Vec::new(),
     };
 
-    let full_card = grade(args, course, &catalog, &request, common)?;
+    let mut full_card = grade(args, course, &catalog, &request, common)?;
+    if let Some(before_due) = &mut full_card.before_due {
+        before_due.notes.extend(unreleased.clone());
+    }
+    full_card.notes.extend(unreleased);
     let mark_or_error = require_mark(&full_card);
     let redacted = args.output.redact(full_card.clone());
 

@@ -124,6 +124,12 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
         args.dir.display(),
         handout.manifest.glibc
     ))?;
+    for (id, package) in &catalog.packages {
+        let names: Vec<&str> = package.parts.keys().map(String::as_str).collect();
+        if !names.is_empty() {
+            output::print(&format!("{id} has the tests of {}", names.join(", ")))?;
+        }
+    }
     if let Some(path) = &args.archive {
         write_archive(args, &handout, path, common)?;
     }
@@ -210,11 +216,12 @@ fn write_archive(
     ))
 }
 
-/// Reads the exercises to publish. With several assignments, these are the exercises of all of
-/// them.
+/// Reads the exercises to publish. With several assignments, these are the exercises and tests
+/// of all of them.
 fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalog, CliError> {
-    if args.assignments.len() < 2 {
-        return selection::named_or_released(course, &args.exercises, common);
+    let names: Vec<&str> = args.assignments.iter().map(String::as_str).collect();
+    if names.len() < 2 {
+        return selection::to_publish(course, &args.exercises, &names, common);
     }
     if !args.exercises.is_empty() || args.gradescope || args.classroom50.is_some() {
         return Err(CliError::Usage(
@@ -233,7 +240,7 @@ fn select(args: &HandoutArgs, course: &Course, common: &Common) -> Result<Catalo
     exercises.dedup();
 
     options.assignment = None;
-    selection::catalog(course, &exercises, &options)
+    selection::to_publish(course, &exercises, &names, &options)
 }
 
 /// Returns the error for a command that cannot run from a handout.

@@ -57,7 +57,8 @@ fn parse_checksum(text: &str) -> Result<String, &'static str> {
 pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     let course = session::course(common)?;
     let named = args.exercises.ids();
-    let catalog = selection::named_or_released(&course, &named, common)?;
+    let assignments = Vec::from_iter(common.assignment.as_deref());
+    let catalog = selection::to_publish(&course, &named, &assignments, common)?;
     require_handout_url_for_ci(args)?;
 
     let rust_version = rust_release(&course);

@@ -158,6 +158,9 @@ fn prune(
         let files_key = exercise_key(course, id);
         let baseline_key = package.key.clone();
         keys_in_use.extend([files_key, baseline_key]);
+
+        let parts = package.parts.keys().flat_map(|name| package.part(name));
+        keys_in_use.extend(parts.map(|part| part.key));
     }
     let mut unused = kit.unused(&keys_in_use);
     unused.extend(unused_toolchains(machine));

@@ -57,7 +57,10 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
     let (exercise, stored_check) = find_check(&card, args)?;
 
     let course = session::course(common)?;
-    let catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;
+    let mut catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;
+    if let Some(name) = &card.assignment {
+        catalog.select_assignment(name).map_err(CliError::usage)?;
+    }
     let mut package = catalog.packages[&exercise.id].clone();
     let check = current_check(&package, exercise, stored_check, common)?;
 

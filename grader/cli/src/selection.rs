@@ -10,6 +10,7 @@ use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_course::listing::Listing;
 use moulinette_engine::grade::listing;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::message::Message;
 
 /// The exercises of a command that takes them as arguments. `-e` works too, as in other commands.
 #[derive(Debug, Args)]
@@ -116,20 +117,60 @@ pub(super) fn catalog(
     named: &[ExerciseId],
     common: &Common,
 ) -> Result<Catalog, CliError> {
-    let wanted = exercises(course, named, common)?;
-    let mut catalog = match Catalog::read(course, &wanted) {
-        Ok(catalog) => catalog,
-        Err(_) => {
-            // The cause may be a list of tests that is out of date.
-            let (listed_course, _) = with_listings(course, &wanted, common)?;
-            Catalog::read(&listed_course, &wanted)?
-        }
-    };
-    catalog
-        .rules
-        .selected_assignment
-        .clone_from(&common.assignment);
+    let mut catalog = with_all_tests(course, named, common)?;
+    if let Some(name) = &common.assignment {
+        catalog.select_assignment(name).map_err(CliError::usage)?;
+    }
     Ok(catalog)
+}
+
+/// Reads the selected exercises, with the tests of all their assignments.
+fn with_all_tests(
+    course: &Course,
+    named: &[ExerciseId],
+    common: &Common,
+) -> Result<Catalog, CliError> {
+    let wanted = exercises(course, named, common)?;
+    if let Ok(catalog) = Catalog::read(course, &wanted) {
+        return Ok(catalog);
+    }
+
+    // The cause may be a list of tests that is out of date.
+    let (listed_course, _) = with_listings(course, &wanted, common)?;
+    Ok(Catalog::read(&listed_course, &wanted)?)
+}
+
+/// Like [`named_or_released`], for the files that students get. They keep one copy of a crate that
+/// grows, so the `assignments` come with the tests of earlier ones.
+pub(super) fn to_publish(
+    course: &Course,
+    named: &[ExerciseId],
+    assignments: &[&str],
+    common: &Common,
+) -> Result<Catalog, CliError> {
+    if assignments.is_empty() {
+        return named_or_released(course, named, common);
+    }
+
+    let mut catalog = with_all_tests(course, named, common)?;
+    catalog
+        .retain_assignments_up_to(assignments, Timestamp::now())
+        .map_err(CliError::usage)?;
+    Ok(catalog)
+}
+
+/// Removes the tests that are not released at `time`, unless exercises or an assignment are named.
+/// Returns a note if there are any.
+pub(super) fn retain_released_tests(
+    catalog: &mut Catalog,
+    time: Timestamp,
+    named: &[ExerciseId],
+    common: &Common,
+) -> Result<Option<Message>, CliError> {
+    if !named.is_empty() || common.assignment.is_some() {
+        return Ok(None);
+    }
+    catalog.retain_released_tests(time).map_err(CliError::usage)
 }
 
 /// Returns a copy of `course` in which each `wanted` exercise has a current listing, which is the
@@ -171,8 +212,8 @@ pub(super) fn with_listings(
     Ok((course, stale_ids))
 }
 
-/// Like [`catalog`], but if neither exercises nor an assignment are named, only the exercises that
-/// are released by now are selected.
+/// Like [`catalog`], but if neither exercises nor an assignment are named, only the exercises and
+/// tests that are released by now are selected.
 pub(super) fn named_or_released(
     course: &Course,
     named: &[ExerciseId],
@@ -186,6 +227,9 @@ pub(super) fn named_or_released(
         if let Some(note) = note {
             output::warn(&note.text, common);
         }
+    }
+    if let Some(note) = retain_released_tests(&mut catalog, Timestamp::now(), named, common)? {
+        output::warn(&note.text, common);
     }
     Ok(catalog)
 }

@@ -74,7 +74,7 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
     // With `--seeds`, the exercises are tried with that many seeds instead of the usual cases.
     let mut is_valid = match args.seeds {
         Some(seeds) => verify_seeds(&grader, &catalog, seeds.into())?,
-        None => verify_exercises(&grader, &catalog, args)?,
+        None => verify_exercises(&grader, &catalog, args, common)?,
     };
     // Only the whole course can cover all concepts of the syllabus. An empty `selected` stands for
     // all exercises.
@@ -101,6 +101,7 @@ fn verify_exercises(
     grader: &Grader,
     catalog: &Catalog,
     args: &VerifyArgs,
+    common: &Common,
 ) -> Result<bool, CliError> {
     // The mutants and samples are split into `one_in` groups, and only group number `share` is run.
     let selection = Selection {
@@ -119,6 +120,17 @@ fn verify_exercises(
     let mut mutants = 0;
     let mut proven_tests = 0;
     for (id, package) in &catalog.packages {
+        // The other tests of a crate that grows may have no solution yet.
+        if let Some(name) = &common.assignment
+            && package
+                .parts
+                .get(name)
+                .is_some_and(|it| !it.tests.is_empty())
+        {
+            is_valid &= verify_part(grader, catalog, package, name)?;
+            continue;
+        }
+
         let work = verify::exercise(grader, package, &catalog.rules, selection);
         let verification = session::run_interruptible(grader, work)??;
         is_valid &= verification.problems.is_empty();
@@ -141,6 +153,13 @@ fn verify_exercises(
             output::print(&format!("  {problem}"))?;
         }
 
+        let verifies_parts = common.assignment.is_none() && args.patterns.is_empty();
+        for (name, part) in &package.parts {
+            if verifies_parts && !part.tests.is_empty() {
+                is_valid &= verify_part(grader, catalog, package, name)?;
+            }
+        }
+
         // The mutants above are written by hand. `--mutants` also tries generated ones.
         if args.mutants {
             is_valid &= verify_generated_mutants(grader, package)?;
@@ -153,6 +172,29 @@ fn verify_exercises(
         output::print(&format!(
             "reports offer a complete test for {proven_tests} of {mutants} mutants ({percent} %)"
         ))?;
+    }
+    Ok(is_valid)
+}
+
+/// Verifies the part of `package` that the assignment `name` counts, and prints the results. Returns
+/// whether it is valid.
+fn verify_part(
+    grader: &Grader,
+    catalog: &Catalog,
+    package: &Package,
+    name: &str,
+) -> Result<bool, CliError> {
+    let part = package.part(name).map_err(CliError::usage)?;
+    let work = verify::part(grader, &part, &catalog.rules);
+    let problems = session::run_interruptible(grader, work)??;
+
+    let id = &package.exercise.id;
+    let checks = moulinette_report::count(part.checks.len(), "check");
+    let is_valid = problems.is_empty();
+    let state = if is_valid { "valid" } else { "NOT VALID" };
+    output::print(&format!("{id} in `{name}` {state}: {checks}"))?;
+    for problem in problems {
+        output::print(&format!("  {problem}"))?;
     }
     Ok(is_valid)
 }

@@ -51,6 +51,12 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     let path = canonical_folder(&args.dir)?;
     let course = session::course(common)?;
     let mut catalog = selection::catalog(&course, &args.exercises, common)?;
+    let now = jiff::Timestamp::now();
+    if let Some(note) =
+        selection::retain_released_tests(&mut catalog, now, &args.exercises, common)?
+    {
+        output::warn(&note.text, common);
+    }
     drop_withheld_checks(&mut catalog, common);
 
     let options = RunOptions {

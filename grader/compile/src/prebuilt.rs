@@ -19,6 +19,7 @@ use super::{reference, suite};
 use moulinette_course::catalog::Package;
 use moulinette_host::scheduler::Stage;
 use moulinette_host::{cache, permissions};
+use moulinette_model::scope::Scope;
 use moulinette_submission::policy::Admitted;
 
 /// The use of a program, which decides its compiler flags.
@@ -184,7 +185,7 @@ fn with_reference_programs(context: &Context) -> Result<Context, PrepareError> {
         return Ok(extended);
     }
 
-    for index in 0..context.package.suite.listing.programs.len() {
+    for index in suite::selected(&context.package.suite, &Scope::All) {
         if let Some(path) = test_program(context, index, true)? {
             kit.reference_tests.insert(index, path);
         }

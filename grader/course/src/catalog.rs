@@ -12,10 +12,12 @@ use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 
+mod assignments;
 mod inputs;
 mod key;
 mod package;
 
+pub use assignments::{Part, PartError, Parts};
 use inputs::{required_text, workspace_crates};
 pub use key::exercise_key;
 pub use package::Package;

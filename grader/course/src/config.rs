@@ -18,9 +18,12 @@ mod tests;
 
 pub use adjustments::{AdjustmentsFile, Member, adjustments};
 pub use concepts::concepts;
+pub(crate) use course::report_in_course;
 pub use course::{CourseFile, check_assignments, course};
 pub use exercise::exercise;
+pub(crate) use rubric::selects;
 pub use rubric::{RubricFile, rubric};
+pub(crate) use source::suggest;
 
 /// Returns the schemas of the files whose keys are easily confused, each with its name in messages.
 fn file_schemas() -> [(&'static str, serde_json::Value); 3] {

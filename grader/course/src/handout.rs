@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 use serde::{Deserialize, Serialize};
 
+use crate::catalog::Parts;
 use moulinette_host::{cache, glibc};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::ExerciseId;
@@ -60,6 +61,9 @@ pub struct PublishedExercise {
     pub omitted_tests: usize,
     /// Whether the official mark counts hidden checks or budgets.
     pub is_judged: bool,
+    /// The assignments whose tests were published, if some count only a part of the exercise.
+    #[serde(default, skip_serializing_if = "Parts::is_empty")]
+    pub parts: Parts,
     /// The public items whose type differs between the starter and the reference.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub changed_signatures: BTreeSet<String>,

@@ -62,6 +62,9 @@ pub struct Listed {
     /// The code of doctests. An ignored example that does not compile is here, but not in `tests`.
     #[serde(default, rename = "example", skip_serializing_if = "Vec::is_empty")]
     pub examples: Vec<Example>,
+    /// Whether it also had tests of other assignments, whose helpers may remain.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_partial: bool,
 }
 
 impl Listing {

@@ -141,12 +141,13 @@ impl Manifest {
     }
 
     /// Adds a `[[test]]` for each public integration test that cargo would not find by itself, and
-    /// removes those of secret tests.
+    /// removes those of secret tests and of other assignments.
     fn declare_public_tests(&mut self, suite: &Suite) {
         let mut entries = match self.table.remove("test") {
             Some(Value::Array(entries)) => entries,
             _ => Vec::new(),
         };
+        entries.retain(|entry| !is_cut_out(entry, suite));
         let has_autotests = self.table["package"].get("autotests") != Some(&false.into());
 
         for target in &suite.targets {
@@ -277,6 +278,19 @@ impl Manifest {
 fn mentions_crate(code: &str, name: &str) -> bool {
     let import = name.replace('-', "_");
     code.contains(&format!("{import}::")) || code.contains(&format!("extern crate {import}"))
+}
+
+/// Returns whether the file of a `[[test]]` has only tests of other assignments.
+fn is_cut_out(entry: &Value, suite: &Suite) -> bool {
+    let text = |key: &str| entry.get(key).and_then(Value::as_str);
+    let name = text("name").unwrap_or_default();
+    let paths = match text("path") {
+        Some(path) => vec![path.trim_start_matches("./").to_owned()],
+        None => vec![format!("tests/{name}.rs"), format!("tests/{name}/main.rs")],
+    };
+    paths
+        .iter()
+        .any(|path| suite.cut.contains(path) && !suite.files.contains_key(path))
 }
 
 fn has_name(target: &Value, name: &str) -> bool {

@@ -70,8 +70,8 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Returns notes for students on the graded tests that a plain `cargo test` does not run: those
-/// with `#[ignore]`, and the secret ones, which students do not get. A last note names the tests
+/// Returns notes for students on how the graded tests differ from those of a plain `cargo test`:
+/// an assignment may count only some, some have `#[ignore]`, and students do not get secret ones. A last note names the tests
 /// that it runs, but that are not graded.
 fn test_notes(package: &Package) -> Vec<String> {
     let suite = &package.suite;
@@ -91,6 +91,12 @@ fn test_notes(package: &Package) -> Vec<String> {
     }
 
     let mut notes = Vec::new();
+    for (name, part) in &package.parts {
+        if !part.tests.is_empty() {
+            let tests = format!("`{}`", part.tests.join("`, `"));
+            notes.push(tr!("assigned-tests", name = name, tests = tests));
+        }
+    }
     if has_ignored {
         notes.push(tr!("ignored-tests"));
     }

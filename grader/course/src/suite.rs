@@ -17,10 +17,15 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 
 mod checks;
+mod cut;
 mod files;
+mod outline;
+mod places;
 mod skip;
 mod targets;
 mod undecided;
+
+pub use places::Places;
 
 /// The path of `spec.rs` in a crate.
 pub const SPEC: &str = "tests/spec.rs";
@@ -53,6 +58,9 @@ pub struct Suite {
     /// Whether the exercise has generated code that students could not generate from the starter.
     #[serde(skip)]
     pub has_private_script: bool,
+    /// The files with tests of other assignments. `files` has a shorter version of each, or none.
+    #[serde(skip)]
+    pub cut: BTreeSet<String>,
     /// The setting `tests.optional_fields`.
     pub optional_fields: bool,
     /// The table `[cargo]` of the exercise.

@@ -11,6 +11,7 @@ use super::cargo_config::CargoConfig;
 use super::ids::{CheckId, ExerciseId};
 use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
+use super::starter::Starter;
 
 /// One exercise of the course.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -80,6 +81,9 @@ pub struct Exercise {
     /// The reference's programs.
     #[serde(skip)]
     pub programs: Vec<Program>,
+    /// The crate that students begin with.
+    #[serde(skip)]
+    pub starter: Starter,
 }
 
 /// A binary target of the reference.

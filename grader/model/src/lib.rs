@@ -31,6 +31,7 @@ pub mod scale;
 pub mod scope;
 pub mod scorecard;
 pub mod shim;
+pub mod starter;
 pub mod term;
 pub mod text;
 pub mod verdict;

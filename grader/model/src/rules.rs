@@ -92,6 +92,8 @@ pub struct Assignment {
     pub name: String,
     /// Its exercises; never empty.
     pub exercises: Vec<ExerciseId>,
+    /// The files, modules or selectors that count, for those exercises that do not count whole.
+    pub tests: BTreeMap<ExerciseId, Vec<String>>,
     /// The time from which its exercises are graded by default.
     pub release: Option<Timestamp>,
     /// The due date.

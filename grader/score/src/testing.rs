@@ -106,6 +106,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         budgets: Vec::new(),
         shims: Vec::new(),
         programs: Vec::new(),
+        starter: Default::default(),
         tests: Default::default(),
     };
     Subject {

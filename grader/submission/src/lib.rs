@@ -17,10 +17,12 @@
 //! - [`targets`] finds the library and the programs.
 //! - [`tokens`] splits Rust code into tokens. [`cfg`](mod@cfg) and [`modules`] read conditional
 //!   compilation and the module tree from them.
+//! - `completion` adds the starter's files to an upload that has only some.
 //! - [`rewrite`] edits the copy that the compiler sees.
 
 pub mod archive;
 pub mod cfg;
+mod completion;
 #[cfg(test)]
 mod fixtures;
 pub mod load;

@@ -15,6 +15,7 @@ use moulinette_model::verdict::Finding;
 
 mod file;
 mod misplaced;
+mod partial;
 mod read;
 mod versions;
 
@@ -80,11 +81,25 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    let layout = locate::locate(path, &locate::sought(course), known, wanted)?;
-    read_layout(&layout, course, limits)
+    let sought = locate::sought(course);
+    let layout = locate::locate(path, &sought, known, wanted)?;
+    let submission = read_layout(&layout, course, limits)?;
+
+    // Loose files name no exercise. If there is only one, they may be files of its starter.
+    let all: Vec<ExerciseId> = course.keys().cloned().collect();
+    let names_nothing = submission.is_empty && submission.others.is_empty();
+    if names_nothing && wanted.is_empty() && all.len() == 1 {
+        let layout = locate::locate(path, &sought, known, &all)?;
+        let assumed = read_layout(&layout, course, limits)?;
+        if assumed.exercises.values().any(partial::is_recognised) {
+            return Ok(assumed);
+        }
+    }
+    Ok(submission)
 }
 
-/// Reads the best folder of each exercise. An exercise with several equally good ones is malformed.
+/// Reads the best folder of each exercise, or else its loose files. An exercise with several equally
+/// good crates is malformed.
 fn read_layout(
     layout: &Layout,
     course: &BTreeMap<ExerciseId, Exercise>,
@@ -95,14 +110,27 @@ fn read_layout(
 
     let mut exercises = BTreeMap::new();
     let mut folders = BTreeMap::new();
+    let mut notes = layout.notes.clone();
     for (id, best_folders) in &layout.exercises {
-        let outcome = match best_folders.as_slice() {
+        let mut outcome = match best_folders.as_slice() {
             [folder] => {
                 let outcome = read::exercise(&folder.path, &course[id], limits)?;
                 misplaced.annotate(outcome, folder, &course[id])
             }
             tied => LoadOutcome::Malformed(vec![report_tie(id, tied)]),
         };
+
+        let upload = partial::Upload {
+            name: &layout.name,
+            folders: &layout.folders_with_files(id),
+        };
+        if let Some(partial) = partial::read(&upload, &outcome, &course[id], limits)? {
+            outcome = partial;
+            if upload.folders.len() > 1 {
+                remove_folder_notes(&mut notes, id);
+            }
+        }
+
         exercises.insert(id.clone(), outcome);
         folders.insert(id.clone(), best_folders[0].name.clone());
     }
@@ -112,10 +140,18 @@ fn read_layout(
         folders,
         ignored: layout.ignored.clone(),
         others: layout.others.clone(),
-        notes: layout.notes.clone(),
+        notes,
         is_empty: layout.is_empty,
         is_single_exercise: layout.is_single_exercise,
     })
+}
+
+/// Removes the notes on the folder that [`locate`] chose for an exercise.
+fn remove_folder_notes(notes: &mut Vec<Message>, id: &ExerciseId) {
+    notes.retain(|note| match note.args.get("exercise") {
+        Some(exercise) => exercise.text != id.as_str(),
+        None => true,
+    });
 }
 
 /// Returns the finding that any of `folders` could hold the exercise.

@@ -103,6 +103,7 @@ fn find(
 
     // List the folders, and assign them to exercises by their names. The course can set the name of
     // an exercise's folder, and that setting takes precedence.
+    let name = path.file_name().unwrap_or_default().display().to_string();
     let root = Folder::root(path, upload_exercise.clone());
     let mut search = explore(root, &recognised, &graded, open_archives)?;
     apply_folder_settings(&mut search.folders, course);
@@ -128,7 +129,10 @@ fn find(
     // A wrapper has no code and contains another candidate, as `ex00-ex01/` does.
     remove_wrappers(&mut candidates);
 
+    let with_code = search.folders.iter().filter(|folder| folder.has_code());
     let mut layout = Layout {
+        name,
+        with_code: with_code.cloned().collect(),
         unassigned: unassigned(&search.folders),
         ignored: ignored(&search.folders, &candidates),
         others: other_exercises,

@@ -88,11 +88,14 @@ impl Admitted {
     }
 }
 
-/// Reads the manifest of `sources` and checks that they form an ordinary library.
+/// Completes partial `sources` from the starter, reads their manifest, and checks that they form an
+/// ordinary library.
 ///
 /// Only a procedural macro crate is refused. An invalid manifest, or a crate root at another path
 /// than the exercise expects, just adds a finding.
 pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
+    sources.complete(&exercise.starter);
+
     let manifest = Manifest::read(&sources);
     if let Some(error) = &manifest.error {
         sources.findings.push(error.clone());

@@ -26,6 +26,9 @@ pub struct Sources {
     pub workspace: Option<String>,
     /// Notes for the student. They cost no points.
     pub findings: Vec<Finding>,
+    /// For an upload of only some files, the name that each has in it. Empty for a whole crate.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub uploaded_as: BTreeMap<String, String>,
 }
 
 impl Sources {
@@ -56,6 +59,11 @@ impl Sources {
             let location = format!("{}:{}:{}", finding.file, finding.line, finding.column);
             hash_file(&mut hasher, &finding.rule, location.as_bytes());
             hash_file(&mut hasher, "", finding.message.text.as_bytes());
+        }
+
+        // The starter's files take the place of all others.
+        for path in self.uploaded_as.keys() {
+            hash_file(&mut hasher, "/uploaded", path.as_bytes());
         }
 
         hasher.finalize()

@@ -10,6 +10,9 @@ use moulinette_model::ids::ExerciseId;
 /// Separates the lines about one crate.
 const NEXT_LINE: &str = "\n    ";
 
+/// A single crate with this many files or modules of tests may be a whole term's work.
+const MIN_GROUPS: usize = 3;
+
 /// The crates that were found, the settings that they need, and the reasons for leaving some out.
 #[derive(Debug, Default)]
 pub struct Summary {
@@ -29,6 +32,8 @@ pub struct Summary {
     settings: BTreeMap<String, BTreeSet<String>>,
     /// The reason for each crate that was left out, by its label.
     left_out: BTreeMap<String, String>,
+    /// The files and modules with the tests of the exercise that was adopted last.
+    groups: Vec<String>,
 }
 
 impl Summary {
@@ -54,6 +59,7 @@ impl Summary {
         lines.extend(counts.files);
         self.adopted.insert(id.clone(), lines.join(NEXT_LINE));
 
+        self.groups.clone_from(&counts.groups);
         self.tests += counts.tests;
         self.ignored += counts.ignored;
         self.helpers.extend(draft.helpers.iter().cloned());
@@ -88,6 +94,28 @@ impl Summary {
             )?;
         }
         Ok(())
+    }
+
+    /// Says how to divide the tests into weeks, if the course is one crate with many groups of them.
+    fn write_division(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let ids = Vec::from_iter(self.adopted.keys());
+        let [id] = ids.as_slice() else {
+            return Ok(());
+        };
+        if self.groups.len() < MIN_GROUPS {
+            return Ok(());
+        }
+
+        writeln!(f, "the tests of {id} are in {}", self.groups.join(", "))?;
+        writeln!(
+            f,
+            "to grade them week by week, add a table like this to rubrics/course.toml for each week \
+             (see \"One crate that grows\" in the manual)"
+        )?;
+        writeln!(f, "  [[assignment]]")?;
+        writeln!(f, "  name = \"week-1\"")?;
+        writeln!(f, "  exercises = [\"{id}\"]")?;
+        writeln!(f, "  tests.{id} = [\"{}\"]", self.groups[0])
     }
 
     fn write_settings(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -125,6 +153,7 @@ impl fmt::Display for Summary {
         writeln!(f, "found {starters} and {solutions}")?;
 
         self.write_adopted(f)?;
+        self.write_division(f)?;
         self.write_settings(f)?;
         self.write_left_out(f)
     }

@@ -61,6 +61,8 @@ pub(super) struct Counts {
     pub unlisted: Option<String>,
     /// Says which files of the solution's folder are published.
     pub files: Vec<String>,
+    /// The files and modules by which assignments could divide the tests.
+    pub groups: Vec<String>,
 }
 
 /// Tries `draft`, which must be in the course of `grader`, and updates its settings. A failure is
@@ -245,6 +247,7 @@ fn count_tests(
         ignored: listed - tests - suite.skipped.len(),
         unit_tests,
         starter_passes,
+        groups: suite.groups().into_iter().collect(),
         unlisted: suite.describe_unlisted(course, &draft.name.id),
         files: leaks::describe_files(course, package),
     }

@@ -3,11 +3,7 @@
 use super::HandoutError;
 use moulinette_course::catalog::Package;
 use moulinette_course::handout::Options;
-use moulinette_course::suite::Test;
-use moulinette_course::{config, skeleton};
 use moulinette_model::ids::{CheckId, CheckKind};
-use moulinette_model::rubric::Rubric;
-use moulinette_model::rules::CourseRules;
 
 /// Returns the exercise as the handout has it.
 ///
@@ -41,7 +37,7 @@ pub(super) fn package(whole: &Package, options: Options) -> Result<Package, Hand
 
     if package.checks.is_empty() {
         // If every test is secret, students can still check that their work is accepted.
-        grade_only_compilation(&mut package);
+        package.grade_only_compilation();
         return Ok(package);
     }
 
@@ -65,19 +61,4 @@ pub(super) fn count_omitted_tests(whole: &Package, options: Options) -> usize {
 
 fn is_omitted_test(whole: &Package, check: &CheckId, options: Options) -> bool {
     !options.secret_tests && whole.suite.test(check).is_some_and(|test| test.is_secret)
-}
-
-/// Makes `spec/compiles` the only check, and gives it all the points. The penalties stay.
-fn grade_only_compilation(package: &mut Package) {
-    let (test, check) = Test::compiles();
-    package.suite.tests = vec![test];
-    package.checks = vec![check];
-
-    let id = &package.exercise.id;
-    let text = skeleton::rubric(id);
-    let default_rubric = config::rubric("", &text, id, &package.checks, &CourseRules::default())
-        .expect("the rubric selects every check");
-    let criteria = default_rubric.criteria().to_vec();
-    let penalties = *package.rubric.penalties();
-    package.rubric = Rubric::new(id.clone(), criteria, penalties).expect("the criteria are valid");
 }

@@ -124,7 +124,10 @@ impl Crates {
         // The starter's files do replace earlier ones. Its rewritten manifest goes last, to replace
         // the original.
         for (path, bytes) in course.below(&folder) {
-            self.files.insert(path.to_owned(), bytes.to_vec());
+            let has_other_tests = package.suite.cut.contains(&path[folder.len() + 1..]);
+            if !has_other_tests {
+                self.files.insert(path.to_owned(), bytes.to_vec());
+            }
         }
         if let Some((path, bytes)) = own_manifest {
             self.files.insert(path, bytes);

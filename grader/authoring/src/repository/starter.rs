@@ -33,7 +33,8 @@ pub(super) fn files(
         // `files` already has the tests and their data as they are graded. If the starter's version
         // of such a file differs, the graded one is kept.
         let conflicts_with_graded = files.get(&path).is_some_and(|graded| graded != original);
-        if !conflicts_with_graded {
+        let has_other_tests = package.suite.cut.contains(name);
+        if !conflicts_with_graded && !has_other_tests {
             files.insert(path, translate(&translation, name, original));
         }
     }

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use walkdir::WalkDir;
 
-use crate::{CliError, Common, output, session};
-use moulinette_course::catalog::{Catalog, Invalid};
+use crate::{CliError, Common, output, selection, session};
+use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::{Course, Origin, config};
 use moulinette_model::dates::{self, Dated, Dates};
 use moulinette_model::ids::ExerciseId;
@@ -24,6 +24,7 @@ const MAX_CHECKS: usize = 5;
 /// report.
 pub(super) fn run(common: &Common) -> Result<String, CliError> {
     let course = session::course(common)?;
+    let (course, _) = selection::with_listings(&course, &[], common)?;
     let catalog = Catalog::read(&course, &[])?;
     let rules = &catalog.rules;
 
@@ -34,6 +35,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
 
     let mut warnings = point_warnings(&catalog);
     warnings.extend(date_warnings(rules));
+    warnings.extend(catalog.packages.values().filter_map(unassigned_warning));
     for warning in &warnings {
         output::warn(warning, common);
     }
@@ -43,6 +45,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
         let name = &assignment.name;
         lines.push(format!("Assignment `{name}`:"));
         lines.extend(list_dates(rules, Some(name), &assignment.exercises));
+        lines.extend(list_parts(&catalog, name));
     }
     lines.push("Without `--assignment`:".to_owned());
     lines.extend(list_dates(rules, None, &rules.exercises));
@@ -203,6 +206,52 @@ fn show_time(rules: &CourseRules, time: Timestamp) -> String {
         .to_string()
 }
 
+/// Counts the checks of each exercise of which the assignment `name` has only a part.
+fn list_parts(catalog: &Catalog, name: &str) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (id, package) in &catalog.packages {
+        if let Some(part) = package.parts.get(name)
+            && !part.tests.is_empty()
+        {
+            let all = report::count(package.checks.len(), "check");
+            let counted = part.checks.len();
+            let tests = part.tests.join("`, `");
+            lines.push(format!("  {id} counts {counted} of its {all}: `{tests}`"));
+        }
+    }
+    lines
+}
+
+/// Warns of the checks of a divided exercise that no assignment counts.
+fn unassigned_warning(package: &Package) -> Option<String> {
+    let mut unassigned = Vec::new();
+    for check in &package.checks {
+        let mut parts = package.parts.values();
+        if !parts.any(|part| part.checks.contains(&check.id)) {
+            unassigned.push(check.id.to_string());
+        }
+    }
+    if package.parts.is_empty() || unassigned.is_empty() {
+        return None;
+    }
+
+    let id = &package.exercise.id;
+    let count = report::count(unassigned.len(), "check");
+    let names = list_first(unassigned);
+    Some(format!(
+        "no assignment counts {count} of {id}: {names}; add them to the `tests` of one"
+    ))
+}
+
+/// Joins the first [`MAX_CHECKS`] of `checks`.
+fn list_first(mut checks: Vec<String>) -> String {
+    if checks.len() > MAX_CHECKS {
+        checks.truncate(MAX_CHECKS);
+        checks.push("...".to_owned());
+    }
+    checks.join(", ")
+}
+
 /// Warns of each criterion in which some checks are worth no points.
 fn point_warnings(catalog: &Catalog) -> Vec<String> {
     let mut warnings = Vec::new();
@@ -220,15 +269,11 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
             }
 
             let count = report::count(worthless.len(), "check");
-            if worthless.len() > MAX_CHECKS {
-                worthless.truncate(MAX_CHECKS);
-                worthless.push("...".to_owned());
-            }
             warnings.push(format!(
                 "criterion `{}` of {id} has {count} worth 0.00 points: {}; \
                  raise its `points`, or change its `weights`",
                 criterion.id,
-                worthless.join(", ")
+                list_first(worthless)
             ));
         }
     }

@@ -58,7 +58,9 @@ pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
 pub(super) fn of_rubric(text: &str, class: &Manifest) -> Values {
     let mut table: Table = text.parse().unwrap_or_default();
     if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
-        assignments.retain(|assignment| has_graded_exercise(assignment, class));
+        assignments.retain(|assignment| {
+            has_graded_exercise(assignment, class) && !has_other_tests(assignment, class)
+        });
     }
 
     let mut values = Values::new();
@@ -75,6 +77,13 @@ fn has_graded_exercise(assignment: &Value, class: &Manifest) -> bool {
         .iter()
         .filter_map(Value::as_str)
         .any(|id| is_graded(id, class))
+}
+
+/// Returns whether `assignment` selects tests, and the class was graded for another one.
+fn has_other_tests(assignment: &Value, class: &Manifest) -> bool {
+    let name = assignment.get("name").and_then(Value::as_str);
+    let is_other = class.assignment.is_some() && class.assignment.as_deref() != name;
+    is_other && assignment.get("tests").is_some()
 }
 
 fn is_for_other_exercise(key: &str, class: &Manifest) -> bool {

@@ -50,8 +50,8 @@ impl Update {
         for (id, package) in &catalog.packages {
             if graded_with.get(id) != Some(&package.key) {
                 return Err(CohortError::Input(format!(
-                    "the class was graded with other checks for {id}; use the same program, `--course` and \
-                     `extensions` setting, or grade again with `moulinette cohort`"
+                    "the class was graded with other checks for {id}; use the same program, `--course`, \
+                     `extensions` setting and `tests` of the assignment, or grade again with `moulinette cohort`"
                 )));
             }
         }

@@ -1,19 +1,22 @@
 //! Reads one exercise: its settings, its checks, its rubric and the sources of its runner.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use super::Invalid;
+use super::assignments::{Parts, read_parts};
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
 use super::key::{exercise_key, package_key, subset_key};
 use crate::diagnostic::Diagnostic;
 use crate::listing::Listing;
-use crate::suite::Suite;
+use crate::suite::{Suite, Test};
 use crate::{Course, config, discovery, skeleton};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
+use moulinette_model::starter::Starter;
 
 /// The length of [`Package::rubric_digest`], in hexadecimal digits.
 const RUBRIC_DIGEST_DIGITS: usize = 32;
@@ -37,6 +40,10 @@ pub struct Package {
     pub rubric: Rubric,
     /// A digest of the rubric's text.
     pub rubric_digest: String,
+    /// The share of each assignment whose checks it has. Empty if all count the whole exercise.
+    pub parts: Parts,
+    /// Whether it was read from a handout.
+    pub(super) is_published: bool,
 }
 
 impl Package {
@@ -64,6 +71,8 @@ impl Package {
             checks: Vec::new(),
             driver: Vec::new(),
             workload: None,
+            parts: Parts::new(),
+            is_published: false,
             exercise,
             suite,
         })
@@ -139,7 +148,7 @@ impl Package {
             )?)
         };
 
-        Ok(Self {
+        let mut package = Self {
             exercise,
             checks,
             suite,
@@ -148,7 +157,14 @@ impl Package {
             key,
             rubric,
             rubric_digest,
-        })
+            parts: Parts::new(),
+            is_published: published.is_some(),
+        };
+        package.parts = match published {
+            Some(published) => published.parts.clone(),
+            None => read_parts(course, &package, rules)?,
+        };
+        Ok(package)
     }
 
     /// Removes every check that names an extension requirement, and rescales the rubric.
@@ -163,24 +179,14 @@ impl Package {
             }
         }
 
-        let dropped: Vec<CheckId> = self
-            .checks
-            .extract_if(.., |check| {
-                check.requirements.iter().any(|id| extensions.contains(id))
-            })
-            .map(|check| check.id)
-            .collect();
+        let mut dropped = Vec::new();
+        for check in &self.checks {
+            if check.requirements.iter().any(|id| extensions.contains(id)) {
+                dropped.push(check.id.clone());
+            }
+        }
         if dropped.is_empty() {
             return Ok(());
-        }
-
-        // Drop the settings of the removed budgets (performance checks). The workload is the code
-        // that budgets measure, so it is not needed without them.
-        self.exercise
-            .budgets
-            .retain(|budget| !extensions.contains(&budget.requirement));
-        if self.exercise.budgets.is_empty() {
-            self.workload = None;
         }
 
         let Some(rescaled) = self.rubric.without(&dropped) else {
@@ -191,14 +197,41 @@ impl Package {
             )]));
         };
         self.rubric = rescaled;
+        self.drop_checks(&dropped);
+        Ok(())
+    }
+
+    /// Removes checks, and the settings of the budgets among them. The caller scales the rubric.
+    pub(super) fn drop_checks(&mut self, dropped: &[CheckId]) {
+        self.checks.retain(|check| !dropped.contains(&check.id));
+
+        // The workload is the code that budgets measure, so it is not needed without them.
+        retain_listed_budgets(&mut self.exercise, &self.checks);
+        if self.exercise.budgets.is_empty() {
+            self.workload = None;
+        }
 
         // Cached results of this subset must not be reused for the full exercise.
-        self.key = subset_key(&self.key, &dropped);
-        Ok(())
+        self.key = subset_key(&self.key, dropped);
+    }
+
+    /// Makes `spec/compiles` the only check, and gives it all the points. The penalties stay.
+    pub fn grade_only_compilation(&mut self) {
+        let (test, check) = Test::compiles();
+        self.suite.tests = vec![test];
+        self.checks = vec![check];
+
+        let id = &self.exercise.id;
+        let text = skeleton::rubric(id);
+        let default_rubric = config::rubric("", &text, id, &self.checks, &CourseRules::default())
+            .expect("the rubric selects every check");
+        let criteria = default_rubric.criteria().to_vec();
+        let penalties = *self.rubric.penalties();
+        self.rubric = Rubric::new(id.clone(), criteria, penalties).expect("the criteria are valid");
     }
 }
 
-/// Reads exercise.toml and shims.rs.
+/// Reads exercise.toml, shims.rs and the starter.
 fn read_settings(
     course: &Course,
     id: &ExerciseId,
@@ -213,7 +246,26 @@ fn read_settings(
         exercise.shims = discovery::shims(&shims_path, &text)
             .map_err(|problem| to_diagnostics(course, vec![problem]))?;
     }
+
+    exercise.starter = read_starter(course, id);
     Ok(exercise)
+}
+
+fn read_starter(course: &Course, id: &ExerciseId) -> Starter {
+    let folder = format!("templates/{id}/");
+    let mut files = BTreeMap::new();
+    for (path, bytes) in course.below(&folder) {
+        files.insert(path[folder.len()..].to_owned(), bytes.to_vec());
+    }
+
+    let manifest = course.text(&format!("{folder}Cargo.toml"));
+    let may_inherit = manifest.is_some_and(|text| text.contains("workspace"));
+    let workspace = course.text("Cargo.toml").filter(|_| may_inherit);
+    Starter {
+        files: Arc::new(files),
+        workspace: workspace.map(String::from),
+        assigned_folders: BTreeSet::new(),
+    }
 }
 
 fn list_programs(suite: &Suite) -> Vec<Program> {

@@ -7,6 +7,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::source::{Source, parse, suggest};
+use crate::Course;
 use crate::diagnostic::Diagnostic;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::ids::ExerciseId;
@@ -103,6 +104,9 @@ struct AssignmentTable {
     name: String,
     /// The exercises of the assignment.
     exercises: Vec<ExerciseId>,
+    /// The tests that count, by exercise: files, folders, modules or selectors. Other exercises count whole.
+    #[serde(default)]
+    tests: BTreeMap<ExerciseId, Vec<String>>,
     /// Before this date, `grade` and `init` skip the exercises unless they are asked for.
     release: Option<DateValue>,
     /// The due date.
@@ -247,6 +251,22 @@ pub fn check_assignments(path: &str, text: &str, known: &[String]) -> Result<(),
         }
         Some(())
     })
+}
+
+/// Returns a problem at the `key` of the course's `course.toml`, such as `assignment.0.name`.
+pub(crate) fn report_in_course(
+    course: &Course,
+    key: &str,
+    message: &str,
+    remedy: &str,
+) -> Vec<Diagnostic> {
+    let path = "rubrics/course.toml";
+    let text = course.text(path).unwrap_or_default();
+    let reported = parse(&course.label(path), &text, |_: CourseFile, source| {
+        source.report(key, message, remedy);
+        Some(())
+    });
+    reported.err().unwrap_or_default()
 }
 
 /// Refuses a threshold that looks like a mark on the scale, such as 10 with a scale of 20.

@@ -22,7 +22,8 @@ use moulinette_model::rules::CourseRules;
 
 mod selectors;
 
-use selectors::{assign_checks, assign_weights, selects, validate_selectors};
+pub(crate) use selectors::selects;
+use selectors::{assign_checks, assign_weights, validate_selectors};
 
 /// The marking scheme of one exercise: `rubrics/exNN.toml`.
 #[derive(Debug, Deserialize, JsonSchema)]

@@ -1,5 +1,6 @@
 //! Skips the stages of an exercise whose results are cached, or are being computed already.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use super::summary::Graded;
@@ -31,6 +32,12 @@ impl Grader {
         let is_handout = self.env.course.handout().is_some();
         let options = &self.options;
         let settings = format!("{scope:?} {options:?} {unsupported:?} {layers:?} {is_handout}");
+
+        // A partial upload is built with the starter's code, which the package's key leaves out.
+        let mut sources = Cow::Borrowed(sources);
+        if sources.is_partial() {
+            sources.to_mut().complete(&package.exercise.starter);
+        }
 
         let kit_key = self.env.kit.key();
         Key::new(

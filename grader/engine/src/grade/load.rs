@@ -10,7 +10,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_host::scheduler::{Queue, Stage};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
-use moulinette_submission::load::{self, LoadLimits, Submission};
+use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 
 /// A submission in memory.
 #[derive(Debug)]
@@ -60,6 +60,13 @@ pub fn load(catalog: &Arc<Catalog>, request: &Request) -> Result<Loaded, GradeEr
         let time = request.submitted_at.unwrap_or_else(Timestamp::now);
         let notes = Arc::make_mut(&mut catalog).retain_released(time)?;
         submission.notes.extend(notes);
+    }
+
+    for (id, package) in &catalog.packages {
+        if let Some(LoadOutcome::Received(sources)) = submission.exercises.get(id) {
+            let note = sources.describe_completion(&package.exercise);
+            submission.notes.extend(note);
+        }
     }
 
     // The late policy must know which due date applies to each submitted exercise.

@@ -155,6 +155,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         budgets: Vec::new(),
         shims: Vec::new(),
         programs: Vec::new(),
+        starter: Default::default(),
         tests: Default::default(),
     }
 }

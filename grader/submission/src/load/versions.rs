@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::{LoadError, LoadLimits, LoadOutcome, Submission, misplaced, read, read_layout};
+use super::{
+    LoadError, LoadLimits, LoadOutcome, Submission, misplaced, partial, read, read_layout,
+};
 use crate::locate::{self, Folder};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
@@ -183,7 +185,12 @@ fn read_distinct<'a>(
             continue;
         }
 
-        let outcome = read::exercise(&folder.path, exercise, limits)?;
+        let as_crate = read::exercise(&folder.path, exercise, limits)?;
+        let upload = partial::Upload {
+            name: "",
+            folders: &[folder],
+        };
+        let outcome = partial::read(&upload, &as_crate, exercise, limits)?.unwrap_or(as_crate);
         let is_duplicate = distinct.iter().any(|later| later.outcome == outcome);
         if is_duplicate {
             continue;
@@ -256,12 +263,7 @@ fn assemble(
 /// Replaces the notes on the folder that [`locate`] chose for an exercise by one that names
 /// `folder`.
 fn replace_folder_note(submission: &mut Submission, id: &ExerciseId, folder: &str) {
-    submission
-        .notes
-        .retain(|note| match note.args.get("exercise") {
-            Some(exercise) => exercise.text != id.as_str(),
-            None => true,
-        });
+    super::remove_folder_notes(&mut submission.notes, id);
 
     let note = msg!(
         "note-renamed-folder",

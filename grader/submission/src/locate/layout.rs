@@ -21,6 +21,10 @@ pub struct Layout {
     pub exercises: BTreeMap<ExerciseId, Vec<Folder>>,
     /// All folders with a crate of each exercise, best first, including those in `exercises`.
     pub copies: BTreeMap<ExerciseId, Vec<Folder>>,
+    /// The name of the uploaded folder or archive.
+    pub name: String,
+    /// All folders that have code and are associated with an exercise.
+    pub(super) with_code: Vec<Folder>,
     /// Exercises that were found, and are known but not part of the course that was searched for.
     pub others: BTreeSet<ExerciseId>,
     /// Folders that contain no exercise.
@@ -84,6 +88,26 @@ impl Layout {
 
         self.copies.insert(id.clone(), crates);
         self.exercises.insert(id.clone(), best_folders);
+    }
+
+    /// Returns the folders that may hold the files of `id`: its crate if it has one, or else the
+    /// outermost folders with its code. Backups count only if there is nothing else.
+    pub fn folders_with_files(&self, id: &ExerciseId) -> Vec<&Folder> {
+        match self.exercises[id].as_slice() {
+            [best] if best.contents == Contents::Crate => return vec![best],
+            [tied, ..] if tied.contents == Contents::Crate => return Vec::new(),
+            _ => {}
+        }
+
+        let mut folders = Vec::from_iter(self.with_code.iter().filter(|it| it.holds(id)));
+        if !folders.iter().all(|it| identify::is_spare_copy(&it.name)) {
+            folders.retain(|it| !identify::is_spare_copy(&it.name));
+        }
+
+        // An archive is extracted elsewhere, so its folders are inside no other on disk.
+        let paths: BTreeSet<&Path> = folders.iter().map(|it| it.path.as_path()).collect();
+        folders.retain(|it| !it.path.ancestors().skip(1).any(|up| paths.contains(up)));
+        folders
     }
 
     /// Adds a note if other folders were `rejected` for the `chosen` one, or if its name is

@@ -26,6 +26,11 @@ impl Graded {
 
         let mut catalog = read(&self.course, &self.class.exercises())
             .map_err(|error| wrong_course(dir, &error))?;
+        if let Some(name) = &manifest.assignment {
+            catalog
+                .select_assignment(name)
+                .map_err(|error| wrong_course(dir, &error))?;
+        }
         for (id, graded_key) in &manifest.settings.exercises {
             let has_same_checks = catalog
                 .packages
@@ -40,10 +45,6 @@ impl Graded {
             }
         }
 
-        catalog
-            .rules
-            .selected_assignment
-            .clone_from(&manifest.assignment);
         self.catalog = Some(catalog);
         Ok(())
     }

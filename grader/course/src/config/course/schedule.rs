@@ -199,6 +199,7 @@ impl Resolver<'_, '_> {
         Assignment {
             name: table.name,
             exercises: table.exercises,
+            tests: table.tests,
             release,
             due,
             sections,
@@ -247,7 +248,8 @@ impl Resolver<'_, '_> {
     }
 }
 
-/// Requires a name, distinct exercises, and a `due` date for the students outside all `sections`.
+/// Requires a name, distinct exercises, `tests` only of those, and a `due` date for the students
+/// outside all `sections`.
 fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<'_>) {
     source.require_line(&format!("{path}.name"), &table.name);
 
@@ -258,6 +260,18 @@ fn validate_assignment(table: &AssignmentTable, path: &str, source: &mut Source<
             "the assignment has no exercise",
             "list at least one",
         );
+    }
+
+    for (id, entries) in &table.tests {
+        let path = format!("{path}.tests.{id}");
+        if !table.exercises.contains(id) {
+            let message = format!("the assignment has no exercise `{id}`");
+            let remedy = suggest(id.as_str(), &table.exercises, "add it to `exercises`");
+            source.report(&path, message, &remedy);
+        } else if entries.is_empty() {
+            let remedy = "name a file or a module, or remove the key to count all tests";
+            source.report(&path, "the list selects no test", remedy);
+        }
     }
 
     if !table.sections.is_empty() && table.due.is_none() {

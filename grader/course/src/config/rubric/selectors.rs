@@ -42,7 +42,7 @@ impl Match {
 }
 
 /// Returns whether `selector` matches `check` in any way.
-pub(super) fn selects(selector: &str, check: &CheckInfo) -> bool {
+pub(crate) fn selects(selector: &str, check: &CheckInfo) -> bool {
     Match::of(selector, check).is_some()
 }
 

@@ -101,5 +101,6 @@ fn graded_tests(suite: &Suite, index: usize) -> impl Iterator<Item = &Test> {
 }
 
 fn has_ungraded_tests(suite: &Suite, index: usize) -> bool {
-    suite.listing.programs[index].tests.len() > graded_tests(suite, index).count()
+    let listed = &suite.listing.programs[index];
+    listed.is_partial || listed.tests.len() > graded_tests(suite, index).count()
 }

@@ -1,0 +1,15 @@
+//! The crate that students begin an exercise with.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// The starter of an exercise. It completes an upload that has only the student's own files.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Starter {
+    /// Its files, by path in the crate. Empty if the exercise has no starter.
+    pub files: Arc<BTreeMap<String, Vec<u8>>>,
+    /// The text of the course's Cargo.toml, if the starter's manifest may inherit from it.
+    pub workspace: Option<String>,
+    /// The folders of the crate that the selected assignment tests. Empty if it tests all.
+    pub assigned_folders: BTreeSet<String>,
+}

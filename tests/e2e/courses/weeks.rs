@@ -1,0 +1,184 @@
+//! One crate that grows over the term, and uploads of only the student's files.
+
+use std::fs;
+
+use super::handouts::{cargo_test, search, student};
+use super::{Example, Files, Graded, MANIFEST};
+
+const ROOT: &str = "pub mod one;\npub mod two;\n";
+const ONE: &str = "mod task;\npub use task::*;
+#[cfg(test)]\nmod tests {\n    #[test]\n    fn unit_doubles() { assert_eq!(super::double(1), 2); }\n}\n";
+const TWO: &str = "mod task;\npub use task::*;
+#[cfg(test)]\nmod tests {\n    #[test]\n    fn later_unit() { assert_eq!(super::triple(1), 3); }\n}\n";
+const DOUBLE: &str = "pub fn double(n: u32) -> u32 { n * 2 }\n";
+const TRIPLE: &str = "pub fn triple(n: u32) -> u32 { n * 3 }\n";
+const FIRST_TESTS: &str = "#[test]\nfn doubles() { assert_eq!(lists::one::double(4), 8); }\n";
+const LATER_TESTS: &str = "const _: fn(u32) -> u32 = lists::two::triple;
+#[test]\nfn later_triples() { assert_eq!(lists::two::triple(4), 12); }\n";
+
+const SETTINGS: &str = "pass_mark = 50
+time_zone = 'UTC'
+letter = [{ letter = 'A', from = 0 }]
+late = { grace_minutes = 0, percent_per_day = 10, max_days = 9, floor = 0 }
+term.free_late_days = 1
+
+[[assignment]]
+name = 'w1'
+exercises = ['lists']
+tests.lists = ['tests/first.rs', 'one']
+due = 2020-01-10
+
+[[assignment]]
+name = 'w2'
+exercises = ['lists']
+tests.lists = ['second', 'src/two/']
+release = 2999-01-01
+";
+
+/// Returns a course of two weeks, whose starter has all integration tests and nothing of week 2.
+fn course() -> Example {
+    let tests: Files<'_> = &[
+        ("src/lib.rs", ROOT),
+        ("tests/first.rs", FIRST_TESTS),
+        ("tests/second.rs", LATER_TESTS),
+    ];
+    let example = Example::new("", tests);
+    example.write(
+        "course/reference/lists/src",
+        &[
+            ("one/mod.rs", ONE),
+            ("one/task.rs", DOUBLE),
+            ("two/mod.rs", TWO),
+            ("two/task.rs", TRIPLE),
+        ],
+    );
+
+    example.write("course/templates/lists", tests);
+    example.write(
+        "course/templates/lists/src",
+        &[
+            ("one/mod.rs", "mod task;\npub use task::*;\n"),
+            ("one/task.rs", "pub fn double(_: u32) -> u32 { 0 }\n"),
+            ("two/mod.rs", "mod task;\n"),
+            ("two/task.rs", "// To do.\n"),
+        ],
+    );
+    example.write("course", &[("rubrics/course.toml", SETTINGS)]);
+    example
+}
+
+fn grade(example: &Example, arguments: &str) -> Graded {
+    let outcome = example.run(&format!("grade {arguments} --format json"));
+    Graded(outcome.expect(0).json())
+}
+
+#[test]
+#[ignore = "writes a handout, and runs cargo"]
+fn a_week_counts_and_publishes_only_its_own_tests() {
+    let example = course();
+    example.write(
+        "work/lists",
+        &[
+            ("Cargo.toml", MANIFEST),
+            ("src/lib.rs", "pub mod one;\n"),
+            ("src/one.rs", DOUBLE),
+        ],
+    );
+
+    let first = grade(&example, "work --assignment w1");
+    first.assert_verdicts("doubles=passed one::tests::unit_doubles=passed");
+    assert_eq!(first.0["mark"], 100.0);
+    grade(&example, "work --assignment w2")
+        .assert_verdicts("later_triples=not_compiled two::tests::later_unit=not_compiled");
+    assert_eq!(grade(&example, "work -e lists").0["mark"], 50.0);
+
+    let released = grade(&example, "work/lists").0;
+    assert_eq!(released["mark"], 100.0);
+    assert!(released["notes"].to_string().contains("the tests of w2"));
+
+    let checked = example.run("rubric check").expect(0).stdout;
+    assert!(checked.contains("counts 2 of its 4 checks"), "{checked}");
+    let verified = example.run("verify --assignment w1").expect(0).stdout;
+    assert!(verified.contains("in `w1` valid: 2 checks"), "{verified}");
+
+    example.run("handout handout --assignment w1").expect(0);
+    assert_eq!(search(&example, "handout/course", "later_"), "");
+    let in_handout = student(&example, "grade work --assignment w1 --format json");
+    assert_eq!(in_handout.expect(0).json()["mark"], 100.0);
+    let refused = student(&example, "grade work --assignment w2").expect(2);
+    assert!(
+        refused
+            .stderr
+            .contains("lacks the tests of assignment `w2`")
+    );
+
+    // The second week adds its tests to the same copy.
+    student(&example, "init copy --assignment w1").expect(0);
+    example.write("copy/lists/src", &[("one/task.rs", DOUBLE)]);
+    cargo_test(&example.path().join("copy/lists")).expect(0);
+    example.run("init copy --assignment w2").expect(0);
+    assert_eq!(
+        search(&example, "copy/lists/tests", "fn ").lines().count(),
+        2
+    );
+}
+
+#[test]
+fn a_selection_of_nothing_is_an_error_with_a_suggestion() {
+    let example = course();
+    let mistyped = SETTINGS.replace("tests/first.rs", "tests/frist.rs");
+    example.write("course", &[("rubrics/course.toml", &mistyped)]);
+
+    let error = example.run("list").expect(3).stderr;
+    assert!(error.contains("selects no graded test"), "{error}");
+    assert!(error.contains("did you mean `tests/first.rs`?"), "{error}");
+}
+
+#[test]
+fn loose_files_are_laid_over_the_starter_in_a_class_and_its_term() {
+    let example = course();
+    example.write(
+        "download",
+        &[
+            ("ada_101_9001_task.rs", DOUBLE),
+            ("bob_102_9002_task.rs", &DOUBLE.replace("* 2", "+ 1")),
+        ],
+    );
+    let roster =
+        "id,lms_id,submitted_at\nada,101,2020-01-11T12:00:00Z\nbob,102,2020-01-09T12:00:00Z\n";
+    example.write("", &[("roster.csv", roster)]);
+
+    let cohort = "cohort download --assignment w1 --roster roster.csv --output class";
+    example.run(cohort).expect(0);
+    let read = |path: &str| fs::read_to_string(example.path().join(path)).expect("it exists");
+    let grades = read("class/grades.csv");
+    assert!(
+        grades.contains("90.00") && grades.contains("50.00"),
+        "{grades}"
+    );
+    let card = read("class/scorecards/ada.json");
+    assert!(card.contains("`task.rs` -> `src/one/task.rs`"), "{card}");
+
+    // A starter that has grown makes no new attempt of the same upload.
+    example.write(
+        "course/templates/lists",
+        &[("src/two/task.rs", "// More.\n")],
+    );
+    example.run(cohort).expect(0);
+    example.run("rescore class --apply").expect(0);
+    assert_eq!(read("class/grades.csv"), grades);
+
+    example.run("term class --output term").expect(0);
+    let totals = read("term/grades.csv");
+    assert!(totals.contains("100.00"), "{totals}");
+
+    // Without an assignment, nothing says which `task.rs` this is.
+    example.write("loose", &[("task.rs", DOUBLE)]);
+    let ambiguous = grade(&example, "loose -e lists").0;
+    assert_eq!(ambiguous["exercises"][0]["state"], "refused");
+
+    // Cached results do not outlast a change to the starter's code.
+    assert_eq!(grade(&example, "loose --assignment w1").0["mark"], 100.0);
+    example.write("course/templates/lists", &[("src/one/mod.rs", "")]);
+    assert_eq!(grade(&example, "loose --assignment w1").0["mark"], 0.0);
+}
