@@ -20,8 +20,10 @@ use moulinette_model::exercise::{Exercise, Network};
 const GREETING: &[u8] = b"hello";
 /// Higher thread limits only leave room, unless an exercise asks for many threads.
 const MAX_THREADS: u64 = 64;
-/// The CPU and the wall-clock limit. Those of the exercise may be too low to fill its memory.
-const TIME_LIMIT: Duration = Duration::from_secs(30);
+/// The wall-clock limit. That of the exercise may be too low to fill its memory.
+const WALL_LIMIT: Duration = Duration::from_secs(120);
+/// Under gVisor, each thread that waits for the host uses CPU time, so this must leave room for all.
+const CPU_LIMIT: Duration = Duration::from_secs(WALL_LIMIT.as_secs() * MAX_THREADS);
 
 /// Runs the control program, and builds it first if this grading has not needed it yet.
 pub(super) fn run(context: &Context) -> Result<(), RunError> {
@@ -108,8 +110,8 @@ fn start(context: &Context, control: &Executable) -> Result<(), RunError> {
     let workdir = context.workdir()?;
     let sandbox = context.sandbox();
     let limits = Limits {
-        cpu: TIME_LIMIT,
-        wall: TIME_LIMIT,
+        cpu: CPU_LIMIT,
+        wall: WALL_LIMIT,
         ..exercise.limits.limits()
     };
 
