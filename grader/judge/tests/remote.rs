@@ -563,10 +563,9 @@ fn judge_error(launcher: Vec<String>, check: &str) -> String {
 
 #[test]
 fn host_failures_are_errors() {
-    assert_eq!(
-        judge_error(launcher(""), "nothing"),
-        "there is no check `nothing`\n"
-    );
+    let unknown = judge_error(launcher(""), "nothing");
+    assert_eq!(unknown, "there is no check `nothing`\n");
+
     let missing = vec!["/does/not/exist".to_owned()];
     assert!(judge_error(missing, "sums").starts_with("cannot start `/does/not/exist`: "));
     let failing = ["sh", "-c", "echo 'no such sandbox' >&2; exit 125"]

@@ -11,24 +11,24 @@ pub use stack::Stack;
 pub type Count = usize;
 pub const LIMIT: u32 = 0;
 pub fn double(value: u32) -> u32 { let = ; }
-pub fn first<T: Clone>(values: &Vec<T>) -> Option<T> { todo!() }
-pub fn tally(text: &str) -> HashMap<char, Count> { todo!() }
-pub fn name() -> String { todo!() }
+pub fn first<T: Clone>(values: &Vec<T>) -> Option<T> { panic!() }
+pub fn tally(text: &str) -> HashMap<char, Count> { panic!() }
+pub fn name() -> String { panic!() }
 pub fn evens() -> impl Iterator<Item = u32> { 0..0 }
-pub async fn fetch() -> u32 { todo!() }
-pub fn parse(text: &str) -> u32 { todo!() }
-pub fn untested() -> u32 { todo!() }
+pub async fn fetch() -> u32 { panic!() }
+pub fn parse(text: &str) -> u32 { panic!() }
+pub fn untested() -> u32 { panic!() }
 ";
 
 const STARTER_STACK: &str = "
 pub struct Stack<T> { pub height: usize, items: Vec<T> }
 impl<T> Stack<T> where T: Clone {
-    pub fn new() -> Self { todo!() }
-    pub fn top<'a>(&'a self) -> Option<&'a T> { todo!() }
+    pub fn new() -> Self { panic!() }
+    pub fn top<'a>(&'a self) -> Option<&'a T> { panic!() }
 }
 impl<T> Iterator for Stack<T> {
     type Item = T;
-    fn next(&mut self) -> Option<Self::Item> { todo!() }
+    fn next(&mut self) -> Option<Self::Item> { panic!() }
 }
 ";
 
