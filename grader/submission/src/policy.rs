@@ -91,16 +91,12 @@ impl Admitted {
 /// Completes partial `sources` from the starter, reads their manifest, and checks that they form an
 /// ordinary library.
 ///
-/// Only a procedural macro crate is refused. An invalid manifest, or a crate root at another path
-/// than the exercise expects, just adds a finding.
+/// Only a procedural macro crate is refused. A crate root at another path than the exercise expects
+/// just adds a finding.
 pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     sources.complete(&exercise.starter);
 
     let manifest = Manifest::read(&sources);
-    if let Some(error) = &manifest.error {
-        sources.findings.push(error.clone());
-    }
-
     if manifest.is_proc_macro() {
         let line = manifest.line(&["lib", "proc-macro"]);
         let subject = "`proc-macro = true`".into();

@@ -1,7 +1,7 @@
 //! Reads the submission's Cargo.toml and derives the compiler settings that cargo would use.
 //!
-//! A manifest that is not TOML fails the build, as it does under cargo. One that is missing, or has
-//! a value that this version does not know, is replaced by the course's settings.
+//! A manifest with a syntax error or an invalid value fails the build, as it does under cargo. One
+//! that is missing is replaced by the course's settings.
 
 use std::collections::HashSet;
 use std::io;
@@ -11,12 +11,10 @@ use std::path::Path;
 use cargo_toml::{AbstractFilesystem, Edition, Product, Profile};
 use toml::de::{DeTable, DeValue};
 
-use super::sources::{Sources, normalize, note};
+use super::sources::{Sources, normalize};
 use moulinette_model::exercise::Program;
-use moulinette_model::locale::msg;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
-use moulinette_model::verdict::Finding;
 
 mod environment;
 mod features;
@@ -34,7 +32,7 @@ const MAX_PROGRAMS: usize = 100;
 /// Maximum length in bytes of a name or value passed to the compiler.
 const MAX_NAME: usize = 100;
 
-/// Maximum length of the parser's message in a finding, in characters.
+/// Maximum length of the parser's message in an error, in characters.
 const MAX_REASON: usize = 200;
 
 /// A submission's manifest, with workspace inheritance applied.
@@ -42,10 +40,8 @@ const MAX_REASON: usize = 200;
 pub struct Manifest {
     text: String,
     parsed: Option<Box<cargo_toml::Manifest>>,
-    /// The reason why the manifest was ignored, if it is TOML but has an invalid value.
-    pub error: Option<Finding>,
-    /// The error that fails the build, if the manifest is not TOML.
-    pub syntax_error: Option<CompileError>,
+    /// The error that fails the build, if the manifest is invalid.
+    pub error: Option<CompileError>,
 }
 
 /// Keeps `cargo_toml` from reading the disk.
@@ -65,13 +61,7 @@ impl Manifest {
             text,
             parsed: None,
             error: None,
-            syntax_error: None,
         };
-
-        if let Err(error) = DeTable::parse(&manifest.text) {
-            manifest.syntax_error = Some(report_syntax(&manifest.text, &error));
-            return manifest;
-        }
 
         match toml::from_str::<cargo_toml::Manifest>(&manifest.text) {
             Ok(mut parsed) => {
@@ -227,25 +217,15 @@ fn apply_workspace(manifest: &mut cargo_toml::Manifest, workspace: Option<&str>)
     }
 }
 
-/// Returns the error for a manifest that is not TOML.
-fn report_syntax(text: &str, error: &toml::de::Error) -> CompileError {
+/// Returns the error for a manifest that cannot be parsed.
+fn report_invalid(text: &str, error: &toml::de::Error) -> CompileError {
     let reason = plain(error.message(), MAX_REASON);
     CompileError {
         file: FILE.to_owned(),
         line: line_of(text, error.span()),
         code: String::new(),
-        message: format!("{FILE} is not valid TOML: {reason}"),
+        message: format!("{FILE} is invalid: {reason}"),
         rendered: String::new(),
-    }
-}
-
-/// Returns the finding for a manifest with an invalid value.
-fn report_invalid(text: &str, error: &toml::de::Error) -> Finding {
-    let reason = plain(error.message(), MAX_REASON);
-    let message = msg!("files-invalid-manifest", reason = reason);
-    Finding {
-        line: line_of(text, error.span()),
-        ..note("manifest-invalid", FILE, message)
     }
 }
 

@@ -65,7 +65,7 @@ impl Builder<'_> {
     /// # Errors
     /// Fails only on a fault of the host or the sandbox.
     pub fn submission(&self, admitted: &Admitted, emit: Emit) -> Result<Compiled, BuildError> {
-        if let Some(error) = &admitted.manifest().syntax_error {
+        if let Some(error) = &admitted.manifest().error {
             return Ok(Compiled::Rejected(vec![error.clone()]));
         }
 

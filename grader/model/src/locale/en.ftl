@@ -456,7 +456,6 @@ files-encoding = line { $line } is not valid UTF-8; save the file as UTF-8
 files-case = file names are case-sensitive here; rename `{ $path }` to `{ $lower }`
 files-build-script = build scripts are not run; put the code or values that this one generates in `src/`
 files-ignored-manifest = the manifest was ignored: { $reason }
-files-invalid-manifest = the manifest is invalid and was ignored: { $reason }
 files-unreadable-entry = cannot read the entry file: { $reason }
 files-no-entry = the entry file `{ $entry }` is missing (found { $found }); put the exercise's public items there
 files-no-source = no Rust file in the exercise's folder or its `src/`

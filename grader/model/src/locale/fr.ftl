@@ -464,7 +464,6 @@ files-encoding = la ligne { $line } n'est pas en UTF-8 ; enregistrez le fichier 
 files-case = la casse des noms de fichiers compte ici ; renommez `{ $path }` en `{ $lower }`
 files-build-script = les scripts de compilation ne sont pas exécutés ; placez dans `src/` le code ou les valeurs que celui-ci génère
 files-ignored-manifest = le manifeste a été ignoré : { $reason }
-files-invalid-manifest = le manifeste est invalide et a été ignoré : { $reason }
 files-unreadable-entry = impossible de lire le fichier d'entrée : { $reason }
 files-no-entry = le fichier d'entrée `{ $entry }` manque (trouvé : { $found }) ; placez-y les éléments publics de l'exercice
 files-no-source = aucun fichier Rust dans le dossier de l'exercice ou son `src/`

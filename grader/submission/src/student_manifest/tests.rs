@@ -18,12 +18,6 @@ fn edition_follows_cargo_and_falls_back_to_2024() {
         Manifest::read(&Sources::default()).edition(),
         Edition::E2024
     );
-
-    let invalid = read("edition = 7");
-    assert_eq!(
-        (invalid.edition(), invalid.error.map(|error| error.line)),
-        (Edition::E2024, Some(3))
-    );
 }
 
 #[test]
@@ -85,11 +79,15 @@ fn values_are_inherited_from_the_workspace() {
 }
 
 #[test]
-fn syntax_error_is_fatal_and_has_its_line() {
-    let manifest = read("edition = ");
+fn invalid_syntax_or_value_is_fatal_and_has_its_line() {
+    for text in ["edition = ", "edition = '2022'", "version = '1'"] {
+        assert_eq!(read(text).error.map(|error| error.line), Some(3), "{text}");
+    }
+}
 
-    assert_eq!(manifest.error, None);
-    assert_eq!(manifest.syntax_error.map(|error| error.line), Some(3));
+#[test]
+fn unknown_keys_are_no_error() {
+    assert_eq!(read("colour = 'red'\n[extra]\nsize = 1").error, None);
 }
 
 #[test]
