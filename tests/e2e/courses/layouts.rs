@@ -164,3 +164,23 @@ fn crates_of_tests_are_adopted_without_starters() {
     );
     assert_cargo_test_passes(&root.join("student"), ".");
 }
+
+#[test]
+fn ambiguous_solution_does_not_become_a_path_crate() {
+    let place = scratch();
+    let root = place.path();
+    for name in ["first", "first_ref", "first_solution", "second"] {
+        write_crate(root, name, name, UNSOLVED);
+    }
+    let manifest = "package = { name = 'second_ref', edition = '2021' }
+        dependencies.first_ref.path = '../first_ref'";
+    let files = [
+        ("Cargo.toml", manifest),
+        ("src/lib.rs", "pub use first_ref::double;"),
+    ];
+    write(&root.join("second_ref"), &files);
+
+    let outcome = run(root, "new course course --starters . --solutions .").expect(3);
+
+    assert_has(&outcome.stdout, &["it depends on the exercise `first_ref`"]);
+}

@@ -144,7 +144,7 @@ impl Draft {
             unsolved: Vec::new(),
             withheld,
             title: title(starter).to_owned(),
-            summary: summary(starter).to_owned(),
+            summary: summary(pair).to_owned(),
             entry: entry(solution)?,
         };
         draft.add_crate(&format!("templates/{id}"), template, helpers)?;
@@ -362,14 +362,14 @@ fn title(starter: &Crate) -> &str {
     starter.label().rsplit('/').next().unwrap_or_default()
 }
 
-/// Returns the first line of the starter's description, or a general one.
-fn summary(starter: &Crate) -> &str {
-    let description = starter.package.description.as_deref().unwrap_or_default();
-    description
-        .trim()
-        .lines()
-        .next()
-        .unwrap_or("Make the tests pass")
+/// Returns the first line of the starter's description, or a general one. The description of a
+/// solution may give away its method.
+fn summary(pair: &Pair) -> &str {
+    let description = match &pair.starter.package.description {
+        Some(description) if pair.has_starter => description.trim(),
+        _ => "",
+    };
+    description.lines().next().unwrap_or("Make the tests pass")
 }
 
 /// Returns the root file of the library, or else of the first program. Fails for a crate that

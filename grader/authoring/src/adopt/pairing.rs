@@ -26,8 +26,9 @@ pub(super) fn find(
     summary.solution_crates = candidates.solutions.len();
 
     let helper_folders = HelperFolders::of(&candidates);
+    let mut helpers = Helpers::new(cargo);
     let mut pairs = match inputs.starters {
-        Some(_) => pair_starters(&candidates, &helper_folders, summary),
+        Some(_) => pair_starters(&candidates, &helper_folders, &mut helpers, summary),
         None => candidates
             .solutions
             .iter()
@@ -36,7 +37,6 @@ pub(super) fn find(
     };
     let ambiguous = add_tests(&mut pairs, &candidates.tests, &helper_folders, summary);
 
-    let mut helpers = Helpers::new(cargo);
     pairs.retain(|pair| {
         let is_exercise = classify(pair, inputs, &helper_folders, &mut helpers);
         is_exercise && !ambiguous.contains(&pair.starter.dir)
@@ -45,10 +45,11 @@ pub(super) fn find(
 }
 
 /// Returns each starter with its solution. Any other crate that is no helper is left out in
-/// `summary`.
+/// `summary`. The possible solutions of an ambiguous starter are withheld from `helpers`.
 fn pair_starters(
     candidates: &Candidates,
     helper_folders: &HelperFolders,
+    helpers: &mut Helpers,
     summary: &mut Summary,
 ) -> Vec<Pair> {
     let Candidates {
@@ -74,7 +75,10 @@ fn pair_starters(
                 });
             }
             Partner::Ambiguous(indices) => {
-                mentioned.extend(indices.iter().map(|index| &solutions[*index].dir));
+                for &index in &indices {
+                    mentioned.insert(&solutions[index].dir);
+                    helpers.withhold(&solutions[index].dir);
+                }
                 let reason = describe_ambiguity("solution", &indices, solutions);
                 summary.leave_out(starter.label(), reason);
             }

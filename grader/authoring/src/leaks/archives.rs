@@ -11,9 +11,8 @@ const MAX_DEPTH: usize = 8;
 const MAX_BYTES: u64 = 128 << 20;
 
 /// The first bytes of the compressed formats that cannot be read, with their names.
-const OTHER_FORMATS: [(&[u8], &str); 6] = [
+const OTHER_FORMATS: [(&[u8], &str); 5] = [
     (b"\xfd7zXZ\0", "xz"),
-    (b"BZh91AY&SY", "bzip2"),
     (b"\x28\xb5\x2f\xfd", "Zstandard"),
     (b"\x04\x22\x4d\x18", "LZ4"),
     (b"7z\xbc\xaf\x27\x1c", "7z"),
@@ -46,6 +45,10 @@ impl Format {
             [0x1f, 0x8b, ..] => Some(Self::Gzip),
             [b'P', b'K', 3, 4, ..] => Some(Self::Zip),
             _ if bytes.get(257..262) == Some(b"ustar") => Some(Self::Tar),
+            // The fourth byte is the block size.
+            [b'B', b'Z', b'h', _, rest @ ..] if rest.starts_with(b"1AY&SY") => {
+                Some(Self::Other("bzip2"))
+            }
             _ => OTHER_FORMATS
                 .into_iter()
                 .find(|(start, _)| bytes.starts_with(start))

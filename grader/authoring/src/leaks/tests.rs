@@ -133,6 +133,7 @@ fn private_file_is_found_in_an_archive() {
 #[test]
 fn archive_that_cannot_be_searched_is_reported() {
     assert_leak("templates/lab/a.xz", b"\xfd7zXZ\0..", "the xz format");
+    assert_leak("templates/lab/a.bz2", b"BZh11AY&SY..", "the bzip2 format");
 
     let deep = (0..9).fold(b"text".to_vec(), |bytes, _| gzip(&bytes));
     assert_leak("templates/lab/a.gz", &deep, "levels deep");
