@@ -215,3 +215,35 @@ fn init_updates_unedited_files_and_names_the_others() {
     assert_has(&example.read("moved/mine/tests/all.rs"), &["42"]);
     assert!(!example.has("moved/lab"));
 }
+
+#[test]
+fn adopting_again_refuses_a_failing_test_that_is_no_longer_skipped() {
+    let example = Example::adopted();
+    example.write("done/lab", &[("tests/old.rs", &test("old", 3, 7))]);
+    example.adopt().expect(0);
+
+    let settings = example.read(SETTINGS);
+    let (without_skip, _) = settings.split_once("[tests.skip]").expect("a skipped test");
+    example.write("", &[(SETTINGS, without_skip)]);
+
+    let lines = ["you removed `spec/old` from", "stays as it was"];
+    assert_has(&example.adopt().expect(3).stdout, &lines);
+}
+
+#[test]
+fn init_does_not_restore_a_program_that_has_moved() {
+    let example = Example::adopted();
+    for folder in ["course/templates/lab", "course/reference/lab"] {
+        example.write(folder, &[("src/main.rs", "fn main() {}")]);
+    }
+    example.run("init work").expect(0);
+
+    example.remove("work/lab/src/main.rs");
+    example.write("work/lab", &[("src/bin/lab.rs", "fn main() {}")]);
+    example.run("init work").expect(0);
+    assert!(!example.has("work/lab/src/main.rs"));
+
+    example.remove("work/lab/src/bin/lab.rs");
+    example.run("init work").expect(0);
+    assert!(example.has("work/lab/src/main.rs"));
+}

@@ -69,6 +69,8 @@ impl Failures {
         solution: &Solution<'_>,
         settings: &mut Settings,
     ) -> Result<bool, AdoptError> {
+        self.require_skips_applied(solution.checks)?;
+
         let flaky = find_flaky(solution).await?;
         for failure in &flaky {
             self.skip(
@@ -114,6 +116,20 @@ impl Failures {
             self.skip(failure, &reason, settings);
         }
         Ok(false)
+    }
+
+    /// Fails if a skipped test is among the `checks`. The instructor has then removed it from
+    /// `[tests.skip]` in an existing course, and skipping it again would change nothing.
+    fn require_skips_applied(&self, checks: &[CheckRecord]) -> Result<(), AdoptError> {
+        for CheckRecord { id, .. } in checks {
+            if let Some(Skip { reason, detail }) = self.skipped.get(id) {
+                return Err(AdoptError::Input(format!(
+                    "you removed `{id}` from `[tests.skip]`, but {reason} ({detail}); \
+                     correct that, or list the test again"
+                )));
+            }
+        }
+        Ok(())
     }
 
     /// Runs those of the `failed` tests with cargo that it has not run yet.

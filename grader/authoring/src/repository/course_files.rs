@@ -163,9 +163,11 @@ impl Writer<'_> {
         let place = course.locate(path);
 
         let Some(on_disk) = self.read_digest(&place) else {
-            // If the student has moved `name.rs` to `name/mod.rs`, it is not written again, because
-            // a crate with both does not compile.
-            if !self.has_moved_module(path, course) {
+            // A crate with both the old and the new file would not compile, or have the starter's
+            // program in place of the student's.
+            let has_moved =
+                self.has_moved_module(path, course) || self.has_moved_program(path, course);
+            if !has_moved {
                 self.create(&place, bytes)?;
             }
             return Ok(digest(bytes));
@@ -259,6 +261,18 @@ impl Writer<'_> {
         };
         let moved = format!("{stem}/mod.rs");
         !course.files.contains_key(&moved) && self.root.join(course.locate(&moved)).exists()
+    }
+
+    /// Returns whether `path` is a `src/main.rs`, and the student has a `src/bin/` of their own.
+    fn has_moved_program(&self, path: &str, course: &CourseFiles) -> bool {
+        let Some(package) = path.strip_suffix("/src/main.rs") else {
+            return false;
+        };
+
+        let programs = format!("{package}/src/bin/");
+        let is_from_course = course.files.keys().any(|file| file.starts_with(&programs));
+        let entries = self.root.join(course.locate(&programs)).read_dir();
+        !is_from_course && entries.is_ok_and(|mut entries| entries.next().is_some())
     }
 
     /// Returns the digest of a file, if it can be read.
