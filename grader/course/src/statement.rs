@@ -71,8 +71,8 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
 }
 
 /// Returns notes for students on how the graded tests differ from those of a plain `cargo test`:
-/// an assignment may count only some, some have `#[ignore]`, and students do not get secret ones. A last note names the tests
-/// that it runs, but that are not graded.
+/// an assignment may count only some, some have `#[ignore]`, and students do not get secret ones.
+/// A last note names the tests that it runs, but that are not graded.
 fn test_notes(package: &Package) -> Vec<String> {
     let suite = &package.suite;
     let mut has_ignored = false;
