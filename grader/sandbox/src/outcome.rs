@@ -26,7 +26,8 @@ pub struct Outcome {
     /// This time did not count towards the limits, but the program's own clocks have seen it.
     pub paused: bool,
     /// Whether the kernel killed a process meanwhile because the host, and not the job, had reached
-    /// its memory limit. Without a control group, that may have been any process of the host.
+    /// its memory limit. For a job that can fork and has no control group, that may have been any
+    /// process of the host.
     pub host_out_of_memory: bool,
     /// The output on descriptor 4.
     pub channel: Vec<u8>,

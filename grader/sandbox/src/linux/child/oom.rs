@@ -43,9 +43,30 @@ impl OomCounters {
     }
 
     /// Returns whether a process was killed since `before`, though not for the job's own limit.
-    pub fn has_host_run_out(self, before: Self) -> bool {
+    ///
+    /// The host's counter includes the kills in other jobs' groups, which a submission can provoke.
+    /// It therefore counts only if this job `may_have_lost_process`.
+    pub fn has_host_run_out(self, before: Self, may_have_lost_process: bool) -> bool {
         let is_within_limit = self.limit_hits == before.limit_hits;
         let has_killed_on_host = self.kills_on_host > before.kills_on_host;
-        has_killed_on_host || (self.has_killed_in_group(before) && is_within_limit)
+        (has_killed_on_host && may_have_lost_process)
+            || (self.has_killed_in_group(before) && is_within_limit)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_kill_elsewhere_on_the_host_does_not_concern_an_unharmed_job() {
+        let before = OomCounters::default();
+        let after = OomCounters {
+            kills_on_host: 1,
+            ..before
+        };
+
+        assert!(after.has_host_run_out(before, true));
+        assert!(!after.has_host_run_out(before, false));
     }
 }

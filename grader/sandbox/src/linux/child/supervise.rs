@@ -23,6 +23,7 @@ use super::sigchld::ChildSignals;
 use super::tree::reap;
 use super::wall_clock::WallClock;
 use super::{descriptors, enter, kill, sys, tree, usage};
+use crate::Profile;
 use crate::linux::protocol::{
     CHANNEL_IN, CHANNEL_OUT, CONTROL, Channel, End, LOCK, Policy, Report, Stage,
 };
@@ -217,6 +218,11 @@ impl Supervisor {
         // sample may be larger.
         let cpu = reaped.cpu.max(self.sampled_cpu);
 
+        // Only the end of the first process is seen here.
+        let was_killed = observed_end == End::Signalled(Signal::SIGKILL as i32);
+        let may_fork = self.policy.children || self.policy.profile == Profile::Compile;
+        let host_out_of_memory = oom.has_host_run_out(self.oom_before, was_killed || may_fork);
+
         // Processes that outlive the attempt to kill them count as exceeding the process limit. A
         // program that ended by itself may have done so because one of its children reached a limit.
         let ended_by_itself = matches!(observed_end, End::Exited(_) | End::Signalled(_));
@@ -236,7 +242,7 @@ impl Supervisor {
             wall: nanoseconds(wall),
             max_rss: reaped.max_rss,
             paused: self.clock.was_paused(),
-            host_out_of_memory: oom.has_host_run_out(self.oom_before),
+            host_out_of_memory,
         })
     }
 
