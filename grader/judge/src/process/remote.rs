@@ -49,7 +49,7 @@ pub struct Remote<L: Protocol> {
     batch_limit: usize,
     /// Whether the last script ended its process.
     terminated: bool,
-    /// Whether any script has run out of memory, which takes long to repeat.
+    /// Whether running out of memory has counted against a script. It takes long to repeat.
     has_exhausted_memory: bool,
     fault: Option<StartError>,
     /// The output of the last process that ended, if output is captured.

@@ -83,10 +83,10 @@ impl<L: Protocol> Remote<L> {
 
             if let Some(termination) = transcript.termination {
                 self.end_process();
-                self.has_exhausted_memory |= termination == Termination::OutOfMemory;
                 if replies == Replies::PerStep {
                     // The step at fault is known. If it hung, later time limits may be reduced.
                     self.record_hang(termination, steps, transcript.answers.len());
+                    self.has_exhausted_memory |= termination == Termination::OutOfMemory;
                 }
                 failure = Some(transcript);
                 break;
