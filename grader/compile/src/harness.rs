@@ -25,7 +25,7 @@ pub const LIBRARY: &str = "libmoulinette_harness.rlib";
 pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit,--wrap=pthread_create";
 
 /// The line that the harness adds to standard error when a thread cannot be started. A submission
-/// can print it too, so it may change a message but never a verdict.
+/// can print it too, so it only puts a failure in doubt, like an abort.
 pub const THREAD_MARKER: &str = "\u{1e}a thread was refused\n";
 
 /// The environment variable with the name of the test to report on.

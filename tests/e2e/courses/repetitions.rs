@@ -68,3 +68,18 @@ fn everyday_bugs_are_not_repeated() {
         assert_eq!(graded.0["mark"], 0.0, "{source}");
     }
 }
+
+#[test]
+fn a_wrong_answer_after_a_refused_thread_is_repeated() {
+    let silent = "
+        pub fn call() {
+            let start = || std::thread::Builder::new().spawn(|| loop { std::thread::park() });
+            assert!((0..2000).all(|_| start().is_ok()));
+        }";
+
+    let graded = course(1).grade(&[("src/lib.rs", silent)]);
+
+    let timing = &graded.0["timing"]["exercises"]["lists"]["checks"];
+    assert!(causes(&timing["spec/t0"]["repetitions"]).contains(&"unknown"));
+    assert_eq!(graded.0["mark"], 0.0);
+}

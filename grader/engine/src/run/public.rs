@@ -222,8 +222,10 @@ impl Testing<'_> {
             }
             DiskUse::HostFull => {}
         }
-        // The test's own `#[timeout]` may have expired only because the host is busy.
-        if execution.is_overdue() {
+        // The test's own `#[timeout]` may have expired only because the host is busy. A thread
+        // may have been refused by the host, and not for the exercise's limit.
+        let has_lacked_thread = attempt.has_failed() && execution.was_refused_a_thread();
+        if execution.is_overdue() || has_lacked_thread {
             attempt.doubt.get_or_insert(RepetitionCause::Unknown);
         }
 
