@@ -25,7 +25,7 @@ pub enum RepetitionCause {
     Signal,
     /// The kernel killed a process because the host had run out of memory.
     HostMemory,
-    /// The disk was full even without the job's files.
+    /// The disk was full, although the job stayed within its own limit.
     FullDisk,
     /// Code that is known to work failed just afterwards.
     ControlFailed,

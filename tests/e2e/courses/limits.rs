@@ -49,7 +49,7 @@ fn main() {
 #[test]
 fn a_limit_that_a_child_reaches_is_the_verdict_of_its_test() {
     let settings = "allows = ['std::process', 'std::env', 'std::fs']\n\
-        [limits]\ncpu_ms = 1000\nmemory_mib = 64\nthreads = 8\n";
+        [limits]\ncpu_ms = 1000\nmemory_mib = 64\ndisk_mib = 2\nthreads = 8\n";
     let reference = "fn main() { std::process::exit(2) }";
     let example = Example::new(
         settings,
