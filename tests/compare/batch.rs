@@ -152,7 +152,7 @@ impl Batch<'_> {
         if options.includes_ignored {
             arguments += " --include-ignored";
         }
-        self.call(self.program, &arguments, &[0, NOTHING_ADOPTED])
+        self.call(&arguments, &[0, NOTHING_ADOPTED])
     }
 
     fn make_tests_secret(&self) -> Result<()> {
@@ -187,27 +187,25 @@ impl Batch<'_> {
         }
 
         let options = format!("--course course --no-cache --format json --output {name}.json");
-        let card = self.call(self.program, &format!("grade {name} {options}"), &[0])?;
+        let card = self.call(&format!("grade {name} {options}"), &[0])?;
         Ok(serde_json::from_str(&card)?)
     }
 
     /// Writes the handout and a student's repository, and returns the markers in them. `init` runs
-    /// from the handout, and from the course, as it does for an instructor's template repository.
+    /// on the course, since that of the handout can only write what the handout has.
     fn publish(&self) -> Result<Found> {
-        self.call(self.program, "handout handout --course course", &[0])?;
-        self.call(self.program, "init template --course course", &[0])?;
-        let published_program = self.root.join("handout/bin/moulinette");
-        self.call(&published_program, "init student", &[0])?;
+        self.call("handout handout --course course", &[0])?;
+        self.call("init student --course course", &[0])?;
 
-        let found = Found::search(self.root, &["handout", "template", "student"])?;
+        let found = Found::search(self.root, &["handout", "student"])?;
         // It is large, and no help in examining a failure.
-        fs::remove_file(published_program)?;
+        fs::remove_file(self.root.join("handout/bin/moulinette"))?;
         Ok(found)
     }
 
-    /// Runs a program, and returns its standard output. Fails unless it has one of the `statuses`.
-    fn call(&self, program: &Path, arguments: &str, statuses: &[i32]) -> Result<String> {
-        let output = Command::new(program)
+    /// Runs the program, and returns its standard output. Fails unless it has one of the `statuses`.
+    fn call(&self, arguments: &str, statuses: &[i32]) -> Result<String> {
+        let output = Command::new(self.program)
             .args(arguments.split(' '))
             .args(["--quiet", "--lang", "en"])
             .current_dir(self.root)

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use crate::combination::{Combination, Mistake};
+use crate::combination::{Combination, Mistake, Targets};
 use crate::course_tests::{IMPOSSIBLE_TEST, PANIC_TEST};
 use crate::package::Work;
 
@@ -73,13 +73,20 @@ pub fn compare(
 
     for (index, work) in Work::BOTH.into_iter().enumerate() {
         let ours = read_checks(graded[index]);
+        let mistake = (work == Work::Wrong).then_some(combination.mistake);
+        // A program calls both functions, so without one the student's own code does not compile.
+        let breaks_program =
+            mistake == Some(Mistake::Missing) && combination.targets != Targets::Lib;
+
         // Cargo has no verdicts for work that does not compile, so the right work gives the tests.
         let tests: BTreeSet<&String> = cargo[0].keys().chain(ours.keys()).collect();
 
         for test in tests {
-            let expected = cargo[index].get(test).map(String::as_str);
+            let mut expected = cargo[index].get(test).map(String::as_str);
+            if breaks_program && cargo[0].contains_key(test) {
+                expected = expected.or(Some(NOT_COMPILED));
+            }
             let actual = ours.get(test).map(String::as_str);
-            let mistake = (work == Work::Wrong).then_some(combination.mistake);
 
             if expected == actual && actual.is_some() {
                 comparison.equal += 1;
@@ -127,10 +134,7 @@ fn excuse(
         return Some(TODO);
     }
 
-    // The program calls both functions, so without one of them it is lost with all its tests.
-    let is_allowed = if combination.starts_program() {
-        actual == Some(NOT_COMPILED) || (test == "environment" && actual == Some(PASSED))
-    } else if test.ends_with("double") {
+    let is_allowed = if test.ends_with("double") {
         actual == Some(NOT_COMPILED)
     } else {
         actual == Some(PASSED)
