@@ -148,7 +148,7 @@ impl<'a> Package<'a> {
     pub fn files(&self) -> Result<Files> {
         let mut own = self.sources();
         if matches!(self.role, Role::Upload(_)) && self.change() == Change::OnlyOwnFiles {
-            own.retain(|path, _| path == self.root_file());
+            own.retain(|path, _| *path == self.logic_file());
             return Ok(nest(&self.folder(), own));
         }
 
@@ -279,10 +279,11 @@ impl<'a> Package<'a> {
                 add(&mut files, "build.rs", self.build_script(copy));
             }
             Data::Zip | Data::TarGz => {
-                let source = &others[self.root_file()];
+                let path = self.logic_file();
+                let source = &others[&path];
                 let (name, archive) = match self.combination.data {
-                    Data::Zip => ("handin.zip", pack_zip(self.root_file(), source)?),
-                    _ => ("handin.tar.gz", pack_tar_gz(self.root_file(), source)?),
+                    Data::Zip => ("handin.zip", pack_zip(&path, source)?),
+                    _ => ("handin.tar.gz", pack_tar_gz(&path, source)?),
                 };
                 files.insert(name.to_owned(), archive);
                 let read = format!("let _ = ::std::fs::read(\"{name}\");");

@@ -18,13 +18,27 @@ fn main() {
 const OWN_TEST: &str = "#[test]\nfn own_test() {\n    panic!();\n}\n";
 
 impl Package<'_> {
-    /// Returns the file in which the course has the two functions.
+    /// Returns the root file of the target in which the course has the two functions.
     pub fn root_file(&self) -> &'static str {
         match self.combination.targets {
             Targets::Bin => "src/main.rs",
             Targets::SrcBin => "src/bin/tool/main.rs",
             Targets::Lib | Targets::LibAndBin | Targets::LibAndSrcBin => "src/lib.rs",
         }
+    }
+
+    /// Returns the file with the two functions, unless they have moved to a library. If students
+    /// upload only that file, it is a module of the starter, so that the upload has no root.
+    pub fn logic_file(&self) -> String {
+        let combination = self.combination;
+        let is_module_of_starter =
+            combination.change == Change::OnlyOwnFiles && combination.layout != Layout::NoStarter;
+        if !is_module_of_starter && self.change() != Change::Modules {
+            return self.root_file().to_owned();
+        }
+
+        let (folder, _) = self.root_file().rsplit_once('/').unwrap_or_default();
+        format!("{folder}/logic.rs")
     }
 
     /// Returns the path from the root file to the package's folder, such as `../`.
@@ -64,9 +78,8 @@ impl Package<'_> {
                 add(&mut files, "src/lib.rs", dependencies + &logic);
                 root += &self.import_library();
             }
-            Change::Modules => {
-                let (folder, _) = self.root_file().rsplit_once('/').unwrap_or_default();
-                add(&mut files, &format!("{folder}/logic.rs"), logic);
+            _ if self.logic_file() != self.root_file() => {
+                add(&mut files, &self.logic_file(), logic);
                 root += &(dependencies + "mod logic;\npub use self::logic::*;\n");
             }
             _ => root += &(dependencies + &logic),
@@ -150,7 +163,7 @@ impl Package<'_> {
         };
 
         // As a message, the marker is also in everything that is compiled from the solution.
-        let marker = markers::private(self.combination, self.root_file());
+        let marker = markers::private(self.combination, &self.logic_file());
         format!("{preparation}\n    n.checked_mul(2).expect(\"{marker}\")")
     }
 
