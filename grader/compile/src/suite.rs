@@ -36,7 +36,9 @@ pub(super) fn selected(suite: &Suite, scope: &Scope) -> BTreeSet<usize> {
     let has_all_tests = suite.tests.iter().all(|test| scope.contains(&test.id));
     if has_all_tests {
         for (index, listed) in suite.listing.programs.iter().enumerate() {
-            if listed.tests.is_empty() && has_sources(suite, listed) {
+            // Examples that are not tests have `ignore`, so cargo does not compile them either.
+            let must_compile = listed.tests.is_empty() && listed.kind != TargetKind::Doc;
+            if must_compile && has_sources(suite, listed) {
                 indices.insert(index);
             }
         }

@@ -82,3 +82,14 @@ fn examples_are_graded_one_by_one() {
         missing, fail, fail, missing, missing, missing, missing,
     ]));
 }
+
+#[test]
+fn ignored_fragments_cost_nothing_without_other_examples() {
+    let library = "/// ```ignore\n/// one(..)\n/// ```\npub fn one() -> u8 { 1 }";
+    let test = "#[test] fn one() { assert_eq!(lists::one(), 1); }";
+    let course = Example::new("", &[("src/lib.rs", library), ("tests/all.rs", test)]);
+
+    course
+        .grade(&[("src/lib.rs", library)])
+        .assert_verdicts("one=passed");
+}
