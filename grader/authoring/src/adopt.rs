@@ -33,6 +33,7 @@ mod helper_crates;
 mod ids;
 mod pairing;
 mod partners;
+mod private_crates;
 mod rename;
 mod settings;
 mod standalone_manifest;

@@ -3,7 +3,8 @@
 //!
 //! The starter's code, the tests and the statement are public as the instructor wrote them, and so
 //! is every passage in them. All other published files are searched, and so are their `archives`.
-//! `passages` cuts the solution into the texts to search for.
+//! `passages` cuts a solution into the texts to search for. Those of the course's other exercises
+//! count too.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -116,7 +117,10 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
     let id = &package.exercise.id;
     let solution = CrateCode::read(course, &format!("reference/{id}"), &package.suite);
     let published = Published::collect(course, package, &solution, kit);
-    let search = Search::new(course, package, &solution, &published);
+    let mut searches = vec![Search::new(course, package, &solution, &published)];
+    for other in find_similar(course, package, &published) {
+        searches.push(Search::for_other(course, &other, &published));
+    }
 
     let mut leaks = Vec::new();
     for file in &published.searched {
@@ -125,7 +129,7 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
             continue;
         }
 
-        if let Some(cause) = search.examine(file) {
+        if let Some(cause) = searches.iter().find_map(|search| search.examine(file)) {
             leaks.push(Leak {
                 location: file.location.clone(),
                 name: file.name.clone(),
@@ -135,6 +139,46 @@ pub(crate) fn find(course: &Course, package: &Package, kit: Option<&ExerciseKit>
         }
     }
     leaks
+}
+
+/// Returns the other exercises whose solution has a piece of text in common with a searched file.
+/// Only these are worth parsing.
+fn find_similar(course: &Course, package: &Package, published: &Published<'_>) -> Vec<Package> {
+    let mut pieces = Passages::default();
+    for id in course.entries("reference") {
+        for (path, bytes) in course.below(&format!("reference/{id}/src")) {
+            if id != package.exercise.id.as_str() && path.ends_with(".rs") {
+                pieces.add_pieces(&id, bytes);
+            }
+        }
+    }
+
+    let mut ids = BTreeSet::new();
+    for file in &published.searched {
+        // The search for the exercise's own solution reports an archive that cannot be read.
+        let _ = archives::walk(&file.bytes, &mut |_, bytes| {
+            for index in pieces.find(&normalize(bytes)) {
+                ids.insert(&pieces.get(index).source);
+            }
+        });
+    }
+
+    // An invalid exercise has no targets by which to tell its code from its tests.
+    ids.into_iter()
+        .filter_map(|id| Package::unlisted(course, &id.parse().ok()?).ok())
+        .collect()
+}
+
+/// Returns the passages of the code of `solution`, which is the reference of `package`.
+fn cut_solution(package: &Package, solution: &CrateCode, published: &Published<'_>) -> Passages {
+    let folder = format!("reference/{}", package.exercise.id);
+    let mut passages = Passages::default();
+    for (path, code) in &solution.code {
+        if !published.is_stray_code(path) {
+            passages.add_code(&format!("{folder}/{path}"), code);
+        }
+    }
+    passages
 }
 
 /// The passages of one solution.
@@ -151,13 +195,7 @@ impl Search {
         solution: &CrateCode,
         published: &Published<'_>,
     ) -> Self {
-        let folder = format!("reference/{}", package.exercise.id);
-        let mut passages = Passages::default();
-        for (path, code) in &solution.code {
-            if !published.is_stray_code(path) {
-                passages.add_code(&format!("{folder}/{path}"), code);
-            }
-        }
+        let mut passages = cut_solution(package, solution, published);
         for (path, bytes) in published::private_files(course, package) {
             // Archives of the solution and of the starter can begin with the same members.
             if !archives::is_archive(bytes) {
@@ -175,6 +213,21 @@ impl Search {
                 let found = passages.find(&normalize(&file.bytes)).into_iter();
                 public.extend(found.filter(|index| passages.get(*index).kind == Kind::File));
             }
+        }
+        Self { passages, public }
+    }
+
+    /// Returns the search for the solution of the exercise `other` among the `published` files. A
+    /// passage that either exercise shows is public, since a starter may build on an earlier answer.
+    fn for_other(course: &Course, other: &Package, published: &Published<'_>) -> Self {
+        let folder = format!("reference/{}", other.exercise.id);
+        let solution = CrateCode::read(course, &folder, &other.suite);
+        let of_other = Published::collect(course, other, &solution, None);
+        let passages = cut_solution(other, &solution, &of_other);
+
+        let mut public = BTreeSet::new();
+        for text in published.written.iter().chain(&of_other.written) {
+            public.extend(passages.find(&normalize(text)));
         }
         Self { passages, public }
     }

@@ -167,6 +167,19 @@ impl Writer<'_> {
                 folders.insert(id, id.to_string());
             }
 
+            // The files of an earlier week would take the later tests out of the student's crate.
+            let is_left_out =
+                |name: &&String| !package.parts.contains_key(*name) && catalog.lacks_tests_of(name);
+            if let Some(later) = record.assignments(id).filter(is_left_out).last() {
+                self.warn(tr!(
+                    "init-later",
+                    exercise = id.as_str(),
+                    assignment = later
+                ));
+                continue;
+            }
+            files.set_assignments(id, package.parts.keys().cloned().collect());
+
             let mut manifest = Manifest::starter(course, id, &package.suite);
             // Cargo reads a crate's `.cargo/config.toml` only if it is started in that folder. In
             // the shared workspace, `cargo test -p` would silently do without it.

@@ -180,7 +180,7 @@ pub async fn exercise(
 }
 
 /// Returns a problem for each file for students that has a passage of the solution.
-async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, RunError> {
+pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Problem>, RunError> {
     let stage = BuildStage::new(grader, package);
     let mut kit = None;
     if package.exercise.generated {

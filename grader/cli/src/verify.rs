@@ -5,7 +5,7 @@ use clap::Args;
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::leaks;
 use moulinette_authoring::verify::concepts::Coverage;
-use moulinette_authoring::verify::{self, Selection, Verification};
+use moulinette_authoring::verify::{self, Problem, Selection, Verification};
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::listing::Listing;
 use moulinette_course::{Course, Origin};
@@ -127,7 +127,9 @@ fn verify_exercises(
                 .get(name)
                 .is_some_and(|it| !it.tests.is_empty())
         {
-            is_valid &= verify_part(grader, catalog, package, name)?;
+            let search = verify::find_leaks(grader, package);
+            let leaks = session::run_interruptible(grader, search)??;
+            is_valid &= verify_part(grader, catalog, package, name, leaks)?;
             continue;
         }
 
@@ -156,7 +158,7 @@ fn verify_exercises(
         let verifies_parts = common.assignment.is_none() && args.patterns.is_empty();
         for (name, part) in &package.parts {
             if verifies_parts && !part.tests.is_empty() {
-                is_valid &= verify_part(grader, catalog, package, name)?;
+                is_valid &= verify_part(grader, catalog, package, name, Vec::new())?;
             }
         }
 
@@ -176,17 +178,18 @@ fn verify_exercises(
     Ok(is_valid)
 }
 
-/// Verifies the part of `package` that the assignment `name` counts, and prints the results. Returns
-/// whether it is valid.
+/// Verifies the part of `package` that the assignment `name` counts, and prints the results with
+/// the `problems` that were found before. Returns whether it is valid.
 fn verify_part(
     grader: &Grader,
     catalog: &Catalog,
     package: &Package,
     name: &str,
+    mut problems: Vec<Problem>,
 ) -> Result<bool, CliError> {
     let part = package.part(name).map_err(CliError::usage)?;
     let work = verify::part(grader, &part, &catalog.rules);
-    let problems = session::run_interruptible(grader, work)??;
+    problems.extend(session::run_interruptible(grader, work)??);
 
     let id = &package.exercise.id;
     let checks = moulinette_report::count(part.checks.len(), "check");

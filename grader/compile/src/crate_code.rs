@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use moulinette_course::Course;
 use moulinette_course::source_edit::{Patch, patch};
 use moulinette_course::suite::Suite;
-use moulinette_submission::cfg::Cfg;
+use moulinette_submission::cfg::{Cfg, host_triple};
 use moulinette_submission::modules;
 
 /// The Rust files in the `src/` of one crate of the course. Paths are relative to the crate.
@@ -27,8 +27,7 @@ impl CrateCode {
         texts.retain(|path, _| path.starts_with("src/") && path.ends_with(".rs"));
 
         let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
-        let host = format!("{}-unknown-linux-gnu", std::env::consts::ARCH);
-        let cfg = Cfg::new(&host, &features, true).with_options(&suite.cargo.cfg);
+        let cfg = Cfg::new(&host_triple(), &features, true).with_options(&suite.cargo.cfg);
 
         let mut split = Self::default();
         // This has an entry for each file with code, even if it has no tests to cut out.

@@ -27,7 +27,7 @@ pub struct FileUse {
     /// The files that the solution opens of its own accord when it runs.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub solution: BTreeSet<String>,
-    /// Whether a private build script writes any file or sets any variable.
+    /// Whether the build script writes any file or sets any variable.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_script_outputs: bool,
     /// The outputs of that script that the starter or a public test includes, by path in

@@ -31,6 +31,7 @@ pub mod extracted;
 pub mod file_use;
 mod files;
 pub mod handout;
+pub mod item_path;
 pub mod listing;
 mod parts;
 pub mod path_crates;

@@ -15,6 +15,9 @@ mod tables;
 
 pub use tables::{dependencies, inherit, move_path, to_text};
 
+/// The build script that cargo runs without being told.
+pub const BUILD_SCRIPT: &str = "build.rs";
+
 /// The keys that only the root of a workspace may have.
 const ROOT_KEYS: [&str; 3] = ["workspace", "profile", "patch"];
 

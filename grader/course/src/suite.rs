@@ -55,9 +55,10 @@ pub struct Suite {
     /// tests are listed, `files` has them all.
     #[serde(skip)]
     pub undecided: BTreeSet<String>,
-    /// Whether the exercise has generated code that students could not generate from the starter.
+    /// The setting `generated`. A build script can read any file of the reference, so its outputs
+    /// are private unless a trial shows that students need them.
     #[serde(skip)]
-    pub has_private_script: bool,
+    pub has_build_script: bool,
     /// The files with tests of other assignments. `files` has a shorter version of each, or none.
     #[serde(skip)]
     pub cut: BTreeSet<String>,
@@ -124,7 +125,7 @@ impl Suite {
         suite.optional_fields = exercise.tests.optional_fields;
         suite.cargo = exercise.cargo.clone();
         suite.undecided = crates.undecided(&suite.targets);
-        suite.has_private_script = crates.has_private_script();
+        suite.has_build_script = exercise.generated;
         suite.files = crates.select_files(&suite.targets, &suite.undecided)?;
         suite.secret = crates.select_secrets(&suite.files, &BTreeSet::new())?;
         suite.listing.digest = crates.listing_digest(&suite);
@@ -170,7 +171,7 @@ impl Suite {
 
     /// Returns whether only a trial can show which files of the reference students get.
     pub fn needs_trial(&self) -> bool {
-        !self.undecided.is_empty() || self.has_private_script
+        !self.undecided.is_empty() || self.has_build_script
     }
 
     /// Adds all tests of `listing` to an unlisted suite, graded or not, and returns their checks.

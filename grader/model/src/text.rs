@@ -1,4 +1,4 @@
-//! Makes untrusted text safe to store in a message.
+//! Makes untrusted text safe, and long lists short enough, to store in a message.
 
 /// Returns the first `limit` characters of `text` on one line, with control characters escaped.
 pub fn plain(text: &str, limit: usize) -> String {
@@ -15,6 +15,15 @@ pub fn plain(text: &str, limit: usize) -> String {
         }
     }
     out
+}
+
+/// Joins the first `limit` items, and counts the others in a form that needs no translation.
+pub fn list_first(mut items: Vec<String>, limit: usize) -> String {
+    if items.len() > limit {
+        let more = items.split_off(limit).len();
+        items.push(format!("... (+{more})"));
+    }
+    items.join(", ")
 }
 
 /// Returns whether `c` is a control character, or can reorder or hide the text around it.

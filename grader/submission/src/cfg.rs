@@ -24,6 +24,11 @@ const TEST_ATTRIBUTES: [&str; 9] = [
     "bench",
 ];
 
+/// Returns the usual name of this host's target, for use where no compiler can be asked.
+pub fn host_triple() -> String {
+    format!("{}-unknown-linux-gnu", consts::ARCH)
+}
+
 /// The configuration options of a build, written as by `rustc --print cfg`.
 #[derive(Debug, Clone)]
 pub struct Cfg(BTreeSet<String>);

@@ -7,6 +7,7 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::starter::Starter;
+use moulinette_model::text::list_first;
 
 /// The entries at the top of a crate that its library and its programs are not built from.
 const OUTSIDE_BUILD: [&str; 5] = ["Cargo.lock", "benches", "build.rs", "examples", "tests"];
@@ -106,13 +107,4 @@ pub(crate) fn other_module_file(path: &str) -> Option<String> {
         Some(stem) => Some(format!("{stem}.rs")),
         None => Some(format!("{}/mod.rs", path.strip_suffix(".rs")?)),
     }
-}
-
-/// Joins the first `limit` items, and counts the others in a form that needs no translation.
-pub(crate) fn list_first(mut items: Vec<String>, limit: usize) -> String {
-    if items.len() > limit {
-        let more = items.split_off(limit).len();
-        items.push(format!("... (+{more})"));
-    }
-    items.join(", ")
 }

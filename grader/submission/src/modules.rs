@@ -7,6 +7,7 @@ use std::rc::Rc;
 use super::cfg::{Cfg, is_test_attribute};
 use super::sources::normalize;
 use super::tokens::{AttributeStyle, Attributes, Tokens, with_lexer};
+use moulinette_course::item_path::join;
 
 mod syntax;
 
@@ -95,14 +96,6 @@ pub fn read(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Mod
 /// Like [`read`], but only attributes make a test item, and never the name of a module.
 pub fn read_by_attributes(files: &BTreeMap<String, String>, entry: &str, cfg: &Cfg) -> Vec<Module> {
     with_lexer(|| Reader::new(files, cfg, BTreeSet::new()).read_tree(entry))
-}
-
-/// Returns the path of the item `name` in the module with the path `module`.
-pub fn join(module: &str, name: &str) -> String {
-    match module {
-        "" => name.to_owned(),
-        outer => format!("{outer}::{name}"),
-    }
 }
 
 /// Returns whether an inner attribute of the crate root `text` removes the whole crate from a build

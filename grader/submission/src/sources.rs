@@ -6,9 +6,6 @@ use moulinette_course::hash_file;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::{Finding, FindingKind};
 
-/// The build script that cargo runs without being told. It is never run here.
-pub const BUILD_SCRIPT: &str = "build.rs";
-
 /// The files that the library of one exercise may need. Paths are relative to its folder.
 ///
 /// Only the files that the compiler goes on to read affect the mark.

@@ -143,13 +143,21 @@ fn program_candidates(manifest: &Manifest, program: &Program) -> Vec<String> {
     }
 
     candidates.push(path.clone());
-    candidates.push(format!("{PROGRAMS_FOLDER}/{name}.rs"));
-    candidates.push(format!("{PROGRAMS_FOLDER}/{name}/main.rs"));
+    candidates.extend(paths_in_programs_folder(program));
     if manifest.package_name() == Some(name) {
         candidates.push(DEFAULT_PROGRAM.to_owned());
     }
     candidates.push(loose(path).to_owned());
     candidates
+}
+
+/// Returns the roots in [`PROGRAMS_FOLDER`] that give a program the name of `program`.
+pub(crate) fn paths_in_programs_folder(program: &Program) -> [String; 2] {
+    let name = &program.name;
+    [
+        format!("{PROGRAMS_FOLDER}/{name}.rs"),
+        format!("{PROGRAMS_FOLDER}/{name}/main.rs"),
+    ]
 }
 
 /// Returns the root of the submission's program, whatever its name, if it has exactly one.
@@ -165,7 +173,7 @@ fn only_program(sources: &Sources, manifest: &Manifest) -> Option<String> {
 }
 
 /// Returns whether cargo takes the file at `path` for a program without being told.
-fn is_discovered_program(path: &str) -> bool {
+pub(crate) fn is_discovered_program(path: &str) -> bool {
     match Path::new(path).strip_prefix(PROGRAMS_FOLDER) {
         Ok(below) => match below.iter().count() {
             1 => true,

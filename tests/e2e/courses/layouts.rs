@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use super::adoption::{assert_has, marks, run, write, write_crate};
+use super::adoption::{adopt, assert_has, marks, run, write, write_crate};
 use crate::support::{names, scratch};
 
 const SOLVED: &str = "pub fn double(n: u8) -> u8 { n * 2 }\n";
@@ -141,7 +141,7 @@ fn crates_of_tests_are_adopted_without_starters() {
     let lines = [
         "lab: 2 tests; the starter passes 0",
         "say: 1 test; the starter passes 0",
-        "left out 1 crate\n  later: it depends on the exercise `lab`",
+        "left out 1 crate\n  later: it depends on `lab`",
     ];
     assert_has(&summary, &lines);
     assert_eq!(names(&root.join("course/crates")), ["support"]);
@@ -182,5 +182,71 @@ fn ambiguous_solution_does_not_become_a_path_crate() {
 
     let outcome = run(root, "new course course --starters . --solutions .").expect(3);
 
-    assert_has(&outcome.stdout, &["it depends on the exercise `first_ref`"]);
+    assert_has(&outcome.stdout, &["it depends on `first_ref`"]);
+}
+
+#[test]
+fn solution_without_a_usable_starter_does_not_become_a_path_crate() {
+    let place = scratch();
+    let root = place.path();
+    let manifest = |name: &str, used: &str| {
+        format!(
+            "package = {{ name = '{name}', edition = '2021' }}\ndependencies.{used}.path = '../../done/{used}'"
+        )
+    };
+    write_crate(root, "start/misnamed", "misnamed", UNSOLVED);
+    write(root, &[("start/unread/Cargo.toml", "[package]")]);
+    for (name, used) in [("one", "first"), ("two", "unread")] {
+        write_crate(&root.join("done"), used, used, SOLVED);
+        write_crate(&root.join("start"), name, name, "");
+        let library = format!("pub use {used}::double;");
+        let files = [
+            ("Cargo.toml", &*manifest(name, used)),
+            ("src/lib.rs", &library),
+        ];
+        write(&root.join("done").join(name), &files);
+    }
+    // Even a starter must not bring in the solution of an unreadable one.
+    write(
+        root,
+        &[("start/two/Cargo.toml", &manifest("two", "unread"))],
+    );
+
+    let summary = adopt(root, "").expect(3).stdout;
+
+    let lines = [
+        "one: it depends on `first`, which only the solutions have",
+        "two: it depends on `unread`",
+        "first: it has no starter",
+    ];
+    assert_has(&summary, &lines);
+}
+
+#[test]
+fn summary_names_replaced_tests_and_a_test_file_that_does_not_compile() {
+    let place = scratch();
+    let root = place.path();
+    let solved = format!("/// ```\n/// ```\n{SOLVED}#[test] fn unit() {{}}");
+    for name in ["lab", "other"] {
+        write_crate(&root.join("start"), name, name, UNSOLVED);
+        write_crate(&root.join("done"), name, name, &solved);
+    }
+    let manifest =
+        "package = { name = 'lab_test', edition = '2021' }\ndependencies.lab.path = '../lab'";
+    let test = "#[test] fn two() { assert_eq!(lab::double(1), 2); }";
+    let files = [
+        ("lab/tests/own.rs", test),
+        ("lab_test/Cargo.toml", manifest),
+        ("lab_test/src/lib.rs", test),
+        ("other/tests/broken.rs", "#[test] fn open() {"),
+    ];
+    write(&root.join("done"), &files);
+
+    let summary = adopt(root, "").expect(0).stdout;
+
+    let lines = [
+        "the solution's own: `tests/own.rs`, unit tests, doctests\n",
+        "correct `tests/broken.rs`, or remove it",
+    ];
+    assert_has(&summary, &lines);
 }

@@ -50,6 +50,7 @@ fn adoption_skips_each_failing_test_with_its_reason() {
         "`spec/b_reads` is skipped: it passes only after other tests",
         "`spec/x_exits` is skipped: it passes under `cargo test`, but crashes",
         "`spec/seeded` is skipped: the solution passes it only in some runs",
+        "stops their own `cargo test`",
         "most tests are skipped",
         "network = \"loopback\": lab",
     ];

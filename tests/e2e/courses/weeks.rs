@@ -182,3 +182,24 @@ fn loose_files_are_laid_over_the_starter_in_a_class_and_its_term() {
     example.write("course/templates/lists", &[("src/one/mod.rs", "")]);
     assert_eq!(grade(&example, "loose --assignment w1").0["mark"], 0.0);
 }
+
+#[test]
+fn init_for_an_earlier_week_keeps_the_later_tests() {
+    let example = course();
+    example.run("init copy --assignment w2").expect(0);
+
+    let warnings = example.run("init copy --assignment w1").expect(0).stderr;
+
+    assert!(warnings.contains("has the tests of `w2`"), "{warnings}");
+    assert!(example.path().join("copy/lists/tests/second.rs").exists());
+}
+
+#[test]
+fn verification_of_one_week_searches_for_the_solution() {
+    let example = course();
+    example.write("course/templates/lists", &[("NOTES.md", DOUBLE)]);
+
+    let report = example.run("verify --assignment w1").expect(1).stdout;
+
+    assert!(report.contains("NOTES.md: students would get"), "{report}");
+}

@@ -11,9 +11,10 @@ use toml::{Table, Value};
 
 use super::AdoptError;
 use super::crates::Pair;
-use super::differences::{host_cfg, host_triple};
+use super::differences::host_cfg;
 use moulinette_course::cargo_config;
 use moulinette_model::cargo_config::{CargoConfig, Variable};
+use moulinette_submission::cfg::host_triple;
 
 /// Settings that decide where cargo finds and keeps things, or what it prints. No test notices them.
 const HARMLESS_KEYS: [&str; 26] = [
@@ -61,30 +62,25 @@ struct ConfigFile {
     table: Table,
 }
 
-/// Returns the configuration of all crates of `pair`. Where they disagree, the solution's wins,
-/// since the tests pass with it.
-pub(super) fn read(pair: &Pair) -> Result<Found, AdoptError> {
+/// Returns the configuration of the crates of `pair`, whose graded tests have this `test_code`.
+pub(super) fn read(pair: &Pair, test_code: &str) -> Result<Found, AdoptError> {
     let homes = cargo_homes();
-    let mut found = read_crate(&pair.starter.dir, &homes)?;
-    let known_to_students = found.config.env.clone();
+    let solution = read_crate(&pair.solution.dir, &homes)?;
 
-    for other in pair.tests.iter().chain([&pair.solution]) {
-        let Found { config, warnings } = read_crate(&other.dir, &homes)?;
-        for option in config.cfg {
-            found.add_option(option);
-        }
-        found.config.env.extend(config.env);
-        found.warnings.extend(warnings);
+    let mut found = Found::default();
+    if pair.has_starter {
+        found = read_crate(&pair.starter.dir, &homes)?;
     }
-
-    for (name, value) in &found.config.env {
-        if known_to_students.get(name) != Some(value) {
-            found.warnings.insert(format!(
-                "students get the value of `env.{name}`, which the starter's `{}` lacks",
-                cargo_config::FILE
-            ));
-        }
+    if let Some(tests) = &pair.tests {
+        // A crate of tests that lies among the solutions inherits their variables.
+        let mut own = read_crate(&tests.dir, &homes)?;
+        let inherited = &solution.config.env;
+        own.config
+            .env
+            .retain(|name, value| inherited.get(name) != Some(value));
+        found.join(own, |_| true);
     }
+    found.join(solution, |name| test_code.contains(&format!("\"{name}\"")));
     Ok(found)
 }
 
@@ -246,6 +242,37 @@ fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
 }
 
 impl Found {
+    /// Adds the settings of a crate that students do not get. They can read every variable, so one
+    /// with a text is added only if it `is_needed` by tests, and none replaces a value.
+    fn join(&mut self, other: Self, is_needed: impl Fn(&str) -> bool) {
+        for option in other.config.cfg {
+            self.add_option(option);
+        }
+        self.warnings.extend(other.warnings);
+
+        let file = cargo_config::FILE;
+        for (name, value) in other.config.env {
+            let is_path = matches!(value, Variable::Path { .. });
+            let warning = match self.config.env.get(&name) {
+                Some(known) if *known == value => continue,
+                Some(_) => format!(
+                    "the solution's value of `env.{name}` is not applied, since students get another"
+                ),
+                None if is_path || is_needed(&name) => {
+                    self.config.env.insert(name.clone(), value);
+                    format!(
+                        "students get the value of `env.{name}` for the tests, although the starter's `{file}` lacks it"
+                    )
+                }
+                None => format!(
+                    "`env.{name}` is not applied, since only the solution has it and no test names it; \
+                     if students may see it, set it in the starter's `{file}`"
+                ),
+            };
+            self.warnings.insert(warning);
+        }
+    }
+
     fn add_option(&mut self, option: String) {
         if !self.config.cfg.contains(&option) {
             self.config.cfg.push(option);

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::path::{Path, PathBuf};
 
-use cargo_metadata::{Metadata, MetadataCommand, Package, Target};
+use cargo_metadata::{Dependency, Metadata, MetadataCommand, Package, Target};
 use fs_err as fs;
 
 use super::file_tree::{read_files, read_files_except, relative};
@@ -80,11 +80,20 @@ impl Crate {
 
     /// Returns the canonical folders of the other crates that it depends on by path.
     pub fn path_dependencies(&self) -> BTreeSet<PathBuf> {
+        self.path_dependencies_if(|_| true)
+    }
+
+    /// Like [`Self::path_dependencies`], for the dependencies for which `is_wanted` holds.
+    pub fn path_dependencies_if(
+        &self,
+        is_wanted: impl Fn(&Dependency) -> bool,
+    ) -> BTreeSet<PathBuf> {
         let mut folders = BTreeSet::new();
         for dependency in &self.package.dependencies {
             if let Some(path) = &dependency.path
                 && let Ok(dir) = path.canonicalize()
                 && dir != self.dir
+                && is_wanted(dependency)
             {
                 folders.insert(dir);
             }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Files;
 use super::crates::Crate;
-use moulinette_submission::cfg::Cfg;
+use moulinette_submission::cfg::{Cfg, host_triple};
 use moulinette_submission::modules::{self, Module};
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 
@@ -244,6 +244,28 @@ impl Items {
     }
 }
 
+/// Returns the integration tests, the unit tests and the doctests among `files`,
+/// which have the targets of `solution`.
+pub(super) fn test_code(solution: &Crate, files: &Files) -> String {
+    let mut code = Items::read(solution, files).tests;
+    for (path, text) in rust_texts(files) {
+        if path.starts_with("tests/") {
+            code += &text;
+            continue;
+        }
+
+        let mut is_in_example = false;
+        for line in text.lines().map(str::trim_start) {
+            let is_documentation = line.starts_with("///") || line.starts_with("//!");
+            is_in_example = is_documentation && (is_in_example != line.contains("```"));
+            if is_in_example && path.starts_with("src/") {
+                code += line;
+            }
+        }
+    }
+    code
+}
+
 /// Returns the text of each Rust file.
 pub(super) fn rust_texts(files: &Files) -> BTreeMap<String, String> {
     let mut texts = BTreeMap::new();
@@ -258,11 +280,6 @@ pub(super) fn rust_texts(files: &Files) -> BTreeMap<String, String> {
 /// Returns the options of a debug build without features.
 pub(super) fn host_cfg() -> Cfg {
     Cfg::new(&host_triple(), &[], true)
-}
-
-/// Returns the name of this host's target.
-pub(super) fn host_triple() -> String {
-    format!("{}-unknown-linux-gnu", std::env::consts::ARCH)
 }
 
 /// Returns the identifiers and keywords of `code`, in order.

@@ -8,13 +8,14 @@ use fs_err as fs;
 use toml::Value;
 
 use super::crates::{Crate, Pair};
-use super::differences::{Differences, rust_texts};
+use super::differences::{self, Differences, rust_texts};
 use super::failures::Failures;
 use super::helper_crates::Helpers;
 use super::ids::Name;
 use super::settings::Settings;
 use super::standalone_manifest::Manifest;
 use super::starter_tests::StarterTests;
+use super::trial::NOT_BUILT;
 use super::{
     AdoptError, Files, Inputs, cargo_config, empty_starter, rename, tests_crate, tests_folder,
 };
@@ -35,6 +36,8 @@ pub(super) struct Draft {
     /// Test files of the starter that are not graded.
     pub unused_tests: Vec<String>,
     pub starter_tests: StarterTests,
+    /// The tests of the solution that others replace: files, `unit tests` and `doctests`.
+    pub replaced_tests: Vec<String>,
     /// Whether its crate of tests has doctests, which are not graded.
     pub drops_doctests: bool,
     pub differences: Differences,
@@ -93,6 +96,7 @@ impl Draft {
             .tests
             .as_ref()
             .filter(|tests| tests_crate::is_separate(tests, pair));
+        let own_files = reference.files.clone();
         let mut drops_doctests = false;
         let mut test_kinds = Vec::new();
         if let Some(tests) = separate_tests {
@@ -104,6 +108,7 @@ impl Draft {
             let tests_root = inputs.tests.unwrap_or(inputs.solutions);
             test_kinds = replace_tests(&mut reference, tests_root, pair)?;
         }
+        let replaced_tests = describe_replaced(&own_files, &reference.files, &test_kinds);
         rename::to_starter(&mut reference, pair);
 
         // The trial shows whether the exercise can do without the solutions of others.
@@ -125,7 +130,8 @@ impl Draft {
 
         let mut settings = Settings::new(solution, inputs.include_ignored);
         settings.kinds = test_kinds;
-        let cargo = cargo_config::read(pair)?;
+        let test_code = differences::test_code(solution, &reference.files);
+        let cargo = cargo_config::read(pair, &test_code)?;
         settings.cargo = cargo.config;
 
         let id = name.id.clone();
@@ -138,6 +144,7 @@ impl Draft {
             helpers: BTreeSet::new(),
             unused_tests: test_files(&template.files),
             starter_tests,
+            replaced_tests,
             drops_doctests,
             differences,
             config_warnings: cargo.warnings,
@@ -276,6 +283,13 @@ impl Draft {
 
     /// Adds a likely cause to the `reason` for leaving the exercise out.
     pub fn explain(&self, mut reason: String) -> String {
+        if reason.starts_with(NOT_BUILT)
+            && let Some(path) = self.find_test_file_in(&reason)
+        {
+            reason += &format!(
+                "\nonly single tests can be skipped; correct `{path}`, or remove it to keep the others"
+            );
+        }
         if let Some(name) = self.unsolved.first() {
             reason += &format!(
                 "\nit was built with the starter of `{name}`, since students get the sources of path crates"
@@ -284,8 +298,9 @@ impl Draft {
         if !self.withheld.is_empty() {
             let names = self.withheld.join("`, `");
             reason = format!(
-                "it depends on the exercise `{names}`, whose solution students must not get; \
-                 copy the code that it needs into it\nwithout that crate, {reason}"
+                "it depends on `{names}`, which only the solutions have and students must not get; \
+                 copy the code that it needs into it, or let a starter depend on a crate that is \
+                 no solution\nwithout that crate, {reason}"
             );
         }
         for warning in &self.config_warnings {
@@ -298,6 +313,39 @@ impl Draft {
         }
         reason
     }
+
+    /// Returns the first Rust file in the reference's `tests/` that the compiler's `errors` name.
+    fn find_test_file_in(&self, errors: &str) -> Option<&str> {
+        let folder = format!("reference/{}/", self.name.id);
+        let mut paths = self
+            .copies
+            .keys()
+            .filter_map(|path| path.strip_prefix(&folder));
+        paths.find(|path| is_test_file(path) && errors.contains(path))
+    }
+}
+
+/// Names the tests among the solution's `own` files that are not among the `graded` files, or not
+/// of the graded `kinds`. An empty list of kinds stands for all.
+fn describe_replaced(own: &Files, graded: &Files, kinds: &[&str]) -> Vec<String> {
+    let mut replaced = Vec::new();
+    for path in test_files(own) {
+        let file = Files::from([(path.clone(), own[&path].clone())]);
+        if graded.get(&path) != own.get(&path) && differences::has_test_functions(&file) {
+            replaced.push(format!("`{path}`"));
+        }
+    }
+
+    let mut sources = own.clone();
+    sources.retain(|path, _| path.starts_with("src/"));
+    let lacks = |kind: &str| !kinds.is_empty() && !kinds.contains(&kind);
+    if lacks("unit") && differences::has_test_functions(&sources) {
+        replaced.push("unit tests".to_owned());
+    }
+    if lacks("doc") && tests_folder::has_examples(&rust_texts(&sources)) {
+        replaced.push("doctests".to_owned());
+    }
+    replaced
 }
 
 /// Replaces the tests of `reference` with those that `tests_root`, the folder given as `--tests`,
@@ -352,9 +400,13 @@ fn add_lockfile(copy: &mut CrateCopy<'_>, source: &Crate) -> Result<(), AdoptErr
 fn test_files(files: &Files) -> Vec<String> {
     files
         .keys()
-        .filter(|path| path.starts_with("tests/") && path.ends_with(".rs"))
+        .filter(|path| is_test_file(path))
         .cloned()
         .collect()
+}
+
+fn is_test_file(path: &str) -> bool {
+    path.starts_with("tests/") && path.ends_with(".rs")
 }
 
 /// Returns the name of the starter's folder, or else of its package.

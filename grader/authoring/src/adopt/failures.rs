@@ -2,7 +2,8 @@
 //!
 //! Each round of the trial takes the first of these steps that applies:
 //!
-//! 1. Skip the tests that the solution passes only in some runs.
+//! 1. Skip the tests that the solution passes only in some runs. An inconclusive one first gets
+//!    another round.
 //! 2. Raise the limits that tests ran into.
 //! 3. Skip the tests that fail under cargo too.
 //! 4. Try the next permission.
@@ -10,7 +11,7 @@
 //!
 //! Skipping a test takes back the limits and permissions, so none stays that only it needed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use toml::Value;
@@ -38,6 +39,8 @@ pub(super) struct Failures {
     /// The tests that are left out.
     pub skipped: BTreeMap<CheckId, Skip>,
     under_cargo: BTreeMap<CheckId, CargoVerdict>,
+    /// The tests that have had an inconclusive verdict.
+    inconclusive: BTreeSet<CheckId>,
     /// The settings before a failure widened them.
     narrow_settings: Option<Settings>,
     /// The number of [`Permissions::TO_TRY`] that were tried.
@@ -73,11 +76,10 @@ impl Failures {
 
         let flaky = find_flaky(solution).await?;
         for failure in &flaky {
-            self.skip(
-                failure,
-                "the solution passes it only in some runs",
-                settings,
-            );
+            if !self.earns_another_round(&failure.id, failure.verdict) {
+                let reason = "the solution passes it only in some runs";
+                self.skip(failure, reason, settings);
+            }
         }
         if !flaky.is_empty() {
             return Ok(false);
@@ -116,6 +118,12 @@ impl Failures {
             self.skip(failure, &reason, settings);
         }
         Ok(false)
+    }
+
+    /// Returns whether `verdict` is the first inconclusive one of a test. The host may have caused
+    /// it, and a skip would be permanent.
+    fn earns_another_round(&mut self, id: &CheckId, verdict: Verdict) -> bool {
+        verdict == Verdict::Inconclusive && self.inconclusive.insert(id.clone())
     }
 
     /// Fails if a skipped test is among the `checks`. The instructor has then removed it from
@@ -220,11 +228,19 @@ impl Failures {
         for (id, Skip { reason, detail }) in &self.skipped {
             lines.push(format!("`{id}` is skipped: {reason} ({detail})"));
         }
+
+        let is_broken = |id| self.under_cargo.get(id) == Some(&CargoVerdict::NotCompiled);
+        if self.skipped.keys().any(is_broken) {
+            let warning = "students get the skipped tests too, and one that does not compile \
+                           stops their own `cargo test`; correct or remove it";
+            lines.push(warning.to_owned());
+        }
         lines
     }
 }
 
-/// Runs the quick tests again with other seeds. Returns a failure of each test whose verdict varies.
+/// Runs the quick tests again with other seeds. Returns a failure of each test whose verdict varies
+/// or is inconclusive.
 async fn find_flaky(solution: &Solution<'_>) -> Result<Vec<CheckRecord>, RunError> {
     let mut first_run = BTreeMap::new();
     for check in solution.checks {
@@ -234,7 +250,8 @@ async fn find_flaky(solution: &Solution<'_>) -> Result<Vec<CheckRecord>, RunErro
         }
     }
 
-    let mut flaky = Vec::new();
+    let mut flaky = solution.checks.to_vec();
+    flaky.retain(|check| check.verdict == Verdict::Inconclusive);
     for repetition in 1..=REPETITIONS {
         let options = RunOptions {
             seed: solution.grader.options.seed.wrapping_add(repetition),
@@ -291,5 +308,20 @@ fn sandbox_reason(failure: &CheckRecord, under_cargo: Option<&CargoVerdict>) -> 
         }
         Some(_) => format!("it {outcome} with the solution, and cargo cannot compile its file"),
         None => format!("it {outcome} with the solution"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn inconclusive_test_gets_exactly_one_more_round() {
+        let id = "spec/sums".parse().unwrap();
+        let mut failures = Failures::default();
+
+        assert!(!failures.earns_another_round(&id, Verdict::Failed));
+        assert!(failures.earns_another_round(&id, Verdict::Inconclusive));
+        assert!(!failures.earns_another_round(&id, Verdict::Inconclusive));
     }
 }

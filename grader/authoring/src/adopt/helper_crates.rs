@@ -73,7 +73,7 @@ impl Helpers {
         let helper = self.cargo.describe(used_dir)?;
         if self.withheld.contains(dir) {
             return Err(AdoptError::Input(format!(
-                "it needs the solution of the exercise `{}`, which students must not get",
+                "it needs `{}`, which only the solutions have and students must not get",
                 helper.package.name
             )));
         }

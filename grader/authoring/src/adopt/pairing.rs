@@ -9,7 +9,7 @@ use super::candidates::Candidates;
 use super::crates::{Cargo, Crate, Pair};
 use super::helper_crates::Helpers;
 use super::partners::{self, Names, Partner, Role};
-use super::{AdoptError, Inputs, Summary, differences, tests_folder};
+use super::{AdoptError, Inputs, Summary, differences, private_crates, tests_folder};
 
 /// The folders of the helpers.
 struct HelperFolders(BTreeSet<PathBuf>);
@@ -24,6 +24,7 @@ pub(super) fn find(
     let candidates = Candidates::find(inputs, &mut cargo, summary)?;
     summary.starter_crates = candidates.starters.len();
     summary.solution_crates = candidates.solutions.len();
+    let unreadable = summary.left_out_labels();
 
     let helper_folders = HelperFolders::of(&candidates);
     let mut helpers = Helpers::new(cargo);
@@ -36,6 +37,15 @@ pub(super) fn find(
             .collect(),
     };
     let ambiguous = add_tests(&mut pairs, &candidates.tests, &helper_folders, summary);
+
+    for private in private_crates::find(inputs, &candidates, &pairs, &unreadable) {
+        // The others are in the summary already.
+        if helper_folders.contains(private) && !helpers.is_withheld(&private.dir) {
+            let reason = "it has no starter and may be a solution, so students do not get it";
+            summary.leave_out(private.label(), reason.to_owned());
+        }
+        helpers.withhold(&private.dir);
+    }
 
     pairs.retain(|pair| {
         let is_exercise = classify(pair, inputs, &helper_folders, &mut helpers);

@@ -46,6 +46,11 @@ impl Summary {
         !self.left_out.is_empty()
     }
 
+    /// Returns the labels of the crates that were left out so far.
+    pub(super) fn left_out_labels(&self) -> Vec<String> {
+        self.left_out.keys().cloned().collect()
+    }
+
     /// Keeps only the first reason: the partner of an unreadable crate is not worth another.
     pub(super) fn leave_out(&mut self, label: &str, reason: String) {
         self.left_out.entry(label.to_owned()).or_insert(reason);
@@ -204,6 +209,12 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
         warnings.push(unlisted.clone());
     }
 
+    if !draft.replaced_tests.is_empty() {
+        let tests = draft.replaced_tests.join(", ");
+        warnings.push(format!(
+            "not graded, since other tests replace the solution's own: {tests}"
+        ));
+    }
     if draft.drops_doctests {
         let warning = "the examples in the documentation of its crate of tests are not graded";
         warnings.push(warning.to_owned());

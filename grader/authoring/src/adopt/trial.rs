@@ -16,6 +16,9 @@ use moulinette_engine::run::RunError;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 
+/// The start of the reason for leaving out an exercise that does not compile.
+pub(super) const NOT_BUILT: &str = "the solution or its tests cannot be built";
+
 /// The number of lines of an error that the summary quotes.
 const MAX_LINES: usize = 8;
 
@@ -291,9 +294,7 @@ fn blame(error: AdoptError) -> AdoptError {
         && let Some(log) = log_of_crate_fault(cause)
     {
         let errors = skip_progress(&log).trim();
-        return AdoptError::Input(format!(
-            "the solution or its tests cannot be built:\n{errors}"
-        ));
+        return AdoptError::Input(format!("{NOT_BUILT}:\n{errors}"));
     }
     error
 }

@@ -20,6 +20,9 @@ const MAX_OF_CODE: usize = 256;
 /// The longest passage of any other private file. This bounds the time for repetitive data.
 const MAX_OF_FILE: usize = 16 << 10;
 
+/// The length of the pieces by which files are compared before any is parsed.
+const MAX_OF_PIECE: usize = 32;
+
 /// The length of the start by which passages are looked up.
 const KEY_LENGTH: usize = 8;
 /// The base-2 logarithm of the number of buckets.
@@ -96,6 +99,16 @@ impl Passages {
                 if text.len() >= MIN_LENGTH && !is_value {
                     self.add(kind, source, text);
                 }
+            }
+        }
+    }
+
+    /// Adds the file `source` in short pieces. This is much faster than [`Self::add_code`], and
+    /// finds every passage that is as long as two pieces.
+    pub(super) fn add_pieces(&mut self, source: &str, bytes: &[u8]) {
+        for piece in normalize(bytes).chunks(MAX_OF_PIECE) {
+            if piece.len() >= MIN_LENGTH {
+                self.add(Kind::Code, source, piece.to_vec());
             }
         }
     }

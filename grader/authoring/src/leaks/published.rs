@@ -216,15 +216,12 @@ pub(super) fn private_files<'a>(course: &'a Course, package: &Package) -> Vec<(&
     files
 }
 
-/// Removes from `kit` the files and variables of a private build script that neither the starter
+/// Removes from `kit` the files and variables of the build script that neither the starter
 /// nor a public test uses, unless `may_publish` names them.
 pub(crate) fn withhold_script_outputs(kit: &mut ExerciseKit, package: &Package) {
     let Some(out_dir) = kit.generated.clone() else {
         return;
     };
-    if !package.suite.has_private_script {
-        return;
-    }
 
     let used = &package.suite.listing.files;
     let allowed = &package.exercise.may_publish;

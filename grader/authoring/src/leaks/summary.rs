@@ -130,7 +130,7 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
     lines
 }
 
-/// Returns the line about the outputs of a private build script, if there are any.
+/// Returns the line about the outputs of the build script, if there are any.
 fn describe_script(package: &Package) -> Option<String> {
     let used = &package.suite.listing.files;
     if !used.has_script_outputs {
@@ -145,7 +145,7 @@ fn describe_script(package: &Package) -> Option<String> {
     let published: Vec<String> = files.chain(variables).collect();
 
     let mut line =
-        "private, since the starter cannot generate it: the output of `build.rs`".to_owned();
+        "private, since it may come from the solution: the output of `build.rs`".to_owned();
     if !published.is_empty() {
         line += &format!(
             ", except {}, for the starter or a test",

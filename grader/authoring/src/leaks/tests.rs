@@ -92,7 +92,6 @@ fn built_in_course_has_no_leak() {
     for package in catalog.packages.values() {
         let found = find(&course, package, None);
         assert!(found.is_empty(), "{found:?}");
-        assert!(!package.suite.has_private_script);
     }
 }
 
@@ -163,5 +162,23 @@ fn public_code_and_expected_output_are_no_leak() {
         ("templates/lab/README.md", SOLUTION.as_bytes()),
         ("exercises/lab/statement.md", SOLUTION.as_bytes()),
     ];
+    assert_eq!(leaks("", &files), Vec::<String>::new());
+}
+
+#[test]
+fn solution_of_another_exercise_is_found_unless_a_starter_shows_it() {
+    let settings = b"id = 'sum'\ntitle = 'Sum'\nsummary = 'A sum'\nentry = 'src/lib.rs'";
+    let other = b"pub fn total(values: &[u32]) -> u32 { values.iter().fold(0, |sum, n| sum + n) }";
+    let archive = gzip(other);
+    let mut files = vec![
+        ("exercises/sum/exercise.toml", settings.as_slice()),
+        ("reference/sum/Cargo.toml", MANIFEST.as_bytes()),
+        ("reference/sum/src/lib.rs", other),
+        ("templates/lab/old.gz", &archive),
+    ];
+    let found = leaks("", &files);
+    assert!(found[0].contains("`reference/sum/src/lib.rs`"), "{found:?}");
+
+    files.push(("templates/lab/src/lib.rs", other));
     assert_eq!(leaks("", &files), Vec::<String>::new());
 }

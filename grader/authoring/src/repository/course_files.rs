@@ -36,6 +36,9 @@ struct Entry {
     digest: String,
     /// The exercises that have the file. They can share a path crate.
     exercises: BTreeSet<ExerciseId>,
+    /// For the manifest of a crate that grows, the assignments whose tests the crate was given.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    assignments: BTreeSet<String>,
 }
 
 /// The files that the course now has for the selected exercises.
@@ -47,6 +50,8 @@ pub(super) struct CourseFiles {
     digests: BTreeMap<String, BTreeSet<String>>,
     /// The exercises that have each file.
     exercises: BTreeMap<String, BTreeSet<ExerciseId>>,
+    /// The assignments whose tests each exercise has, by the path of its manifest.
+    assignments: BTreeMap<String, BTreeSet<String>>,
     /// The folder of each exercise that the student has renamed, by its ID.
     renamed: BTreeMap<String, String>,
 }
@@ -66,6 +71,12 @@ impl Record {
         self.0.values().any(|entry| entry.exercises.contains(id))
     }
 
+    /// Returns the assignments whose tests the exercise was given, if it is a crate that grows.
+    pub fn assignments(&self, id: &ExerciseId) -> impl Iterator<Item = &String> {
+        let entry = self.0.get(&manifest_path(id));
+        entry.into_iter().flat_map(|entry| &entry.assignments)
+    }
+
     fn write(&self, root: &Path) -> io::Result<()> {
         let text = HEADER.to_owned() + &toml::to_string(self).expect("a record is plain data");
         written::write(root, RECORD, text.as_bytes())
@@ -81,6 +92,11 @@ impl CourseFiles {
             exercises.insert(id.clone());
         }
         self.files.extend(files);
+    }
+
+    /// Records the assignments whose tests are among the files of an exercise.
+    pub fn set_assignments(&mut self, id: &ExerciseId, names: BTreeSet<String>) {
+        self.assignments.insert(manifest_path(id), names);
     }
 
     /// Accepts `files`, which are in another language, as up to date too.
@@ -145,7 +161,13 @@ impl Writer<'_> {
 
             let mut exercises = exercises.clone();
             exercises.extend(old.into_iter().flat_map(|entry| entry.exercises));
-            record.0.insert(path.clone(), Entry { digest, exercises });
+            let assignments = course.assignments.get(path).cloned().unwrap_or_default();
+            let entry = Entry {
+                digest,
+                exercises,
+                assignments,
+            };
+            record.0.insert(path.clone(), entry);
         }
         record.write(self.root)
     }
@@ -280,6 +302,10 @@ impl Writer<'_> {
         let bytes = fs::read(self.root.join(place)).ok()?;
         Some(digest(&bytes))
     }
+}
+
+fn manifest_path(id: &ExerciseId) -> String {
+    format!("{id}/Cargo.toml")
 }
 
 /// Returns the start of `path` up to its `src/`, if it is in such a folder.

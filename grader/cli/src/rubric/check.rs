@@ -12,6 +12,7 @@ use moulinette_model::dates::{self, Dated, Dates};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::{CourseRules, HiddenResults};
+use moulinette_model::text::list_first;
 use moulinette_report as report;
 use moulinette_score as score;
 
@@ -237,19 +238,10 @@ fn unassigned_warning(package: &Package) -> Option<String> {
 
     let id = &package.exercise.id;
     let count = report::count(unassigned.len(), "check");
-    let names = list_first(unassigned);
+    let names = list_first(unassigned, MAX_CHECKS);
     Some(format!(
         "no assignment counts {count} of {id}: {names}; add them to the `tests` of one"
     ))
-}
-
-/// Joins the first [`MAX_CHECKS`] of `checks`.
-fn list_first(mut checks: Vec<String>) -> String {
-    if checks.len() > MAX_CHECKS {
-        checks.truncate(MAX_CHECKS);
-        checks.push("...".to_owned());
-    }
-    checks.join(", ")
 }
 
 /// Warns of each criterion in which some checks are worth no points.
@@ -273,7 +265,7 @@ fn point_warnings(catalog: &Catalog) -> Vec<String> {
                 "criterion `{}` of {id} has {count} worth 0.00 points: {}; \
                  raise its `points`, or change its `weights`",
                 criterion.id,
-                list_first(worthless)
+                list_first(worthless, MAX_CHECKS)
             ));
         }
     }

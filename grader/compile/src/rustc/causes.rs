@@ -6,10 +6,11 @@
 use super::manifest_settings::find_prebuilt;
 use crate::diagnostics::Message;
 use crate::kit::Library;
+use moulinette_course::portable_manifest::BUILD_SCRIPT;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
 use moulinette_submission::policy::Admitted;
-use moulinette_submission::sources::{BUILD_SCRIPT, Sources, words};
+use moulinette_submission::sources::{Sources, words};
 use moulinette_submission::student_manifest::{ActiveDependency, FILE};
 
 /// Maximum length of a message, in characters.

@@ -14,7 +14,8 @@
 use super::Merge;
 use super::extract::texts;
 use moulinette_course::extracted::TestItem;
-use moulinette_submission::modules::{Module, join};
+use moulinette_course::item_path::join;
+use moulinette_submission::modules::Module;
 
 impl Merge<'_> {
     /// Returns the code that keeps the imports of those among the submission's `modules` that the

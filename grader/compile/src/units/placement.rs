@@ -11,8 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::extract::{item_of, module_segments};
 use moulinette_course::extracted::UnitTests;
+use moulinette_course::item_path::join;
 use moulinette_course::source_edit::{Patch, patch};
-use moulinette_submission::modules::{Module, join};
+use moulinette_submission::modules::Module;
 use moulinette_submission::tokens::{Tokens, with_lexer};
 
 /// The course's unit tests, arranged for one submission.

@@ -72,11 +72,6 @@ impl<'a> Crates<'a> {
         paths
     }
 
-    /// Returns the value of [`Suite::has_private_script`].
-    pub(super) fn has_private_script(&self) -> bool {
-        self.exercise.generated && undecided::has_private_script(&self.reference, &self.starter)
-    }
-
     /// Returns the integration tests and data files for [`super::Suite::files`], by path in the
     /// crate.
     ///
@@ -185,7 +180,7 @@ impl<'a> Crates<'a> {
             hash_file(&mut hasher, "", question.as_bytes());
         }
         // The starter's code decides which generated files are published.
-        if suite.has_private_script {
+        if suite.has_build_script {
             for (path, bytes) in &self.starter {
                 hash_file(&mut hasher, path, bytes);
             }

@@ -7,6 +7,7 @@ use std::ops::Range;
 use syn::{Expr, Item, ItemMod, Lit, Meta, Visibility};
 
 use super::Suite;
+use crate::item_path::join;
 use crate::listing::{Listed, TargetKind};
 use crate::source_edit::bytes;
 
@@ -278,14 +279,6 @@ fn resolve(folder: &str, relative: &str) -> String {
         }
     }
     parts.join("/")
-}
-
-fn join(module: &str, name: &str) -> String {
-    if module.is_empty() {
-        name.to_owned()
-    } else {
-        format!("{module}::{name}")
-    }
 }
 
 /// Returns whether `path` is the item `outer`, or is inside it. An empty `outer` is the crate.

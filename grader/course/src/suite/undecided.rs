@@ -4,9 +4,7 @@ use std::collections::BTreeSet;
 
 use super::CrateFiles;
 use crate::file_use::is_kept_by_test_crate;
-
-/// The path of a build script.
-const BUILD_SCRIPT: &str = "build.rs";
+use crate::portable_manifest::BUILD_SCRIPT;
 
 /// The files that describe the package. Tests see the starter's.
 const PACKAGE_FILES: [&str; 3] = ["Cargo.toml", "Cargo.lock", BUILD_SCRIPT];
@@ -34,37 +32,4 @@ fn is_undecided(path: &str, bytes: &[u8], of_starter: Option<&[u8]>) -> bool {
     let is_changed = of_starter.is_some_and(|original| original != bytes);
     let is_work = is_code || (is_changed && !is_kept_by_test_crate(path));
     !is_work
-}
-
-/// Returns whether students cannot generate what the build script of the `reference` does, because
-/// the `starter` lacks that script or a file that it names.
-pub(super) fn has_private_script(reference: &CrateFiles<'_>, starter: &CrateFiles<'_>) -> bool {
-    let Some(script) = reference.get(BUILD_SCRIPT).map(|bytes| code_of(bytes)) else {
-        return true;
-    };
-    if starter
-        .get(BUILD_SCRIPT)
-        .map(|bytes| code_of(bytes))
-        .as_ref()
-        != Some(&script)
-    {
-        return true;
-    }
-
-    reference.iter().any(|(path, bytes)| {
-        let is_private = !PACKAGE_FILES.contains(path) && starter.get(path) != Some(bytes);
-        let name = path.rsplit('/').next().unwrap_or(path);
-        is_private && script.contains(name)
-    })
-}
-
-/// Returns Rust code without white space, and without the lines that are comments.
-fn code_of(bytes: &[u8]) -> String {
-    let mut code = String::new();
-    for line in String::from_utf8_lossy(bytes).lines() {
-        if !line.trim_start().starts_with("//") {
-            code.extend(line.split_whitespace());
-        }
-    }
-    code
 }

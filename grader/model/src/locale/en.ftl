@@ -374,6 +374,7 @@ init-edited = the course has changed `{ $path }`, which you have edited; yours w
 init-differs = kept `{ $path }`, which differs from the course's `{ $copy }`; if you never edited it, delete it and run `init` again
 init-obsolete = the course no longer has `{ $path }`; delete it unless your work needs it
 init-unknown = the course has no `{ $path }`; delete it unless you wrote it
+init-later = { $exercise } already has the tests of `{ $assignment }`, so it was left as it is; to update it, run `init` for the latest assignment
 init-separate =
     { $count ->
         [one] `{ $first }` is a cargo workspace of its own; run `cargo test` in its folder
@@ -455,12 +456,13 @@ files-large-exercise = the exercise exceeds { $files } files or { $kib } KiB; re
 files-encoding = line { $line } is not valid UTF-8; save the file as UTF-8
 files-case = file names are case-sensitive here; rename `{ $path }` to `{ $lower }`
 files-build-script = build scripts are not run; put the code or values that this one generates in `src/`
-files-ignored-manifest = the manifest was ignored: { $reason }
+files-unreadable-manifest = cannot read the manifest: { $reason }
 files-unreadable-entry = cannot read the entry file: { $reason }
 files-no-entry = the entry file `{ $entry }` is missing (found { $found }); put the exercise's public items there
 files-no-source = no Rust file in the exercise's folder or its `src/`
 files-misplaced-entry = `{ $entry }` was graded, and `{ $path }` was not; if the work is in `{ $path }`, move it to `{ $entry }`
 files-renamed-entry = this file was used as the crate root in place of `{ $entry }`
+files-ambiguous-program = `{ $name }` may be your version of `{ $path }`, or another program; submit the whole crate with its `Cargo.toml`
 files-ambiguous-file = `{ $name }` could be any of { $paths }; submit it inside its folders
 files-repeated-file = `{ $name }` and `{ $other }` differ, and both would be `{ $path }`; submit only one
 files-unknown-file = `{ $name }` was not graded: the starter has no such file, and no module declares it

@@ -382,6 +382,7 @@ init-edited = le cours a changé `{ $path }`, que vous avez modifié ; votre ver
 init-differs = `{ $path }` est conservé, mais diffère de la version du cours, `{ $copy }` ; si vous ne l'avez jamais modifié, supprimez-le et relancez `init`
 init-obsolete = `{ $path }` ne fait plus partie du cours ; supprimez-le, sauf si votre travail en a besoin
 init-unknown = `{ $path }` ne fait pas partie du cours ; supprimez-le, sauf si vous l'avez écrit
+init-later = { $exercise } contient déjà les tests de `{ $assignment }` et reste donc inchangé ; pour le mettre à jour, lancez `init` pour le dernier devoir
 init-separate =
     { $count ->
         [one] `{ $first }` est un workspace cargo à part ; lancez `cargo test` dans son dossier
@@ -463,12 +464,13 @@ files-large-exercise = l'exercice dépasse { $files } fichiers ou { $kib } Kio ;
 files-encoding = la ligne { $line } n'est pas en UTF-8 ; enregistrez le fichier en UTF-8
 files-case = la casse des noms de fichiers compte ici ; renommez `{ $path }` en `{ $lower }`
 files-build-script = les scripts de compilation ne sont pas exécutés ; placez dans `src/` le code ou les valeurs que celui-ci génère
-files-ignored-manifest = le manifeste a été ignoré : { $reason }
+files-unreadable-manifest = impossible de lire le manifeste : { $reason }
 files-unreadable-entry = impossible de lire le fichier d'entrée : { $reason }
 files-no-entry = le fichier d'entrée `{ $entry }` manque (trouvé : { $found }) ; placez-y les éléments publics de l'exercice
 files-no-source = aucun fichier Rust dans le dossier de l'exercice ou son `src/`
 files-misplaced-entry = `{ $entry }` a été noté, mais pas `{ $path }` ; si le travail est dans `{ $path }`, déplacez-le vers `{ $entry }`
 files-renamed-entry = ce fichier a servi de racine de la crate à la place de `{ $entry }`
+files-ambiguous-program = `{ $name }` peut être votre version de `{ $path }`, ou un autre programme ; rendez la crate entière avec son `Cargo.toml`
 files-ambiguous-file = `{ $name }` peut être l'un de ces fichiers : { $paths } ; rendez-le dans ses dossiers
 files-repeated-file = `{ $name }` et `{ $other }` diffèrent, et seraient tous deux `{ $path }` ; n'en rendez qu'un
 files-unknown-file = `{ $name }` n'a pas été noté : le code de départ n'a pas ce fichier, et aucun module ne le déclare

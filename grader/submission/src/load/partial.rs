@@ -6,14 +6,15 @@
 use std::collections::BTreeMap;
 
 use super::file::{decode, normalize_text};
-use super::read::{LoadLimits, LoadOutcome};
-use crate::completion::{is_outside_build, list_first};
+use super::read::{LoadLimits, LoadOutcome, report_unreadable_manifest};
+use crate::completion::is_outside_build;
 use crate::locate::{Folder, LoadError};
 use crate::sources::{Sources, file_name, note};
 use crate::{student_manifest, targets};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
+use moulinette_model::text::list_first;
 use moulinette_model::verdict::{Finding, MISPLACED_ENTRY};
 
 mod files;
@@ -87,14 +88,61 @@ pub(super) fn read(
     for (path, file) in placed {
         add(&mut sources, path, file);
     }
+    replace_moved_programs(&mut sources, exercise);
 
-    if let Some(reason) = sources.skipped.get(&exercise.entry) {
-        let message = msg!("files-unreadable-entry", reason = reason.clone());
-        let finding = note("unreadable", &exercise.entry, message);
+    let refusal = find_unreadable(&sources, exercise)
+        .or_else(|| find_ambiguous_program(&sources, &files, exercise));
+    if let Some(finding) = refusal {
         return Ok(Some(LoadOutcome::Malformed(vec![finding])));
     }
     report_unknown(&mut sources, &files, &places);
     Ok(Some(LoadOutcome::Received(sources)))
+}
+
+/// Makes each program that the student has moved count as their version of the starter's, which
+/// would otherwise be added and graded.
+fn replace_moved_programs(sources: &mut Sources, exercise: &Exercise) {
+    for (path, name) in sources.uploaded_as.clone() {
+        if let Some(program) = files::moved_program(&path, exercise) {
+            let original = sources.uploaded_as.entry(program.path.clone());
+            original.or_insert(name);
+        }
+    }
+}
+
+/// Returns a finding if the manifest or the entry file was uploaded and cannot be read.
+fn find_unreadable(sources: &Sources, exercise: &Exercise) -> Option<Finding> {
+    if let Some(reason) = sources.skipped.get(student_manifest::FILE) {
+        return Some(report_unreadable_manifest(reason.clone()));
+    }
+
+    let (path, reason) = sources.skipped.iter().find(|(path, _)| {
+        let program = files::moved_program(path, exercise);
+        *program.map_or(*path, |program| &program.path) == exercise.entry
+    })?;
+    let message = msg!("files-unreadable-entry", reason = reason.clone());
+    Some(note("unreadable", path, message))
+}
+
+/// Returns a finding if the upload lacks the exercise's only program, and has one of another name.
+/// That may be the work, or a scratch file beside the starter's program.
+fn find_ambiguous_program(
+    sources: &Sources,
+    files: &[File],
+    exercise: &Exercise,
+) -> Option<Finding> {
+    let entry = exercise.entry.as_str();
+    if !targets::is_single_program(exercise) || sources.uploaded_as.contains_key(entry) {
+        return None;
+    }
+
+    let other = files.iter().find(|file| {
+        let is_new = !exercise.starter.files.contains_key(&file.path);
+        is_new && file.is_rust() && targets::is_discovered_program(&file.path)
+    })?;
+    let name = other.name.as_str();
+    let message = msg!("files-ambiguous-program", name = name, path = entry);
+    Some(note(AMBIGUOUS_FILE, name, message))
 }
 
 /// Returns whether `outcome` is that of a partial upload.

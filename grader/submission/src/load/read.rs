@@ -12,9 +12,10 @@ use std::{fs, io};
 use super::file::{FileError, decode, normalize_text, read_inside};
 use crate::is_host_fault;
 use crate::locate::LoadError;
-use crate::sources::{BUILD_SCRIPT, Sources, file_name, note, words};
+use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::{self, Manifest};
 use crate::targets::{self, PROGRAMS_FOLDER, Targets};
+use moulinette_course::portable_manifest::BUILD_SCRIPT;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -78,7 +79,10 @@ pub(super) fn exercise(
     }
 
     let mut reader = Reader::new(folder, limits);
-    reader.load_manifests();
+    if let Err(error) = reader.load_manifests() {
+        let finding = report_unreadable_manifest(error.into_message());
+        return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
+    }
     // A submission's build script is never run. That is reported only if the build needs it.
     if !exercise.generated && folder.join(BUILD_SCRIPT).exists() {
         let skipped = &mut reader.sources.skipped;
@@ -103,21 +107,21 @@ pub(super) fn exercise(
         && candidates
             .iter()
             .any(|path| reader.sources.skipped.contains_key(path));
-    let outcome = if targets.entry.is_some() && !is_program_unreadable {
-        reader.load_named_files(&targets);
-        reader.load_existing(&exercise.tests.own_files);
-        LoadOutcome::Received(reader.sources)
-    } else {
+    if targets.entry.is_none() || is_program_unreadable {
         let finding = reader.explain_missing_entry(&candidates, &exercise.entry);
-        LoadOutcome::Malformed(vec![finding])
-    };
-
-    // A read that failed because of the host overrides the outcome, so that the submission is not
-    // blamed for it.
-    match reader.fault.into_inner() {
-        Some(fault) => Err(fault),
-        None => Ok(outcome),
+        return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
     }
+
+    reader.load_named_files(&targets);
+    reader.load_existing(&exercise.tests.own_files);
+    reader.finish(LoadOutcome::Received)
+}
+
+/// Returns the finding that refuses an exercise whose Cargo.toml cannot be read. Ignoring that file
+/// would lift every mistake in it.
+pub(super) fn report_unreadable_manifest(reason: Message) -> Finding {
+    let message = msg!("files-unreadable-manifest", reason = reason);
+    note("unreadable", student_manifest::FILE, message)
 }
 
 /// A file or folder that was listed.
@@ -159,6 +163,18 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Returns the `outcome` for the sources. A read that failed because of the host overrides it,
+    /// so that the submission is not blamed.
+    fn finish(
+        self,
+        outcome: impl FnOnce(Sources) -> LoadOutcome,
+    ) -> Result<LoadOutcome, LoadError> {
+        match self.fault.into_inner() {
+            Some(fault) => Err(fault),
+            None => Ok(outcome(self.sources)),
+        }
+    }
+
     /// Remembers a failure to read `path`, if it is the first that the host is to blame for.
     fn record_host_fault(&self, path: &str, error: &io::Error) {
         if is_host_fault(error) {
@@ -178,8 +194,8 @@ impl<'a> Reader<'a> {
         result
     }
 
-    /// Loads Cargo.toml and that of its workspace. An unreadable manifest becomes a note.
-    fn load_manifests(&mut self) {
+    /// Loads Cargo.toml and that of its workspace. Fails if the first exists and is unreadable.
+    fn load_manifests(&mut self) -> Result<(), FileError> {
         match self.read_file(student_manifest::FILE) {
             Ok(bytes) => {
                 let manifest = String::from_utf8_lossy(&bytes).into_owned();
@@ -187,12 +203,9 @@ impl<'a> Reader<'a> {
                 self.sources.manifest = Some(manifest);
             }
             Err(FileError::Io(error)) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => {
-                let message = msg!("files-ignored-manifest", reason = error.into_message());
-                let finding = note("unreadable", student_manifest::FILE, message);
-                self.sources.findings.push(finding);
-            }
+            Err(error) => return Err(error),
         }
+        Ok(())
     }
 
     /// Returns the manifest of the closest workspace above the exercise, if it affects the build:

@@ -20,6 +20,12 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
         return;
     }
 
+    // Without a crate that is no exercise, an unexpected package is the student's own choice.
+    let has_other_crates = folders.iter().any(|folder| {
+        let is_crate = folder.contents == Contents::Crate && package_name(&folder.path).is_some();
+        is_crate && (folder.label.is_none() || differs_from_own(folder, &own_packages))
+    });
+
     for folder in folders {
         let Some(label) = &folder.label else {
             continue;
@@ -28,20 +34,30 @@ pub(super) fn release_other_packages(folders: &mut [Folder], course: &Sought) {
             continue;
         };
 
-        let is_other = match own_packages.get(&label.id) {
-            Some(own) => !own.contains(&package),
-            // The exercise's crate is missing or renamed. A mere word of a folder's name is not
-            // enough to grade another in its place. The number of an exercise is.
-            None => {
-                label.quality == Match::Loose
-                    && label.id.number().is_none()
-                    && match_package(&package, &label.id).is_none()
-            }
-        };
-        if is_other {
+        // If the exercise's crate is missing or renamed, a mere word of a folder's name is not
+        // enough to grade another crate of the checkout in its place. The number of an exercise is.
+        let is_unrelated = has_other_crates
+            && !own_packages.contains_key(&label.id)
+            && label.quality == Match::Loose
+            && label.id.number().is_none()
+            && match_package(&package, &label.id).is_none();
+        if is_unrelated || differs_from_own(folder, &own_packages) {
             folder.label = None;
         }
     }
+}
+
+/// Returns whether the exercise that `folder` resembles is in its place, with another package.
+fn differs_from_own(
+    folder: &Folder,
+    own_packages: &BTreeMap<ExerciseId, BTreeSet<String>>,
+) -> bool {
+    let own = folder
+        .label
+        .as_ref()
+        .and_then(|label| own_packages.get(&label.id));
+    own.zip(package_name(&folder.path))
+        .is_some_and(|(own, package)| !own.contains(&package))
 }
 
 /// Returns the packages of the crates that are where the course expects an exercise. Of several,

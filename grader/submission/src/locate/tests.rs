@@ -379,3 +379,18 @@ fn other_packages_of_a_checkout_are_not_copies_of_an_exercise() {
     assert_eq!(layout.notes, []);
     assert!(layout.copies.values().all(|copies| copies.len() == 1));
 }
+
+#[test]
+fn renamed_folder_and_package_are_found_beside_an_exercise_in_place() {
+    let course = by_id(&["from".parse().unwrap(), "loops".parse().unwrap()]);
+    let upload = folder(&[
+        ("loops/Cargo.toml", b"package.name = 'loops'"),
+        ("loops/src/lib.rs", CODE),
+        ("ada_from/Cargo.toml", b"package.name = 'homework'"),
+        ("ada_from/src/lib.rs", CODE),
+    ]);
+
+    let layout = locate(upload.path(), &course, &[], &[]).unwrap();
+
+    assert_eq!(chosen(&layout), ["ada_from", "loops"]);
+}

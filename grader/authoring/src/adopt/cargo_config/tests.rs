@@ -87,3 +87,15 @@ fn settings_that_are_not_applied_are_named() {
     assert_eq!(named, expected);
     assert!(found.config.env.is_empty());
 }
+
+#[test]
+fn variables_of_the_solution_are_applied_only_if_tests_need_them() {
+    let mut found = read_with("", "env.KEY = 'to do'");
+    let solution = read_with("", "env = { KEY = '42', ANSWER = '42', ROUNDS = '3' }");
+
+    found.join(solution, |name| name != "ANSWER");
+
+    assert_eq!(Vec::from_iter(found.config.env.keys()), ["KEY", "ROUNDS"]);
+    assert_eq!(found.config.env["KEY"], Variable::Text("to do".into()));
+    assert_eq!(found.warnings.len(), 3);
+}

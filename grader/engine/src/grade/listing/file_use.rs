@@ -40,7 +40,7 @@ pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<Fil
     let mut used = FileUse::default();
     trial.add_files(&mut used, false).await?;
     trial.add_files(&mut used, true).await?;
-    if suite.has_private_script {
+    if suite.has_build_script {
         trial.add_script_outputs(&mut used).await?;
     }
     Ok(used)

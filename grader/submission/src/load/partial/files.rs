@@ -12,7 +12,8 @@ use crate::load::LoadLimits;
 use crate::load::file::{FileError, read_inside};
 use crate::locate::{Folder, LoadError};
 use crate::sources::file_name;
-use moulinette_model::exercise::Exercise;
+use crate::targets;
+use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
@@ -61,7 +62,8 @@ pub(super) fn read(
     for folder in upload.folders {
         let paths = list(&folder.path, limits)?;
         let has_full_paths = paths.iter().any(|path| {
-            path.starts_with("src/") && (starter.contains_key(path) || *path == exercise.entry)
+            let is_known = starter.contains_key(path) || *path == exercise.entry;
+            (path.starts_with("src/") && is_known) || moved_program(path, exercise).is_some()
         });
         listed.extend(
             paths
@@ -99,6 +101,14 @@ pub(super) fn read(
         });
     }
     Ok(files)
+}
+
+/// Returns the program of `exercise` whose root a student has moved to `path`, in `src/bin`.
+pub(super) fn moved_program<'e>(path: &str, exercise: &'e Exercise) -> Option<&'e Program> {
+    exercise.programs.iter().find(|program| {
+        let roots = targets::paths_in_programs_folder(program);
+        program.path != path && roots.iter().any(|root| root == path)
+    })
 }
 
 fn surroundings(folder: &Folder, upload: &str) -> Vec<String> {

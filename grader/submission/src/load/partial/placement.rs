@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::files::File;
+use super::files::{File, moved_program};
 use crate::cfg::Cfg;
 use crate::completion::{is_outside_build, other_module_file};
 use crate::modules::{self, parent};
@@ -29,6 +29,7 @@ pub(super) fn place(files: &[File], exercise: &Exercise) -> Vec<Place> {
     let mut paths: BTreeSet<String> = exercise.starter.files.keys().cloned().collect();
     paths.insert(exercise.entry.clone());
     paths.extend(moved_modules(files, &paths));
+    paths.extend(moved_programs(files, exercise).cloned());
 
     let mut places = Vec::new();
     for _ in 0..MAX_ROUNDS {
@@ -151,6 +152,15 @@ fn moved_modules(files: &[File], paths: &BTreeSet<String>) -> Vec<String> {
     moved
 }
 
+/// Returns the paths of the `files` that are programs of the exercise, moved into `src/bin`.
+fn moved_programs<'a>(
+    files: &'a [File],
+    exercise: &'a Exercise,
+) -> impl Iterator<Item = &'a String> {
+    let paths = files.iter().map(|file| &file.path);
+    paths.filter(|path| moved_program(path, exercise).is_some())
+}
+
 /// Returns the files that the crate lacks for its `mod name;` items, with `files` in their `places`.
 fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec<String> {
     let mut code = BTreeMap::new();
@@ -169,6 +179,7 @@ fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec
     let cfg = Cfg::new("", &[], true);
     let mut missing = Vec::new();
     let programs = exercise.programs.iter().map(|program| &program.path);
+    let programs = programs.chain(moved_programs(files, exercise));
     for root in programs.chain([&exercise.entry]) {
         for module in modules::read(&code, root, &cfg) {
             let folder = format!("{}{}", parent(root), module.path.replace("::", "/"));

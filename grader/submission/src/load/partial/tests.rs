@@ -7,7 +7,7 @@ use tempfile::TempDir;
 
 use crate::fixtures;
 use crate::load::{self, LoadLimits, LoadOutcome, Sources};
-use moulinette_model::exercise::Exercise;
+use moulinette_model::exercise::{Exercise, Program};
 
 const MANIFEST: &str = "[package]\nname = 'ex00'\nedition = '2021'\n";
 const STARTER: [(&str, &str); 9] = [
@@ -185,4 +185,45 @@ fn an_unreadable_file_is_not_replaced_by_the_starters() {
 fn unrelated_files_are_no_submission() {
     assert_eq!(read_for(&exercise(), &[("other.rs", "// work")]), None);
     assert_eq!(read_for(&exercise(), &[("ex05/src/lib.rs", "")]), None);
+}
+
+#[test]
+fn an_unreadable_manifest_is_refused() {
+    let large = "#".repeat(2 << 20);
+    for work in ["ex00/sums.rs", "ex00/src/one/sums.rs", "ex00/src/lib.rs"] {
+        let reason = refusal(&[("ex00/Cargo.toml", &large), (work, "// work")]);
+        assert!(reason.contains("cannot read the manifest"), "{reason}");
+    }
+}
+
+#[test]
+fn a_moved_program_is_not_replaced_by_the_starters() {
+    let mut exercise = exercise();
+    exercise.entry = "src/main.rs".to_owned();
+    exercise.programs.push(Program {
+        name: "tool".to_owned(),
+        path: exercise.entry.clone(),
+    });
+    let starter = [
+        ("Cargo.toml", MANIFEST),
+        ("src/main.rs", ""),
+        ("src/sums.rs", ""),
+    ];
+    let starter = starter.map(|(path, text)| (path.to_owned(), text.into()));
+    exercise.starter.files = Arc::new(starter.into());
+    let read = |root| read_for(&exercise, &[(root, "// work"), ("src/sums.rs", "// work")]);
+
+    for root in ["src/bin/tool.rs", "src/bin/tool/main.rs"] {
+        let Some(LoadOutcome::Received(mut sources)) = read(root) else {
+            panic!("`{root}` is refused");
+        };
+        sources.complete(&exercise.starter);
+        assert_eq!(Vec::from_iter(sources.files.keys()), [root, "src/sums.rs"]);
+    }
+
+    let unknown = read("src/bin/other.rs");
+    assert!(
+        matches!(unknown, Some(LoadOutcome::Malformed(_))),
+        "{unknown:?}"
+    );
 }
