@@ -77,7 +77,7 @@ impl Manifest {
     }
 
     /// Removes the dependencies and dev-dependencies on the paths for which `is_unwanted` holds.
-    /// Returns their names.
+    /// Returns their names, each once.
     pub fn remove_dependencies(&mut self, is_unwanted: impl Fn(&Path) -> bool) -> Vec<String> {
         let mut removed = Vec::new();
         for key in ["dependencies", "dev-dependencies"] {
@@ -87,7 +87,7 @@ impl Manifest {
             entries.retain(|name, entry| {
                 let path = entry.get("path").and_then(Value::as_str);
                 let is_removed = path.is_some_and(|path| is_unwanted(Path::new(path)));
-                if is_removed {
+                if is_removed && !removed.iter().any(|known| known == name) {
                     removed.push(name.to_owned());
                 }
                 !is_removed
