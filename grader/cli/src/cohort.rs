@@ -13,7 +13,7 @@ use moulinette_cohort::{
     RosterFiles, Settings, Update, Upload,
 };
 use moulinette_course::Course;
-use moulinette_course::catalog::Catalog;
+use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_engine::grade::Grader;
 use moulinette_host::signals;
 use moulinette_model::ids::ExerciseId;
@@ -42,7 +42,7 @@ pub struct CohortArgs {
     /// The layout of the input [default: detected]
     #[arg(long, value_name = "PLATFORM")]
     from: Option<Platform>,
-    /// Grade these exercises only [default: those of the earlier run, or all released ones]
+    /// Grade these exercises only [default: the assignment's, those of the earlier run, or all released ones]
     #[arg(long = "exercise", short, value_name = "ID")]
     exercises: Vec<ExerciseId>,
     /// Seed for generated test cases [default: drawn once and recorded in DIR]
@@ -151,9 +151,15 @@ fn set_up_class(
     let changed_setting =
         existing_class.and_then(|class| class.manifest.settings.difference(&settings));
     let is_new_class = existing_class.is_none();
+    let keeps_assignment = update.class.manifest.assignment == catalog.rules.selected_assignment;
     update.set_settings(settings)?;
     if is_new_class {
         update.class.manifest.language = common.language();
+    }
+
+    if !args.exercises.is_empty() || !keeps_assignment {
+        let manifest = &mut update.class.manifest;
+        manifest.name_exercises(&args.exercises, &catalog.rules);
     }
 
     // Copy the uploads into the class directory, and match them to the students.
@@ -166,7 +172,11 @@ fn set_up_class(
         ),
         None => None,
     };
+    let has_only_worksheet = download.is_none() && new_roster.is_none();
     update.class.manifest.take_in(download, new_roster);
+    if has_only_worksheet {
+        update::follow_worksheet(update, &args.exports, catalog)?;
+    }
     update.class.discard_results(&args.regrade)?;
 
     // Apply `--remove`, `--reinstate` and `--lang`, and load the rubrics, the adjustments of marks
@@ -192,8 +202,8 @@ fn set_up_class(
 
 /// Returns the roster that this run gives to `class`, if any.
 ///
-/// It is read from `files`. A download from Moodle or Canvas, `input`, may bring its own roster,
-/// which is used only if `files` yield none and the class has none yet.
+/// It is read from `files`. A download, `input`, may bring its own roster, which is used only if
+/// `files` yield none and the class has none of the instructor's.
 fn read_new_roster(
     files: RosterFiles<'_>,
     input: Option<&Input>,
@@ -204,7 +214,7 @@ fn read_new_roster(
     let earlier_roster = class.manifest.latest_roster();
     let mut roster = files.read(earlier_roster.as_ref(), &catalog.rules, exercises)?;
     if roster.is_none()
-        && earlier_roster.is_none()
+        && earlier_roster.is_none_or(|earlier| earlier.is_from_download)
         && let Some(input) = input
     {
         roster = input.roster()?;
@@ -287,8 +297,8 @@ fn stop_if_interrupted(common: &Common) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Reads the exercises to grade. A class keeps its assignment and its exercises, even if more have
-/// been released since, unless the arguments name others.
+/// Reads the exercises to grade. Unless the arguments name others, a class keeps its assignment and
+/// follows the exercises of that. Without one, it keeps its own, even if more have been released.
 fn select(
     args: &CohortArgs,
     earlier: Option<&Class>,
@@ -311,7 +321,7 @@ fn select(
         ..common.clone()
     };
     let exercises = if args.exercises.is_empty() {
-        earlier.exercises()
+        earlier.manifest.assigned_exercises(&read_rules(course)?)
     } else {
         args.exercises.clone()
     };

@@ -46,6 +46,8 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     let classes_to_merge: &[Class] = &[];
     let (course, catalog) = update::catalog(&pending, classes_to_merge, assignment, common)?;
 
+    update::follow_worksheet(&mut pending, &args.exports, &catalog)?;
+
     // Bring the current rubrics, adjustments and hand marks into the class, and apply options such
     // as `--remove`.
     options.prepare(&mut pending, &course, &catalog, common)?;

@@ -5,11 +5,11 @@ use std::path::Path;
 
 use clap::Args;
 
-use super::export::Exports;
+use super::export::{ExportArgs, Exports};
 use super::{CliError, Common, Exit, output, selection, session};
-use moulinette_cohort::{AttentionList, Class, Roster, Row, Student, Update};
+use moulinette_cohort::{AttentionList, Class, Roster, RosterFiles, Row, Student, Update};
 use moulinette_course::Course;
-use moulinette_course::catalog::Catalog;
+use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_report::{escape, sanitize};
 
 #[derive(Debug, Args)]
@@ -73,13 +73,28 @@ pub(super) fn catalog(
         ));
     }
     let course = update.apply_rubrics(session::course(common)?, parts)?;
-    let exercises = parts.first().unwrap_or(&update.class).exercises();
+    let graded = &parts.first().unwrap_or(&update.class).manifest;
+    let exercises = graded.exercises_to_score(&read_rules(&course)?);
     let common = Common {
         assignment,
         ..common.clone()
     };
     let catalog = selection::catalog(&course, &exercises, &common)?;
     Ok((course, catalog))
+}
+
+/// Takes the groups, extensions and statuses from the worksheet that is to be filled in, if an
+/// earlier one gave the class its own.
+pub(super) fn follow_worksheet(
+    update: &mut Update,
+    exports: &ExportArgs,
+    catalog: &Catalog,
+) -> Result<(), CliError> {
+    let files = RosterFiles {
+        worksheet: exports.worksheet(),
+        ..RosterFiles::default()
+    };
+    Ok(update.class.follow_worksheet(files, &catalog.rules)?)
 }
 
 /// Completes `update`, a pending change to a class. Prints how the marks change, records them under

@@ -1,21 +1,15 @@
 //! The instructor's decisions in `adjustments.toml`, and the attempts that they apply to.
 //!
-//! A mark given by hand is a judgement of one piece of work. It applies to the upload that counted
-//! when it was first seen, and to later ones with the same sources. Points apply to every attempt.
+//! Each adjustment and each choice of an attempt has a [judgement](crate::judgement). A `mark` is for
+//! the upload that counted when it was written, and `points` are for all that the student had then.
 
-use std::collections::BTreeMap;
-
+use super::judgement::{Judgement, NO_UPLOAD, Recorder, View};
 use super::layout::ADJUSTMENTS;
-use super::{Attention, Class, CohortError, Concern, Manifest, Student};
+use super::{Attention, Class, CohortError, Concern, Manifest, Student, work};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
-use moulinette_model::adjustment::{Adjustment, Change, Decisions};
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
 use moulinette_model::scale::Scale;
-use moulinette_submission::load::LoadOutcome;
-
-/// Stands for the key of an upload where a student has none.
-pub(super) const NO_UPLOAD: &str = "none";
 
 /// Parses the text of `adjustments.toml` that the manifest holds, and validates it against the
 /// students and exercises of the class. `scale` is the mark for full points.
@@ -45,88 +39,110 @@ pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortErro
     .map_err(|problems| CohortError::Input(Invalid(problems).to_string()))
 }
 
-/// Records the upload that each adjustment was made for, unless it names an attempt itself. A known
-/// adjustment keeps its upload, and one that is gone is forgotten.
-pub(super) fn bind(class: &mut Class, scale: Scale) -> Result<(), CohortError> {
-    let decisions = parse(class, scale)?;
-    let manifest = &class.manifest;
+/// Gives each new adjustment and choice a judgement of the work that `view` shows.
+pub(super) fn record(decisions: &Decisions, view: View<'_>, recorder: &mut Recorder<'_>) {
+    for student in view.now.everyone() {
+        if let Some(&Choice::Attempt(number)) = decisions.choices.get(student.id.as_str()) {
+            let key = view.numbered(student, number).unwrap_or(NO_UPLOAD);
+            recorder.record_number(&name_choice(student), ADJUSTMENTS, number, key);
+        }
 
-    let mut uploads = BTreeMap::new();
-    for student in manifest.everyone() {
-        for adjustment in adjustments_of(student, &decisions) {
-            if adjustment.attempt.is_some() {
+        for adjustment in adjustments_of(student, decisions) {
+            let name = identify(student, adjustment);
+            if let Some(number) = adjustment.attempt {
+                let key = view.numbered(student, number).unwrap_or(NO_UPLOAD);
+                recorder.record_number(&name, ADJUSTMENTS, number, key);
                 continue;
             }
-            let name = identify(student, adjustment);
-            let known = manifest.adjusted_uploads.get(&name).map(String::as_str);
-            if let Some(key) = known.or(judged_upload(manifest, student)) {
-                uploads.insert(name, key.to_owned());
+
+            let mut judgement = Judgement::of(ADJUSTMENTS, view.counted(student));
+            if !matches!(adjustment.change, Change::Set(_)) {
+                let others = view.attempts(student).into_iter();
+                judgement.uploads.extend(others.map(str::to_owned));
+                judgement.uploads.sort();
+                judgement.uploads.dedup();
             }
+
+            // For somebody who joins a team, its adjustments are not new decisions.
+            if view.has_joined_team(student) {
+                let mut members = view.members(&student.team).into_iter();
+                let of_team = members.find_map(|it| recorder.earlier(&identify(it, adjustment)));
+                judgement = of_team.cloned().unwrap_or(judgement);
+            }
+            recorder.record(name, judgement);
         }
     }
-
-    class.manifest.adjusted_uploads = uploads;
-    Ok(())
 }
 
-/// Returns the key of the upload that a new judgement is about: that of the student's recorded
-/// mark, or else their last one. Returns `None` if that upload could not be read.
-pub(super) fn judged_upload<'a>(manifest: &'a Manifest, student: &'a Student) -> Option<&'a str> {
-    if let Some(recorded) = manifest.marks.get(&student.id)
-        && !recorded.upload.is_empty()
-    {
-        return Some(&recorded.upload);
+/// Returns the instructor's choice for `student`, unless it names an attempt whose number has
+/// passed to another upload.
+pub(super) fn choice(
+    manifest: &Manifest,
+    decisions: &Decisions,
+    student: &Student,
+) -> Option<Choice> {
+    let choice = *decisions.choices.get(student.id.as_str())?;
+    if let Choice::Attempt(number) = choice {
+        manifest.named_upload(&name_choice(student), student, number)?;
     }
-
-    match &student.upload {
-        None => Some(NO_UPLOAD),
-        Some(upload) if upload.key.is_empty() => None,
-        Some(upload) => Some(&upload.key),
-    }
+    Some(choice)
 }
 
-/// Returns the adjustments that apply to the student's upload whose digest is `key`.
+/// Returns the adjustments that apply to the student's upload with this `key`.
 ///
-/// Also returns a remark for the instructor on each adjustment that was made for other work, and
-/// has no `attempt` field to show that this is intended.
+/// Also returns a remark for the instructor on each decision that was made for other work, and has
+/// no `attempt` field to show that this is intended.
 pub(super) fn select(
     class: &Class,
     decisions: &Decisions,
     student: &Student,
     key: &str,
 ) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
-    let mut applied = Vec::new();
+    let manifest = &class.manifest;
+
     let mut attention = Vec::new();
+    let has_choice = decisions.choices.contains_key(student.id.as_str());
+    if has_choice && choice(manifest, decisions, student).is_none() {
+        attention.push(report_renumbered("the `[[choice]]`"));
+    }
+
+    let mut applied = Vec::new();
     for adjustment in adjustments_of(student, decisions) {
-        // An adjustment that is tied to no upload applies to any.
-        let Some(made_for) = adjusted_upload(&class.manifest, student, adjustment) else {
-            applied.push(adjustment.clone());
+        let name = identify(student, adjustment);
+        let exercise = adjustment.exercise.as_ref();
+        let description = format!("the manual adjustment ({})", describe(adjustment));
+
+        if let Some(number) = adjustment.attempt {
+            match manifest.named_upload(&name, student, number) {
+                Some(named) if work::is_same(class, exercise, named, key)? => {
+                    applied.push(adjustment.clone());
+                }
+                Some(_) => {}
+                None => attention.push(report_renumbered(&description)),
+            }
             continue;
+        }
+
+        let judgement = match manifest.judgement(&name) {
+            Some(judgement) if !judgement.covers(class, exercise, key)? => judgement,
+            _ => {
+                applied.push(adjustment.clone());
+                continue;
+            }
         };
-        if is_same_work(class, adjustment.exercise.as_ref(), made_for, key)? {
-            applied.push(adjustment.clone());
-            continue;
-        }
 
-        // It was made for other work. If the instructor named that attempt, skip it without a
-        // remark.
-        if adjustment.attempt.is_some() {
-            continue;
-        }
-
-        // A mark that is set by hand judges one piece of work, so it is not carried over. Added or
-        // subtracted points are.
-        let consequence = if matches!(adjustment.change, Change::Set(_)) {
-            "does not apply to the one that counts"
-        } else {
+        let is_carried_over =
+            manifest.has_old_rules && !matches!(adjustment.change, Change::Set(_));
+        let consequence = if is_carried_over {
             applied.push(adjustment.clone());
             "now applies to the attempt that counts"
+        } else {
+            "does not apply to the work that counts"
         };
         let text = format!(
-            "the manual adjustment ({}) was made for {}, and {consequence}; add `attempt = N` to it in \
-             {ADJUSTMENTS} to say which attempt it is for",
-            describe(adjustment),
-            describe_upload(&class.manifest, student, made_for),
+            "{description} was made for {}, and {consequence}; add `attempt = N` to it in {ADJUSTMENTS} to say \
+             which attempt it is for",
+            describe_work(manifest, student, &judgement),
         );
         attention.push(Attention::new(Concern::Adjustment, text));
     }
@@ -140,72 +156,29 @@ fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjus
     }
 }
 
-/// Returns the key of the upload that `adjustment` was made for, if that is known.
-fn adjusted_upload<'a>(
-    manifest: &'a Manifest,
-    student: &Student,
-    adjustment: &Adjustment,
-) -> Option<&'a String> {
-    match adjustment.attempt {
-        Some(number) => {
-            let attempt = student.attempts.get(number - 1)?;
-            Some(&manifest.upload_of(attempt).key)
-        }
-        None => manifest
-            .adjusted_uploads
-            .get(&identify(student, adjustment)),
-    }
+fn report_renumbered(decision: &str) -> Attention {
+    let text = format!(
+        "{decision} does not apply, because its `attempt` is now the number of other work; take it out of \
+         {ADJUSTMENTS}, apply that, and write it again if you mean that work"
+    );
+    Attention::new(Concern::Adjustment, text)
 }
 
-/// Names the upload with this `key` for the instructor, as an attempt of `student` if it is one.
-fn describe_upload(manifest: &Manifest, student: &Student, key: &str) -> String {
-    let index = student
-        .attempts
-        .iter()
-        .rposition(|attempt| manifest.upload_of(attempt).key == key);
+/// Names the work of `judgement` for the instructor, as an attempt of `student` if it is one.
+fn describe_work(manifest: &Manifest, student: &Student, judgement: &Judgement) -> String {
+    let index = student.attempts.iter().rposition(|attempt| {
+        let upload = manifest.upload_of(attempt);
+        judgement.uploads.contains(&upload.key)
+    });
     match index {
         Some(index) => format!("attempt {}", index + 1),
-        None if key == NO_UPLOAD => "an absentee".to_owned(),
-        None => "another upload".to_owned(),
+        None if judgement.uploads == [NO_UPLOAD] => "an absentee".to_owned(),
+        None => "other work".to_owned(),
     }
 }
 
-/// Returns whether two uploads have the same sources for `exercise`, or else for all exercises.
-pub(super) fn is_same_work(
-    class: &Class,
-    exercise: Option<&ExerciseId>,
-    key: &str,
-    other_key: &str,
-) -> Result<bool, CohortError> {
-    if key == other_key {
-        return Ok(true);
-    }
-    Ok(digest_sources(class, exercise, key)? == digest_sources(class, exercise, other_key)?)
-}
-
-/// Returns a digest of each exercise of the upload with this `key`, or of `only` that one.
-fn digest_sources(
-    class: &Class,
-    only: Option<&ExerciseId>,
-    key: &str,
-) -> Result<Vec<(ExerciseId, blake3::Hash)>, CohortError> {
-    if key == NO_UPLOAD {
-        return Ok(Vec::new());
-    }
-
-    let mut digests = Vec::new();
-    for (id, outcome) in class.submission(key)?.exercises {
-        if only.is_some_and(|only| *only != id) {
-            continue;
-        }
-        let digest = match outcome {
-            LoadOutcome::Received(sources) => sources.digest(),
-            // The sources were not kept, so only the whole upload can be compared.
-            LoadOutcome::Malformed(_) => blake3::hash(key.as_bytes()),
-        };
-        digests.push((id, digest));
-    }
-    Ok(digests)
+fn name_choice(student: &Student) -> String {
+    format!("{} choice", student.id)
 }
 
 /// Identifies an adjustment. Another mark is another judgement; another reason is not.

@@ -19,6 +19,8 @@ pub(super) struct Arrival {
     pub corrects_times: bool,
     /// The students for whom a later time means another upload, and never a correction.
     pub dated_by_lms: BTreeSet<StudentId>,
+    /// The indices of the known uploads in which this download has a newly assigned exercise.
+    pub extended: BTreeSet<usize>,
 }
 
 /// Replaces the roster's times, which matching leaves in `students`, with those of each attempt.
@@ -26,6 +28,7 @@ pub(super) fn date(students: &mut [Student], uploads: &mut Vec<Upload>, arrival:
     for student in students.iter_mut() {
         set_aside_unreadable(student, uploads);
     }
+    share_times_with_newcomers(students, uploads);
     add_repeated(students, uploads, arrival.download);
 
     for student in students {
@@ -101,6 +104,26 @@ fn stored_time(student: &Student, attempt: &Attempt, uploads: &[Upload]) -> Opti
     from_roster.or(upload.found.submitted_at)
 }
 
+/// Gives those who join a team the times that its uploads have for the other members.
+fn share_times_with_newcomers(students: &[Student], uploads: &mut [Upload]) {
+    let mut teams: BTreeMap<&str, Vec<&Student>> = BTreeMap::new();
+    for student in students.iter().filter(|student| !student.team.is_empty()) {
+        teams.entry(&student.team).or_default().push(student);
+    }
+
+    for members in teams.values() {
+        for student in members {
+            for attempt in &student.attempts {
+                let times = &mut uploads[attempt.upload].roster_times;
+                let of_members = members.iter().filter_map(|member| times.get(&member.id));
+                if let Some(time) = of_members.max().copied() {
+                    times.entry(student.id.clone()).or_insert(time);
+                }
+            }
+        }
+    }
+}
+
 /// Stores the roster's time with each upload of `student` that it describes.
 fn store_roster_times(student: &Student, uploads: &mut [Upload], arrival: &Arrival) {
     for attempt in &student.attempts {
@@ -140,8 +163,9 @@ fn should_store_time(
 
     // Moodle's worksheet can serve as the roster, and may be newer than the download. A later time
     // in it then belongs to an upload that has not been downloaded yet, and not to this one.
+    // An added exercise, though, may well have been handed in at that time.
     let is_from_worksheet = arrival.dated_by_lms.contains(&student.id);
-    if is_from_worksheet && time > known_time {
+    if is_from_worksheet && time > known_time && !arrival.extended.contains(&attempt.upload) {
         return false;
     }
 

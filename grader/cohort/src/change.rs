@@ -30,11 +30,13 @@ impl Change {
         format!("{}: {}", self.source, self.key)
     }
 
-    /// Returns whether this returns to a `superseded` value, or drops a void, a date or a decision.
+    /// Returns whether this returns to a `superseded` value, or drops an exercise, a void, a date or a
+    /// decision.
     pub(crate) fn undoes(&self, superseded: &BTreeSet<(String, Option<String>)>) -> bool {
         // The program and the compiler change on their own, and the language changes no mark.
         if self.source == CLASS && self.key != "assignment" {
-            return false;
+            let drops_exercise = self.new.is_none();
+            return drops_exercise;
         }
 
         let is_decision = self.is_personal()
@@ -56,6 +58,12 @@ impl Change {
     /// Returns whether this is a setting of one student or team.
     pub(crate) fn is_personal(&self) -> bool {
         matches!(self.source.as_str(), ROSTER | ADJUSTMENTS | HAND_MARKS)
+    }
+
+    /// Returns whether this changes the points of a criterion, or who has which upload.
+    pub(crate) fn concerns_markers(&self) -> bool {
+        let is_maximum = self.key.starts_with("criterion.") && self.key.ends_with(".points");
+        is_maximum || self.source == ROSTER
     }
 
     /// Returns whether this voids a check of a rubric, or stops doing so.

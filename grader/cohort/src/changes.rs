@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::change::{CLASS, Change, ROSTER};
 use super::layout::{ADJUSTMENTS, HAND_MARKS};
 use super::{Manifest, Student, StudentId, hand_marks};
+use moulinette_model::ids::ExerciseId;
 
 mod values;
 
@@ -18,7 +19,13 @@ pub(super) fn between(old: &Manifest, new: &Manifest) -> Vec<Change> {
     let mut changes = compare(CLASS, &values::of_class(old), &values::of_class(new));
 
     for (name, text) in new.rubrics.files() {
-        changes.extend(in_rubric(name, old.rubrics.text(name), text, new));
+        // An added exercise is one change, and not one for each line of its rubric.
+        let is_of = |id: &ExerciseId| name.strip_suffix(".toml") == Some(id.as_str());
+        let is_added =
+            new.settings.exercises.keys().any(is_of) && !old.settings.exercises.keys().any(is_of);
+        if !is_added {
+            changes.extend(in_rubric(name, old.rubrics.text(name), text, new));
+        }
     }
 
     if old.adjustments != new.adjustments {

@@ -168,7 +168,9 @@ impl Class {
     /// again changes it, so that earlier states keep their results.
     pub(super) fn results_key(&self, upload: &Upload) -> String {
         let grading = self.manifest.regrades.get(&upload.key).unwrap_or(&0);
-        let inputs = serde_json::to_vec(&(&self.manifest.settings, &upload.key, grading));
+        let graded_with = self.manifest.graded_with.as_ref();
+        let settings = graded_with.unwrap_or(&self.manifest.settings);
+        let inputs = serde_json::to_vec(&(settings, &upload.key, grading));
         storage::digest(&inputs.expect("all keys are strings"))
     }
 

@@ -9,9 +9,12 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::attempts::{self, Arrival};
 use super::input::UploadError;
-use super::{Class, Found, Input, Manifest, Platform, Roster, StudentId, Upload, matching};
+use super::{Class, CohortError, Found, Input, Manifest, Platform, Roster, RosterFiles};
+use super::{StudentId, Upload, matching, work};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
+use moulinette_model::rules::CourseRules;
+use moulinette_submission::load::Submission;
 
 const SEED_BITS: u32 = 53;
 
@@ -51,12 +54,13 @@ impl Class {
             };
 
             for (version, submission) in versions {
-                let mut upload = describe_upload(version);
-                match submission {
-                    Ok(submission) => upload.key = self.store_submission(&submission)?,
-                    Err(reason) => upload.error = Some(reason.to_string()),
-                }
-                uploads.push(upload);
+                uploads.push(match submission {
+                    Ok(submission) => self.store_upload(version, &submission)?,
+                    Err(reason) => Upload {
+                        error: Some(reason.to_string()),
+                        ..describe_upload(version)
+                    },
+                });
             }
         }
 
@@ -64,6 +68,52 @@ impl Class {
             uploads,
             ignored: input.ignored.clone(),
         })
+    }
+
+    /// Stores the files of `found`, which were read for the exercises of the class.
+    pub(super) fn store_upload(&self, found: Found, submission: &Submission) -> io::Result<Upload> {
+        Ok(Upload {
+            key: self.store_submission(submission)?,
+            work: work::of(submission, &self.exercises()),
+            ..describe_upload(found)
+        })
+    }
+
+    /// Updates the roster from the Moodle worksheet in `files`, which comes without a download. A
+    /// later time in it belongs to an upload that the class lacks, and is no correction.
+    ///
+    /// Does nothing unless an earlier worksheet described the uploads, or while the rules of
+    /// version 1.0.0 apply.
+    pub fn follow_worksheet(
+        &mut self,
+        files: RosterFiles<'_>,
+        rules: &CourseRules,
+    ) -> Result<(), CohortError> {
+        let earlier = self.manifest.latest_roster().filter(Roster::has_worksheet);
+        if earlier.is_none() || self.manifest.has_old_rules {
+            return Ok(());
+        }
+
+        if let Some(roster) = files.read(earlier.as_ref(), rules, &self.exercises())? {
+            self.manifest.match_again(None, Some(roster), false);
+        }
+        Ok(())
+    }
+
+    /// Records the work in the uploads that version 1.0.0 stored, as far as they can be read.
+    pub(super) fn complete_uploads(&mut self) {
+        let graded_with = self.manifest.graded_with.as_ref();
+        let settings = graded_with.unwrap_or(&self.manifest.settings);
+        let exercises: Vec<_> = settings.exercises.keys().cloned().collect();
+
+        for index in 0..self.manifest.uploads.len() {
+            let upload = &self.manifest.uploads[index];
+            if upload.work.is_empty() && upload.error.is_none() {
+                // A lost copy is treated as having no exercise, until a download brings it back.
+                let submission = self.submission(&upload.key).unwrap_or_default();
+                self.manifest.uploads[index].work = work::of(&submission, &exercises);
+            }
+        }
     }
 }
 
@@ -85,7 +135,15 @@ impl Manifest {
     /// A roster without a download corrects the times of the uploads that arrived last.
     pub fn take_in(&mut self, download: Option<Download>, roster: Option<Roster>) {
         let corrects_times = download.is_none() && roster.is_some();
+        self.match_again(download, roster, corrects_times);
+    }
 
+    fn match_again(
+        &mut self,
+        download: Option<Download>,
+        roster: Option<Roster>,
+        corrects_times: bool,
+    ) {
         let earlier_zone = self.roster.as_ref().and_then(Roster::time_zone);
         if let Some(roster) = roster {
             self.add_roster(roster);
@@ -104,16 +162,18 @@ impl Manifest {
         } else {
             self.students_dated_by_worksheet()
         };
-        let arrival = Arrival {
+        let mut arrival = Arrival {
             download: self.next_download(),
             corrects_times,
             dated_by_lms,
+            extended: BTreeSet::new(),
         };
 
         if let Some(download) = download {
-            self.add_uploads(download.uploads, arrival.download);
+            self.add_uploads(download.uploads, &mut arrival);
             self.ignored = download.ignored;
         }
+        self.update_authors();
 
         // Match the uploads to students, give each attempt its time, and select those that count.
         let mut students = matching::students(&self.uploads, self.roster.as_ref());
@@ -142,9 +202,8 @@ impl Manifest {
     }
 
     /// Records `uploads` as the contents of the latest download, so that only they are
-    /// `is_current`. Those that the class does not have yet are added, with `number` as the number
-    /// of their download.
-    fn add_uploads(&mut self, uploads: Vec<Upload>, number: u32) {
+    /// `is_current`. Those that the class does not have yet are added.
+    fn add_uploads(&mut self, uploads: Vec<Upload>, arrival: &mut Arrival) {
         // Forget an earlier upload that could not be read, if this download has one of the same
         // name.
         let names: BTreeSet<&String> = uploads.iter().map(|upload| &upload.name).collect();
@@ -160,17 +219,64 @@ impl Manifest {
                 self.platform = upload.found.platform;
             }
 
-            if let Some(known) = self.uploads.iter_mut().rfind(|old| old.is_same(&upload)) {
-                known.found = upload.found;
-                known.is_current = true;
-            } else {
+            let Some(index) = self.uploads.iter().rposition(|old| old.is_same(&upload)) else {
                 self.uploads.push(Upload {
-                    download: number,
+                    download: arrival.download,
                     is_current: true,
                     roster_times: BTreeMap::new(),
+                    team: self.find_team(&upload),
                     ..upload
                 });
+                continue;
+            };
+
+            let known = &mut self.uploads[index];
+            let submitted = upload.work.iter().filter(|(_, files)| files.is_some());
+            if known.unread(submitted.map(|(id, _)| id)).is_some() {
+                arrival.extended.insert(index);
+            }
+            known.read_again(upload);
+        }
+    }
+
+    /// Returns the name of the team in which the joint authors of `upload` handed in before.
+    fn find_team(&self, upload: &Upload) -> Option<String> {
+        if upload.found.authors.len() <= 1 {
+            return None;
+        }
+        let mut newest_first = self.uploads.iter().rev();
+        let earlier = newest_first.find(|old| old.found.has_authors_of(&upload.found))?;
+        Some(earlier.team_name().to_owned())
+    }
+
+    /// Gives earlier uploads the authors of the current one with their name. The members of a
+    /// Gradescope submission or of a repository can change.
+    fn update_authors(&mut self) {
+        let mut authors_by_name = BTreeMap::new();
+        for upload in self.uploads.iter().filter(|upload| upload.is_current) {
+            let found = &upload.found;
+            authors_by_name.insert(upload.name.clone(), (found.platform, found.authors.clone()));
+        }
+
+        for upload in self.uploads.iter_mut().filter(|upload| !upload.is_current) {
+            if let Some((platform, authors)) = authors_by_name.get(&upload.name)
+                && *platform == upload.found.platform
+            {
+                upload.found.authors.clone_from(authors);
             }
         }
+    }
+}
+
+impl Upload {
+    /// Takes over the newest reading of this upload. It stays the same attempt.
+    fn read_again(&mut self, newest: Self) {
+        if self.key != newest.key && !self.earlier_keys.contains(&self.key) {
+            self.earlier_keys.push(self.key.clone());
+        }
+        self.key = newest.key;
+        self.work = newest.work;
+        self.found = newest.found;
+        self.is_current = true;
     }
 }

@@ -2,9 +2,9 @@
 //!
 //! A [`Marker`] makes these from the stored results, and [`stream`] does so for a whole class.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Attention, Class, Outcome, Status, Student};
+use super::{Attention, Class, Concern, Outcome, Status, Student};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
@@ -108,7 +108,12 @@ impl<'a> Entry<'a> {
             results_key = class.results_key(upload);
         }
 
+        // Reports are withheld by the clock, which is no part of a state.
+        let mut concerns: BTreeSet<_> = row.attention.iter().map(|item| item.concern).collect();
+        concerns.remove(&Concern::Withheld);
+
         Outcome {
+            concerns,
             status: row.status,
             marks,
             attempt: row.attempt,

@@ -33,6 +33,14 @@ pub struct Found {
     pub(crate) parts: Vec<Part>,
 }
 
+impl Found {
+    /// Returns whether `other` is by exactly the same people.
+    pub(crate) fn has_authors_of(&self, other: &Self) -> bool {
+        let is_author = |author: &Author| self.authors.iter().any(|own| own.is_same(author));
+        self.authors.len() == other.authors.len() && other.authors.iter().all(is_author)
+    }
+}
+
 /// An entry of the input.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Part {
@@ -58,6 +66,16 @@ pub struct Author {
     /// Other ways to split the name of a Canvas entry into a name and a number.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub alternatives: Vec<Author>,
+}
+
+impl Author {
+    /// Compares by address if both have one, because students can edit their names and numbers.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        if self.email.is_empty() || other.email.is_empty() {
+            return self.name == other.name && self.lms_id == other.lms_id;
+        }
+        self.email.eq_ignore_ascii_case(&other.email)
+    }
 }
 
 /// The origin of the uploads.

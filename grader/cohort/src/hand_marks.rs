@@ -1,15 +1,13 @@
 //! The points and comments in `hand-marks.csv`, and the work that they apply to.
 //!
-//! Like a `mark` in `adjustments.toml`, points are a judgement of the upload that counted when they
-//! were first seen. They also apply to later uploads with the same sources for that exercise.
+//! Each filled cell is a decision with a [judgement](crate::judgement) of its own.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
-use super::adjustments::{is_same_work, judged_upload};
 use super::layout::HAND_MARKS;
-use super::{Attention, Class, CohortError, Concern, Manifest, Student};
+use super::{Class, CohortError, Student, storage};
 use moulinette_course::catalog::Catalog;
-use moulinette_model::adjustment::{HandMark, HandMarks};
 use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
 
@@ -18,6 +16,8 @@ mod extend;
 mod owners;
 mod parse;
 mod problem;
+mod record;
+mod select;
 #[cfg(test)]
 mod tests;
 
@@ -38,6 +38,12 @@ struct Manual {
 #[derive(Debug, Default)]
 pub(super) struct HandSheet {
     criteria: Vec<Manual>,
+    /// For each criterion, the maximum in its heading.
+    stated_maxima: Vec<Option<Points>>,
+    /// The state of the class that this copy of the sheet was written for, if its heading says so.
+    pub state: Option<u32>,
+    /// The filled rows that are for nobody in the class.
+    pub strays: Vec<Problem>,
     /// By student ID, or by `team NAME`.
     lines: BTreeMap<String, Line>,
     /// The filled columns that look like criteria, but are none that is marked by hand.
@@ -55,6 +61,8 @@ struct Line {
     attempt: Option<usize>,
     /// One for each criterion of the sheet, in their order.
     cells: Vec<Cells>,
+    /// The mistakes in it, which hold back the marks of its students.
+    mistakes: Vec<Problem>,
 }
 
 /// The two cells that a row has for one criterion.
@@ -90,83 +98,10 @@ impl HandSheet {
         !self.criteria.is_empty()
     }
 
-    /// Ties each filled cell of points to the upload that it judges. Returns a map from the cell's
-    /// ID to the key of that upload. The ID consists of the student or team, the criterion and the
-    /// points, so a cell whose points were changed counts as new.
-    ///
-    /// A cell that `manifest` knows already keeps its upload. A new one gets the upload that counts
-    /// now. Lines of the sheet that name an attempt themselves are skipped.
-    pub fn bind(&self, manifest: &Manifest) -> BTreeMap<String, String> {
-        // A team's line is tied to the upload of the first member who is visited, so put the
-        // students without any upload last.
-        let mut students: Vec<&Student> = manifest.everyone().collect();
-        students.sort_by_key(|student| student.attempts.is_empty());
-
-        let mut uploads = BTreeMap::new();
-        for student in students {
-            for line in self.lines_of(student) {
-                if line.attempt.is_some() {
-                    continue;
-                }
-                for (criterion, cells) in self.criteria.iter().zip(&line.cells) {
-                    let Some(points) = cells.points else {
-                        continue;
-                    };
-                    let cell_id = line.identify(criterion, points);
-                    let recorded_key = manifest
-                        .hand_marked_uploads
-                        .get(&cell_id)
-                        .map(String::as_str);
-                    let current_key = judged_upload(manifest, student);
-                    if let Some(key) = recorded_key.or(current_key) {
-                        uploads.entry(cell_id).or_insert_with(|| key.to_owned());
-                    }
-                }
-            }
-        }
-        uploads
-    }
-
-    /// Returns the marks that apply to the student's upload with this `key`, and reports those that
-    /// were or may have been given for other work. A student's own cells come before those of the
-    /// team.
-    pub fn select(
-        &self,
-        class: &Class,
-        student: &Student,
-        key: &str,
-    ) -> Result<(HandMarks, Vec<Attention>), CohortError> {
-        // These are the student's own line of the sheet and that of the team, in this order.
+    /// Returns whether a row of the student or of their team has a mistake.
+    pub(crate) fn has_mistakes(&self, student: &Student) -> bool {
         let lines = self.lines_of(student);
-
-        let mut marks = HandMarks::new();
-        let mut attention = Vec::new();
-        for (index, criterion) in self.criteria.iter().enumerate() {
-            let Some((line, points)) = first_points(&lines, index) else {
-                continue;
-            };
-
-            if !line.applies_to(class, student, key, criterion, points)? {
-                attention.push(report_other_work(line));
-                continue;
-            }
-
-            // If several attempts have the same sources and the line names none of them, the points
-            // apply, but may have been meant for another one.
-            if line.attempt.is_none()
-                && has_similar_attempts(class, student, &criterion.exercise, key)?
-            {
-                attention.push(report_similar_attempts(line));
-            }
-
-            let comment = first_comment(&lines, index).to_owned();
-            let marks_of_exercise = marks.entry(criterion.exercise.clone()).or_default();
-            marks_of_exercise.insert(criterion.id.clone(), HandMark { points, comment });
-        }
-
-        // Several criteria of one line give the same remark, which is needed only once.
-        attention.dedup();
-        Ok((marks, attention))
+        lines.iter().any(|line| !line.mistakes.is_empty())
     }
 
     /// Returns the student's own row and then that of the team, as far as they exist.
@@ -185,104 +120,22 @@ impl HandSheet {
 }
 
 impl Line {
-    /// Returns whether this line's `points` for `criterion` apply to the student's upload with this
-    /// `key`.
-    fn applies_to(
-        &self,
-        class: &Class,
-        student: &Student,
-        key: &str,
-        criterion: &Manual,
-        points: Points,
-    ) -> Result<bool, CohortError> {
-        let manifest = &class.manifest;
-
-        // Find the key of the upload that the points were given for: that of the attempt that the
-        // line names, or else the one that was recorded when the points were first seen.
-        let given_for = if let Some(number) = self.attempt {
-            // A member of a team may have fewer attempts than the others.
-            let Some(attempt) = student.attempts.get(number - 1) else {
-                return Ok(false);
-            };
-            &manifest.upload_of(attempt).key
-        } else {
-            // Points that are tied to no upload apply to any.
-            let Some(bound) = manifest
-                .hand_marked_uploads
-                .get(&self.identify(criterion, points))
-            else {
-                return Ok(true);
-            };
-            bound
-        };
-        is_same_work(class, Some(&criterion.exercise), given_for, key)
+    /// Returns whether the marker has written anything for a criterion.
+    fn is_filled(&self) -> bool {
+        let is_filled = |cells: &Cells| cells.points.is_some() || !cells.comment.is_empty();
+        self.cells.iter().any(is_filled) || !self.mistakes.is_empty()
     }
 
-    /// Identifies the points of one cell. Other points are another judgement.
-    fn identify(&self, criterion: &Manual, points: Points) -> String {
+    /// Names the decision to give these points.
+    fn name_points(&self, criterion: &Manual, points: impl Display) -> String {
         format!("{} {criterion} {points}", self.owner)
     }
-}
 
-/// Returns the first of `lines` that has points for the criterion at `index`, with those points.
-fn first_points<'a>(lines: &[&'a Line], index: usize) -> Option<(&'a Line, Points)> {
-    for &line in lines {
-        if let Some(points) = line.cells[index].points {
-            return Some((line, points));
-        }
+    /// Names the decision to write this comment.
+    fn name_comment(&self, criterion: &Manual, comment: &str) -> String {
+        let digest = storage::digest(comment.as_bytes());
+        format!("{} {criterion} comment {digest}", self.owner)
     }
-    None
-}
-
-/// Returns the first comment that `lines` have for the criterion at `index`, or an empty one.
-fn first_comment<'a>(lines: &[&'a Line], index: usize) -> &'a str {
-    for line in lines {
-        let comment = &line.cells[index].comment;
-        if !comment.is_empty() {
-            return comment;
-        }
-    }
-    ""
-}
-
-/// Returns whether more than one of the student's attempts has the sources of the upload `key`.
-/// Classes do not keep other files, such as a written answer.
-fn has_similar_attempts(
-    class: &Class,
-    student: &Student,
-    exercise: &ExerciseId,
-    key: &str,
-) -> Result<bool, CohortError> {
-    if student.attempts.len() <= 1 {
-        return Ok(false);
-    }
-
-    let mut similar = 0;
-    for attempt in &student.attempts {
-        let other_key = &class.manifest.upload_of(attempt).key;
-        if !other_key.is_empty() && is_same_work(class, Some(exercise), other_key, key)? {
-            similar += 1;
-        }
-    }
-    Ok(similar > 1)
-}
-
-fn report_other_work(line: &Line) -> Attention {
-    let text = format!(
-        "the points in row {} of {HAND_MARKS} were given for other work than counts now; check them, and \
-         copy the `attempt` from grades.csv into that row",
-        line.row
-    );
-    Attention::new(Concern::Adjustment, text)
-}
-
-fn report_similar_attempts(line: &Line) -> Attention {
-    let text = format!(
-        "several attempts have the same Rust sources, but their other files may differ; check that \
-         row {} of {HAND_MARKS} is for the one that counts, and copy its `attempt` from grades.csv",
-        line.row
-    );
-    Attention::new(Concern::Adjustment, text)
 }
 
 /// Returns the error for a sheet that has these `problems`.

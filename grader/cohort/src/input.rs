@@ -109,7 +109,10 @@ impl Input {
             return Ok(None);
         };
         match Roster::parse(scores.as_bytes(), &TimeZone::UTC) {
-            Ok(roster) => Ok(Some(roster)),
+            Ok(mut roster) => {
+                roster.is_from_download = true;
+                Ok(Some(roster))
+            }
             Err(reason) => Err(CohortError::Input(format!(
                 "invalid {}: {reason}",
                 classroom50::SCORES

@@ -14,7 +14,7 @@
 //! |---|---|---|
 //! | Read the download and the roster | [`Input`], [`Roster`] | `input`, `roster` |
 //! | Decide whose uploads are whose | [`Manifest::take_in`] | `download`, `matching`, `attempts` |
-//! | Take over the instructor's files | [`Update::prepare`] | `rubrics`, `adjustments`, `hand_marks`, `changes` |
+//! | Take over the instructor's files | [`Update::prepare`] | `rubrics`, `adjustments`, `hand_marks`, `judgement`, `changes` |
 //! | Grade the new uploads | [`Class::grade`], [`Slurm`] | `local`, `slurm` |
 //! | Score the class and record its marks | [`Update::finish`] | `entry`, `announce`, [`history`] |
 //! | Write the outputs | [`Published`] | `outputs`, `grades`, `page`, `review` |
@@ -34,6 +34,7 @@ mod class;
 mod download;
 mod enrolment;
 mod entry;
+mod exercises;
 pub mod export;
 mod found;
 mod grades;
@@ -41,11 +42,13 @@ mod hand_marks;
 mod heading;
 pub mod history;
 mod input;
+mod judgement;
 mod layout;
 mod ledger;
 mod local;
 mod matching;
 mod moodle;
+mod old_rules;
 mod outputs;
 mod page;
 mod renumbering;
@@ -62,6 +65,7 @@ mod student;
 mod term;
 mod time;
 mod update;
+mod work;
 
 #[cfg(test)]
 mod model_test;

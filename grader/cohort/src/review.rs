@@ -46,6 +46,16 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
         items.push(Attention::new(Concern::Roster, text));
     }
 
+    items.extend(review_team(&marker.class.manifest, student));
+    if let Some(effect) = marker.class.manifest.changed_by_new_rules.get(&student.id) {
+        let text = format!(
+            "this follows the rules of version 1.0.0; the current ones would {effect}, and `moulinette cohort \
+             --output {}` applies them",
+            marker.class.dir.display()
+        );
+        items.push(Attention::new(Concern::Adjustment, text));
+    }
+
     entry.row.attention.extend(items);
     entry.row.attention.sort();
     entry.row.attention.dedup();
@@ -81,6 +91,18 @@ fn review_class(manifest: &Manifest, catalog: &Catalog) -> Vec<Attention> {
         let text = format!(
             "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
             manifest.ignored.join(", ")
+        );
+        items.push(Attention::new(Concern::Ignored, text));
+    }
+
+    // With an assignment, a run grades such exercises or stops.
+    let lacking = manifest.lacking_exercises(&catalog.rules);
+    if manifest.assignment.is_none() && !lacking.is_empty() {
+        let ids: Vec<&str> = lacking.iter().map(|id| id.as_str()).collect();
+        let text = format!(
+            "the course now also has {}, which this class leaves out; when you next grade it, name the \
+             exercises that count with `--exercise`",
+            ids.join(", ")
         );
         items.push(Attention::new(Concern::Ignored, text));
     }
@@ -127,6 +149,24 @@ fn is_in_latest_input(manifest: &Manifest, student: &Student) -> bool {
         .iter()
         .any(|attempt| manifest.upload_of(attempt).is_current);
     is_listed || has_current_upload
+}
+
+/// Reports a teammate whom only an earlier roster lists, and whose uploads the student still shares.
+fn review_team(manifest: &Manifest, student: &Student) -> Option<Attention> {
+    let is_listed = !manifest.unlisted.contains(&student.id);
+    if manifest.unlisted.is_empty() || student.team.is_empty() || !is_listed {
+        return None;
+    }
+
+    let former = manifest
+        .students
+        .iter()
+        .find(|other| other.team == student.team && manifest.unlisted.contains(&other.id))?;
+    let text = format!(
+        "{} is missing from the latest roster, but still counts as a member of team {}",
+        former.id, student.team
+    );
+    Some(Attention::new(Concern::Roster, text))
 }
 
 /// Reports a status other than graded or excused, with its reason.

@@ -6,7 +6,7 @@ use std::path::Path;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
-use super::moodle::{Stage, Status};
+use super::moodle::{GROUP, Stage, Status};
 use super::sheet::{Sheet, SheetError};
 use super::{CohortError, Student};
 
@@ -46,6 +46,12 @@ pub struct Roster {
     pub warnings: Vec<String>,
     /// The zone in which its times were read, if that is not the course's.
     time_zone: Option<String>,
+    /// Whether its teams are the groups of a Moodle worksheet, and not a column of the instructor's.
+    #[serde(default)]
+    has_moodle_groups: bool,
+    /// Whether a download brought it, so that the next one replaces it.
+    #[serde(default)]
+    pub is_from_download: bool,
 }
 
 /// One student of a roster.
@@ -58,6 +64,9 @@ pub(super) struct Line {
     pub upload: String,
     /// The student's line in a Moodle worksheet.
     pub moodle: Option<Status>,
+    /// If a worksheet has completed `student`, the instructor's own cells.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub written: Option<Box<Student>>,
 }
 
 impl Roster {
@@ -95,6 +104,8 @@ impl Roster {
             lines,
             warnings,
             time_zone: None,
+            has_moodle_groups: sheet.column(&["team"]).is_none() && sheet.column(GROUP).is_some(),
+            is_from_download: false,
         })
     }
 }

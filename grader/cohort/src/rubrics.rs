@@ -8,12 +8,14 @@ use std::io;
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
+use toml::{Table, Value};
 
 use super::layout::APPLIED_RUBRICS;
 use super::ledger::Ledger;
 use super::storage;
 use moulinette_course::Course;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{CriterionId, ExerciseId};
+use moulinette_model::points::Points;
 
 /// The rubric files of a class, by names such as `course.toml`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,6 +79,27 @@ impl Rubrics {
     /// Returns the text of a file, which is empty if there is none.
     pub(super) fn text(&self, name: &str) -> &str {
         self.0.get(name).map_or("", |file| &file.text)
+    }
+
+    /// Returns the `points` that are written for a criterion.
+    pub(super) fn points(&self, exercise: &ExerciseId, criterion: &CriterionId) -> Option<Points> {
+        let file = format!("{exercise}.toml");
+        let table = self.find_table(&file, "criterion", "id", &criterion.to_string())?;
+        table.get("points")?.clone().try_into().ok()
+    }
+
+    /// Returns the number of exercises that are written for an assignment.
+    pub(super) fn count_exercises(&self, assignment: &str) -> Option<usize> {
+        let table = self.find_table("course.toml", "assignment", "name", assignment)?;
+        Some(table.get("exercises")?.as_array()?.len())
+    }
+
+    /// Finds the table of `array` in `file` whose `key` has this `value`.
+    fn find_table(&self, file: &str, array: &str, key: &str, value: &str) -> Option<Value> {
+        let contents: Table = self.text(file).parse().ok()?;
+        let mut tables = contents.get(array)?.as_array()?.iter();
+        let found = tables.find(|table| table.get(key).and_then(Value::as_str) == Some(value));
+        found.cloned()
     }
 
     /// Puts the class's own files into `course`, except where it has a replacement already.

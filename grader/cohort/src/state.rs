@@ -7,9 +7,10 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::change::Change;
+use super::judgement::Judgements;
 use super::rubrics::Rubrics;
 use super::storage::Format;
-use super::{Attempt, Platform, Roster, Status, Student, StudentId, Upload};
+use super::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grader;
 use moulinette_model::ids::ExerciseId;
@@ -27,6 +28,12 @@ pub struct Manifest {
     pub(super) unannounced: Option<Vec<Change>>,
     /// The settings that verdicts depend on.
     pub settings: Settings,
+    /// The settings under which the results are stored, if exercises were taken out since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) graded_with: Option<Settings>,
+    /// Whether the instructor named the exercises, so that the class gets no others.
+    #[serde(default)]
+    pub(super) has_named_exercises: bool,
     /// The selected assignment, if any.
     pub assignment: Option<String>,
     /// The language of the students' reports.
@@ -51,18 +58,35 @@ pub struct Manifest {
     pub(super) regrades: BTreeMap<String, u32>,
     /// The text of `adjustments.toml`.
     pub(super) adjustments: String,
-    /// For each adjustment that names no attempt, the key of the upload that it was made for.
-    pub(super) adjusted_uploads: BTreeMap<String, String>,
     /// The text of `hand-marks.csv`.
     #[serde(default)]
     pub(super) hand_marks: String,
-    /// For the points of each row that names no attempt, the key of the upload that they were given for.
+    /// The work that each human decision was made for.
     #[serde(default)]
+    pub(super) judgements: Judgements,
+    /// The number of the state since which markers have had the same uploads and rubrics.
+    #[serde(default)]
+    pub(super) same_work_since: u32,
+    /// Whether version 1.0.0 graded the class, so that its rules apply. See `old_rules.rs`.
+    #[serde(default = "is_old_by_default")]
+    pub(super) has_old_rules: bool,
+    /// Under those rules, the key of the upload that each adjustment was made for.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) adjusted_uploads: BTreeMap<String, String>,
+    /// The same for hand marks.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) hand_marked_uploads: BTreeMap<String, String>,
+    /// Under those rules, the effect that the current ones would have on each student.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) changed_by_new_rules: BTreeMap<StudentId, String>,
     /// Values that settings no longer have. Returning to one needs confirmation.
     pub(super) superseded: BTreeSet<(String, Option<String>)>,
     /// The rubrics.
     pub rubrics: Rubrics,
+}
+
+fn is_old_by_default() -> bool {
+    true
 }
 
 /// An entry of the history.
@@ -99,6 +123,9 @@ pub struct Outcome {
     pub days_late: u32,
     /// The number of manual adjustments that apply.
     pub adjustments: usize,
+    /// The kinds of attention for which the student is listed.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub concerns: BTreeSet<Concern>,
 }
 
 /// Everything besides the upload that verdicts depend on. Points are not part of it.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::{Span, Timestamp};
 use serde::{Deserialize, Serialize};
 
+use super::work::{self, Work};
 use super::{Attention, Found, Platform};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
@@ -168,6 +169,15 @@ pub struct Upload {
     pub found: Found,
     /// A digest of its contents, which names the stored copy. Empty if there is an `error`.
     pub key: String,
+    /// The keys that it had when it was read for other exercises, or by another version.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier_keys: Vec<String>,
+    /// For each exercise that it was read for, a digest of its files, if it has any.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub work: Work,
+    /// The name of the team of its authors, if they have handed in together before.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub team: Option<String>,
     /// The reason why it cannot be graded, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
@@ -188,14 +198,35 @@ impl Upload {
         }
     }
 
+    /// Returns the name of the team that its authors form: that of their first upload.
+    pub(super) fn team_name(&self) -> &str {
+        self.team.as_deref().unwrap_or(&self.name)
+    }
+
+    /// Returns whether `key` is or was its key.
+    pub(super) fn has_key(&self, key: &str) -> bool {
+        self.key == key || self.earlier_keys.iter().any(|earlier| earlier == key)
+    }
+
+    /// Returns one of `exercises` that it was not read for, and whose files the class lacks.
+    pub(super) fn unread<'a>(
+        &self,
+        mut exercises: impl Iterator<Item = &'a ExerciseId>,
+    ) -> Option<&'a ExerciseId> {
+        // Version 1.0.0 recorded no work, and never added an exercise.
+        exercises.find(|id| !self.work.is_empty() && !self.work.contains_key(*id))
+    }
+
     /// Returns whether `other` is the same upload, seen in another download.
     pub(super) fn is_same(&self, other: &Self) -> bool {
-        let has_same_contents = self.name == other.name && self.key == other.key;
-        let has_same_origin = self.found.authors == other.found.authors
-            && self.found.submitted_at == other.found.submitted_at;
+        let has_same_origin =
+            self.name == other.name && self.found.submitted_at == other.found.submitted_at;
         // Only Canvas's numbers are the same in every download.
         let has_other_number =
             self.found.platform == Platform::Canvas && self.found.sequence != other.found.sequence;
-        has_same_contents && has_same_origin && !has_other_number
+        if !has_same_origin || has_other_number {
+            return false;
+        }
+        self.key == other.key || work::agree(&self.work, &other.work)
     }
 }

@@ -9,11 +9,12 @@ use std::path::Path;
 
 use super::change::Change;
 use super::layout::{APPLIED_RUBRICS, MANIFEST};
-use super::{Attention, Class, CohortError, Concern, Manifest, Settings};
+use super::{Attention, Class, CohortError, Concern, Manifest, Settings, old_rules};
 use moulinette_course::Course;
 
 mod finish;
 mod hand_marks;
+mod judgements;
 mod merge;
 mod prepare;
 mod restore;
@@ -58,7 +59,11 @@ impl Update {
         Self::new(class, saved, None)
     }
 
-    fn new(class: Class, saved: Option<Manifest>, lock: Option<File>) -> Self {
+    fn new(mut class: Class, saved: Option<Manifest>, lock: Option<File>) -> Self {
+        if class.manifest.has_old_rules {
+            class.manifest.has_named_exercises = old_rules::has_named_exercises(&class);
+        }
+
         Self {
             class,
             confirmed: false,
@@ -106,18 +111,20 @@ impl Update {
         Ok(course)
     }
 
-    /// Sets how uploads are graded. The seed and the exercises of a class cannot change.
+    /// Sets how uploads are graded. The seed of a class cannot change.
+    ///
+    /// A class of version 1.0.0 follows the current rules from here on.
     pub fn set_settings(&mut self, settings: Settings) -> Result<(), CohortError> {
-        if let Some(saved) = &self.saved
-            && let Some(difference) = forbidden_difference(&saved.settings, &settings)
-        {
-            return Err(CohortError::Input(format!(
-                "`{}` holds a class that was graded with {difference}; give another `--output`",
-                self.class.dir.display(),
-            )));
+        let saved_seed = self.saved.as_ref().map(|saved| saved.settings.seed);
+        if saved_seed.is_some_and(|seed| seed != settings.seed) {
+            return Err(self.wrong_class("another seed"));
         }
 
-        self.class.manifest.settings = settings;
+        self.class.complete_uploads();
+        let manifest = &mut self.class.manifest;
+        manifest.drop_old_rules();
+        manifest.settings = settings;
+        manifest.graded_with = None;
         Ok(())
     }
 
@@ -137,23 +144,21 @@ impl Update {
         self.class
     }
 
+    /// Returns the error for a run that is meant for another class than one graded with this
+    /// `difference`.
+    fn wrong_class(&self, difference: &str) -> CohortError {
+        CohortError::Input(format!(
+            "`{}` holds a class that was graded with {difference}; give another `--output`",
+            self.class.dir.display(),
+        ))
+    }
+
     fn is_restoring(&self) -> bool {
         self.restored.is_some()
     }
 
     fn has_unsaved_changes(&self) -> bool {
         self.saved.as_ref() != Some(&self.class.manifest)
-    }
-}
-
-/// Names a difference between two settings that no class can take over, if they have one.
-fn forbidden_difference(old: &Settings, new: &Settings) -> Option<&'static str> {
-    if !old.exercises.keys().eq(new.exercises.keys()) {
-        Some("other exercises")
-    } else if old.seed != new.seed {
-        Some("another seed")
-    } else {
-        None
     }
 }
 

@@ -35,8 +35,13 @@ impl<'a> Marker<'a> {
 
     /// Returns the instructor's choice for `student`, or else the course's rule.
     pub(crate) fn choice(&self, student: &Student) -> Choice {
-        let own = self.decisions.choices.get(student.id.as_str()).copied();
+        let own = adjustments::choice(&self.class.manifest, &self.decisions, student);
         own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
+    }
+
+    /// Returns whether the student's rows in the sheet of hand marks have a mistake.
+    pub(crate) fn has_mistakes(&self, student: &Student) -> bool {
+        self.sheet.has_mistakes(student)
     }
 
     /// Scores the attempt that counts. Fails if stored results cannot be read.
@@ -117,7 +122,9 @@ impl<'a> Marker<'a> {
         let upload = self.class.manifest.upload_of(attempt);
         let record = self.class.record(upload)?;
 
-        let mut entry = if let Some(reason) = record.as_ref().and_then(Record::failure) {
+        let mut entry = if let Some(reason) = self.describe_unread(student, number) {
+            Entry::unmarked(student, Status::Pending, reason)
+        } else if let Some(reason) = record.as_ref().and_then(Record::failure) {
             Entry::unmarked(student, Status::Failed, reason)
         } else if let Some(Record::Graded(grading)) = record {
             let (applied, attention) =
@@ -133,6 +140,24 @@ impl<'a> Marker<'a> {
 
         entry.row.attempt = Some(number);
         Ok(entry)
+    }
+
+    /// Says why attempt `number` has no mark, if it was stored before an exercise was added.
+    ///
+    /// An attempt that a later one follows may be gone from the LMS. When the best one is sought, it
+    /// therefore counts with the exercises that it has.
+    pub(crate) fn describe_unread(&self, student: &Student, number: usize) -> Option<String> {
+        let manifest = &self.class.manifest;
+        let upload = manifest.upload_of(student.attempt(number));
+        let exercise = upload.unread(self.catalog.packages.keys())?;
+
+        let is_latest = attempts::latest(&student.attempts, &manifest.uploads).contains(&number);
+        if !is_latest && self.choice(student) == Choice::Rule(AttemptRule::Best) {
+            return None;
+        }
+        Some(format!(
+            "the upload was stored before {exercise} was added to the class; grade a download that has it"
+        ))
     }
 
     /// Returns the course's rules with the student's own due dates.

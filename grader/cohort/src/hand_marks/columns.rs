@@ -83,6 +83,21 @@ impl Columns {
     }
 }
 
+/// Finds the column `name`. Also returns the state of the class that its heading gives, as in
+/// `name (state 3)`.
+pub(super) fn find_names(sheet: &Sheet) -> Option<(usize, Option<u32>)> {
+    for (column, text) in sheet.header.iter().enumerate() {
+        let heading = normalize(text);
+        if heading == "name" {
+            return Some((column, None));
+        }
+        if let Some(rest) = heading.strip_prefix("name (state ") {
+            return Some((column, rest.trim_end_matches(')').parse().ok()));
+        }
+    }
+    None
+}
+
 /// Returns whether any row has text in `column`.
 pub(super) fn is_filled(sheet: &Sheet, column: usize) -> bool {
     sheet

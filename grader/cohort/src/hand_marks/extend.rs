@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use super::columns::{Columns, is_filled};
+use super::columns::{Columns, find_names, is_filled};
 use super::owners::has_team;
 use super::{HandSheet, Manual};
 use crate::sheet::Sheet;
@@ -13,9 +13,16 @@ use crate::{Student, safe_cell};
 const NEW_SHEET: &str = "\u{feff}id,team,name,attempt\n";
 
 /// Returns `text`, which gave `parsed`, with columns for all criteria and rows for all `students`.
+/// The heading of the names gets the number of the `state` whose work is to be marked, by which an
+/// older copy of the sheet is recognised.
 ///
 /// Unless a heading changes, the new rows are appended and `text` stays as it is, byte for byte.
-pub(crate) fn extend(text: &str, parsed: &HandSheet, students: &[Student]) -> io::Result<String> {
+pub(crate) fn extend(
+    text: &str,
+    parsed: &HandSheet,
+    students: &[Student],
+    state: u32,
+) -> io::Result<String> {
     let text = if text.is_empty() { NEW_SHEET } else { text };
     let original = Sheet::parse(text.as_bytes()).map_err(io::Error::other)?;
     let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
@@ -25,6 +32,9 @@ pub(crate) fn extend(text: &str, parsed: &HandSheet, students: &[Student]) -> io
         add_columns(&mut sheet, criterion);
     }
     add_rows(&mut sheet, parsed, students);
+    if let Some((column, _)) = find_names(&sheet) {
+        sheet.header[column] = format!("name (state {state})");
+    }
 
     let rendered = render(&sheet)?;
     if sheet.header != original.header {
@@ -86,7 +96,7 @@ fn add_rows(sheet: &mut Sheet, parsed: &HandSheet, students: &[Student]) {
 
         let mut line = vec![String::new(); sheet.header.len()];
         line[key_column] = safe_cell(key);
-        if let Some(name_column) = sheet.column(&["name"]) {
+        if let Some((name_column, _)) = find_names(sheet) {
             line[name_column] = safe_cell(&names.join(", "));
         }
         sheet.lines.push(line);

@@ -8,7 +8,7 @@ use crate::matching::spellings::{fold, is_placeholder};
 use crate::sheet::Sheet;
 use crate::{Student, safe_cell};
 
-const TEAM_PREFIX: &str = "team ";
+pub(super) const TEAM_PREFIX: &str = "team ";
 
 /// A student or a team that may have a row.
 #[derive(Clone, Copy)]

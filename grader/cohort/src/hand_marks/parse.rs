@@ -1,8 +1,11 @@
 //! Reads and validates the text of `hand-marks.csv`, in any dialect that a spreadsheet saves.
 
 use std::collections::BTreeMap;
+use std::mem;
 
-use super::columns::{Columns, Heading, Kind, is_filled, is_split_number, parse_points};
+use super::columns::{
+    Columns, Heading, Kind, find_names, is_filled, is_split_number, parse_points,
+};
 use super::owners::{Owner, Owners, row_key};
 use super::problem::{Mistake, Problem};
 use super::{Cells, HandSheet, Line, Manual};
@@ -13,8 +16,8 @@ use moulinette_model::points::Points;
 /// The number of the row of headings in a spreadsheet.
 const HEADER_ROW: usize = 1;
 
-/// Parses the sheet, which may be empty. Fails with all of its problems, in the order of their
-/// rows.
+/// Parses the sheet, which may be empty. Fails if its headings or its layout are wrong. A
+/// mistake in a row stays with that row.
 ///
 /// `criteria` are those that are marked by hand.
 pub(super) fn parse(
@@ -40,20 +43,25 @@ pub(super) fn parse(
             .iter()
             .map(|criterion| Columns::find(&sheet, criterion))
             .collect(),
+        stated_maxima: vec![None; criteria.len()],
         key_column,
+        names: find_names(&sheet),
         problems: Vec::new(),
     };
 
-    // Both steps add to `reader.problems`. `unused` has the headings of filled columns that name
-    // none of the criteria.
     let unused = reader.check_headings();
-    let lines = reader.read_rows(&Owners::of(students));
-
     if !reader.problems.is_empty() {
         return Err(reader.problems);
     }
+
+    let (lines, strays) = reader.read_rows(&Owners::of(students));
+    let state = reader.names.and_then(|(_, state)| state);
+    let stated_maxima = reader.stated_maxima;
     Ok(HandSheet {
         criteria,
+        stated_maxima,
+        state,
+        strays,
         lines,
         unused,
     })
@@ -65,8 +73,13 @@ struct Reader<'a> {
     criteria: &'a [Manual],
     /// The columns of each of the `criteria`.
     columns: Vec<Columns>,
+    /// The maximum in the heading of each of the `criteria`.
+    stated_maxima: Vec<Option<Points>>,
     /// The column `id`, or else `team`.
     key_column: usize,
+    /// The column `name`, and the state in its heading.
+    names: Option<(usize, Option<u32>)>,
+    /// The problems of the headings, or of the row that is being read.
     problems: Vec<Problem>,
 }
 
@@ -91,8 +104,8 @@ impl<'a> Row<'a> {
 impl Reader<'_> {
     /// Checks the headings of the form `EXERCISE/CRITERION`, for the columns that have any text.
     ///
-    /// Reports a column that repeats an earlier one, or whose `(max N)` is not the criterion's
-    /// maximum. Returns the headings that name no criterion that is marked by hand.
+    /// Reports a column that repeats an earlier one, and reads each `(max N)`.
+    /// Returns the headings that name no criterion that is marked by hand.
     fn check_headings(&mut self) -> Vec<String> {
         let mut unused = Vec::new();
         for (column, text) in self.sheet.header.iter().enumerate() {
@@ -111,18 +124,12 @@ impl Reader<'_> {
                 continue;
             };
 
-            let maximum = self.criteria[index].maximum;
-
             // `self.columns` has the columns that are read for each criterion. Any other is a
             // duplicate.
             if !self.columns[index].contains(column) {
                 self.report(HEADER_ROW, column, Mistake::DuplicateColumn);
-            } else if let Kind::Points {
-                stated_maximum: Some(stated),
-            } = heading.kind
-                && stated != maximum
-            {
-                self.report(HEADER_ROW, column, Mistake::OtherMaximum { maximum });
+            } else if let Kind::Points { stated_maximum } = heading.kind {
+                self.stated_maxima[index] = stated_maximum;
             }
         }
         unused
@@ -131,9 +138,10 @@ impl Reader<'_> {
     /// Parses each row of the sheet into a `Line`. Returns the lines by the key of their owner,
     /// the student or team that they are for: a student's ID, or `team NAME`.
     ///
-    /// A row for nobody in the class is skipped. It is a problem only if it has points or comments.
-    fn read_rows(&mut self, owners: &Owners) -> BTreeMap<String, Line> {
-        let mut lines = BTreeMap::new();
+    /// Also returns a problem for each row that has points or comments for nobody in the class.
+    fn read_rows(&mut self, owners: &Owners) -> (BTreeMap<String, Line>, Vec<Problem>) {
+        let mut lines: BTreeMap<String, Line> = BTreeMap::new();
+        let mut strays = Vec::new();
         for (index, cells) in self.sheet.lines.iter().enumerate() {
             let row = Row {
                 number: HEADER_ROW + 1 + index,
@@ -141,30 +149,50 @@ impl Reader<'_> {
             };
             let key_column = self.key_column_of(row);
             let key = row_key(self.sheet, cells).unwrap_or_default();
+            let is_filled = self.has_points_or_comments(row);
             let Some(owner) = owners.find(&key) else {
-                if self.has_points_or_comments(row) {
+                if is_filled {
                     self.report(row.number, key_column, Mistake::UnknownOwner { key });
+                    strays.append(&mut self.problems);
                 }
                 continue;
             };
 
-            self.check_name(row, owner, owners);
-            let line = Line {
-                owner: owner.key.to_owned(),
-                row: row.number,
-                cells: self.read_cells(row, owner),
-                attempt: self.read_attempt(row, owner),
-            };
-
-            if let Some(earlier) = lines.insert(owner.key.to_owned(), line) {
-                let mistake = Mistake::DuplicateRow {
-                    owner: earlier.owner,
-                    earlier_row: earlier.row,
-                };
-                self.report(row.number, key_column, mistake);
+            if let Some(earlier) = lines.get_mut(owner.key)
+                && earlier.is_filled()
+            {
+                if is_filled {
+                    let mistake = Mistake::DuplicateRow {
+                        owner: earlier.owner.clone(),
+                        earlier_row: earlier.row,
+                    };
+                    self.report(row.number, key_column, mistake);
+                    earlier.mistakes.append(&mut self.problems);
+                }
+                continue;
             }
+            lines.insert(owner.key.to_owned(), self.read_row(row, owner, owners));
         }
-        lines
+        (lines, strays)
+    }
+
+    /// Reads the row of `owner`. Mistakes count only if it has points or comments.
+    fn read_row(&mut self, row: Row<'_>, owner: Owner<'_>, owners: &Owners) -> Line {
+        self.check_name(row, owner, owners);
+        let attempt = self.read_attempt(row, owner);
+        let cells = self.read_cells(row, owner);
+
+        let mut mistakes = mem::take(&mut self.problems);
+        if !self.has_points_or_comments(row) {
+            mistakes.clear();
+        }
+        Line {
+            owner: owner.key.to_owned(),
+            row: row.number,
+            attempt,
+            cells,
+            mistakes,
+        }
     }
 
     /// Returns the column that says whom `row` is for: `team` if the row has no `id`.
@@ -184,7 +212,7 @@ impl Reader<'_> {
 
     /// Reports the name of another student, which shows that only some columns were sorted.
     fn check_name(&mut self, row: Row<'_>, owner: Owner<'_>, owners: &Owners) {
-        let Some(column) = self.sheet.column(&["name"]) else {
+        let Some((column, _)) = self.names else {
             return;
         };
 
@@ -203,9 +231,10 @@ impl Reader<'_> {
         let mut cells = Vec::new();
         for (index, criterion) in self.criteria.iter().enumerate() {
             let columns = self.columns[index];
+            let maximum = self.stated_maxima[index].unwrap_or(criterion.maximum);
             self.check_decimal_comma(row, columns);
             cells.push(Cells {
-                points: self.read_points(row, columns, criterion.maximum, owner),
+                points: self.read_points(row, columns, maximum, owner),
                 comment: row.text(columns.comment).to_owned(),
             });
         }
@@ -291,10 +320,10 @@ impl Reader<'_> {
     }
 }
 
-/// Returns the numbers in the sheet `text`, so that two versions of it can be compared. Points have
-/// keys such as `ada ex00/design`, and the `attempt` column has keys such as `ada attempt`.
+/// Returns the filled cells of the sheet `text`, so that two versions of it can be compared. Their
+/// keys are such as `ada ex00/design`, `ada ex00/design comment` and `ada attempt`.
 ///
-/// Nothing is validated, and whatever cannot be read is left out.
+/// Nothing is validated.
 pub(crate) fn values(text: &str) -> BTreeMap<String, String> {
     let mut values = BTreeMap::new();
     let Ok(sheet) = Sheet::parse(text.as_bytes()) else {
@@ -307,14 +336,17 @@ pub(crate) fn values(text: &str) -> BTreeMap<String, String> {
                 criterion,
                 kind: Kind::Points { .. },
             }) => criterion,
+            Some(comment) => format!("{} comment", comment.criterion),
             _ if normalize(heading) == "attempt" => "attempt".to_owned(),
             _ => continue,
         };
         for line in &sheet.lines {
-            if let Some(number) = parse_points(line[column].trim())
+            let text = line[column].trim();
+            if !text.is_empty()
                 && let Some(owner) = row_key(&sheet, line)
             {
-                values.insert(format!("{owner} {setting}"), number.to_string());
+                let value = parse_points(text).map_or(text.to_owned(), |it| it.to_string());
+                values.insert(format!("{owner} {setting}"), value);
             }
         }
     }

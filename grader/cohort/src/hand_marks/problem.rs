@@ -3,7 +3,7 @@
 use crate::sheet::SheetError;
 use moulinette_model::points::Points;
 
-/// A reason why the sheet cannot be applied.
+/// A reason why the sheet, or one of its rows, cannot be applied.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Problem {
     #[error(transparent)]
@@ -25,8 +25,6 @@ pub(crate) enum Problem {
 pub(crate) enum Mistake {
     #[error("an earlier column has this meaning; keep one")]
     DuplicateColumn,
-    #[error("the rubric now gives {maximum} points; convert these, and write `(max {maximum})`")]
-    OtherMaximum { maximum: Points },
     #[error("the class has no `{key}`; write an `id` or a `team` from grades.csv, as text")]
     UnknownOwner { key: String },
     #[error(

@@ -35,13 +35,24 @@ fn parse(text: &str, criterion_ids: &[&str]) -> Result<HandSheet, Vec<String>> {
     }
 
     let students = students();
-    parse::parse(text, criteria, &Vec::from_iter(&students))
-        .map_err(|problems| problems.iter().map(Problem::to_string).collect())
+    let describe = |problems: &[Problem]| Vec::from_iter(problems.iter().map(Problem::to_string));
+    let sheet = parse::parse(text, criteria, &Vec::from_iter(&students))
+        .map_err(|problems| describe(&problems))?;
+
+    let mut mistakes = describe(&sheet.strays);
+    for line in sheet.lines.values() {
+        mistakes.extend(describe(&line.mistakes));
+    }
+    if mistakes.is_empty() {
+        Ok(sheet)
+    } else {
+        Err(mistakes)
+    }
 }
 
 fn extend(text: &str, criterion_ids: &[&str]) -> String {
     let parsed = parse(text, criterion_ids).unwrap();
-    super::extend(text, &parsed, &students()).unwrap()
+    super::extend(text, &parsed, &students(), 3).unwrap()
 }
 
 #[test]
@@ -49,7 +60,7 @@ fn new_sheet_has_a_row_per_student_or_team() {
     let text = extend("", &["design"]);
     assert_eq!(
         text,
-        "\u{feff}id,team,name,attempt,ex00/design (max 20),ex00/design comment\n007,,007,,,\nada,,ada,,,\n\
+        "\u{feff}id,team,name (state 3),attempt,ex00/design (max 20),ex00/design comment\n007,,007,,,\nada,,ada,,,\n\
          ,'=red,\"bob, cy\",,,\n"
     );
     assert_eq!(extend(&text, &["design"]), text);
@@ -120,7 +131,7 @@ fn bad_cells_are_reported_with_row_and_column() {
         (",,,1,", "row 3, column B"),
         ("ada,,2,1,", "row 3, column C (`attempt`)"),
         ("ada,,0,1,", "row 3, column C"),
-        ("7,,,,", "row 3, column A (`id`): `007` is in row 2 too"),
+        ("7,,,1,", "row 3, column A (`id`): `007` is in row 2 too"),
         ("ada,,,12,5,", "line 4: more cells"),
         ("ada,,,1,\"Open\nbob,,,2,", "row 3: a quote"),
     ] {
@@ -130,9 +141,14 @@ fn bad_cells_are_reported_with_row_and_column() {
 }
 
 #[test]
-fn points_for_another_maximum_are_rejected() {
-    let problems = parse("id,ex00/design (max 10)\nada,8", &["design"]).unwrap_err();
-    assert!(problems[0].starts_with("row 1, column B") && problems[0].contains("now gives 20"));
+fn headings_give_the_maximum_and_the_state() {
+    let sheet = parse(
+        "id,name (state 2),ex00/design (max 30)\nada,,28",
+        &["design"],
+    )
+    .unwrap();
+    assert_eq!(sheet.stated_maxima, [Some(Points::from_hundredths(3000))]);
+    assert_eq!(sheet.state, Some(2));
     assert!(extend("id,ex00/design (max 10)\nada,", &["design"]).contains("(max 20)"));
     assert!(parse("id,ex00/design,ex00/design\nada,1,2", &["design"]).is_err());
     assert_eq!(

@@ -36,7 +36,8 @@ pub(super) fn assign(
         let Ok(basis) = authorship.decision.outcome else {
             continue;
         };
-        let found = &uploads[authorship.upload].found;
+        let upload = &uploads[authorship.upload];
+        let found = &upload.found;
 
         // If an `upload` cell already assigns an upload with a single author, a mere match of names
         // does not give it to anybody else.
@@ -59,9 +60,9 @@ pub(super) fn assign(
                 complete_identity(student, authorship.author, found.platform);
             }
 
-            // Joint authors form a team named after their upload, unless the roster gives them one.
+            // Joint authors form a team, unless the roster gives them one.
             if found.authors.len() > 1 && line.student.team.is_empty() {
-                student.team.clone_from(&found.name);
+                upload.team_name().clone_into(&mut student.team);
             }
         }
     }

@@ -78,9 +78,9 @@ impl UnlistedAuthors {
 
         let student = &mut self.students[index];
 
-        // Joint authors form a team that is named after their upload.
+        // Joint authors form a team.
         if upload.found.authors.len() > 1 {
-            student.team.clone_from(&upload.name);
+            upload.team_name().clone_into(&mut student.team);
         }
         student.attempts.push(Attempt::of(authorship.upload));
         if let Some(remark) = remark {

@@ -68,7 +68,7 @@ impl Command {
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Adjustment {
     Mark(u32),
     Points(u32),
@@ -90,8 +90,6 @@ pub struct State {
     enrolled: BTreeSet<&'static str>,
     /// The attempts of each student or team, in order of arrival.
     attempts: BTreeMap<&'static str, Vec<Work>>,
-    /// The work that each student's adjustment was made for.
-    adjusted: BTreeMap<&'static str, u32>,
 }
 
 #[derive(Debug, Clone)]
@@ -105,6 +103,8 @@ pub struct Model {
     /// Whether the state has changed since the marks were recorded.
     pub is_unfinished: bool,
     has_roster: bool,
+    /// The works that each adjustment was made for, including those that were withdrawn.
+    adjusted: BTreeMap<(&'static str, Adjustment), Vec<u32>>,
     /// The values that settings once had.
     earlier: BTreeSet<(String, String)>,
 }
@@ -177,13 +177,13 @@ impl Model {
                 removed: BTreeSet::new(),
                 enrolled: BTreeSet::new(),
                 attempts: BTreeMap::new(),
-                adjusted: BTreeMap::new(),
             },
             file: Decisions::default(),
             marks: Marks::new(),
             history: BTreeMap::new(),
             is_unfinished: false,
             has_roster,
+            adjusted: BTreeMap::new(),
             earlier: BTreeSet::new(),
         }
     }
@@ -249,6 +249,18 @@ impl Model {
             command.policy.unwrap_or(self.state.policy)
         };
 
+        for (&id, &adjustment) in &self.file.adjustments {
+            if self.adjusted.contains_key(&(id, adjustment)) {
+                continue;
+            }
+            let (_, counted) = self.marks[id].expect("it is written for a mark");
+            let works = match adjustment {
+                Adjustment::Mark(_) => vec![counted],
+                Adjustment::Points(_) => self.attempts(id).iter().map(|work| work.id).collect(),
+            };
+            self.adjusted.insert((id, adjustment), works);
+        }
+
         for &handed in &command.handed {
             self.receive(handed);
         }
@@ -266,13 +278,6 @@ impl Model {
             self.state.removed.remove(id);
         }
 
-        for (id, adjustment) in &self.file.adjustments {
-            let is_new = self.state.decisions.adjustments.get(id) != Some(adjustment);
-            if is_new {
-                let (_, work) = self.marks[id].expect("it is written for a mark");
-                self.state.adjusted.insert(id, work);
-            }
-        }
         self.state.decisions = self.file.clone();
         Some(())
     }
@@ -356,9 +361,14 @@ impl Model {
         };
         let mark = earned * (10 - days_late.min(5)) / 10;
 
-        match self.state.decisions.adjustments.get(student) {
-            Some(Adjustment::Mark(manual)) if self.state.adjusted[student] == work.id => *manual,
-            Some(Adjustment::Points(points)) => mark.saturating_sub(*points),
+        let Some((&id, &adjustment)) = self.state.decisions.adjustments.get_key_value(student)
+        else {
+            return mark;
+        };
+        let applies = self.adjusted[&(id, adjustment)].contains(&work.id);
+        match adjustment {
+            Adjustment::Mark(manual) if applies => manual,
+            Adjustment::Points(points) if applies => mark.saturating_sub(points),
             _ => mark,
         }
     }

@@ -50,13 +50,15 @@ pub(super) fn review_choice(
         Choice::Attempt(_) => describe_later_arrival(&counted, &others),
         Choice::Rule(rule @ AttemptRule::Best) => {
             describe_unexported(manifest, student, counted.upload)
+                .or_else(|| describe_incomplete(manifest, student))
                 .or_else(|| describe_team_uploads(student, rule, &counted, &others))
         }
         Choice::Rule(rule @ AttemptRule::Latest) => {
             describe_returned_attempt(manifest, &counted, &others)
                 .or_else(|| describe_team_uploads(student, rule, &counted, &others))
         }
-    }?;
+    };
+    let doubt = doubt.or_else(|| describe_departure(manifest, student, counted.upload))?;
     Some(Attention::new(Concern::Attempts, doubt))
 }
 
@@ -87,6 +89,37 @@ fn describe_unexported(manifest: &Manifest, student: &Student, counted: &Upload)
     None
 }
 
+/// Describes an attempt that was stored before an exercise was added, and so may deserve more.
+fn describe_incomplete(manifest: &Manifest, student: &Student) -> Option<String> {
+    let exercise = student.attempts.iter().find_map(|attempt| {
+        let upload = manifest.upload_of(attempt);
+        upload.unread(manifest.settings.exercises.keys())
+    })?;
+    Some(format!(
+        "the best attempt counts, but one was stored before {exercise} was added, and earns nothing for it; \
+         grade a download that has it, or add a `[[choice]]` to adjustments.toml"
+    ))
+}
+
+/// Describes joint work that is gone from the latest download, which has work of its other authors
+/// without `student`.
+fn describe_departure(manifest: &Manifest, student: &Student, counted: &Upload) -> Option<String> {
+    let authors = &counted.found.authors;
+    let own = student.attempts.iter().map(|it| manifest.upload_of(it));
+    if authors.len() <= 1 || own.into_iter().any(|upload| upload.is_current) {
+        return None;
+    }
+
+    let successor = manifest.uploads.iter().find(|upload| {
+        let mut others = upload.found.authors.iter();
+        upload.is_current && others.any(|other| authors.iter().any(|it| it.is_same(other)))
+    })?;
+    Some(format!(
+        "`{}` counts, but its other authors have handed in `{}` without this student; check the team",
+        counted.name, successor.name
+    ))
+}
+
 /// Describes an earlier attempt that the latest download has in place of the one that counts.
 fn describe_returned_attempt(
     manifest: &Manifest,
@@ -115,9 +148,12 @@ fn describe_team_uploads(
     counted: &Numbered<'_>,
     others: &[Numbered<'_>],
 ) -> Option<String> {
-    let has_several_names = others
-        .iter()
-        .any(|other| other.upload.name != counted.upload.name);
+    // Gradescope gives each submission of the same people another name.
+    let has_several_names = others.iter().any(|other| {
+        let is_resubmission = other.upload.found.authors.len() > 1
+            && other.upload.found.has_authors_of(&counted.upload.found);
+        other.upload.name != counted.upload.name && !is_resubmission
+    });
     if student.team.is_empty() || !has_several_names {
         return None;
     }

@@ -5,7 +5,7 @@ use std::path::Path;
 use jiff::tz::TimeZone;
 
 use super::{Line, Roster};
-use crate::{CohortError, Platform, Student, matching};
+use crate::{Attention, CohortError, Concern, Platform, Student, matching};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
@@ -79,8 +79,7 @@ fn combine(
 
     if let Some(roster) = roster {
         // A roster with Moodle's statuses is itself a worksheet, so the other one is not needed.
-        let has_moodle_statuses = roster.lines.iter().any(|line| line.moodle.is_some());
-        if has_moodle_statuses {
+        if roster.has_worksheet() {
             return Some(roster);
         }
         return Some(roster.completed_by(&worksheet));
@@ -133,34 +132,50 @@ impl Roster {
         find_zone(self.time_zone.as_deref()?).ok()
     }
 
+    /// Returns whether a Moodle worksheet has served as this roster, or has completed it.
+    pub(crate) fn has_worksheet(&self) -> bool {
+        self.lines.iter().any(|line| line.moodle.is_some())
+    }
+
     /// Returns whether this is a Moodle worksheet whose IDs are Moodle's participant numbers.
     fn is_worksheet(&self) -> bool {
-        self.lines
-            .iter()
-            .all(|line| line.moodle.is_some() && line.student.id.as_str() == line.student.lms_id)
+        self.lines.iter().all(|line| {
+            let is_completed = line.written.is_some();
+            line.moodle.is_some()
+                && !is_completed
+                && line.student.id.as_str() == line.student.lms_id
+        })
     }
 
     /// Keeps the cells that the instructor appended to an `earlier` download of this worksheet.
     fn with_additions_of(mut self, earlier: &Self) -> Self {
+        let has_own_teams = !earlier.has_moodle_groups && !self.has_moodle_groups;
         for line in &mut self.lines {
             let id = &line.student.id;
             if let Some(old_line) = earlier.lines.iter().find(|old| old.student.id == *id) {
                 line.keep_additions_of(old_line);
+                if has_own_teams {
+                    fill_if_empty(&mut line.student.team, &old_line.student.team);
+                }
             }
         }
         self
     }
 
     /// Adds the numbers, groups, times and extensions of a Moodle `worksheet` to the students who
-    /// are certainly on it, and warns of the others. The roster's own values stay.
+    /// are certainly on it, and warns of the others. The roster's own values stay, and those
+    /// of an earlier worksheet are replaced.
     pub(super) fn completed_by(mut self, worksheet: &Self) -> Self {
-        let students: Vec<&Student> = self.lines.iter().map(|line| &line.student).collect();
+        let students: Vec<&Student> = self.lines.iter().map(Line::as_written).collect();
         let matches = matching::find_lines(&students, &worksheet.lines);
 
         let mut unmatched_ids = Vec::new();
         for (line, matched) in self.lines.iter_mut().zip(matches) {
             match matched.as_deref() {
                 Ok(&[index]) => line.complete_from(&worksheet.lines[index]),
+                _ if line.moodle.is_some() => line.warn(
+                    "not on the latest Moodle worksheet, so the group and the times of an earlier one apply",
+                ),
                 _ => unmatched_ids.push(line.student.id.to_string()),
             }
         }
@@ -178,13 +193,24 @@ impl Roster {
 }
 
 impl Line {
+    /// Returns the student as the instructor described them.
+    fn as_written(&self) -> &Student {
+        self.written.as_deref().unwrap_or(&self.student)
+    }
+
+    fn warn(&mut self, text: &str) {
+        let item = Attention::new(Concern::Roster, text);
+        if !self.student.attention.contains(&item) {
+            self.student.attention.push(item);
+        }
+    }
+
     /// Takes the instructor's values from `old_line` where this line has none, and the longer of
     /// the two extensions.
     fn keep_additions_of(&mut self, old_line: &Self) {
         let student = &mut self.student;
         let old = &old_line.student;
         fill_if_empty(&mut self.upload, &old_line.upload);
-        fill_if_empty(&mut student.team, &old.team);
         fill_if_empty(&mut student.section, &old.section);
         student.submitted_at = student.submitted_at.or(old.submitted_at);
         student.due = student.due.or(old.due);
@@ -194,8 +220,23 @@ impl Line {
     /// Takes the status, and the missing parts of the identity, from the same student's line in a
     /// Moodle worksheet.
     fn complete_from(&mut self, worksheet_line: &Self) {
-        let student = &mut self.student;
         let participant = &worksheet_line.student;
+        if let Some(written) = &self.written {
+            self.student = Student::clone(written);
+        } else if self.moodle.is_none() {
+            self.written = Some(Box::new(self.student.clone()));
+        } else {
+            // The line is from an earlier worksheet, or version 1.0.0 has mixed it with one.
+            self.student.attention.clear();
+            if !self.student.team.is_empty() && self.student.team != participant.team {
+                self.warn(
+                    "the team in the roster is not the group in the latest Moodle worksheet; give the roster \
+                     again along with the worksheet",
+                );
+            }
+        }
+
+        let student = &mut self.student;
         fill_if_empty(&mut student.name, &participant.name);
         fill_if_empty(&mut student.email, &participant.email);
         fill_if_empty(&mut student.team, &participant.team);

@@ -103,6 +103,7 @@ impl Cells<'_> {
             student,
             upload: self.text(Column::Upload).to_owned(),
             moodle,
+            written: None,
         })
     }
 

@@ -6,7 +6,8 @@ use std::path::Path;
 
 use jiff::Timestamp;
 
-use crate::adjustments::{self, NO_UPLOAD};
+use crate::adjustments;
+use crate::judgement::NO_UPLOAD;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS};
 use crate::{Attention, Class, CohortError, Concern, Status, Student, storage};
 use moulinette_course::Course;

@@ -6,18 +6,21 @@ use std::io;
 use jiff::Timestamp;
 
 use super::{Update, encode};
+use crate::change::Change;
 use crate::entry::{Marker, stream};
 use crate::layout::MANIFEST;
-use crate::{CohortError, Outcome, Published, Revision, Status, StudentId, state_numbers};
-use crate::{announce, history, outputs, storage};
+use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
+use crate::{announce, history, outputs, review, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
+
+type Outcomes = BTreeMap<StudentId, Outcome>;
 
 impl Update {
     /// Describes what [`Self::finish`] would change, and counts the students that it would leave
     /// without a mark for their work.
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
-        let marks = self.compute_marks(catalog)?;
+        let (marks, doubts) = self.compute_marks(catalog)?;
 
         let mut text = announce::describe(&self.class.manifest, &marks, &self.changes).details;
         for note in &self.notes {
@@ -32,14 +35,15 @@ impl Update {
         }
 
         let gaps = self.describe_gaps(&marks);
-        if !gaps.is_empty() {
-            text += &format!("\nNeeds attention:\n{}", gaps.join("\n"));
+        if !gaps.is_empty() || !doubts.is_empty() {
+            let lines = [gaps.as_slice(), doubts.as_slice()].concat();
+            text += &format!("\nNeeds attention:\n{}", lines.join("\n"));
         }
         Ok((text, gaps.len()))
     }
 
     /// Returns an indented line, such as `pending: ada`, for each student whose work has no mark.
-    fn describe_gaps(&self, marks: &BTreeMap<StudentId, Outcome>) -> Vec<String> {
+    fn describe_gaps(&self, marks: &Outcomes) -> Vec<String> {
         let mut lines = Vec::new();
         for student in &self.class.manifest.students {
             let status = marks[&student.id].status;
@@ -69,7 +73,18 @@ impl Update {
         command: &str,
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<Published<'_>, CohortError> {
-        let marks = self.compute_marks(catalog)?;
+        self.record(catalog, command, announce)?;
+        outputs::publish(&self.class, catalog, &self.notes)
+    }
+
+    /// Does the work of [`Self::finish`], except for the outputs.
+    pub(crate) fn record(
+        &mut self,
+        catalog: &Catalog,
+        command: &str,
+        announce: impl FnOnce(&str) -> io::Result<()>,
+    ) -> Result<(), CohortError> {
+        let (marks, _) = self.compute_marks(catalog)?;
         if signals::received().is_some() {
             return Err(CohortError::Host(io::ErrorKind::Interrupted.into()));
         }
@@ -91,6 +106,10 @@ impl Update {
             self.save()?;
         }
 
+        if self.changes_work_to_mark(&marks) {
+            self.class.manifest.same_work_since = self.next_state()?;
+        }
+
         // Add the missing rows and columns to the sheet in which the instructor enters marks.
         self.extend_hand_marks(catalog)?;
 
@@ -104,8 +123,26 @@ impl Update {
         if self.has_unsaved_changes() {
             self.record_state(command, description)?;
         }
+        Ok(())
+    }
 
-        outputs::publish(&self.class, catalog, &self.notes)
+    /// Returns whether, with these new `marks`, a marker has other uploads or points before them.
+    fn changes_work_to_mark(&self, marks: &Outcomes) -> bool {
+        let manifest = &self.class.manifest;
+        let has_other_uploads = marks.iter().any(|(id, new)| {
+            let old = manifest.marks.get(id);
+            old.is_none_or(|old| old.upload != new.upload || old.attempts != new.attempts)
+        });
+        let has_other_settings = self.changes.iter().any(Change::concerns_markers);
+        has_other_uploads || has_other_settings || manifest.same_work_since == 0
+    }
+
+    /// Returns the number of the state that this update records.
+    fn next_state(&self) -> io::Result<u32> {
+        // The history is ahead of `class.json` if a run was killed between writing the two.
+        let last_in_history = state_numbers(&self.class.dir)?.last().copied();
+        let recorded = self.class.manifest.revision.number;
+        Ok(last_in_history.unwrap_or(0).max(recorded) + 1)
     }
 
     /// Writes the manifest as the next state of the history, and then as `class.json`.
@@ -114,12 +151,9 @@ impl Update {
         command: &str,
         description: announce::Description,
     ) -> io::Result<()> {
+        let number = self.next_state()?;
         let dir = &self.class.dir;
         let manifest = &mut self.class.manifest;
-
-        // The history is ahead of `class.json` if a run was killed between the two writes below.
-        let last_in_history = state_numbers(dir)?.last().copied().unwrap_or(0);
-        let number = last_in_history.max(manifest.revision.number) + 1;
         manifest.revision = Revision {
             number,
             time: Timestamp::now(),
@@ -133,32 +167,43 @@ impl Update {
         storage::write(&dir.join(MANIFEST), &bytes)
     }
 
-    /// Scores every student, and returns their outcomes by ID.
+    /// Scores every student, and returns their outcomes by ID. Also returns an indented line for
+    /// each decision that waits, and for each mistake in the sheet.
     ///
     /// Without `--confirm`, fails if a recorded mark would be withdrawn: the work had a mark, and
     /// now has none because its results are missing.
-    fn compute_marks(
-        &self,
-        catalog: &Catalog,
-    ) -> Result<BTreeMap<StudentId, Outcome>, CohortError> {
+    fn compute_marks(&self, catalog: &Catalog) -> Result<(Outcomes, Vec<String>), CohortError> {
         let class = &self.class;
         let marker = Marker::new(class, catalog)?;
 
         let mut marks = BTreeMap::new();
+        let mut doubts = Vec::new();
         let mut withdrawn = Vec::new();
 
         // The first closure scores students in parallel, and the second gets the results in order.
         stream(
             &class.manifest.students,
             |student| -> Result<_, CohortError> {
-                let entry = marker.mark(student)?;
+                let mut entry = marker.mark(student)?;
+                review::review(&marker, &mut entry);
                 Ok((entry.outcome(class), entry.row))
             },
             |scored| -> Result<(), CohortError> {
                 let (outcome, row) = scored?;
                 let id = &row.student.id;
+                for item in &row.attention {
+                    let is_mistake =
+                        item.concern == Concern::Awaiting && marker.has_mistakes(row.student);
+                    if is_mistake || item.concern == Concern::Adjustment {
+                        doubts.push(format!("  {}: {id}: {}", item.concern, item.text));
+                    }
+                }
+
+                // A mark that lacks an added exercise is wrong, and so not worth keeping.
+                let is_unread = |number| marker.describe_unread(row.student, number).is_some();
                 if let Some(recorded) = class.manifest.marks.get(id)
                     && is_withdrawal(recorded, &outcome)
+                    && !outcome.attempt.is_some_and(is_unread)
                 {
                     withdrawn.push(format!("  {id}: {}", row.reason));
                 }
@@ -168,7 +213,7 @@ impl Update {
         )?;
 
         if withdrawn.is_empty() || self.confirmed {
-            return Ok(marks);
+            return Ok((marks, doubts));
         }
         Err(CohortError::Stored(format!(
             "these students would lose their marks, because their uploads lack results:\n{}\nNo grade was changed. \

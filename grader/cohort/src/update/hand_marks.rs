@@ -1,5 +1,7 @@
 //! Reads `hand-marks.csv` at the start of an update, and extends it at the end.
 
+use std::io;
+
 use super::Update;
 use crate::hand_marks::{self, HandSheet, Problem};
 use crate::layout::HAND_MARKS;
@@ -11,9 +13,8 @@ use moulinette_course::catalog::Catalog;
 const RESTORED: &str = "restored-hand-marks.csv";
 
 impl Update {
-    /// Reads the sheet into the manifest, and ties new points to the uploads that they judge. If
-    /// the file is gone, the class keeps the applied one.
-    pub(super) fn read_hand_marks(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
+    /// Reads the sheet into the manifest. If the file is gone, the class keeps the applied one.
+    pub(super) fn read_hand_marks(&mut self, catalog: &Catalog) -> Result<HandSheet, CohortError> {
         if !self.is_restoring()
             && let Some(bytes) = storage::read(&self.class.dir.join(HAND_MARKS))?
         {
@@ -25,15 +26,16 @@ impl Update {
         }
 
         let sheet = HandSheet::of(&self.class, catalog)?;
-        self.class.manifest.hand_marked_uploads = sheet.bind(&self.class.manifest);
-
-        for heading in sheet.unused {
+        for problem in &sheet.strays {
+            self.note(Concern::Ignored, format!("{HAND_MARKS}, {problem}"));
+        }
+        for heading in &sheet.unused {
             let text = format!(
                 "the column `{heading}` of {HAND_MARKS} is not a criterion with `manual = true`"
             );
             self.note(Concern::Ignored, text);
         }
-        Ok(())
+        Ok(sheet)
     }
 
     /// Adds the rows and columns that `hand-marks.csv` lacks.
@@ -63,7 +65,7 @@ impl Update {
             return Ok(());
         }
 
-        let extended = hand_marks::extend(&manifest.hand_marks, &sheet, &manifest.students)?;
+        let extended = self.extended_sheet(&sheet)?;
         if on_disk.as_deref() != Some(extended.as_bytes()) {
             self.class.write(HAND_MARKS, extended.as_bytes())?;
         }
@@ -71,10 +73,15 @@ impl Update {
         Ok(())
     }
 
+    fn extended_sheet(&self, sheet: &HandSheet) -> io::Result<String> {
+        let manifest = &self.class.manifest;
+        let state = manifest.same_work_since;
+        hand_marks::extend(&manifest.hand_marks, sheet, &manifest.students, state)
+    }
+
     /// Writes the `sheet` of a restored state next to the instructor's, and says how to use it.
     fn write_restored_sheet(&mut self, sheet: &HandSheet) -> Result<(), CohortError> {
-        let manifest = &self.class.manifest;
-        let extended = hand_marks::extend(&manifest.hand_marks, sheet, &manifest.students)?;
+        let extended = self.extended_sheet(sheet)?;
         if let Some(kept) = ledger::write_export(&self.class.dir, RESTORED, extended.as_bytes())? {
             self.note(Concern::Kept, kept);
         }

@@ -28,6 +28,8 @@ impl Update {
         // The parts agree, so the first one speaks for all.
         self.set_settings(first.manifest.settings.clone())?;
         let merged = &mut self.class.manifest;
+        merged.has_named_exercises =
+            first.manifest.has_named_exercises || first.manifest.has_old_rules;
         let is_new_class = self.saved.is_none();
         if is_new_class {
             merged.language = first.manifest.language;

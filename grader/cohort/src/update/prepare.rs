@@ -4,9 +4,7 @@
 use super::Update;
 use crate::change::Change;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
-use crate::{
-    Attention, CohortError, Concern, adjustments, announce, changes, renumbering, storage,
-};
+use crate::{Attention, CohortError, Concern, announce, changes, old_rules, renumbering, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 
@@ -26,6 +24,7 @@ impl Update {
             renumbering::check(saved, &self.class.manifest, self.confirmed)?;
         }
         self.require_same_checks(catalog)?;
+        self.take_over_exercises(catalog)?;
         self.require_clear_due_dates(catalog)?;
 
         self.class.manifest.assignment = catalog.rules.selected_assignment.clone();
@@ -33,8 +32,11 @@ impl Update {
         if !self.is_restoring() {
             self.read_adjustments()?;
         }
-        adjustments::bind(&mut self.class, catalog.rules.scale)?;
-        self.read_hand_marks(catalog)?;
+        let sheet = self.read_hand_marks(catalog)?;
+        self.record_judgements(&sheet, catalog)?;
+        if self.class.manifest.has_old_rules {
+            self.class.manifest.changed_by_new_rules = old_rules::compare(&self.class, catalog)?;
+        }
 
         self.compare_with_saved(course);
         let is_preview = self.lock.is_none();
@@ -48,12 +50,42 @@ impl Update {
     fn require_same_checks(&self, catalog: &Catalog) -> Result<(), CohortError> {
         let graded_with = &self.class.manifest.settings.exercises;
         for (id, package) in &catalog.packages {
-            if graded_with.get(id) != Some(&package.key) {
+            let Some(graded_key) = graded_with.get(id) else {
+                return Err(CohortError::Input(format!(
+                    "{id} is now part of the assignment, but the class has not stored or graded it; grade the \
+                     download again with `moulinette cohort DOWNLOAD --output {}`",
+                    self.class.dir.display()
+                )));
+            };
+            if *graded_key != package.key {
                 return Err(CohortError::Input(format!(
                     "the class was graded with other checks for {id}; use the same program, `--course`, \
                      `extensions` setting and `tests` of the assignment, or grade again with `moulinette cohort`"
                 )));
             }
+        }
+        Ok(())
+    }
+
+    /// Takes the exercises that `catalog` lacks out of the class. The stored results stay valid.
+    ///
+    /// Fails if the assignment changes along with the exercises, which suggests a wrong directory.
+    fn take_over_exercises(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
+        if let Some(saved) = &self.saved
+            && !self.is_restoring()
+            && saved.assignment.is_some()
+            && saved.assignment != catalog.rules.selected_assignment
+            && !saved.settings.exercises.keys().eq(catalog.packages.keys())
+        {
+            return Err(self.wrong_class("other exercises"));
+        }
+
+        let manifest = &mut self.class.manifest;
+        if manifest.settings.exercises.len() > catalog.packages.len() {
+            let settings = &mut manifest.settings;
+            manifest.graded_with.get_or_insert_with(|| settings.clone());
+            let exercises = &mut settings.exercises;
+            exercises.retain(|id, _| catalog.packages.contains_key(id));
         }
         Ok(())
     }

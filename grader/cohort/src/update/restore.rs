@@ -22,7 +22,13 @@ impl Update {
         // Take the contents of the class from the earlier state, but keep the current record of its
         // marks and changes. The restored marks are later computed and compared with that record,
         // so that they are announced like any other change.
+        //
+        // The sheet is not restored, so the judgements of its later cells are kept too.
+        let mut judgements = current.judgements.clone();
+        judgements.extend(earlier.judgements.clone());
         let manifest = Manifest {
+            judgements,
+            same_work_since: current.same_work_since,
             revision: current.revision.clone(),
             unannounced: current.unannounced.clone(),
             marks: current.marks.clone(),

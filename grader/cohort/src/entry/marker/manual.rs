@@ -1,8 +1,9 @@
 //! Completes a student's automatic mark with hand marks, and gives an absentee a mark by hand.
 
 use super::Marker;
-use crate::adjustments::{self, NO_UPLOAD};
+use crate::adjustments;
 use crate::entry::Entry;
+use crate::judgement::NO_UPLOAD;
 use crate::layout::HAND_MARKS;
 use crate::{Attention, CohortError, Concern, Record, Row, Status, Student};
 use moulinette_engine::grade::Grading;
@@ -35,10 +36,11 @@ impl Marker<'_> {
             Some(number) => &self.class.manifest.upload_of(student.attempt(number)).key,
             None => NO_UPLOAD,
         };
-        let (marks, hand_mark_remarks) = self.sheet.select(self.class, student, upload_key)?;
+        let selection = self.sheet.select(self.class, student, upload_key)?;
+        let marks = selection.marks;
         let (applied, mut attention) =
             adjustments::select(self.class, &self.decisions, student, upload_key)?;
-        attention.extend(hand_mark_remarks);
+        attention.extend(selection.attention);
 
         // List the criteria that still lack hand marks.
         let awaited = match &automatic.card {
@@ -46,8 +48,11 @@ impl Marker<'_> {
             None => Vec::new(),
         };
 
-        let mut entry = if !awaited.is_empty() {
-            withhold_mark(automatic, &awaited)
+        let mut entry = if !selection.mistakes.is_empty() {
+            let mistakes = selection.mistakes.join("; ");
+            withhold_mark(automatic, format!("{HAND_MARKS}, {mistakes}"))
+        } else if !awaited.is_empty() {
+            withhold_mark(automatic, describe_awaited(&awaited))
         } else if !is_absent {
             let card = self.score_attempt_again(&automatic.row, rules, marks, &applied)?;
 
@@ -144,13 +149,15 @@ fn awaited_criteria(
     names
 }
 
-/// Takes the mark away from `automatic` until the `awaited` criteria are marked. It keeps its
-/// scorecard.
-fn withhold_mark<'s>(automatic: Entry<'s>, awaited: &[String]) -> Entry<'s> {
-    let reason = format!(
+fn describe_awaited(criteria: &[String]) -> String {
+    format!(
         "awaiting hand marks: fill in {} in {HAND_MARKS}, then run `moulinette rescore --apply`",
-        awaited.join(", ")
-    );
+        criteria.join(", ")
+    )
+}
+
+/// Takes the mark away from `automatic` for this `reason`. It keeps its scorecard.
+fn withhold_mark(automatic: Entry<'_>, reason: String) -> Entry<'_> {
     let mut row = Row::unmarked(automatic.row.student, Status::Awaiting, reason);
     row.days_late = automatic.row.days_late;
     Entry {

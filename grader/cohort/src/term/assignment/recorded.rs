@@ -24,6 +24,8 @@ enum NotFinal {
     DoubtfulUpload { page: PathBuf },
     #[error("the LMS shows work that the class lacks; see `{page}`")]
     MissingUpload { page: PathBuf },
+    #[error("a decision of yours may be for other work; see `{page}`")]
+    WaitingDecision { page: PathBuf },
     #[error("the status is `{status}`; see `{page}`")]
     OtherStatus { status: Status, page: PathBuf },
     #[error(transparent)]
@@ -53,7 +55,7 @@ impl Graded {
             Ok(Work::Missing) => Some(self.note(Concern::Absent, "no upload, which counts as 0")),
             Ok(work) => {
                 entry.work = work;
-                None
+                self.repeat_doubt(student)
             }
             Err(reason) => {
                 entry.work = Work::Pending;
@@ -61,6 +63,25 @@ impl Graded {
             }
         };
         (entry, remark)
+    }
+
+    /// Returns a remark if the class doubts the upload, the time or the team behind a mark.
+    fn repeat_doubt(&self, student: &Student) -> Option<Attention> {
+        let outcome = self.class.manifest.marks.get(&student.id)?;
+        let doubts = [
+            Concern::Conflict,
+            Concern::Doubtful,
+            Concern::Attempts,
+            Concern::Time,
+            Concern::Roster,
+        ];
+        let mut doubts = doubts.into_iter();
+        let concern =
+            doubts.find(|it| outcome.status.has_mark() && outcome.concerns.contains(it))?;
+
+        let page = self.class.dir.join(PAGE);
+        let text = format!("the mark counts, but is in doubt; see `{}`", page.display());
+        Some(self.note(concern, &text))
     }
 
     /// Returns the work of `student` as excused, missing or marked, or else the reason why its mark
@@ -84,6 +105,9 @@ impl Graded {
         }
 
         let status = outcome.status;
+        if status != Status::Awaiting && outcome.concerns.contains(&Concern::Adjustment) {
+            return Err(NotFinal::WaitingDecision { page });
+        }
 
         // Absence counts as 0, so it is not final while an upload may be this student's, or while
         // the LMS reports a submission that was not found.

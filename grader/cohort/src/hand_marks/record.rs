@@ -1,0 +1,117 @@
+//! Records the work and the maximum that each cell of `hand-marks.csv` was written for.
+
+use super::owners::TEAM_PREFIX;
+use super::{HandSheet, Line, Manual, values};
+use crate::judgement::{Judgement, NO_UPLOAD, Recorder, View};
+use crate::layout::HAND_MARKS;
+use crate::{Class, CohortError, Student};
+use moulinette_model::points::Points;
+
+impl HandSheet {
+    /// Gives each new cell a judgement of the work that `view` shows. `applied` is the text of the
+    /// sheet that this one replaces.
+    pub fn record(
+        &self,
+        class: &Class,
+        view: View<'_>,
+        applied: &str,
+        recorder: &mut Recorder<'_>,
+    ) -> Result<(), CohortError> {
+        let applied_values = values(applied);
+        let seen_maxima: Vec<Points> = self
+            .criteria
+            .iter()
+            .map(|criterion| criterion.seen_maximum(class, view))
+            .collect();
+
+        for line in self.lines.values().filter(|line| line.is_filled()) {
+            let key = line.seen_upload(view);
+            for (index, criterion) in self.criteria.iter().enumerate() {
+                let cells = &line.cells[index];
+                if !cells.comment.is_empty() {
+                    let name = line.name_comment(criterion, &cells.comment);
+                    line.record(name, Judgement::of(HAND_MARKS, key), key, recorder);
+                }
+                let Some(points) = cells.points else {
+                    continue;
+                };
+
+                let name = line.name_points(criterion, points);
+                let stated_maximum = self.stated_maxima[index];
+                let mut new = Judgement {
+                    maximum: stated_maximum.or(Some(seen_maxima[index])),
+                    ..Judgement::of(HAND_MARKS, key)
+                };
+
+                // Converting points to another maximum is not a judgement of newer work.
+                let replaced = applied_values
+                    .get(&format!("{} {criterion}", line.owner))
+                    .and_then(|points| recorder.earlier(&line.name_points(criterion, points)));
+                if recorder.earlier(&name).is_none()
+                    && let Some(replaced) = replaced
+                    && replaced.maximum != new.maximum
+                    && !replaced.covers(class, Some(&criterion.exercise), key)?
+                {
+                    new.uploads.clear();
+                }
+
+                let judgement = line.record(name, new, key, recorder);
+                judgement.maximum = stated_maximum.or(judgement.maximum);
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Manual {
+    /// Returns the maximum in the rubric that the marker had.
+    fn seen_maximum(&self, class: &Class, view: View<'_>) -> Points {
+        let in_seen = view.seen.rubrics.points(&self.exercise, &self.id);
+        let seen = in_seen.or_else(|| view.now.rubrics.points(&self.exercise, &self.id));
+        let present = class.manifest.rubrics.points(&self.exercise, &self.id);
+        match seen {
+            Some(points) if seen != present => points,
+            _ => self.maximum,
+        }
+    }
+}
+
+impl Line {
+    /// Returns the key of the upload that the marker meant: the one that this row names, or else
+    /// the one that counted. For a team, that is the upload of the first member who had one.
+    fn seen_upload<'a>(&self, view: View<'a>) -> &'a str {
+        let students: Vec<&Student> = match self.owner.strip_prefix(TEAM_PREFIX) {
+            Some(team) => view.members(team),
+            None => {
+                let mut everyone = view.now.everyone();
+                Vec::from_iter(everyone.find(|student| student.id.as_str() == self.owner))
+            }
+        };
+
+        let mut keys = students.into_iter().map(|student| {
+            // The members of a team come from the earlier state, whose attempts may have moved.
+            let present = view.now.everyone().find(|other| other.id == student.id);
+            match (present, self.attempt) {
+                (Some(student), Some(number)) => view.numbered(student, number),
+                (Some(student), None) => Some(view.counted(student)),
+                (None, _) => None,
+            }
+        });
+        let first = keys.find(|key| key.is_some_and(|key| key != NO_UPLOAD));
+        first.flatten().unwrap_or(NO_UPLOAD)
+    }
+
+    /// Records the cell `name`, and the upload with this `key` as the attempt that the row names.
+    fn record<'r>(
+        &self,
+        name: String,
+        new: Judgement,
+        key: &str,
+        recorder: &'r mut Recorder<'_>,
+    ) -> &'r mut Judgement {
+        if let Some(number) = self.attempt {
+            recorder.record_number(&name, HAND_MARKS, number, key);
+        }
+        recorder.record(name, new)
+    }
+}

@@ -1,0 +1,52 @@
+//! Records the work that the instructor's new decisions were made for.
+
+use super::Update;
+use crate::hand_marks::HandSheet;
+use crate::judgement::{Recorder, View};
+use crate::{CohortError, Manifest, adjustments, history, old_rules};
+use moulinette_course::catalog::Catalog;
+
+impl Update {
+    /// Gives each new adjustment, and each new cell of `sheet`, its judgement.
+    pub(super) fn record_judgements(
+        &mut self,
+        sheet: &HandSheet,
+        catalog: &Catalog,
+    ) -> Result<(), CohortError> {
+        let class = &self.class;
+        let nothing = Manifest::default();
+        let saved = match &self.saved {
+            Some(_) if self.is_restoring() => &class.manifest,
+            Some(saved) => saved,
+            None => &nothing,
+        };
+
+        let mut earlier = class.manifest.judgements.clone();
+        if saved.has_old_rules && earlier.is_empty() {
+            earlier = old_rules::infer_judgements(class, saved, catalog)?;
+        }
+        let mut recorder = Recorder::new(&earlier);
+
+        // Nobody can have seen what this run brings.
+        let view = View {
+            seen: saved,
+            now: &class.manifest,
+        };
+        let decisions = adjustments::parse(class, catalog.rules.scale)?;
+        adjustments::record(&decisions, view, &mut recorder);
+
+        // An old copy of the sheet was filled in for the work of its own time.
+        let state_of_copy = sheet
+            .state
+            .filter(|&number| number != saved.same_work_since)
+            .and_then(|number| history::read(&class.dir, number).ok());
+        let view_of_sheet = View {
+            seen: state_of_copy.as_ref().unwrap_or(saved),
+            ..view
+        };
+        sheet.record(class, view_of_sheet, &saved.hand_marks, &mut recorder)?;
+
+        self.class.manifest.judgements = recorder.finish();
+        Ok(())
+    }
+}
