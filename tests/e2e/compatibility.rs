@@ -6,6 +6,7 @@
 use std::fs;
 use std::process::Command;
 
+use moulinette_cohort::Class;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -113,5 +114,31 @@ fn a_recorded_class_is_scored_again_with_the_same_grades() {
                 .join("class/reports/example-wrong.html")
                 .is_file()
         );
+    }
+}
+
+#[test]
+fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
+    for (version, site) in versions() {
+        let class = Class::open(&site.path().join("class")).unwrap();
+        for upload in class.uploads() {
+            for (id, files) in class.sources(upload).unwrap() {
+                let folder = site
+                    .path()
+                    .join(format!("uploads/{}/{id}/src", upload.name));
+                fs::create_dir_all(&folder).unwrap();
+                fs::write(folder.join("lib.rs"), &files["src/lib.rs"]).unwrap();
+            }
+        }
+
+        // The last of these parts has none of the uploads, so nothing is compiled.
+        let mut command = command();
+        let arguments = "cohort uploads --course course --output class --partition 1000/1000";
+        command.args(arguments.split(' ')).current_dir(&site);
+        finish(command).expect(0);
+
+        let again = Class::open(&class.dir).unwrap().manifest.uploads;
+        assert_eq!(again.len(), class.manifest.uploads.len(), "{version}");
+        assert_eq!(again.iter().filter(|it| it.is_current).count(), 3);
     }
 }

@@ -113,11 +113,16 @@ fn lost_uploads(
     new: &Manifest,
     student: &Student,
 ) -> Vec<Change> {
-    let old_names = upload_names(old, earlier);
-    let new_names = upload_names(new, student);
+    let mut lost_names = BTreeSet::new();
+    for upload in earlier.attempts.iter().map(|it| old.upload_of(it)) {
+        let mut uploads = student.attempts.iter().map(|it| new.upload_of(it));
+        if !uploads.any(|kept| kept.name == upload.name || kept.is_same(upload)) {
+            lost_names.insert(upload.name.as_str());
+        }
+    }
 
     let mut changes = Vec::new();
-    for &name in old_names.difference(&new_names) {
+    for name in lost_names {
         changes.push(Change {
             source: ROSTER.to_owned(),
             key: format!("{} is matched to", student.id),
@@ -126,14 +131,6 @@ fn lost_uploads(
         });
     }
     changes
-}
-
-fn upload_names<'a>(manifest: &'a Manifest, student: &Student) -> BTreeSet<&'a str> {
-    student
-        .attempts
-        .iter()
-        .map(|attempt| manifest.upload_of(attempt).name.as_str())
-        .collect()
 }
 
 /// Returns a change for each attempt that has the same contents in both states, but another time.

@@ -274,6 +274,7 @@ impl Upload {
         if self.key != newest.key && !self.earlier_keys.contains(&self.key) {
             self.earlier_keys.push(self.key.clone());
         }
+        self.name = newest.name;
         self.key = newest.key;
         self.work = newest.work;
         self.found = newest.found;

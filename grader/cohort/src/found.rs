@@ -34,6 +34,16 @@ pub struct Found {
 }
 
 impl Found {
+    /// Returns whether this is an entry of Moodle's blind marking, and `other` that of the same
+    /// participant once their name is revealed, or the other way round.
+    pub(crate) fn is_revealed_as(&self, other: &Self) -> bool {
+        let ([own], [theirs]) = (&self.authors[..], &other.authors[..]) else {
+            return false;
+        };
+        let is_from_moodle = self.platform == Platform::Moodle && other.platform == self.platform;
+        is_from_moodle && own.lms_id == theirs.lms_id && own.is_anonymous() != theirs.is_anonymous()
+    }
+
     /// Returns whether `other` is by exactly the same people.
     pub(crate) fn has_authors_of(&self, other: &Self) -> bool {
         let is_author = |author: &Author| self.authors.iter().any(|own| own.is_same(author));
@@ -69,6 +79,11 @@ pub struct Author {
 }
 
 impl Author {
+    /// With blind marking, Moodle calls everybody `Participant`.
+    pub(crate) fn is_anonymous(&self) -> bool {
+        self.name == "Participant"
+    }
+
     /// Compares by address if both have one, because students can edit their names and numbers.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         if self.email.is_empty() || other.email.is_empty() {

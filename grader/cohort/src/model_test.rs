@@ -1,7 +1,7 @@
 //! Compares a class with a simple model, over random sequences of commands and kills.
 //!
 //! `MOULINETTE_TESTS_SEQUENCES=0..10000` selects the seeds. Grading is stubbed out; matching,
-//! scoring and the files are real.
+//! scoring and the files are real. [`fresh`] has the changes of teams, exercises and hand marks.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,6 +10,7 @@ use std::{env, io};
 use super::CohortError;
 
 mod fixture;
+mod fresh;
 mod model;
 mod scenarios;
 mod term;
@@ -36,11 +37,31 @@ pub(super) fn count_operation() -> io::Result<()> {
     Ok(())
 }
 
+/// A source of choices that depend only on a seed.
+struct Dice(blake3::OutputReader);
+
+impl Dice {
+    fn new(seed: u64) -> Self {
+        let mut hasher = blake3::Hasher::new();
+        Self(hasher.update(&seed.to_le_bytes()).finalize_xof())
+    }
+
+    fn below(&mut self, limit: usize) -> usize {
+        let mut bytes = [0; 2];
+        self.0.fill(&mut bytes);
+        usize::from(u16::from_le_bytes(bytes)) % limit
+    }
+
+    fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+        items[self.below(items.len())]
+    }
+}
+
 /// One sequence: the class, its model, and the uploads that the LMS holds.
 struct Sequence {
     fixture: Fixture,
     model: Model,
-    random: blake3::OutputReader,
+    dice: Dice,
     /// Whether there is a roster, with a team and submission times.
     has_roster: bool,
     lms: BTreeMap<&'static str, Vec<Work>>,
@@ -73,9 +94,7 @@ impl Sequence {
         Self {
             fixture: Fixture::new(),
             model: Model::new(has_roster),
-            random: blake3::Hasher::new()
-                .update(&seed.to_le_bytes())
-                .finalize_xof(),
+            dice: Dice::new(seed),
             has_roster,
             lms: BTreeMap::new(),
             clock: 0,
@@ -84,24 +103,14 @@ impl Sequence {
         }
     }
 
-    fn below(&mut self, limit: usize) -> usize {
-        let mut bytes = [0; 2];
-        self.random.fill(&mut bytes);
-        usize::from(u16::from_le_bytes(bytes)) % limit
-    }
-
-    fn pick<T: Copy>(&mut self, items: &[T]) -> T {
-        items[self.below(items.len())]
-    }
-
     /// Returns an edit of the rubrics in force, or of a stale copy.
     fn policy(&mut self) -> Policy {
         let current = self.model.state.policy;
-        let mut policy = self.pick(&[current, current, current, Policy::COURSE]);
-        match self.below(5) {
-            0 => policy.points = self.pick(&[20, 40, 60]),
-            1 | 2 => policy.voids[self.below(2)] ^= true,
-            3 => policy.due = self.pick(&[None, Some(1), Some(3)]),
+        let mut policy = self.dice.pick(&[current, current, current, Policy::COURSE]);
+        match self.dice.below(5) {
+            0 => policy.points = self.dice.pick(&[20, 40, 60]),
+            1 | 2 => policy.voids[self.dice.below(2)] ^= true,
+            3 => policy.due = self.dice.pick(&[None, Some(1), Some(3)]),
             _ => policy.best ^= true,
         }
         policy
@@ -114,26 +123,26 @@ impl Sequence {
         } else {
             &STUDENTS
         };
-        let certain = self.pick(owners);
+        let certain = self.dice.pick(owners);
 
         let mut handed = Vec::new();
         for &owner in owners {
-            if !self.lms.contains_key(owner) || self.below(2) == 0 {
+            if !self.lms.contains_key(owner) || self.dice.below(2) == 0 {
                 self.clock += 1;
                 let work = Work {
                     id: self.clock,
-                    passes: self.below(16) as u8,
+                    passes: self.dice.below(16) as u8,
                 };
                 self.lms.entry(owner).or_default().push(work);
             }
 
             let all = self.lms[owner].clone();
             let newest = all[all.len() - 1];
-            let any = self.pick(&all);
-            let work = self.pick(&[newest, newest, any]);
-            if owner == certain || self.below(2) == 0 {
+            let any = self.dice.pick(&all);
+            let work = self.dice.pick(&[newest, newest, any]);
+            if owner == certain || self.dice.below(2) == 0 {
                 handed.push(Handed::Upload(owner, work));
-            } else if self.below(3) > 0 {
+            } else if self.dice.below(3) > 0 {
                 handed.push(Handed::Listed(owner, newest));
             }
         }
@@ -145,7 +154,7 @@ impl Sequence {
     }
 
     fn kind(&mut self) -> Kind {
-        match self.below(14) {
+        match self.dice.below(14) {
             0..=3 => Kind::Download,
             4 => Kind::UnevenMerge,
             5 => Kind::Merge,
@@ -172,7 +181,11 @@ impl Sequence {
         } else {
             self.kind()
         };
-        let student = if is_grading { "" } else { self.pick(&marked) };
+        let student = if is_grading {
+            ""
+        } else {
+            self.dice.pick(&marked)
+        };
 
         let mut command = match kind {
             Kind::Download => self.download(),
@@ -181,13 +194,13 @@ impl Sequence {
                 ..self.download()
             },
             Kind::Regrade => Command {
-                regrade: Some((student, 1 + self.below(15) as u8)),
+                regrade: Some((student, 1 + self.dice.below(15) as u8)),
                 ..Command::named("cohort")
             },
             Kind::Restore => {
                 let states = Vec::from_iter(self.model.history.keys().copied());
                 return Command {
-                    restore: Some(self.pick(&states)),
+                    restore: Some(self.dice.pick(&states)),
                     ..Command::named("history")
                 };
             }
@@ -197,13 +210,13 @@ impl Sequence {
         };
 
         // Other kinds of commands sometimes come with edits too.
-        if kind == Kind::EditRubrics || self.below(5) == 0 {
+        if kind == Kind::EditRubrics || self.dice.below(5) == 0 {
             command.policy = Some(self.policy());
         }
-        if kind == Kind::UnevenMerge && self.below(3) == 0 {
+        if kind == Kind::UnevenMerge && self.dice.below(3) == 0 {
             command.second_policy = Some(self.policy());
         }
-        if !is_grading && (kind == Kind::EditAdjustments || self.below(6) == 0) {
+        if !is_grading && (kind == Kind::EditAdjustments || self.dice.below(6) == 0) {
             self.edit_adjustments(student);
         }
         if kind == Kind::RemoveOrReinstate {
@@ -212,15 +225,15 @@ impl Sequence {
                 None => command.remove = Some(student),
             }
         }
-        command.confirm = self.below(3) == 0;
+        command.confirm = self.dice.below(3) == 0;
         command
     }
 
     fn edit_adjustments(&mut self, student: &'static str) {
-        let kind = self.below(6);
-        let value = self.pick(&[15, 55]);
+        let kind = self.dice.below(6);
+        let value = self.dice.pick(&[15, 55]);
         let count = self.model.attempts(student).len();
-        let attempt = 1 + self.below(count);
+        let attempt = 1 + self.dice.below(count);
 
         let file = &mut self.model.file;
         match kind {
@@ -255,8 +268,8 @@ impl Sequence {
                     || matches!(&result, Err(CohortError::Input(text)) if text.contains("--confirm")),
                 "{result:?}"
             );
-            assert!(!is_saved, "a rekill_afterd command changed the class");
-            *tally.entry("rekill_afterd").or_default() += 1;
+            assert!(!is_saved, "a refused command changed the class");
+            *tally.entry("refused").or_default() += 1;
             self.check_files();
             return false;
         };
@@ -313,7 +326,7 @@ impl Sequence {
         let Some(&student) = self.marked_students().first() else {
             return;
         };
-        let deletes = self.below(2) == 0;
+        let deletes = self.dice.below(2) == 0;
         self.log.push(format!(
             "damage the results of {student}, deleting: {deletes}"
         ));
@@ -334,10 +347,12 @@ impl Sequence {
     fn play(&mut self, tally: &mut Tally) {
         for _ in 0..=STEPS {
             let command = self.command();
-            let kill_after = (self.below(4) == 0).then(|| self.below(14));
+            let kill_after = (self.dice.below(4) == 0).then(|| self.dice.below(14));
             // After a kill, a user repeats the command or goes on with another download.
             if self.run(&command, kill_after, tally)
-                && (command.name != "cohort" || command.regrade.is_some() || self.below(2) == 0)
+                && (command.name != "cohort"
+                    || command.regrade.is_some()
+                    || self.dice.below(2) == 0)
             {
                 self.run(&command, None, tally);
             }
@@ -345,7 +360,7 @@ impl Sequence {
             let is_settled = !self.model.is_unfinished
                 && self.shown.len() == 1
                 && self.model.file == self.model.state.decisions;
-            if is_settled && self.below(25) == 0 {
+            if is_settled && self.dice.below(25) == 0 {
                 self.damage(tally);
             }
         }

@@ -219,8 +219,8 @@ impl Upload {
 
     /// Returns whether `other` is the same upload, seen in another download.
     pub(super) fn is_same(&self, other: &Self) -> bool {
-        let has_same_origin =
-            self.name == other.name && self.found.submitted_at == other.found.submitted_at;
+        let has_same_name = self.name == other.name || self.found.is_revealed_as(&other.found);
+        let has_same_origin = has_same_name && self.found.submitted_at == other.found.submitted_at;
         // Only Canvas's numbers are the same in every download.
         let has_other_number =
             self.found.platform == Platform::Canvas && self.found.sequence != other.found.sequence;

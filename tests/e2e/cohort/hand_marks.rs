@@ -84,11 +84,13 @@ fn marks_are_awaited_then_applied_and_exported() {
 
     edit(&site, "ada,,ada,,,", "ada,,ada,,21,");
     let written = site.read(SHEET);
-    let error = site.run("rescore class --apply").expect(2).stderr;
-    assert!(
-        error.contains("row 2, column E (`ex26/design (max 20)`)"),
-        "{error}"
-    );
+    for command in ["rescore class", "rescore class --apply"] {
+        let listed = site.run(command).expect(0).stdout;
+        assert!(
+            listed.contains("row 2, column E (`ex26/design (max 20)`)"),
+            "{listed}"
+        );
+    }
     assert_eq!(site.read(SHEET), written);
 
     edit(&site, "21,", "\"17,5\",Clear <types>");
@@ -162,7 +164,8 @@ fn hand_marks_do_not_pass_to_other_work() {
         marks(&site),
         "awaiting| graded|10.00 graded|10.00 graded|10.00 awaiting|"
     );
-    assert_eq!(site.read(SHEET), filled + "eve,,eve,,,\n");
+    let extended = filled.replace("(state 1)", "(state 2)") + "eve,,eve,,,\n";
+    assert_eq!(site.read(SHEET), extended);
 
     edit(&site, "ada,,ada,,", "ada,,ada,2,");
     site.run("rescore class --apply").expect(0);

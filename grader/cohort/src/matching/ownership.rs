@@ -113,9 +113,7 @@ fn uploads_named(name: &str, uploads: &[Upload]) -> UploadSet {
 
 /// Fills in the parts of the student's identity that the roster lacks and the download has.
 fn complete_identity(student: &mut Student, author: &Author, platform: Platform) {
-    // With blind marking, Moodle calls everybody `Participant`.
-    let is_anonymous = author.name == "Participant";
-    if student.name.is_empty() && !is_anonymous {
+    if student.name.is_empty() && !author.is_anonymous() {
         if platform == Platform::Moodle {
             let text = "matched by the number alone, which could be a Moodle group's; add `name` to the roster to confirm";
             student

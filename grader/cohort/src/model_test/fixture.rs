@@ -25,22 +25,27 @@ use moulinette_submission::load::{LoadOutcome, Sources, Submission};
 const CHECKS: [&str; 4] = ["a", "b", "c", "d"];
 
 /// A course of one exercise with four public checks.
-pub static COURSE: LazyLock<Course> = LazyLock::new(|| {
+pub static COURSE: LazyLock<Course> =
+    LazyLock::new(|| course(&["ex"], &rubric_files(Policy::COURSE)));
+
+/// Returns a course whose `exercises` have four public checks each.
+pub fn course(exercises: &[&str], rubrics: &[(&str, String)]) -> Course {
     let fixture = Fixture::new();
-    let exercise = "id = 'ex'\ntitle = 'Example'\nsummary = 'Example'\nentry = 'src/lib.rs'\ncrates = []\n\
-        network = 'none'\n[[requirement]]\nid = 'R1'\ntitle = 'Example'\ntext = 'It works.'\n";
     let specs = CHECKS.map(|name| format!("/// R1: it works.\n#[test]\nfn {name}() {{}}\n"));
-    fixture.write("exercises/ex/exercise.toml", exercise);
-    fixture.write("exercises/ex/spec.rs", &specs.concat());
-    for file in [
-        "Cargo.toml",
-        "reference/ex/src/lib.rs",
-        "grader/runner/Cargo.toml",
-    ] {
+    for id in exercises {
+        let exercise = format!(
+            "id = '{id}'\ntitle = 'Example'\nsummary = 'Example'\nentry = 'src/lib.rs'\ncrates = []\n\
+             network = 'none'\n[[requirement]]\nid = 'R1'\ntitle = 'Example'\ntext = 'It works.'\n"
+        );
+        fixture.write(&format!("exercises/{id}/exercise.toml"), &exercise);
+        fixture.write(&format!("exercises/{id}/spec.rs"), &specs.concat());
+        fixture.write(&format!("reference/{id}/src/lib.rs"), "");
+    }
+    for file in ["Cargo.toml", "grader/runner/Cargo.toml"] {
         fixture.write(file, "");
     }
-    for (name, text) in rubric_files(Policy::COURSE) {
-        fixture.write(&format!("rubrics/{name}"), &text);
+    for (name, text) in rubrics {
+        fixture.write(&format!("rubrics/{name}"), text);
     }
 
     let mut course = Course::read(
@@ -48,17 +53,18 @@ pub static COURSE: LazyLock<Course> = LazyLock::new(|| {
         moulinette_course::embedded::Blob::default(),
     )
     .unwrap();
-    let id = exercise_id("ex");
-    let mut listing = Package::unlisted(&course, &id).unwrap().suite.listing;
-    listing.programs.push(Listed {
-        kind: TargetKind::Test,
-        target: "spec".to_owned(),
-        tests: CHECKS.map(str::to_owned).into(),
-        ..Listed::default()
-    });
-    course.insert(Listing::path(&id), listing.to_toml());
+    for id in exercises.iter().copied().map(exercise_id) {
+        let mut listing = Package::unlisted(&course, &id).unwrap().suite.listing;
+        listing.programs.push(Listed {
+            kind: TargetKind::Test,
+            target: "spec".to_owned(),
+            tests: CHECKS.map(str::to_owned).into(),
+            ..Listed::default()
+        });
+        course.insert(Listing::path(&id), listing.to_toml());
+    }
     course
-});
+}
 
 /// A working directory, whose class is in `class`.
 pub struct Fixture(TempDir);
@@ -410,7 +416,7 @@ fn records(passes: u8) -> Vec<CheckRecord> {
 }
 
 /// Reads each verdict from the stored copy of the upload.
-fn grade(
+pub fn grade(
     class: &Class,
     part: Option<Partition>,
     verdicts: &BTreeMap<u32, u8>,
@@ -421,35 +427,42 @@ fn grade(
         {
             continue;
         }
-        let Some((id, LoadOutcome::Received(sources))) =
-            class.submission(&upload.key)?.exercises.pop_first()
-        else {
-            unreachable!("each upload has the exercise");
-        };
-        let (work, own_passes) = sources.manifest.as_ref().unwrap().split_once(' ').unwrap();
-        let passes = match verdicts.get(&work.parse().unwrap()) {
-            Some(&passes) => passes,
-            None => own_passes.parse().unwrap(),
-        };
-
-        let run = ExerciseRun {
-            folder: String::new(),
-            results: RunResults::Graded {
-                checks: records(passes),
-                findings: Vec::new(),
-            },
-            digests: ExerciseDigests {
-                submission: format!("work {work}"),
-                ..ExerciseDigests::default()
-            },
-            wall_ms: 0.0,
-            cached: false,
-        };
+        let mut submission = class.submission(&upload.key)?;
+        let mut exercises = BTreeMap::new();
+        for id in class.exercises() {
+            let outcome = submission.exercises.remove(&id);
+            exercises.insert(id, run_exercise(outcome, verdicts));
+        }
         let grading = Grading {
-            exercises: [(id, run)].into(),
+            exercises,
             session: session(),
         };
         class.improve(upload, &Record::Graded(Box::new(grading)))?;
     }
     Ok(())
+}
+
+fn run_exercise(outcome: Option<LoadOutcome>, verdicts: &BTreeMap<u32, u8>) -> ExerciseRun {
+    let mut run = ExerciseRun {
+        folder: String::new(),
+        results: RunResults::Missing,
+        digests: ExerciseDigests::default(),
+        wall_ms: 0.0,
+        cached: false,
+    };
+    let Some(LoadOutcome::Received(sources)) = outcome else {
+        return run;
+    };
+
+    let (work, own_passes) = sources.manifest.as_ref().unwrap().split_once(' ').unwrap();
+    let passes = match verdicts.get(&work.parse().unwrap()) {
+        Some(&passes) => passes,
+        None => own_passes.parse().unwrap(),
+    };
+    run.digests.submission = format!("work {work}");
+    run.results = RunResults::Graded {
+        checks: records(passes),
+        findings: Vec::new(),
+    };
+    run
 }

@@ -1,0 +1,205 @@
+//! Decisions that the sequences leave out: comments, mistakes, choices, and those of version 1.0.0.
+
+use serde_json::{Value, json};
+
+use super::lms::{Delivery, Lms, Source};
+use super::runs::{Directory, Plan};
+use crate::entry::Marker;
+use crate::model_test::Dice;
+use crate::{Class, CohortError, Update, history, state_numbers};
+
+const PLAN: Plan = Plan {
+    has_beta: false,
+    maximum: 20,
+    is_best: false,
+};
+
+/// A class whose students `11` and `12` are in the first group, and `13` and `14` in the second.
+struct Scene {
+    lms: Lms,
+    class: Directory,
+    dice: Dice,
+}
+
+impl Scene {
+    /// Grades a first upload of each of `groups`.
+    fn new(source: Source, groups: &[usize]) -> Self {
+        let mut scene = Self {
+            lms: Lms::new(source),
+            class: Directory::new(),
+            dice: Dice::new(1),
+        };
+        scene.upload(groups);
+        scene
+    }
+
+    fn upload(&mut self, groups: &[usize]) {
+        for &group in groups {
+            self.lms.hand_in(group, &mut self.dice);
+        }
+        let download = self.lms.download(None, true);
+        self.class.run(PLAN, &download, true).unwrap();
+    }
+
+    fn fill(&self, rows: &str) {
+        let text = format!("id,team,attempt,alpha/design,alpha/design comment\n{rows}");
+        self.class.fixture.write("class/hand-marks.csv", &text);
+    }
+
+    fn adjust(&self, text: &str) {
+        self.class.fixture.write("class/adjustments.toml", text);
+    }
+
+    /// Runs `rescore --apply` without `--confirm`.
+    fn rescore(&mut self) -> Result<(), CohortError> {
+        let update = Update::begin(&self.class.fixture.path("class"), || {})?;
+        self.class.update(update, PLAN, &Delivery::default(), false)
+    }
+
+    /// Returns each student's status, followed by their kinds of attention.
+    fn summary(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        for outcome in self.class.manifest.marks.values() {
+            let mut words = vec![outcome.status.to_string()];
+            words.extend(outcome.concerns.iter().map(ToString::to_string));
+            words.dedup();
+            lines.push(words.join(" "));
+        }
+        lines
+    }
+
+    /// Returns the scorecard of the first student as text.
+    fn first_card(&self) -> String {
+        let class = Class::open(&self.class.fixture.path("class")).unwrap();
+        let catalog = PLAN.catalog(&[]);
+        let marker = Marker::new(&class, &catalog).unwrap();
+        let entry = marker.mark(&class.manifest.students[0]).unwrap();
+        serde_json::to_string(&entry.card).unwrap()
+    }
+
+    /// Rewrites every state as version 1.0.0 would have, and lets `edit` change the last one.
+    fn make_old(&self, edit: impl Fn(&mut Value)) {
+        let dir = self.class.fixture.path("class");
+        let numbers = state_numbers(&dir).unwrap();
+        let states = numbers.into_iter().map(|it| history::path(&dir, it));
+        for path in states.chain([dir.join("class.json")]) {
+            let mut state: Value = serde_json::from_slice(&fs_err::read(&path).unwrap()).unwrap();
+            for key in ["judgements", "has_old_rules", "same_work_since"] {
+                state.as_object_mut().unwrap().remove(key);
+            }
+            for upload in state["uploads"].as_array_mut().unwrap() {
+                upload.as_object_mut().unwrap().remove("work");
+            }
+            if path.ends_with("class.json") {
+                edit(&mut state);
+            }
+            fs_err::write(path, state.to_string()).unwrap();
+        }
+    }
+}
+
+#[test]
+fn mistake_in_a_row_holds_back_only_its_students() {
+    for mistake in ["11,,,21,", "11,,7,10,", "11,,,10,\n11,,,12,", "11,,,17,5"] {
+        let mut scene = Scene::new(Source::Roster, &[0, 1]);
+        scene.fill(&format!(",red,,5,\n,blue,,5,\nnobody,,,5,\n{mistake}"));
+        scene.rescore().unwrap();
+        assert_eq!(
+            scene.summary(),
+            ["awaiting", "graded", "graded", "graded"],
+            "{mistake}"
+        );
+    }
+}
+
+#[test]
+fn dropping_a_comment_needs_confirmation() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill(",red,,5,Clear types.");
+    scene.rescore().unwrap();
+
+    scene.fill(",red,,5,\n,blue,,5,");
+    let error = scene.rescore().unwrap_err().to_string();
+    assert!(error.contains("comment: Clear types. -> none"), "{error}");
+}
+
+#[test]
+fn comment_on_earlier_work_waits_although_the_points_are_new() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill(",red,,5,Clear types.");
+    scene.upload(&[0]);
+
+    scene.fill(",red,,9,Clear types.");
+    scene.rescore().unwrap();
+    assert_eq!(scene.summary()[0], "graded adjustment");
+    assert!(!scene.first_card().contains("Clear types."));
+
+    scene.fill(",red,2,9,Clear types.");
+    scene.rescore().unwrap();
+    assert_eq!(scene.summary()[0], "graded");
+    assert!(scene.first_card().contains("Clear types."));
+}
+
+#[test]
+fn comment_without_points_is_listed() {
+    let mut scene = Scene::new(Source::Roster, &[0]);
+    scene.fill("13,,,,Come and see me.");
+    scene.rescore().unwrap();
+    assert_eq!(scene.summary()[2], "absent adjustment absent");
+}
+
+#[test]
+fn numbered_decisions_do_not_follow_a_student_to_another_team() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill(",red,,5,\n,blue,,5,");
+    scene.adjust(
+        "choice = [{ student = '11', attempt = 1 }]
+         adjustment = [{ student = '13', attempt = 1, mark = 99, reason = 'Example' }]",
+    );
+    scene.rescore().unwrap();
+
+    scene.lms.move_student(0);
+    scene.lms.move_student(2);
+    scene.upload(&[]);
+    assert_eq!(
+        scene.summary(),
+        ["graded adjustment", "graded", "graded adjustment", "graded"]
+    );
+}
+
+#[test]
+fn joint_authors_keep_their_row_when_they_resubmit() {
+    let mut scene = Scene::new(Source::Gradescope, &[0, 1]);
+    scene.upload(&[0]);
+    scene.fill(",submission_1,,5,");
+    scene.rescore().unwrap();
+    assert_eq!(scene.summary()[..2], ["graded", "graded"]);
+}
+
+#[test]
+fn old_class_keeps_its_marks_until_it_is_graded_again() {
+    let mut scene = Scene::new(Source::Roster, &[0]);
+    scene.fill(",blue,,0,");
+    scene.adjust("adjustment = [{ student = '11', points = -5, reason = 'Example' }]");
+    scene.upload(&[0, 1]);
+    scene.fill(",blue,,0,\n,red,,15,");
+    scene.rescore().unwrap();
+    let current = scene.class.manifest.marks.clone();
+
+    // Version 1.0.0 tied the absentees' 0 to their late upload.
+    let first = scene.class.manifest.uploads[0].key.clone();
+    let late = current.values().last().unwrap().upload.clone();
+    scene.make_old(|state| {
+        state["hand_marked_uploads"] = json!({ "team blue alpha/design 0": late });
+        state["adjusted_uploads"] = json!({ "11 -5": first });
+    });
+    for _ in 0..2 {
+        scene.rescore().unwrap();
+        let listed = "graded adjustment";
+        assert_eq!(scene.summary(), [listed, "graded", listed, listed]);
+        assert_eq!(scene.class.manifest.changed_by_new_rules.len(), 3);
+    }
+
+    scene.upload(&[]);
+    assert_eq!(scene.class.manifest.marks, current);
+}
