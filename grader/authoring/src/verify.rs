@@ -204,7 +204,10 @@ pub async fn part(
     let mut cases = vec![reference_and_template::reference_case(
         course, package, rules,
     )];
-    cases.extend(reference_and_template::template_case(course, package));
+    let must_fail = Vec::new();
+    cases.extend(reference_and_template::template_case(
+        course, package, must_fail,
+    ));
     let outcomes = case::run(grader, package, &cases).await?;
 
     let mut problems = Vec::new();
@@ -245,6 +248,7 @@ impl<'p> Plan<'p> {
         problems: &mut Vec<Problem>,
     ) -> Self {
         let mut mutants = Vec::new();
+        let mut never_failed = Vec::new();
         match mutants::read(course, package) {
             Ok(valid) => {
                 mutants = valid;
@@ -252,11 +256,7 @@ impl<'p> Plan<'p> {
                 // critical check.
                 problems.extend(cap::problems(course, package, rules, &mutants));
 
-                // A hidden check that nothing is expected to fail is itself untested. Report those
-                // checks, unless the user has selected cases by name.
-                if selection.patterns.is_empty() {
-                    problems.extend(never_failed::problems(course, package, &mutants));
-                }
+                never_failed = never_failed::checks(course, package, &mutants);
             }
             Err(invalid) => problems.extend(invalid),
         }
@@ -272,7 +272,8 @@ impl<'p> Plan<'p> {
         let reference = reference_and_template::reference_case(course, package, rules);
         let has_reference = selection.matches(&reference.location);
         let mut cases = vec![reference];
-        if let Some(template) = reference_and_template::template_case(course, package) {
+        if let Some(template) = reference_and_template::template_case(course, package, never_failed)
+        {
             cases.push(template);
         }
         if let Some(core) = cap::core_case(course, package) {

@@ -163,8 +163,11 @@ fn verify_exercises(
         }
 
         // The mutants above are written by hand. `--mutants` also tries generated ones.
-        if args.mutants {
+        // A check that the reference fails would seem to catch them all.
+        if args.mutants && verification.problems.is_empty() {
             is_valid &= verify_generated_mutants(grader, package)?;
+        } else if args.mutants {
+            output::print("  generated mutants are tried once the exercise is valid")?;
         }
     }
 

@@ -7,6 +7,8 @@
 //!   that it is in the language of the course. A last row states the cap for critical checks;
 //!   `{{points TITLE}}` replaces its default title. The invariants that can cap the mark and the
 //!   core operations follow the table.
+//!
+//! A statement without a placeholder for requirements gets them all at its end.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +23,7 @@ use moulinette_model::rubric::Visibility;
 mod placeholder;
 mod validate;
 
-use placeholder::Line;
+use placeholder::{Line, places_requirements};
 pub use validate::validate;
 
 /// Returns the path of a translation of an exercise's `statement.md`.
@@ -42,6 +44,7 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
         let mut lines = expand_placeholders(&source, package);
         // A handout's statements are rendered already.
         if course.handout().is_none() {
+            lines.extend(unplaced_requirements(&source, package));
             for note in test_notes(package) {
                 lines.extend([String::new(), note]);
             }
@@ -66,6 +69,21 @@ fn expand_placeholders(source: &str, package: &Package) -> Vec<String> {
                 lines.extend(cap_lines(package));
             }
         }
+    }
+    lines
+}
+
+/// Returns a section with all requirements, unless `source` places any itself.
+fn unplaced_requirements(source: &str, package: &Package) -> Vec<String> {
+    let requirements = &package.exercise.requirements;
+    if requirements.is_empty() || places_requirements(source, requirements) {
+        return Vec::new();
+    }
+
+    let heading = format!("## {}", tr!("statement-requirements"));
+    let mut lines = vec![String::new(), heading, String::new()];
+    for requirement in requirements {
+        lines.push(list_item(requirement, package));
     }
     lines
 }

@@ -4,6 +4,7 @@
 //! skipped, because a slower mutant is not incorrect.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{fmt, io};
 
@@ -11,13 +12,16 @@ use serde::Deserialize;
 
 use super::case::{self, VerifyCase};
 use super::mutants;
+use crate::written;
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
-use moulinette_engine::grade::{BuildStage, Grader};
+use moulinette_course::suite::Target;
+use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_model::ids::{CheckKind, ExerciseId};
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
 /// The share of mutants that must be caught, not counting unviable ones and allowed survivors.
@@ -71,7 +75,7 @@ pub enum GeneratedError {
 /// The reason why cargo-mutants gave no usable list.
 #[derive(Debug, thiserror::Error)]
 pub enum ListError {
-    /// Cargo cannot be started.
+    /// Its input cannot be written, or cargo cannot be started.
     #[error(transparent)]
     Start(#[from] io::Error),
     /// It failed, with this error output.
@@ -105,10 +109,10 @@ pub enum DiffError {
 }
 
 impl Generated {
-    /// Returns whether enough mutants were caught. Allowed survivors do not count.
+    /// Returns whether there were mutants, and enough were caught. Allowed survivors do not count.
     pub fn is_enough(&self) -> bool {
         let to_catch = self.viable() - self.allowed_survivors();
-        to_catch == 0 || self.caught as f64 >= MIN_CAUGHT_SHARE * to_catch as f64
+        self.viable() > 0 && self.caught as f64 >= MIN_CAUGHT_SHARE * to_catch as f64
     }
 
     fn viable(&self) -> usize {
@@ -128,11 +132,15 @@ impl fmt::Display for Generated {
         // A mutant is viable if it compiles. A viable mutant is caught if it fails a check, and
         // otherwise survives.
         let viable = self.viable();
-        let percent = if viable == 0 {
-            100.0
-        } else {
-            100.0 * self.caught as f64 / viable as f64
-        };
+        if viable == 0 {
+            return write!(
+                f,
+                "{} generated mutants: NONE, so the checks were not tested; cargo-mutants finds no change to the reference that compiles",
+                self.exercise
+            );
+        }
+
+        let percent = 100.0 * self.caught as f64 / viable as f64;
         let judgement = if self.is_enough() { "" } else { ": TOO FEW" };
         write!(
             f,
@@ -144,23 +152,20 @@ impl fmt::Display for Generated {
         )?;
 
         for Survivor { name, reason } in &self.survivors {
-            let reason = reason
-                .as_deref()
-                .unwrap_or("no reason is given in mutants.toml");
-            write!(f, "\n  survives: {name}\n    {reason}")?;
+            match reason {
+                Some(reason) => write!(f, "\n  survives: {name}\n    {reason}")?,
+                None => write!(f, "\n  no check notices: {name}")?,
+            }
         }
         Ok(())
     }
 }
 
-/// Lists and grades the generated mutants of one exercise.
+/// Lists and grades the generated mutants of one exercise, whose reference must pass its checks.
 pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, GeneratedError> {
-    // cargo-mutants reads the reference from the folder of the kit, which holds the exercise's
-    // precompiled files. Asking for the context builds that kit if necessary.
-    BuildStage::new(grader, package).context().await?;
-
-    let listed_mutants = list(grader, package)?;
-    let cases = to_cases(grader, package, listed_mutants)?;
+    let reference = reference::sources(&grader.env.course, package);
+    let listed_mutants = list(&reference, package)?;
+    let cases = to_cases(&reference, package, listed_mutants)?;
     let outcomes = case::run(grader, package, &cases).await?;
 
     // In mutants.toml, the author may explain why a mutant passes every check.
@@ -189,26 +194,27 @@ pub async fn run(grader: &Grader, package: &Package) -> Result<Generated, Genera
 /// Returns a case for each mutant, which runs the public and hidden checks until one fails. Its
 /// location is the mutant's name.
 fn to_cases(
-    grader: &Grader,
+    reference: &Sources,
     package: &Package,
     mutants: Vec<Listed>,
 ) -> Result<Vec<VerifyCase<'static>>, ListError> {
-    let reference = reference::sources(&grader.env.course, package);
     let mut functional_checks = Vec::new();
     for check in &package.checks {
-        if check.id.kind() != CheckKind::Budget {
+        // A voided check costs nobody a point, so it catches nothing.
+        let is_voided = package.rubric.voided().contains_key(&check.id);
+        if check.id.kind() != CheckKind::Budget && !is_voided {
             functional_checks.push(check.id.clone());
         }
     }
 
     let mut cases = Vec::new();
     for mutant in mutants {
-        let sources = mutate(&reference, package, &mutant).map_err(|error| ListError::Diff {
+        let sources = mutate(reference, &mutant).map_err(|error| ListError::Diff {
             mutant: mutant.name.clone(),
             error,
         })?;
         cases.push(VerifyCase {
-            location: mutant.name,
+            location: format!("reference/{}/{}", package.exercise.id, mutant.name),
             sources,
             scope: Scope::FailFast(functional_checks.clone()),
             compiles: true,
@@ -220,8 +226,10 @@ fn to_cases(
 
 /// Returns [`SURVIVES`] or [`UNVIABLE`], or nothing for a mutant that is caught.
 fn expect_caught(results: &RunResults) -> Vec<String> {
+    let may_pass =
+        |check: &CheckRecord| matches!(check.verdict, Verdict::Passed | Verdict::Inconclusive);
     match results {
-        RunResults::Graded { checks, .. } if checks.iter().all(|check| check.verdict.earns()) => {
+        RunResults::Graded { checks, .. } if checks.iter().all(may_pass) => {
             vec![SURVIVES.to_owned()]
         }
         RunResults::BuildFailed { .. } => vec![UNVIABLE.to_owned()],
@@ -240,13 +248,14 @@ fn find_reason(reasons: &BTreeMap<String, String>, name: &str) -> Option<String>
 }
 
 /// Asks cargo-mutants for the mutants of the reference, with their diffs.
-fn list(grader: &Grader, package: &Package) -> Result<Vec<Listed>, ListError> {
-    let id = &package.exercise.id;
+fn list(reference: &Sources, package: &Package) -> Result<Vec<Listed>, ListError> {
+    let folder = tempfile::tempdir()?;
+    write_crate(folder.path(), reference, package)?;
+
     let output = Command::new("cargo")
         .args(["mutants", "--list", "--json", "--diff", "--no-config"])
-        .args(["--package", id.as_str()])
         .arg("--dir")
-        .arg(grader.env.kit.folder(&grader.env.course, id))
+        .arg(folder.path())
         .stdin(Stdio::null())
         .output()?;
 
@@ -257,10 +266,30 @@ fn list(grader: &Grader, package: &Package) -> Result<Vec<Listed>, ListError> {
     Ok(serde_json::from_slice(&output.stdout)?)
 }
 
+/// Writes the code of `reference` as a package. Nothing is compiled there, so its manifest needs
+/// only the targets.
+fn write_crate(root: &Path, reference: &Sources, package: &Package) -> io::Result<()> {
+    let mut manifest =
+        "[package]\nname = \"reference\"\nedition = \"2021\"\nautobins = false\n[workspace]\n"
+            .to_owned();
+    if let Some(library) = package.suite.library() {
+        manifest += &format!("[lib]\npath = {:?}\n", library.path);
+    }
+    for program in package.suite.programs() {
+        let Target { name, path, .. } = program;
+        manifest += &format!("[[bin]]\nname = {name:?}\npath = {path:?}\n");
+    }
+    written::write(root, "Cargo.toml", manifest.as_bytes())?;
+
+    for (path, text) in &reference.files {
+        written::write(root, path, text.as_bytes())?;
+    }
+    Ok(())
+}
+
 /// Returns the reference with the diff of `mutant` applied.
-fn mutate(reference: &Sources, package: &Package, mutant: &Listed) -> Result<Sources, DiffError> {
-    let root = format!("reference/{}/", package.exercise.id);
-    let file = mutant.file.strip_prefix(&root).unwrap_or(&mutant.file);
+fn mutate(reference: &Sources, mutant: &Listed) -> Result<Sources, DiffError> {
+    let file = &mutant.file;
     let Some(original) = reference.files.get(file) else {
         return Err(DiffError::UnknownFile(file.to_owned()));
     };

@@ -1,21 +1,21 @@
-//! Finds the hidden checks that nothing is known to fail.
+//! Finds the hidden checks and budgets that no mutant or sample is declared to fail.
 //!
-//! Only declarations are read, so the result does not depend on which cases run. The cases then
-//! confirm those declarations.
+//! The template must fail those, since a check that nothing fails is itself untested. Only
+//! declarations are read, so the result does not depend on which cases run. The cases then confirm
+//! those declarations.
 
 use std::collections::BTreeSet;
 
-use super::Problem;
-use super::mutants::{self, Mutant};
+use super::mutants::Mutant;
 use super::samples::Sample;
 use moulinette_course::catalog::Package;
 use moulinette_course::{Course, Origin};
-use moulinette_model::ids::CheckKind;
+use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::verdict::Verdict;
 
-/// Returns a problem for each hidden check that no mutant has in its `caught_by` and that no sample
+/// Returns each hidden check and budget that no mutant has in its `caught_by` and that no sample
 /// lists as failing.
-pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -> Vec<Problem> {
+pub(super) fn checks(course: &Course, package: &Package, mutants: &[Mutant]) -> Vec<CheckId> {
     // The built-in course has its samples only in a checkout.
     if *course.origin() == Origin::Embedded && !course.has_samples() {
         return Vec::new();
@@ -26,16 +26,14 @@ pub(super) fn problems(course: &Course, package: &Package, mutants: &[Mutant]) -
         failed.extend(mutant.declared.caught_by.iter().map(ToString::to_string));
     }
 
-    let mut problems = Vec::new();
+    let mut never_failed = Vec::new();
     for check in &package.checks {
-        let id = &check.id;
-        if id.kind() == CheckKind::Hidden && !failed.contains(&id.to_string()) {
-            let message =
-                format!("no mutant or sample fails `{id}`; add a mutant with it in `caught_by`");
-            problems.push(Problem::new(mutants::path(&package.exercise.id), message));
+        let needs_failure = matches!(check.id.kind(), CheckKind::Hidden | CheckKind::Budget);
+        if needs_failure && !failed.contains(&check.id.to_string()) {
+            never_failed.push(check.id.clone());
         }
     }
-    problems
+    never_failed
 }
 
 /// Returns the keys of the verdicts for which a check runs and fails. `default` matches no check:
@@ -63,12 +61,13 @@ fn failed_by_samples(course: &Course, package: &Package) -> BTreeSet<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::verify::mutants;
     use moulinette_course::catalog::Catalog;
     use moulinette_course::embedded::{Blob, Embedded};
     use moulinette_course::samples;
 
     #[test]
-    fn a_check_needs_a_mutant_or_a_sample_that_fails_it_by_name() {
+    fn only_a_mutant_or_a_sample_that_names_a_check_fails_it() {
         let mut course = moulinette_course::testing::built_in_course();
         let catalog = Catalog::read(&course, &["ex00".parse().unwrap()]).unwrap();
         let package = catalog.packages.values().next().unwrap();
@@ -94,7 +93,7 @@ mod tests {
             course: Blob::default(),
         });
         assert_eq!(
-            problems(&embedded_without_samples, package, &mutants),
+            checks(&embedded_without_samples, package, &mutants),
             [],
             "the samples are unknown"
         );
@@ -106,13 +105,10 @@ mod tests {
                  '{timed_out}' = 'timed_out'\n'{passed}' = 'passed'\n'{not_compiled}' = 'not_compiled'"
             ),
         );
-        let found = problems(&course, package, &mutants);
-        let named = found
-            .iter()
-            .filter_map(|problem| problem.message.split('`').nth(1));
-        assert_eq!(
-            named.collect::<Vec<_>>(),
-            [passed, not_compiled, unlisted].map(ToString::to_string)
-        );
+        let found = checks(&course, package, &mutants);
+        let (budgets, hidden): (Vec<_>, Vec<_>) =
+            found.iter().partition(|id| id.kind() == CheckKind::Budget);
+        assert_eq!(hidden, [passed, not_compiled, unlisted]);
+        assert!(!budgets.is_empty());
     }
 }

@@ -1,10 +1,12 @@
 //! The two cases that every exercise has: the reference gets full marks, and the template does not.
 
 use super::case::VerifyCase;
+use super::mutants;
 use super::results::{self, Verdicts, score_results};
 use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
@@ -57,26 +59,41 @@ fn judge_reference(package: &Package, rules: &CourseRules, results: &RunResults)
     )]
 }
 
-/// Returns the case that the template fails a check. That of a specified exercise must compile,
-/// and pass at most a tenth of the checks. Returns `None` if the template has no sources.
-pub(super) fn template_case<'p>(course: &Course, package: &'p Package) -> Option<VerifyCase<'p>> {
+/// Returns the case that the template fails some check, and each of `must_fail`. That of a specified
+/// exercise must compile, and pass at most a tenth of the checks. Returns `None` if the template has
+/// no sources.
+pub(super) fn template_case<'p>(
+    course: &Course,
+    package: &'p Package,
+    must_fail: Vec<CheckId>,
+) -> Option<VerifyCase<'p>> {
     let sources = reference::starter(course, package);
     if sources.files.is_empty() {
         return None;
     }
 
+    let must_fail_budget = must_fail.iter().any(|id| id.kind() == CheckKind::Budget);
+    let scope = if must_fail_budget {
+        Scope::All
+    } else {
+        Scope::Unmeasured
+    };
     Some(VerifyCase {
         location: format!("templates/{}/", package.exercise.id),
         sources,
-        scope: Scope::Unmeasured,
+        scope,
         compiles: package.is_specified(),
-        judge: Box::new(|results| judge_template(package, results)),
+        judge: Box::new(move |results| judge_template(package, &must_fail, results)),
     })
 }
 
-fn judge_template(package: &Package, results: &RunResults) -> Vec<String> {
+fn judge_template(package: &Package, must_fail: &[CheckId], results: &RunResults) -> Vec<String> {
     match results {
-        RunResults::Graded { checks, .. } => judge_passes_of_template(package, checks),
+        RunResults::Graded { checks, .. } => {
+            let mut messages = judge_passes_of_template(package, checks);
+            messages.extend(describe_untested(package, must_fail, checks));
+            messages
+        }
         RunResults::BuildFailed { .. } if !package.is_specified() => Vec::new(),
         RunResults::BuildFailed { errors, .. } => {
             let error = results::first_error(errors);
@@ -89,6 +106,25 @@ fn judge_template(package: &Package, results: &RunResults) -> Vec<String> {
         RunResults::Missing => vec!["the template is missing".to_owned()],
         RunResults::Unfinished { reason } => vec![reason.text.clone()],
     }
+}
+
+/// Returns a message for each check of `must_fail` that the template passes.
+fn describe_untested(
+    package: &Package,
+    must_fail: &[CheckId],
+    checks: &[CheckRecord],
+) -> Vec<String> {
+    let path = mutants::path(&package.exercise.id);
+
+    let mut messages = Vec::new();
+    for CheckRecord { id, verdict, .. } in checks {
+        if verdict.earns() && must_fail.contains(id) {
+            messages.push(format!(
+                "the template passes `{id}`, and no mutant or sample fails it; strengthen the check, or add a mutant to `{path}` with it in `caught_by`"
+            ));
+        }
+    }
+    messages
 }
 
 /// Returns a message if the template passes too many checks.
@@ -114,4 +150,38 @@ fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<St
         passed.len(),
         passed.join(", ")
     )]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use moulinette_course::catalog::Catalog;
+    use moulinette_engine::run::checks::record;
+
+    #[test]
+    fn template_must_fail_the_checks_that_nothing_else_fails() {
+        let course = moulinette_course::testing::built_in_course();
+        let catalog = Catalog::read(&course, &["ex00".parse().unwrap()]).unwrap();
+        let package = catalog.packages.values().next().unwrap();
+        let budget: CheckId = "budget/merge-time".parse().unwrap();
+        let case = template_case(&course, package, vec![budget.clone()]).unwrap();
+        let judge = |of_budget| {
+            let mut checks = Vec::new();
+            for check in &package.checks {
+                let is_budget = check.id == budget;
+                let verdict = if is_budget {
+                    of_budget
+                } else {
+                    Verdict::Failed
+                };
+                checks.push(record(check.id.clone(), verdict, ""));
+            }
+            let findings = Vec::new();
+            (case.judge)(&RunResults::Graded { checks, findings })
+        };
+
+        assert!(case.scope.contains(&budget));
+        assert_eq!(judge(Verdict::Failed), [""; 0]);
+        assert!(judge(Verdict::Passed)[0].contains("passes `budget/merge-time`, and no mutant"));
+    }
 }

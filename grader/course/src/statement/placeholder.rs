@@ -39,6 +39,13 @@ impl<'a> Line<'a> {
     }
 }
 
+/// Returns whether a statement has a placeholder for any of the requirements `all`.
+pub(super) fn places_requirements(source: &str, all: &[Requirement]) -> bool {
+    source
+        .lines()
+        .any(|line| matches!(Line::parse(line, all), Line::Requirements(_)))
+}
+
 /// Returns the requirements of `R3-R7` or `R3`, unless an ID is unknown or the order is wrong.
 fn select_range<'a>(range: &str, all: &'a [Requirement]) -> Option<&'a [Requirement]> {
     let (first_id, last_id) = range.split_once('-').unwrap_or((range, range));

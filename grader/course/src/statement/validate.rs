@@ -1,6 +1,6 @@
 //! Checks that a statement agrees with the requirements of its exercise.
 
-use super::placeholder::Line;
+use super::placeholder::{Line, places_requirements};
 use moulinette_model::exercise::Requirement;
 
 /// The placeholder that shows the points.
@@ -37,6 +37,10 @@ pub fn validate(source: &str, requirements: &[Requirement]) -> Vec<String> {
         }
     }
 
+    // Rendering then appends them all.
+    if !places_requirements(source, requirements) {
+        shown.extend(requirements.iter().map(placeholder_of));
+    }
     problems.extend(check_shown_once(&shown, requirements));
     problems
 }

@@ -322,6 +322,7 @@ watch-waiting = Waiting for you to save an exercise. Press Ctrl-C to stop.
 
 ## Statements, list and show
 
+statement-requirements = Requirements
 statement-by-hand = marked by hand
 cap-row = Maximum unless all critical checks pass
 cap-invariants = The mark is capped at { $cap } if one of these invariants is broken:

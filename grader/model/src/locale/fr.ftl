@@ -330,6 +330,7 @@ watch-waiting = Enregistrez un exercice pour le vérifier. Ctrl-C pour quitter.
 
 ## Statements, list and show
 
+statement-requirements = Exigences
 statement-by-hand = corrigé à la main
 cap-row = Note maximale si une vérification critique ne passe pas
 cap-invariants = La note est plafonnée à { $cap } si l'un de ces invariants est violé :

@@ -1,7 +1,8 @@
 //! Matches the selectors of a rubric with checks, to find the criterion and the weight of each.
 //!
 //! A selector is a check's ID, a pattern such as `budget/*`, or the ID of a requirement or an
-//! invariant. If several match one check, the most specific wins.
+//! invariant. If several match one check, the most specific wins. `*` is the least specific, so it
+//! takes the checks that are left, and any that are added later.
 
 use std::collections::BTreeMap;
 
@@ -21,6 +22,7 @@ enum Match {
     Pattern,
     /// Holds the position among the check's requirements, which are followed by its invariants.
     Requirement(usize),
+    Any,
 }
 
 impl Match {
@@ -28,6 +30,10 @@ impl Match {
         let id_parts = (check.id.kind().as_str(), check.id.name());
         if selector.split_once('/') == Some(id_parts) {
             return Some(Self::Id);
+        }
+
+        if selector == "*" {
+            return Some(Self::Any);
         }
 
         if selector.contains(['*', '?']) {
@@ -114,7 +120,9 @@ pub(super) fn assign_checks<'c>(
         let is_left_over = criterion_indices.is_empty() && !voided.contains_key(&check.id);
         if is_left_over && reports_leftovers {
             let message = format!("no criterion selects `{}`", check.id);
-            source.report("", message, "add it to the `checks` of a criterion");
+            let remedy =
+                "add it to the `checks` of a criterion, or add `\"*\"` for all that are left";
+            source.report("", message, remedy);
         }
         for index in criterion_indices {
             checks_by_criterion[index].push(check);
