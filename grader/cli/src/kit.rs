@@ -18,8 +18,8 @@ use moulinette_compile::kit::Kit;
 use moulinette_compile::prebuilt;
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, exercise_key};
-use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::ResultCache;
+use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::cache;
 
 /// The subcommands of `moulinette kit`.
@@ -113,7 +113,8 @@ pub(super) fn build(
     catalog: &Catalog,
     common: &Common,
 ) -> Result<(Arc<Environment>, Vec<Context>), CliError> {
-    let grader = session::default_grader(course, common)?;
+    let machine = Machine::new(common, SandboxMode::Auto)?.with_optimised_judges();
+    let grader = machine.into_grader(course, common, None, RunOptions::default(), false);
 
     // A handout has no references.
     if grader.env.course.handout().is_none() {

@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock};
 use super::{CliError, Common, Program, output, progress};
 use moulinette_compile::context::Environment;
 use moulinette_compile::harness;
-use moulinette_compile::kit::Kit;
+use moulinette_compile::kit::{JudgeBuild, Kit};
 use moulinette_course::Course;
 use moulinette_course::handout::{Damaged, Handout, MANIFEST, MANIFEST_DIGEST};
 use moulinette_engine::grade::Grader;
@@ -103,6 +103,7 @@ pub(super) struct Machine {
     pub sandbox: ProcessSandbox,
     pub scratch: PathBuf,
     mode: SandboxMode,
+    judge_build: JudgeBuild,
 }
 
 impl Machine {
@@ -135,6 +136,7 @@ impl Machine {
             .map_err(CliError::failed)?;
         Ok(Self {
             mode,
+            judge_build: JudgeBuild::Unoptimised,
             cache,
             toolchain,
             sandbox,
@@ -142,9 +144,18 @@ impl Machine {
         })
     }
 
+    /// Makes kits optimise their judges, for a command that many gradings follow.
+    #[must_use]
+    pub fn with_optimised_judges(self) -> Self {
+        Self {
+            judge_build: JudgeBuild::Optimised,
+            ..self
+        }
+    }
+
     /// Returns the course's kit in the cache.
     pub fn kit(&self, course: &Course) -> Kit {
-        Kit::locate(&self.cache, course, &self.toolchain)
+        Kit::locate(&self.cache, course, &self.toolchain).with_judges(self.judge_build)
     }
 
     /// Creates the grader. With `no_cache`, stored results are replaced instead of reused.

@@ -62,7 +62,13 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
         save_listing(&course, &id, common)?;
     }
     let catalog = Catalog::read_with_extensions(&course, &selected)?;
-    let machine = session::Machine::new(common, SandboxMode::Auto)?;
+    let mut machine = session::Machine::new(common, SandboxMode::Auto)?;
+
+    // An author who names an exercise or a case is waiting to try an edit.
+    let is_whole = selected.is_empty() && args.patterns.is_empty() && args.one_in == 1;
+    if is_whole || args.mutants || args.seeds.is_some() {
+        machine = machine.with_optimised_judges();
+    }
     let grader = machine.into_grader(
         course,
         common,

@@ -42,6 +42,7 @@ mod collect;
 mod dependencies;
 mod error;
 mod files;
+mod judge_build;
 mod prune;
 pub mod published;
 mod repair;
@@ -55,8 +56,9 @@ pub use cargo_verdict::CargoVerdict;
 pub(crate) use error::file_error;
 pub use error::{KitError, ManifestError};
 pub use files::{ExerciseKit, Judged, Library};
+pub use judge_build::JudgeBuild;
 
-/// The cargo profile of kits. It optimizes lightly, since judges are built once and run often.
+/// The cargo profile of kits. It optimizes lightly, apart from some [judges](JudgeBuild).
 const PROFILE: &str = "kit";
 
 /// The location and version of a course's kit.
@@ -64,6 +66,7 @@ const PROFILE: &str = "kit";
 pub struct Kit {
     directory: PathBuf,
     key: String,
+    judge_build: JudgeBuild,
 }
 
 impl Kit {
@@ -74,6 +77,7 @@ impl Kit {
             return Self {
                 directory,
                 key: handout.manifest.kit_key.clone(),
+                judge_build: JudgeBuild::default(),
             };
         }
 
@@ -84,7 +88,20 @@ impl Kit {
         // Versions of a course share a directory, so that cargo reuses third-party crates.
         let directory = cache.join("kit").join(&hasher.finalize().to_hex()[..16]);
         let key = Self::key_of(hasher, course);
-        Self { directory, key }
+        Self {
+            directory,
+            key,
+            judge_build: JudgeBuild::default(),
+        }
+    }
+
+    /// Chooses how [`Self::prepare`] compiles judges. The key stays the same, as do all verdicts.
+    #[must_use]
+    pub fn with_judges(self, judge_build: JudgeBuild) -> Self {
+        Self {
+            judge_build,
+            ..self
+        }
     }
 
     /// Returns the key of a kit: a digest of the input of `hasher` so far, and of the parts of
@@ -135,6 +152,7 @@ impl Kit {
             return published::prepare(handout, &exercise.id, &self.directory);
         }
         if let Some(kit) = self.find(course, &exercise.id)
+            && kit.serves(self.judge_build)
             && kit.damaged().is_empty()
         {
             return Ok(kit);
@@ -146,27 +164,31 @@ impl Kit {
 
         // Another grader may have built or repaired the kit while this one waited for the lock.
         let previous = self.find(course, &exercise.id);
+        let mut judge_build = self.judge_build;
         if let Some(kit) = &previous {
             let damaged_files = kit.damaged();
-            let Some(file) = damaged_files.first().cloned() else {
+            if let Some(file) = damaged_files.first().cloned() {
+                // Report the first damaged file, and delete all so that they are built again.
+                observer.on(Event::KitDamaged {
+                    exercise: exercise.id.clone(),
+                    file,
+                });
+                repair::remove(&damaged_files, &self.directory)?;
+                judge_build = judge_build.max(kit.judge_build);
+            } else if kit.serves(judge_build) {
                 return Ok(kit.clone());
-            };
-
-            // Report the first damaged file, and delete all of them so that they are built again.
-            observer.on(Event::KitDamaged {
-                exercise: exercise.id.clone(),
-                file,
-            });
-            repair::remove(&damaged_files, &self.directory)?;
+            }
         }
 
-        let mut kit = self.build(course, exercise, toolchain, observer)?;
+        let build = || self.build(course, exercise, judge_build, toolchain, observer);
+        let mut kit = build()?;
 
         // The repaired kit should have the same digests as the original. If it does not, an
         // intermediate file is damaged too, so build again from scratch.
-        if previous.is_some_and(|previous| previous.digests != kit.digests) {
+        let original = previous.filter(|previous| previous.judge_build == kit.judge_build);
+        if original.is_some_and(|original| original.digests != kit.digests) {
             repair::remove_all(&self.directory)?;
-            kit = self.build(course, exercise, toolchain, observer)?;
+            kit = build()?;
         }
 
         // The stamp describes the kit, and is written last to mark the build as complete.
@@ -182,6 +204,7 @@ impl Kit {
         &self,
         course: &Course,
         exercise: &Exercise,
+        judge_build: JudgeBuild,
         toolchain: &Toolchain,
         observer: &dyn Observer,
     ) -> Result<ExerciseKit, KitError> {
@@ -203,6 +226,7 @@ impl Kit {
         if has_judge || has_dependencies || exercise.generated {
             let build = cargo_build::Build {
                 has_judge,
+                judge_build,
                 // Instrumented code lets the runner control the order in which threads run.
                 is_instrumented: has_judge && instrumentation::is_supported(toolchain, &runtime)?,
                 // This says whether the exercise has checks that look for races between threads.

@@ -161,7 +161,7 @@ impl EngineArgs {
 
 impl HostArgs {
     fn grader(&self, course: Course, seed: u64, common: &Common) -> Result<Grader, CliError> {
-        let machine = session::Machine::new(common, self.sandbox.into())?;
+        let machine = session::Machine::new(common, self.sandbox.into())?.with_optimised_judges();
         let options = RunOptions {
             seed,
             shrink: true,

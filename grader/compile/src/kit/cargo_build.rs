@@ -11,7 +11,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
 
-use super::{KitError, PROFILE, cargo};
+use super::{JudgeBuild, KitError, PROFILE, cargo, collect, judge_build};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use moulinette_host::scheduler;
 use moulinette_host::toolchain::Toolchain;
@@ -30,6 +30,7 @@ pub(super) struct Build<'a> {
     /// The destination of the reference's generated code, if the exercise has any.
     pub generated: Option<PathBuf>,
     pub has_judge: bool,
+    pub judge_build: JudgeBuild,
     pub is_instrumented: bool,
     pub has_races: bool,
     pub exercise: &'a ExerciseId,
@@ -80,6 +81,25 @@ impl Build<'_> {
         let mut packages = metadata.packages.iter();
         let reference = packages.find(|package| package.manifest_path.ends_with(&manifest))?;
         Some(&reference.id)
+    }
+
+    /// Returns the packages whose speed can change a verdict: all that a student's process links,
+    /// and the reference, whose time sets the limits after a hang.
+    fn always_optimised<'m>(&self, metadata: &'m Metadata) -> BTreeSet<&'m PackageId> {
+        let id = self.exercise;
+        let names = [
+            format!("{id}-allowed"),
+            format!("{id}-dev"),
+            judge_build::protocol_package(id),
+        ];
+
+        let mut roots = Vec::from_iter(self.reference(metadata));
+        for package in &metadata.packages {
+            if names.iter().any(|name| package.name == name.as_str()) {
+                roots.push(&package.id);
+            }
+        }
+        collect::with_dependencies(metadata, roots)
     }
 
     /// Runs `cargo metadata`, which also downloads the crates.
@@ -147,8 +167,14 @@ impl Build<'_> {
         command.args(["-p", &format!("{id}-dev")]);
         if self.has_judge {
             command.args(["-p", &format!("{id}-checks")]);
+            command.args(["-p", &judge_build::protocol_package(id)]);
         } else if let Some(reference) = self.reference(metadata) {
             command.args(["-p", &reference.repr]);
+        }
+
+        if self.has_judge && self.judge_build == JudgeBuild::Unoptimised {
+            let optimised = self.always_optimised(metadata);
+            command.args(judge_build::unoptimised_args(metadata, &optimised));
         }
 
         // With an explicit target, the flags do not apply to build scripts and macros.
@@ -232,7 +258,7 @@ impl Artifacts {
         } else if artifact.profile.opt_level != "0" {
             "rlib"
         } else {
-            // Unoptimized libraries are the separate copies that build scripts and macros link.
+            // Only build scripts, macros and the judge link unoptimized libraries.
             return;
         };
 

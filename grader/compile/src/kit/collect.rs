@@ -11,7 +11,7 @@ use cargo_metadata::{Metadata, NodeDep, PackageId};
 use fs_err as fs;
 
 use super::cargo_build::{Artifacts, Build, Output};
-use super::{ExerciseKit, Judged, KitError, Library, file_error};
+use super::{ExerciseKit, Judged, KitError, Library, file_error, judge_build};
 use crate::rustc::artifact;
 use moulinette_host::cache;
 
@@ -37,17 +37,18 @@ pub(super) fn exercise_kit(build: &Build<'_>, output: &Output) -> Result<Exercis
     // An exercise with a judge also has a protocol crate, which defines the steps of hidden checks.
     let mut protocol = None;
     if build.has_judge {
-        protocol = Some(collector.package(&format!("{id}-checks"))?);
+        protocol = Some(collector.package(&judge_build::protocol_package(id))?);
     }
 
     // Link these libraries and all their dependencies to where a submission's compiler reads them.
-    let direct = allowed.iter().chain(dev).collect();
-    let readable = collector.readable_packages(direct, protocol);
+    let direct = allowed.iter().chain(dev).map(|dependency| &dependency.pkg);
+    let readable = with_dependencies(&output.metadata, direct.chain(protocol).collect());
     let mut files = collector.link_libraries(&readable)?;
 
     let mut kit = ExerciseKit {
         is_instrumented: build.is_instrumented,
         has_races: build.has_races,
+        judge_build: build.judge_build,
         ..ExerciseKit::default()
     };
 
@@ -95,32 +96,6 @@ impl<'a> Collector<'a> {
             Some(package) => Ok(&package.id),
             None => Err(self.not_built(name)),
         }
-    }
-
-    /// Returns the packages whose libraries a submission's compiler needs: the `direct`
-    /// dependencies, the `protocol`, and all that they depend on.
-    fn readable_packages(
-        &self,
-        mut direct: Vec<&'a NodeDep>,
-        protocol: Option<&'a PackageId>,
-    ) -> BTreeSet<&'a PackageId> {
-        let Some(protocol) = protocol else {
-            return with_dependencies(self.metadata, direct);
-        };
-
-        // The protocol shares a package with the judge, but must not use the judge's dependencies.
-        let reference = self.build.reference(self.metadata);
-        for dependency in dependencies(self.metadata, protocol) {
-            let is_for_judge = ["judge", "proptest"].contains(&dependency.name.as_str())
-                || Some(&dependency.pkg) == reference;
-            if !is_for_judge {
-                direct.push(dependency);
-            }
-        }
-
-        let mut packages = with_dependencies(self.metadata, direct);
-        packages.insert(protocol);
-        packages
     }
 
     /// Links the libraries of `packages` into their own directory, and returns the new files.
@@ -280,14 +255,15 @@ fn dependencies<'m>(metadata: &'m Metadata, id: &PackageId) -> &'m [NodeDep] {
 }
 
 /// Returns the packages in `pending` and their transitive dependencies.
-fn with_dependencies<'m>(
+pub(super) fn with_dependencies<'m>(
     metadata: &'m Metadata,
-    mut pending: Vec<&'m NodeDep>,
+    mut pending: Vec<&'m PackageId>,
 ) -> BTreeSet<&'m PackageId> {
     let mut reached = BTreeSet::new();
-    while let Some(dependency) = pending.pop() {
-        if reached.insert(&dependency.pkg) {
-            pending.extend(dependencies(metadata, &dependency.pkg));
+    while let Some(package) = pending.pop() {
+        if reached.insert(package) {
+            let direct = dependencies(metadata, package);
+            pending.extend(direct.iter().map(|dependency| &dependency.pkg));
         }
     }
     reached

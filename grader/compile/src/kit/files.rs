@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
+use super::JudgeBuild;
 use moulinette_host::cache;
 
 /// The compiled files of one exercise. Paths are absolute.
@@ -12,6 +13,9 @@ use moulinette_host::cache;
 pub struct ExerciseKit {
     /// The parts for hidden checks and budgets, if the exercise has any.
     pub judged: Option<Judged>,
+    /// The way in which the judge was compiled.
+    #[serde(default)]
+    pub judge_build: JudgeBuild,
     /// The library of the [`harness`](crate::harness).
     pub harness: PathBuf,
     /// The crates that a submission may use.
@@ -82,6 +86,11 @@ impl ExerciseKit {
             Some(judged) => &judged.judge,
             None => Path::new(""),
         }
+    }
+
+    /// Returns whether the judge, if there is one, is at least as optimised as `wanted`.
+    pub(super) fn serves(&self, wanted: JudgeBuild) -> bool {
+        self.judged.is_none() || self.judge_build >= wanted
     }
 
     /// Applies `map` to every path.

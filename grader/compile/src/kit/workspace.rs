@@ -9,14 +9,15 @@ use fs_err as fs;
 use toml::{Table, Value};
 
 use super::dependencies::{self, table_at};
-use super::{KitError, ManifestError, PROFILE, file_error, runtime};
+use super::{KitError, ManifestError, PROFILE, file_error, judge_build, runtime};
 use moulinette_course::catalog::Package;
 use moulinette_course::{Course, cargo_config};
 use moulinette_host::cache;
 use moulinette_model::exercise::Exercise;
+use moulinette_model::ids::ExerciseId;
 
 /// The version of the kit's layout. Changing it invalidates all existing kits.
-pub(super) const LAYOUT: &str = "7";
+pub(super) const LAYOUT: &str = "8";
 
 /// The tables that only the root manifest of a workspace may have.
 const ROOT_KEYS: [&str; 3] = ["workspace", "profile", "patch"];
@@ -60,6 +61,9 @@ pub(super) fn write_exercise(
     }
     let root_manifest = manifest(course, &members, &format!("../{runtime}/"))?;
     write_root(root, root_manifest, course, exercise, &members)?;
+    if course.has_judge(id) {
+        separate_protocol(root, course, id)?;
+    }
 
     let allowed = dependencies::allowed(course, exercise);
     let dev = dependencies::for_tests(course, exercise);
@@ -72,6 +76,23 @@ pub(super) fn write_exercise(
     write_empty_package(&root.join("allowed"), format!("{id}-allowed"), allowed)?;
     write_empty_package(&root.join("dev"), format!("{id}-dev"), dev)?;
     Ok(has_dependencies)
+}
+
+/// Moves the protocol of exercise `id` out of the package of its checks; see [`judge_build`].
+fn separate_protocol(root: &Path, course: &Course, id: &ExerciseId) -> Result<(), KitError> {
+    let checks = format!("exercises/{id}");
+    let mut manifest = dependencies::read(course, &checks);
+    manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
+    let manifests = judge_build::split(id, manifest);
+
+    for (folder, manifest) in [
+        (checks, manifests.judge),
+        (judge_build::protocol_folder(id), manifests.protocol),
+    ] {
+        let path = root.join(folder).join("Cargo.toml");
+        overwrite(&path, manifest.to_string().as_bytes())?;
+    }
+    Ok(())
 }
 
 /// Writes a library without code, whose manifest has the given `tables`.

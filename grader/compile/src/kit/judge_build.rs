@@ -1,0 +1,128 @@
+//! Builds a judge with or without optimisation.
+//!
+//! Optimising takes most of a judge's build time, and only pays off over many gradings. It must not
+//! change a verdict, so the choice affects only crates that never enter a student's process. Cargo
+//! chooses per package, and an exercise has its judge and its protocol in one. The kit therefore
+//! moves the protocol into a package of its own.
+
+use std::collections::BTreeSet;
+
+use cargo_metadata::{Metadata, PackageId};
+use serde::{Deserialize, Serialize};
+use toml::Table;
+
+use super::PROFILE;
+use super::dependencies::table_at;
+use moulinette_model::ids::ExerciseId;
+
+/// The dependencies of an exercise's checks that its protocol must not use, besides the reference.
+const JUDGE_DEPENDENCIES: [&str; 2] = ["judge", "proptest"];
+
+/// The way in which judges are compiled. An optimised judge serves every purpose.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum JudgeBuild {
+    /// Builds quickly, for an author or a student who waits for one grading.
+    #[default]
+    Unoptimised,
+    /// Runs quickly, for a class or a handout.
+    Optimised,
+}
+
+/// The manifests that replace that of an exercise's checks.
+pub(super) struct Manifests {
+    pub judge: Table,
+    pub protocol: Table,
+}
+
+/// Returns the folder of the protocol's package in the workspace. It is as deep as the folder of
+/// the checks, so that the paths of dependencies stay valid.
+pub(super) fn protocol_folder(id: &ExerciseId) -> String {
+    format!("protocols/{id}")
+}
+
+/// Returns the name of the protocol's package.
+pub(super) fn protocol_package(id: &ExerciseId) -> String {
+    format!("{id}-protocol")
+}
+
+/// Splits the manifest of the checks of exercise `id`, whose library is the protocol.
+pub(super) fn split(id: &ExerciseId, checks: Table) -> Manifests {
+    let package = protocol_package(id);
+
+    let mut protocol = checks.clone();
+    protocol.remove("bin");
+    table_at(&mut protocol, &["package"]).insert("name".to_owned(), package.clone().into());
+
+    let library = table_at(&mut protocol, &["lib"]);
+    let source = library.get("path").and_then(toml::Value::as_str);
+    let source = format!("../../exercises/{id}/{}", source.unwrap_or("src/lib.rs"));
+    library.insert("path".to_owned(), source.into());
+
+    let reference = format!("../../reference/{id}");
+    table_at(&mut protocol, &["dependencies"]).retain(|name, entry| {
+        let path = entry.get("path").and_then(toml::Value::as_str);
+        let is_reference = path.is_some_and(|path| path.trim_end_matches('/') == reference);
+        !is_reference && !JUDGE_DEPENDENCIES.contains(&name)
+    });
+
+    let mut judge = checks;
+    judge.remove("lib");
+    table_at(&mut judge, &["package"]).insert("autolib".to_owned(), false.into());
+
+    let path = format!("../../{}", protocol_folder(id));
+    let entry = toml::toml! { path = path };
+    table_at(&mut judge, &["dependencies"]).insert(package, entry.into());
+
+    Manifests { judge, protocol }
+}
+
+/// Returns cargo's arguments that turn off optimisation for every package but the `optimised` ones.
+pub(super) fn unoptimised_args(
+    metadata: &Metadata,
+    optimised: &BTreeSet<&PackageId>,
+) -> Vec<String> {
+    let mut args = Vec::new();
+    for package in &metadata.packages {
+        if optimised.contains(&package.id) {
+            continue;
+        }
+
+        let spec = format!("{}@{}", package.name, package.version);
+        args.push("--config".to_owned());
+        args.push(format!("profile.{PROFILE}.package.\"{spec}\".opt-level=0"));
+    }
+    args
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_protocol_depends_on_neither_the_judge_nor_the_reference() {
+        let id = "lab".parse().unwrap();
+        let checks = toml::toml! {
+            package = { name = "lab-checks" }
+            lib = { name = "lab_protocol", path = "protocol.rs" }
+            bin = [{ name = "lab-judge", path = "main.rs" }]
+
+            [dependencies]
+            solution = { path = "../../reference/lab" }
+            judge = { workspace = true }
+            proptest = { workspace = true }
+            runner = { workspace = true }
+        };
+
+        let Manifests { judge, protocol } = split(&id, checks);
+
+        let expected = toml::toml! {
+            package = { name = "lab-protocol" }
+            lib = { name = "lab_protocol", path = "../../exercises/lab/protocol.rs" }
+            dependencies = { runner = { workspace = true } }
+        };
+        assert_eq!(protocol, expected);
+        assert!(!judge.contains_key("lib"));
+        assert!(judge["dependencies"].get("lab-protocol").is_some());
+    }
+}
