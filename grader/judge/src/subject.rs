@@ -35,6 +35,11 @@ pub trait Subject<L: Protocol> {
 
     /// Resets the cumulative time limit. Called before each check and before shrinking.
     fn begin(&mut self) {}
+
+    /// Returns whether the scripts since [`Self::begin`] have each taken most of their time limit.
+    fn is_slow(&self) -> bool {
+        false
+    }
 }
 
 /// The result of running one script.

@@ -38,6 +38,8 @@ pub struct Remote<L: Protocol> {
     ended_usage: Usage,
     /// The time that had been used at the start of the current check or shrink.
     initial_usage: Usage,
+    /// The sequence number of its first script.
+    initial_script: u64,
     /// The sequence number of the next script.
     next_script: u64,
     starts: u32,
@@ -82,6 +84,7 @@ impl<L: Protocol> Remote<L> {
             process: None,
             ended_usage: Usage::default(),
             initial_usage: Usage::default(),
+            initial_script: 0,
             next_script: 0,
             starts: 0,
             tolerated: 0,
@@ -257,5 +260,12 @@ impl<L: Protocol> Subject<L> for Remote<L> {
 
     fn begin(&mut self) {
         self.initial_usage = self.usage();
+        self.initial_script = self.next_script;
+    }
+
+    fn is_slow(&self) -> bool {
+        let scripts = self.next_script - self.initial_script;
+        let half_of_limits = Duration::from_millis(self.timeouts.cpu_ms * scripts) / 2;
+        scripts > 0 && self.usage().cpu > self.initial_usage.cpu + half_of_limits
     }
 }

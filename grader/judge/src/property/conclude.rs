@@ -73,6 +73,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         origin: &Origin<'_, L::Step>,
         property: Property<'_, L>,
     ) -> Failure<L> {
+        // The allowance would last for only a few runs, while the rest of the class waits.
+        if original.fault.termination().is_none() && self.subject.is_slow() {
+            return original;
+        }
+
         // `begin` gives the submission a new allowance of time for each round of shrinking.
         self.subject.begin();
         let mut attempt = |script: &[L::Step]| self.attempt(script, property);
