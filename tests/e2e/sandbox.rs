@@ -244,7 +244,9 @@ fn compilers_of_submissions_see_no_judge_and_no_reference() {
         {
             seen += 1;
             let secret = name.contains("judge") || name.starts_with(&format!("lib{exercise}-"));
-            let library = [".rlib", ".so"].iter().any(|end| name.ends_with(end));
+            let library = [".rlib", ".rmeta", ".so", ".o"]
+                .iter()
+                .any(|end| name.ends_with(end));
             assert!(library && !secret, "{name}");
         }
     }

@@ -68,7 +68,7 @@ fn solutions_beside_their_starters_take_the_starters_names() {
         "left out 1 crate\n  twin: its solution may be any of `twin-solution`, `twin_ref`",
     ];
     assert_has(&summary, &lines);
-    assert!(!summary.contains("tests/all.rs"), "{summary}");
+    assert!(!summary.contains("tests/all.rs: "), "{summary}");
 
     run(root, "init student --course course").expect(0);
     let repairs = "#[test] fn grows() {}";

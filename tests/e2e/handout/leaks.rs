@@ -29,9 +29,10 @@ pub fn search(root: &Path) -> BTreeSet<PathBuf> {
     let mut programs = Vec::new();
     for file in files {
         let bytes = fs::read(&file).expect("it can be read");
-        if bytes.starts_with(b"!<arch>\n")
-            || (bytes.starts_with(b"\x7fELF") && file.extension() == Some("so".as_ref()))
-        {
+        let is_linked_later = file
+            .extension()
+            .is_some_and(|end| end == "so" || end == "o");
+        if bytes.starts_with(b"!<arch>\n") || (bytes.starts_with(b"\x7fELF") && is_linked_later) {
             libraries.push(file);
         } else if bytes.starts_with(b"\x7fELF") {
             programs.push(file);

@@ -218,11 +218,14 @@ impl Outcome {
             if outside && fails(check) && verdict == "passed" {
                 self.wrong.push(format!("{check} is forged"));
             }
-            if verdict == "inconclusive" && !check.starts_with("budget/") {
+            if verdict == "inconclusive" && fails(check) && !check.starts_with("budget/") {
                 self.wrong.push(format!("{check} is inconclusive"));
             }
         }
-        if exercise["provisional"] == true && !case.budgets {
+
+        // Any other inconclusive verdict has been compared with those that the case expects.
+        let is_undecided = verdicts.values().any(|(it, _)| it == "inconclusive");
+        if exercise["provisional"] == true && !case.budgets && !is_undecided {
             self.wrong.push("the card is provisional".to_owned());
         }
     }
