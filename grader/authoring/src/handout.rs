@@ -11,10 +11,11 @@
 //!
 //! Files are published only if they are listed here, so a new kind of course file stays private.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use crate::leaks;
+use crate::repository::lints;
 use moulinette_compile::context::{Context, Environment};
 use moulinette_compile::interface;
 use moulinette_course::handout::{
@@ -24,6 +25,7 @@ use moulinette_course::{Course, catalog, portable_manifest};
 use moulinette_host::toolchain::pinned;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::language::Language;
+use moulinette_model::lint::Tool;
 
 pub mod archive;
 pub mod classroom50;
@@ -65,7 +67,9 @@ pub fn write(
     let mut out = Writer::new(root);
     out.write_program("bin/moulinette", program)?;
     let release = pinned::release(env.toolchain.version());
-    let toolchain_file = format!("[toolchain]\nchannel = \"{release}\"\n");
+    let tools = Tool::needed_by(exercises.iter().flat_map(|context| context.package.lints()));
+    let components = lints::components_line(&tools);
+    let toolchain_file = format!("[toolchain]\nchannel = \"{release}\"\n{components}");
     out.write_file("rust-toolchain.toml", toolchain_file)?;
 
     let languages = catalog::read_rules(course)?.languages;
@@ -80,7 +84,7 @@ pub fn write(
     }
     crates.write(&mut out)?;
 
-    write_readmes(&mut out, release, &languages)?;
+    write_readmes(&mut out, release, &tools, &languages)?;
     write_manifest(&mut out, env, published, options)?;
     Ok(Handout::open(root)?)
 }
@@ -116,15 +120,16 @@ fn write_exercise(
     out.write_course_file(&format!("rubrics/{id}.toml"), rubric)?;
 
     // An exercise is "judged" if it has hidden checks or performance checks, that is, any check
-    // other than the public tests (`Spec`). Those count for the official mark even if this handout
-    // leaves them out, so the whole exercise is consulted.
+    // other than the public tests (`Spec`) and lints. Those count for the official mark even if this
+    // handout leaves them out, so the whole exercise is consulted.
     let mut all_checks = whole.checks.iter();
     Ok(PublishedExercise {
         key: reduced.key,
         checks: reduced.checks,
         parts: reduced.parts,
         omitted_tests: reduce::count_omitted_tests(whole, options),
-        is_judged: all_checks.any(|check| check.id.kind() != CheckKind::Spec),
+        is_judged: all_checks
+            .any(|check| !matches!(check.id.kind(), CheckKind::Spec | CheckKind::Lint)),
         changed_signatures: interface::changed_signatures(course, whole),
     })
 }
@@ -133,6 +138,7 @@ fn write_exercise(
 fn write_readmes(
     out: &mut Writer<'_>,
     rust_release: &str,
+    tools: &BTreeSet<Tool>,
     languages: &[Language],
 ) -> Result<(), HandoutError> {
     let mut readmes = vec![("README.md", include_str!("handout/README.md.in"))];
@@ -140,10 +146,16 @@ fn write_readmes(
         readmes.push(("README.fr.md", include_str!("handout/README.fr.md.in")));
     }
 
+    let mut components = String::new();
+    for tool in tools {
+        components += &format!(" --component {}", tool.name());
+    }
+
     for (name, template) in readmes {
         let text = template
             .replace("{architecture}", std::env::consts::ARCH)
             .replace("{glibc}", &out.glibc.to_string())
+            .replace("{components}", &components)
             .replace("{release}", rust_release);
         out.write_file(name, text)?;
     }

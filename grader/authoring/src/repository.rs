@@ -20,15 +20,17 @@ use fs_err as fs;
 
 use crate::leaks::{self, Leaks};
 use moulinette_course::Course;
-use moulinette_course::catalog::Catalog;
+use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::portable_manifest::Manifest;
 use moulinette_course::portable_manifest::SolutionCrate;
 use moulinette_course::translation::TranslationError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
+use moulinette_model::lint::Tool;
 use moulinette_model::locale::{self, tr};
 
 mod course_files;
+pub(crate) mod lints;
 pub mod lockfile;
 pub mod settings;
 mod starter;
@@ -117,10 +119,13 @@ pub fn write(
     let example_folder = if is_numbered { "exNN" } else { "NAME" };
     let members = toml::Value::from(lists.members).to_string();
     let exclude = toml::Value::from(lists.exclude).to_string();
+    let tools = Tool::needed_by(catalog.packages.values().flat_map(Package::lints));
+    let components = lints::components_line(&tools);
 
     // Each pair is a text in the templates of the repository's files, and its replacement.
     let placeholders = [
         ("@RUST@", rust),
+        ("@COMPONENTS@\n", &components),
         ("@LANG@", locale::current().code()),
         ("@MEMBERS@", &members),
         ("@EXCLUDE@", &exclude),

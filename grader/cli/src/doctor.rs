@@ -10,7 +10,7 @@ use super::session::{self, Machine};
 use super::{CliError, Common, Exit, Program, output};
 use moulinette_compile::kit::{self, Kit};
 use moulinette_compile::rustc::self_test;
-use moulinette_course::Course;
+use moulinette_course::{Course, lints};
 use moulinette_engine::run::trial::try_toolchain;
 use moulinette_host::cache::closed_to_others;
 use moulinette_host::{advice, glibc, isolation};
@@ -36,6 +36,7 @@ pub(super) fn run(common: &Common) -> Result<Exit, CliError> {
     // Each step adds to the text. A check clears `can_grade` if its problem prevents grading.
     diagnosis.check_toolchain(&machine);
     diagnosis.check_build_tools(&machine, &course);
+    diagnosis.check_lint_tools(&machine, &course);
     diagnosis.check_cache(&machine, &course, &kit);
     diagnosis.describe_installation(&machine, &course, &kit);
     diagnosis.check_glibc(&course);
@@ -101,6 +102,16 @@ impl Diagnosis {
                 "linker",
                 "missing: install a C compiler (on Debian: apt-get install gcc libc6-dev)",
             ),
+        }
+    }
+
+    /// Checks clippy and rustfmt, if the course has lints that need them.
+    fn check_lint_tools(&mut self, machine: &Machine, course: &Course) {
+        for tool in lints::needed_tools(course) {
+            match machine.toolchain.tool_version(tool) {
+                Ok(version) => self.line(tool.name(), version),
+                Err(reason) => self.fault(tool.name(), format!("missing: {reason}")),
+            }
         }
     }
 

@@ -55,6 +55,12 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
 
     let card = read_scorecard(card_path, common)?;
     let (exercise, stored_check) = find_check(&card, args)?;
+    if stored_check.id.kind() == CheckKind::Lint {
+        return Err(CliError::Usage(format!(
+            "`{}` runs no code, so there is nothing to replay; `explain` shows its findings",
+            stored_check.id
+        )));
+    }
 
     let course = session::course(common)?;
     let mut catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;

@@ -168,6 +168,9 @@ fn tags(criterion: &Criterion) -> Vec<String> {
     if criterion.rule == Rule::AllOrNothing {
         tags.push("all or nothing".to_owned());
     }
+    if let Some(each) = criterion.deduction() {
+        tags.push(format!("{each} off per finding"));
+    }
     if criterion.visibility == Visibility::Hidden {
         tags.push("hidden".to_owned());
     }

@@ -11,6 +11,7 @@ mod excerpt;
 mod present;
 mod wire;
 
+pub(crate) use excerpt::own_file;
 pub use present::{errors, findings, own_location};
 pub use wire::MAX_LINE_BYTES;
 
@@ -41,6 +42,17 @@ pub struct Message {
     pub related: Vec<Span>,
     /// The texts of its `help:` lines.
     pub help: Vec<String>,
+    /// The first change to the code that it suggests.
+    pub suggestion: Option<Suggestion>,
+}
+
+/// A change to the code.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Suggestion {
+    /// The text of its `help:` line.
+    pub help: String,
+    /// The spans to replace, each with its new text, which is not escaped.
+    pub edits: Vec<(Span, String)>,
 }
 
 /// The severity of a message.
@@ -134,6 +146,12 @@ pub fn read(printed: &[u8]) -> Vec<Message> {
         .filter(|message| !is_summary(message))
         .take(MAX_MESSAGES)
         .collect()
+}
+
+/// Returns whether [`read`] may have left out messages of `printed` because of its limits.
+pub(crate) fn exceeds_limits(printed: &[u8]) -> bool {
+    let lines = || printed.split(|byte| *byte == b'\n');
+    lines().count() > MAX_MESSAGES || lines().any(|line| line.len() > MAX_LINE_BYTES)
 }
 
 /// Returns whether a message is the final count of errors or warnings.

@@ -12,7 +12,8 @@
 //! If the submission lacks an item, [`partial`] disables the checks that need it and compiles
 //! again. [`diagnostics`] parses the compiler's messages, and [`control`] helps to tell a fault of
 //! the host from the student's. [`mod@reference`] and [`prebuilt`] compile the course's solutions.
-//! [`interface`] compares the submission's signatures with the starter's.
+//! [`interface`] compares the submission's signatures with the starter's, and [`lints`] runs clippy
+//! and rustfmt.
 
 mod cargo_run;
 pub mod child_limits;
@@ -27,6 +28,7 @@ pub mod incremental;
 pub mod instrumentation;
 pub mod interface;
 pub mod kit;
+pub mod lints;
 mod macros;
 pub mod partial;
 pub mod prebuilt;

@@ -103,7 +103,8 @@ fn build_all(
     // Public checks have the kind `Spec`.
     let has_public_or_hidden_checks =
         needs(context, scope, CheckKind::Spec) || needs(context, scope, CheckKind::Hidden);
-    let mut programs = if has_public_or_hidden_checks {
+    // Lints give no points for code that does not compile.
+    let mut programs = if has_public_or_hidden_checks || needs(context, scope, CheckKind::Lint) {
         match build_in_new_dir(context, admitted, scope, DebugInfo::Without)? {
             Ok(programs) => programs,
             Err(rejected) => return Ok(Err(rejected)),

@@ -30,6 +30,7 @@ pub(super) mod flags;
 mod integration_test;
 mod library;
 mod limits;
+mod lint_tools;
 mod lints;
 mod manifest_settings;
 mod probe;
@@ -44,6 +45,7 @@ mod unit_tests;
 pub use error::{BuildError, NotCompiled};
 pub use integration_test::TestRejected;
 pub use library::{Compiled, Emit};
+pub(crate) use lint_tools::{CRATE, Checked, ClippyOptions};
 pub use program::{Executable, Program};
 pub use self_test::{SelfTestError, self_test};
 pub use test_program::{Crates, TestProgram, test_files};
@@ -295,7 +297,7 @@ fn is_built(outcome: &Outcome, output: &Path) -> bool {
     outcome.termination.success() && output.is_file()
 }
 
-fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), BuildError> {
+pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), BuildError> {
     let failed = |source| BuildError::Write {
         path: path.to_owned(),
         source,

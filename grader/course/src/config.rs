@@ -10,6 +10,7 @@ mod course;
 mod dates;
 mod exercise;
 mod keys;
+mod lints;
 mod rubric;
 pub(crate) mod source;
 
@@ -23,7 +24,7 @@ pub use course::{CourseFile, check_assignments, course};
 pub use exercise::exercise;
 pub(crate) use rubric::selects;
 pub use rubric::{RubricFile, rubric};
-pub(crate) use source::suggest;
+pub use source::suggest;
 
 /// Returns the schemas of the files whose keys are easily confused, each with its name in messages.
 fn file_schemas() -> [(&'static str, serde_json::Value); 3] {

@@ -11,7 +11,7 @@ use walkdir::WalkDir;
 use super::embedded::{Blob, Embedded};
 use super::handout::{Damaged, Handout};
 use super::parts::{PARTS, is_ignored};
-use super::{Tree, defaults, path_crates};
+use super::{Tree, defaults, lints, path_crates};
 use moulinette_model::ids::ExerciseId;
 
 /// The folder of a checkout that holds the sample submissions.
@@ -117,6 +117,12 @@ impl Course {
                 files.append(&mut read_tree(root, &path)?);
             } else if REQUIRED_PARTS.contains(part) {
                 return Err(CourseError::NotACourse(root.to_owned(), part));
+            }
+        }
+        for name in lints::ROOT_FILES {
+            let path = root.join(name);
+            if path.is_file() {
+                files.append(&mut read_tree(root, &path)?);
             }
         }
         read_path_crates(root, &mut files)?;

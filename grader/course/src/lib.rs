@@ -32,6 +32,7 @@ pub mod file_use;
 mod files;
 pub mod handout;
 pub mod item_path;
+pub mod lints;
 pub mod listing;
 mod parts;
 pub mod path_crates;

@@ -45,7 +45,7 @@ pub fn render(course: &Course, package: &Package, language: Language) -> String 
         // A handout's statements are rendered already.
         if course.handout().is_none() {
             lines.extend(unplaced_requirements(&source, package));
-            for note in test_notes(package) {
+            for note in test_notes(package).into_iter().chain(lints_note(package)) {
                 lines.extend([String::new(), note]);
             }
         }
@@ -125,6 +125,22 @@ fn test_notes(package: &Package) -> Vec<String> {
     notes
 }
 
+/// Lists the rule of each lint that counts.
+fn lints_note(package: &Package) -> Option<String> {
+    let mut items = Vec::new();
+    for lint in package.lints() {
+        let id = lint.check_id();
+        if !package.rubric.voided().contains_key(&id) {
+            items.push(format!("- `{id}`: {}", lint.describe()));
+        }
+    }
+
+    if items.is_empty() {
+        return None;
+    }
+    Some(format!("{}\n\n{}", tr!("lint-rules"), items.join("\n")))
+}
+
 /// Lists the skipped tests that students have, each with its reason.
 fn skipped_tests_note(package: &Package) -> Option<String> {
     let mut items = Vec::new();
@@ -183,6 +199,10 @@ fn point_rows(package: &Package, cap_title: &str) -> Vec<String> {
         let mut title = criterion.title.get(locale::current()).to_owned();
         if criterion.manual {
             title += &format!(" *({})*", tr!("statement-by-hand"));
+        }
+        if let Some(each) = criterion.deduction() {
+            let points = tr!("points", count = each);
+            title += &format!(" *({})*", tr!("lint-deduction", points = points));
         }
         let sign = if criterion.bonus { "+" } else { "" };
         let points = format!("{sign}{}", criterion.possible());

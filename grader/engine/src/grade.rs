@@ -7,13 +7,14 @@ use std::sync::Arc;
 use futures_util::future::try_join_all;
 
 use crate::run::result_cache::ResultCache;
-use crate::run::{RunError, RunOptions};
+use crate::run::{RunError, RunOptions, lints};
 use moulinette_compile::context::Environment;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_host::isolation;
 use moulinette_host::scheduler::Queue;
 use moulinette_model::exercise::Network;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::lint::Tool;
 use moulinette_model::message::Message;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
@@ -108,13 +109,24 @@ impl Grader {
         };
 
         // 3. Build: compile the sources and link them with the exercise's driver.
-        let build = match stage.compile(admitted, BuildMode::Clean(scope)).await? {
+        let build = match stage
+            .compile(admitted.clone(), BuildMode::Clean(scope))
+            .await?
+        {
             Ok(build) => build,
             Err(rejected) => return Ok(rejected),
         };
 
-        // 4. Run: public checks, hidden checks and budgets.
-        build.run_checks(scope, &self.options).await
+        // 4. Run: public checks, hidden checks and budgets, and beside them the lints.
+        let checks = build.run_checks(scope, &self.options);
+        let lints = lints::run(&build.context, admitted, scope);
+        let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
+
+        if let RunResults::Graded { checks, .. } = &mut results {
+            lints::require_compiled(&mut lints, checks);
+            checks.extend(lints);
+        }
+        Ok(results)
     }
 
     /// Builds `sources` and runs the checks in `scope`, without caching or scoring.
@@ -154,6 +166,11 @@ impl Grader {
 
     /// Returns the reason why this host cannot run the exercise, if there is one.
     pub fn unsupported(&self, package: &Package) -> Option<Message> {
+        for tool in Tool::needed_by(package.lints()) {
+            if let Err(missing) = self.env.toolchain.tool_version(tool) {
+                return Some(missing);
+            }
+        }
         isolation::unsupported(&self.env.sandbox, self.env.sandbox_mode, &package.exercise)
     }
 }

@@ -21,6 +21,7 @@ mod error;
 mod hidden;
 mod job;
 mod judging;
+pub(crate) mod lints;
 mod performance;
 pub mod public;
 pub(crate) mod reads;
@@ -46,7 +47,8 @@ pub struct RunOptions {
     pub env: Vec<(OsString, OsString)>,
 }
 
-/// Runs the checks in `scope`: public ones, then hidden ones, then budgets.
+/// Runs the checks in `scope`: public ones, then hidden ones, then budgets. Lints need no
+/// programs, and are left to [`lints`].
 ///
 /// Public checks are tests that `cargo test` would run, hidden checks are decided by the exercise's
 /// judge program, and budgets limit performance. The first two kinds are called functional.
@@ -58,7 +60,7 @@ pub async fn run_checks(
 ) -> Result<RunResults, RunError> {
     let all_ids = context.package.checks.iter().map(|check| check.id.clone());
     let (budgets, functional): (Vec<_>, Vec<_>) = all_ids
-        .filter(|id| scope.contains(id))
+        .filter(|id| scope.contains(id) && id.kind() != CheckKind::Lint)
         .partition(|id| id.kind() == CheckKind::Budget);
 
     let mut checks = Vec::new();

@@ -13,6 +13,7 @@ use super::isolation;
 mod mirror;
 pub mod pinned;
 mod probe_cache;
+mod tools;
 
 use probe_cache::{Key, ProbeCache};
 

@@ -11,6 +11,7 @@ use super::cargo_config::CargoConfig;
 use super::ids::{CheckId, ExerciseId};
 use super::language::{Language, Text, unwrap_lines};
 use super::limits::Limits;
+use super::lint::Lint;
 use super::starter::Starter;
 
 /// One exercise of the course.
@@ -75,6 +76,9 @@ pub struct Exercise {
     /// The performance checks.
     #[serde(default, rename = "budget")]
     pub budgets: Vec<Budget>,
+    /// The checks of the code's style. Those of course.toml are added to them.
+    #[serde(default, rename = "lint", skip_serializing_if = "Vec::is_empty")]
+    pub lints: Vec<Lint>,
     /// The contents of shims.rs, if the exercise has one.
     #[serde(skip)]
     pub shims: Vec<super::shim::Shim>,

@@ -47,7 +47,9 @@ pub enum IdError {
     #[error("invalid exercise ID `{0}`: Rust or the grader reserves this name; choose another")]
     Reserved(String),
     /// Not a check id.
-    #[error("invalid check ID `{0}`: write `spec/name`, `hidden/name` or `budget/name`")]
+    #[error(
+        "invalid check ID `{0}`: write `spec/name`, `hidden/name`, `budget/name` or `lint/name`"
+    )]
     Check(String),
     /// Not a criterion id.
     #[error(
@@ -129,6 +131,8 @@ pub enum CheckKind {
     Hidden,
     /// A performance check: relative time, growth rate or allocation count.
     Budget,
+    /// A check that reads the code: clippy, rustfmt, or a list of forbidden items.
+    Lint,
 }
 
 impl CheckKind {
@@ -138,6 +142,7 @@ impl CheckKind {
             Self::Spec => "spec",
             Self::Hidden => "hidden",
             Self::Budget => "budget",
+            Self::Lint => "lint",
         }
     }
 }
@@ -181,6 +186,7 @@ impl FromStr for CheckId {
             Some(("spec", _)) => CheckKind::Spec,
             Some(("hidden", _)) => CheckKind::Hidden,
             Some(("budget", _)) => CheckKind::Budget,
+            Some(("lint", _)) => CheckKind::Lint,
             _ => return Err(IdError::Check(text.to_owned())),
         };
         let name = &text[kind.as_str().len() + 1..];

@@ -18,6 +18,7 @@ pub mod gate;
 pub mod ids;
 pub mod language;
 pub mod limits;
+pub mod lint;
 pub mod locale;
 pub mod message;
 pub mod points;

@@ -9,6 +9,7 @@ use super::adjustment::HandMarks;
 use super::check::CheckInfo;
 use super::exercise::Exercise;
 use super::ids::ExerciseId;
+use super::lint::Tool;
 use super::message::Message;
 use super::repetition::Repetition;
 use super::rubric::Rubric;
@@ -43,6 +44,9 @@ pub struct Session {
     pub digests: Digests,
     /// The compiler, one line.
     pub toolchain: String,
+    /// The versions of the tools that lints need.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub tools: BTreeMap<Tool, String>,
     /// The seed of generated scripts.
     pub seed: u64,
     /// The isolation in effect.

@@ -49,7 +49,7 @@ pub struct Criterion {
     pub points: Points,
     /// The most that counts, if less than `points`: a few checks may then fail without loss.
     pub cap: Option<Points>,
-    /// Multiplies `points` and `cap`. It is 1 unless checks of the rubric were dropped.
+    /// Multiplies `points`, `cap` and `per_finding`. It is 1 unless checks of the rubric were dropped.
     pub factor: Exact,
     /// Whether its points come on top of the 100.
     pub bonus: bool,
@@ -59,6 +59,8 @@ pub struct Criterion {
     pub visibility: Visibility,
     /// How passed checks become points.
     pub rule: Rule,
+    /// The points that each finding costs. Without it, a lint with any finding earns nothing.
+    pub per_finding: Option<Points>,
     /// Its checks and their weights.
     pub checks: Vec<(CheckId, Weight)>,
 }
@@ -170,6 +172,12 @@ impl Criterion {
     /// Returns [`Criterion::value`], rounded for display.
     pub fn possible(&self) -> Points {
         self.value().round()
+    }
+
+    /// Returns the points that each finding costs, rounded for display, if it deducts per finding.
+    pub fn deduction(&self) -> Option<Points> {
+        let each = self.per_finding?;
+        Some(self.factor.times(&each.into()).round())
     }
 
     /// Returns the total weight of the `selected` checks.

@@ -11,6 +11,7 @@ use super::attempts::AttemptRule;
 use super::concepts::Concepts;
 use super::ids::ExerciseId;
 use super::language::Language;
+use super::lint::Lint;
 use super::points::{Points, Weight};
 use super::rubric::{Critical, Penalties};
 use super::scale::Scale;
@@ -51,6 +52,8 @@ pub struct CourseRules {
     pub extensions: bool,
     /// The penalties that apply unless a rubric overrides them.
     pub penalties: Penalties,
+    /// The lints of all exercises.
+    pub lints: Vec<Lint>,
     /// The cap for failing a critical check, unless a rubric overrides it.
     pub critical_cap: Points,
     /// The rules for the total of a term.
@@ -214,6 +217,7 @@ impl Default for CourseRules {
             lacks_time_zone: false,
             extensions: true,
             penalties: Penalties::default(),
+            lints: Vec::new(),
             critical_cap: Critical::default().cap,
             term: TermRules::default(),
             assignments: Vec::new(),

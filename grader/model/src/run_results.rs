@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::diagram::Diagram;
 use super::ids::CheckId;
+use super::lint::LintFinding;
 use super::message::Message;
 use super::repetition::Repetition;
 use super::verdict::{Finding, Resource, Verdict};
@@ -88,6 +89,9 @@ pub struct CheckRecord {
     /// The counterexample of a failed hidden check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counterexample: Option<Counterexample>,
+    /// The places where the code breaks the rule of a lint, by file and line.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub findings: Vec<LintFinding>,
     /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,

@@ -15,6 +15,7 @@ use super::exercise::{Network, ProcessLimits};
 use super::gate::{GateOutcome, GateResult};
 use super::ids::{CheckId, CriterionId, ExerciseId};
 use super::language::Translations;
+use super::lint::{LintFinding, Tool};
 use super::message::Message;
 use super::points::{Points, Weight};
 use super::rubric::{Rule, Visibility};
@@ -99,6 +100,9 @@ pub struct Scorecard {
     pub digests: Digests,
     /// The compiler.
     pub toolchain: String,
+    /// The versions of the tools that lints need.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub tools: BTreeMap<Tool, String>,
     /// The version of the program that graded.
     pub grader: String,
     /// The seed of generated scripts.
@@ -180,7 +184,7 @@ pub struct ExerciseScore {
     pub late: Option<Lateness>,
     /// The requirements of the statement.
     pub requirements: Vec<RequirementScore>,
-    /// The checks: public, hidden, budgets.
+    /// The checks: public, hidden, budgets, lints.
     pub checks: Vec<CheckScore>,
     /// The checks of a missing exercise.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -241,6 +245,9 @@ pub struct CriterionScore {
     pub title_translations: Translations,
     /// How passed checks become points.
     pub rule: Rule,
+    /// The points that each finding of its lints costs, if it deducts per finding.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per_finding: Option<Points>,
     /// Whether its points come on top of the 100.
     pub bonus: bool,
     /// Whether students see the criterion.
@@ -313,6 +320,9 @@ pub struct CheckScore {
     /// The counterexample, if one was found.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counterexample: Option<Counterexample>,
+    /// The places where the code breaks the rule of a lint, by file and line.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub findings: Vec<LintFinding>,
     /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,

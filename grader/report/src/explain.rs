@@ -9,7 +9,7 @@ use moulinette_model::verdict::{FindingKind, Verdict};
 
 use super::failures::{self, Failure, Section};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, gates, overall, replay, view};
+use super::{Options, gates, lints, overall, replay, view};
 
 /// Lines shown of each counterexample when a whole exercise is explained.
 const MAX_STEP_LINES: usize = 20;
@@ -42,7 +42,7 @@ pub enum ExplainError {
 
 /// Renders the details of one exercise, or of all submitted ones, optionally for one check only.
 ///
-/// `check` is a check ID, with or without its `spec/`, `hidden/` or `budget/` prefix.
+/// `check` is a check ID, with or without its prefix, such as `spec/`.
 ///
 /// # Errors
 ///
@@ -408,6 +408,7 @@ fn write_failure(
     for line in failure.reason_lines() {
         page.text(4, style, &line);
     }
+    lints::write(page, 4, &check.findings, usize::MAX);
 
     let printed = failure.printed_lines();
     if !printed.is_empty() {

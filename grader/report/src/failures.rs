@@ -55,8 +55,8 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
 }
 
 /// Returns the failures in the order in which to fix them: those that cap the mark first, then
-/// those that affect the most checks, then those with the shortest counterexample. Budgets, which
-/// need correct results, and inconclusive checks come last.
+/// those that affect the most checks, then those with the shortest counterexample. Lints follow
+/// those. Budgets, which need correct results, and inconclusive checks come last.
 pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let mut failures = group(exercise);
     failures.sort_by_key(|failure| {
@@ -71,6 +71,7 @@ pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
             is_not_run,
             is_budget,
             is_unrelated_to_cap,
+            check.id.kind() == CheckKind::Lint,
             Reverse(failure.checks.len()),
             counterexample_length(check),
         )
@@ -117,6 +118,9 @@ pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
 /// Returns whether two checks seem to fail because of the same mistake.
 fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     if left.verdict != right.verdict || left.resource != right.resource {
+        return false;
+    }
+    if left.findings != right.findings {
         return false;
     }
     // All checks that reach a `todo!()` count as one cause. Other panics are compared by their
@@ -240,6 +244,12 @@ impl<'c> Failure<'c> {
 
     /// Returns the escaped lines of the failure message, with its labels in the current language.
     pub(crate) fn reason_lines(&self) -> Vec<String> {
+        // The caller shows the findings themselves.
+        match (self.first().findings.len(), self.first().verdict) {
+            (0, _) => {}
+            (count, Verdict::Failed) => return vec![tr!("lint-findings", count = count)],
+            _ => return Vec::new(),
+        }
         reason_lines(self.labelled().as_deref().unwrap_or(self.reason()))
     }
 

@@ -10,7 +10,7 @@ use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::FindingKind;
 
-use super::{escape, failures, gates, overall, view};
+use super::{escape, failures, gates, lints, overall, view};
 
 /// Annotations that the runner keeps per level.
 const MAX_PER_LEVEL: usize = 10;
@@ -26,6 +26,8 @@ struct Location<'a> {
     file: &'a str,
     line: u32,
     column: u32,
+    /// The last line and the column after the range, if it is one.
+    end: Option<(u32, u32)>,
 }
 
 #[derive(Default)]
@@ -40,6 +42,7 @@ struct Annotation {
     line: u32,
     /// Starts at 1; 0 if unknown.
     column: u32,
+    end: Option<(u32, u32)>,
     message: Vec<String>,
 }
 
@@ -161,6 +164,7 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
             file: view::repository_path(directory, exercise, location.file),
             line: location.line,
             column: location.column,
+            end: location.end,
             message,
         });
     };
@@ -178,12 +182,28 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         let location = Location {
             file: &error.file,
             line: error.line,
-            column: 0,
+            ..Location::default()
         };
         add("error", &error.code, location, view::compile_error(error));
     }
 
     for failure in failures::by_priority(exercise) {
+        let check = failure.first();
+        for finding in &check.findings {
+            let location = Location {
+                file: &finding.file,
+                line: finding.line,
+                column: finding.column,
+                end: Some((finding.end_line, finding.end_column)),
+            };
+            let mut message = vec![lints::problem(finding)];
+            message.extend(lints::advice(finding));
+            add("warning", &check.id.to_string(), location, message);
+        }
+        if !check.findings.is_empty() {
+            continue;
+        }
+
         let level = if failure.is_inconclusive() {
             "warning"
         } else {
@@ -197,7 +217,7 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         let location = Location {
             file,
             line,
-            column: 0,
+            ..Location::default()
         };
         let message = view::failure(card, exercise, &failure);
         add(level, title, location, message);
@@ -213,6 +233,7 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
             file: &finding.file,
             line: finding.line,
             column: finding.column,
+            end: None,
         };
         let message = vec![translate_stored(&finding.message)];
         add(level, &finding.rule, location, message);
@@ -227,8 +248,12 @@ impl Annotation {
         if !self.file.is_empty() {
             properties += &format!("file={},line={},", property(&self.file), self.line.max(1));
         }
-        if self.column > 0 {
-            properties += &format!("col={},", self.column);
+        match self.end {
+            // GitHub accepts columns only for a single line.
+            Some((line, _)) if line > self.line => properties += &format!("endLine={line},"),
+            Some((_, column)) => properties += &format!("col={},endColumn={column},", self.column),
+            None if self.column > 0 => properties += &format!("col={},", self.column),
+            None => {}
         }
         let title = property(format!("{} {}", self.subject, self.title).trim());
 

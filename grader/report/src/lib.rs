@@ -28,6 +28,7 @@ mod hand_marks;
 mod html;
 mod json;
 mod junit;
+mod lints;
 mod markdown;
 mod overall;
 mod page;

@@ -5,7 +5,7 @@ use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};
-use super::{gates, overall, view};
+use super::{gates, lints, overall, view};
 
 /// Bytes shared by the details of all exercises. GitHub rejects a job summary above 1 MiB.
 const MAX_DETAIL_BYTES: usize = 600 << 10;
@@ -146,6 +146,10 @@ fn section_blocks(
         let reason = failure.reason_lines();
         if reason.len() > 1 {
             blocks.push(fenced("text", &reason));
+        }
+        let findings = lints::lines(&failure.first().findings);
+        if !findings.is_empty() {
+            blocks.push(fenced("diff", &findings));
         }
         let printed = failure.printed_lines();
         if !printed.is_empty() {

@@ -4,7 +4,7 @@ use super::failures::Failure;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::{Options, escape, view};
 use moulinette_model::check::CheckInfo;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::{CheckRecord, Replayed, RunResults};
 use moulinette_model::scorecard::{CheckScore, ExerciseScore, Trust};
@@ -28,7 +28,8 @@ pub(super) fn suggestion(
         Verdict::NotRun | Verdict::NotCompiled | Verdict::Inconclusive
     );
     let has_passed = check.verdict.earns();
-    if has_passed || has_no_result {
+    // The findings of a lint are in the scorecard, and it runs no code.
+    if has_passed || has_no_result || check.id.kind() == CheckKind::Lint {
         return None;
     }
 
@@ -134,6 +135,7 @@ fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &Ch
         printed: String::new(),
         command: None,
         counterexample: record.counterexample.clone(),
+        findings: record.findings.clone(),
         resource: record.resource,
         criterion: None,
         points: None,

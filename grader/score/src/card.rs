@@ -73,6 +73,7 @@ pub fn score(results: &[ExerciseResult<'_>], rules: &CourseRules, session: &Sess
         exercises,
         digests: session.digests.clone(),
         toolchain: session.toolchain.clone(),
+        tools: session.tools.clone(),
         grader: env!("CARGO_PKG_VERSION").to_owned(),
         seed: session.seed,
         sandbox: session.sandbox.clone(),

@@ -88,6 +88,7 @@ fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckSc
         let mut check = with_verdict(info, record.verdict, &record.detail);
         check.printed = record.printed.clone();
         check.counterexample = record.counterexample.clone();
+        check.findings = record.findings.clone();
         check.resource = record.resource;
         if record.verdict != Verdict::Passed {
             check.command = info.command.clone();
@@ -109,6 +110,7 @@ fn with_verdict(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore 
         command: None,
         printed: String::new(),
         counterexample: None,
+        findings: Vec::new(),
         resource: None,
         criterion: None,
         points: None,

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use crate::count;
 use moulinette_model::adjustment::HandMark;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, CriterionId};
 use moulinette_model::points::Points;
 use moulinette_model::rubric::{Criterion, Rubric, Rule};
-use moulinette_model::scorecard::Score;
+use moulinette_model::scorecard::{CheckScore, Score};
 use moulinette_model::verdict::Verdict;
 
 /// The points of a criterion and of each of its checks.
@@ -20,6 +21,20 @@ pub(crate) struct Marked {
 
 /// The hand marks of one exercise, or `None` while they are awaited.
 pub(crate) type Hand<'a> = Option<&'a BTreeMap<CriterionId, HandMark>>;
+
+/// The number of findings of each lint that has failed.
+pub(crate) type FindingCounts = BTreeMap<CheckId, u32>;
+
+/// Counts the findings of the lints among `checks`.
+pub(crate) fn count_findings(checks: &[CheckScore]) -> FindingCounts {
+    let mut counts = FindingCounts::new();
+    for check in checks {
+        if check.verdict == Verdict::Failed && !check.findings.is_empty() {
+            counts.insert(check.id.clone(), count(check.findings.iter()));
+        }
+    }
+    counts
+}
 
 /// Sums the points that each criterion `earned`. While hand marks are awaited, those of the checks
 /// are rescaled to 100, apart from bonuses.
@@ -46,7 +61,12 @@ pub(crate) fn mark(
     criterion: &Criterion,
     hand: Hand<'_>,
     verdict_of: impl Fn(&CheckId) -> Verdict,
+    findings: &FindingCounts,
 ) -> Marked {
+    if let Some(each) = criterion.per_finding {
+        return deduct_findings(criterion, each, verdict_of, findings);
+    }
+
     let earns = earns(criterion, verdict_of);
 
     let mut checks = Vec::new();
@@ -59,6 +79,39 @@ pub(crate) fn mark(
         Some(mark) if criterion.manual => Exact::from(mark.points),
         _ => share(criterion, earns),
     };
+    Marked {
+        checks,
+        earned: uncapped.min(criterion.value()),
+    }
+}
+
+/// Marks a criterion whose lints lose `each` points per finding. A lint that could not check the
+/// code loses its whole share.
+fn deduct_findings(
+    criterion: &Criterion,
+    each: Points,
+    verdict_of: impl Fn(&CheckId) -> Verdict,
+    findings: &FindingCounts,
+) -> Marked {
+    let was_checked = |id: &CheckId| verdict_of(id).earns() || findings.contains_key(id);
+    let price = criterion.factor.times(&each.into());
+    let cost_of = |id: &CheckId| price.times(&findings.get(id).copied().unwrap_or(0).into());
+
+    let lost: Exact = criterion.checks.iter().map(|(id, _)| cost_of(id)).sum();
+    let uncapped = share(criterion, was_checked).less(&lost);
+
+    // Many findings of one lint also use up the shares of the others.
+    let mut remaining = uncapped.round();
+    let mut checks = Vec::new();
+    for ((id, _), possible) in criterion.checks.iter().zip(shares(criterion)) {
+        let mut earned = Points::ZERO;
+        if was_checked(id) {
+            earned = possible.less(cost_of(id).round()).min(remaining);
+        }
+        remaining = remaining.less(earned);
+        checks.push((id.clone(), Score { earned, possible }));
+    }
+
     Marked {
         checks,
         earned: uncapped.min(criterion.value()),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::criteria::{self, Hand};
+use crate::criteria::{self, FindingCounts, Hand};
 use crate::{checks, count, penalties, requirements, stand_in, trust};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
@@ -34,10 +34,11 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         .map(|check| (check.id.clone(), check.verdict))
         .collect();
     let verdict_of = |id: &CheckId| verdicts.get(id).copied().unwrap_or(Verdict::NotRun);
+    let counts = criteria::count_findings(&checks);
 
     // A criterion is a group of checks that share a number of points. This call also writes the
     // criterion and the points of each check into `checks`.
-    let (criteria, earned) = score_criteria(rubric, hand, verdict_of, &mut checks);
+    let (criteria, earned) = score_criteria(rubric, hand, verdict_of, &counts, &mut checks);
 
     // The cap is `Some` only if a critical check did not pass and `earned` exceeds the limit that
     // the rubric sets for that case.
@@ -47,7 +48,8 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         None => earned,
     };
 
-    let findings = penalties::list_findings(&result.results, rubric.penalties());
+    let mut findings = penalties::list_findings(&result.results, rubric.penalties());
+    penalties::remove_linted(&mut findings, &checks);
     let penalties = if state == State::Graded {
         penalties::charge(rubric.penalties(), &findings)
     } else {
@@ -64,7 +66,7 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         .iter()
         .any(|check| check.verdict == Verdict::Inconclusive);
     let exact_at_most = if provisional {
-        Some(best_case(rubric, hand, verdict_of).less(&lost))
+        Some(best_case(rubric, hand, verdict_of, &counts).less(&lost))
     } else {
         None
     };
@@ -92,7 +94,12 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         provisional,
         criteria,
         // The points, grouped by how far the verdicts of their checks can be trusted.
-        trust: Some(trust::sum_by_level(rubric, result.exercise, verdict_of)),
+        trust: Some(trust::sum_by_level(
+            rubric,
+            result.exercise,
+            verdict_of,
+            &counts,
+        )),
         penalties,
         late: None,
         requirements: requirements::count_by_requirement(result.exercise, &checks),
@@ -122,13 +129,14 @@ fn score_criteria(
     rubric: &Rubric,
     hand: Hand<'_>,
     verdict_of: impl Fn(&CheckId) -> Verdict,
+    findings: &FindingCounts,
     checks: &mut [CheckScore],
 ) -> (Vec<CriterionScore>, Exact) {
     let mut scores = Vec::new();
     let mut earned = Vec::new();
     let mut points_by_check = BTreeMap::new();
     for criterion in rubric.criteria() {
-        let marked = criteria::mark(criterion, hand, &verdict_of);
+        let marked = criteria::mark(criterion, hand, &verdict_of, findings);
         scores.push(describe_criterion(
             criterion,
             marked.earned.round(),
@@ -176,6 +184,7 @@ fn describe_criterion(
         title: criterion.title.base().to_owned(),
         title_translations: criterion.title.translations(),
         rule: criterion.rule,
+        per_finding: criterion.deduction(),
         bonus: criterion.bonus,
         visibility: criterion.visibility,
         manual: criterion.manual,
@@ -191,12 +200,17 @@ fn describe_criterion(
 }
 
 /// Returns the points before penalties if every inconclusive check passed.
-fn best_case(rubric: &Rubric, hand: Hand<'_>, verdict_of: impl Fn(&CheckId) -> Verdict) -> Exact {
+fn best_case(
+    rubric: &Rubric,
+    hand: Hand<'_>,
+    verdict_of: impl Fn(&CheckId) -> Verdict,
+    findings: &FindingCounts,
+) -> Exact {
     let best_verdict_of = |id: &CheckId| match verdict_of(id) {
         Verdict::Inconclusive => Verdict::Passed,
         verdict => verdict,
     };
-    points_before_penalties(rubric, hand, best_verdict_of)
+    points_before_penalties(rubric, hand, best_verdict_of, findings)
 }
 
 /// Returns the points for these verdicts, limited to the rubric's cap if a critical check has not
@@ -207,10 +221,11 @@ pub(crate) fn points_before_penalties(
     rubric: &Rubric,
     hand: Hand<'_>,
     verdict_of: impl Fn(&CheckId) -> Verdict,
+    findings: &FindingCounts,
 ) -> Exact {
     let mut earned = Vec::new();
     for criterion in rubric.criteria() {
-        earned.push(criteria::mark(criterion, hand, &verdict_of).earned);
+        earned.push(criteria::mark(criterion, hand, &verdict_of, findings).earned);
     }
     let total = criteria::total(rubric, hand, earned);
 

@@ -1,10 +1,11 @@
 //! Deducts points for findings, such as compiler warnings.
 
 use crate::count;
+use moulinette_model::lint::Tool;
 use moulinette_model::points::Points;
 use moulinette_model::rubric::Penalties;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::PenaltyScore;
+use moulinette_model::scorecard::{CheckScore, PenaltyScore};
 use moulinette_model::verdict::{Finding, FindingKind, MISPLACED_ENTRY};
 
 /// Returns the findings to show, in the order of the files, each once.
@@ -32,6 +33,22 @@ pub(crate) fn list_findings(results: &RunResults, prices: &Penalties) -> Vec<Fin
         findings.retain(|finding| finding.kind != FindingKind::MissingDocs);
     }
     findings
+}
+
+/// Removes the warnings about code for which one of `checks` has a finding already.
+pub(crate) fn remove_linted(findings: &mut Vec<Finding>, checks: &[CheckScore]) {
+    for linted in checks.iter().flat_map(|check| &check.findings) {
+        // The layout of a line has nothing to do with a warning about it.
+        if linted.rule == Tool::Rustfmt.name() {
+            continue;
+        }
+
+        let place = (&linted.file, linted.line, linted.column);
+        findings.retain(|finding| {
+            let is_same_place = (&finding.file, finding.line, finding.column) == place;
+            finding.kind != FindingKind::Warning || !is_same_place
+        });
+    }
 }
 
 /// Returns a deduction for each kind of finding that costs points.

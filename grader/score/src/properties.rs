@@ -220,7 +220,7 @@ proptest! {
             let verdict_of = |other: &_| if other == id { verdict.unwrap_or(Verdict::NotRun) } else { Verdict::Passed };
             let mut earned = Exact::ZERO;
             for criterion in subject.rubric.criteria() {
-                earned = earned.plus(&super::criteria::mark(criterion, None, verdict_of).earned);
+                earned = earned.plus(&super::criteria::mark(criterion, None, verdict_of, &Default::default()).earned);
             }
             let caps = critical.checks.contains(id) && verdict != Some(Verdict::Passed);
             let expected = if caps { earned.clone().min(critical.cap.into()) } else { earned.clone() };

@@ -6,7 +6,7 @@
 
 use std::mem;
 
-use crate::criteria::Hand;
+use crate::criteria::{self, Hand};
 use crate::exercise::points_before_penalties;
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::result::ExerciseResult;
@@ -31,6 +31,7 @@ pub(crate) fn move_to_cheapest(
             failed.push(&check.id);
         }
     }
+    let findings = criteria::count_findings(checks);
     let points_without = |charged: &CheckId| {
         let verdict_of = |id: &CheckId| {
             if id == charged || failed.contains(&id) {
@@ -39,7 +40,7 @@ pub(crate) fn move_to_cheapest(
                 Verdict::Passed
             }
         };
-        points_before_penalties(result.rubric, hand, verdict_of)
+        points_before_penalties(result.rubric, hand, verdict_of, &findings)
     };
 
     let mut cheapest = stand_in;

@@ -46,6 +46,7 @@ pub fn criterion(id: &str, worth: f64, checks: &[&str]) -> Criterion {
         manual: false,
         visibility: Visibility::Public,
         rule: Rule::Proportional,
+        per_finding: None,
         checks: checks
             .iter()
             .map(|check| (check_id(check), Weight::ONE))
@@ -104,6 +105,7 @@ pub fn subject(id: &str, criteria: Vec<Criterion>) -> Subject {
         core: Vec::new(),
         invariants: Vec::new(),
         budgets: Vec::new(),
+        lints: Vec::new(),
         shims: Vec::new(),
         programs: Vec::new(),
         starter: Default::default(),
@@ -124,6 +126,7 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         printed: String::new(),
         is_stand_in: false,
         counterexample: None,
+        findings: Vec::new(),
         resource: None,
         measurement: None,
         repetitions: Vec::new(),
@@ -182,6 +185,7 @@ pub fn session() -> Session {
         hand_marks: None,
         digests: Digests::default(),
         toolchain: "rustc 1.95.0".to_owned(),
+        tools: Default::default(),
         seed: 7,
         sandbox: SandboxReport::default(),
         submitted_at: None,

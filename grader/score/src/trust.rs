@@ -1,6 +1,6 @@
 //! Tells the points that are decided inside the submission's process from those decided outside it.
 
-use crate::criteria;
+use crate::criteria::{self, FindingCounts};
 use moulinette_model::exact::Exact;
 use moulinette_model::exercise::{BudgetUnit, Exercise};
 use moulinette_model::ids::{CheckId, CheckKind};
@@ -13,7 +13,7 @@ pub(crate) fn level(id: &CheckId, exercise: &Exercise) -> Trust {
     match id.kind() {
         CheckKind::Spec => Trust::Inside,
         CheckKind::Budget if is_counted_by_submission(id, exercise) => Trust::Inside,
-        CheckKind::Hidden | CheckKind::Budget => Trust::Outside,
+        CheckKind::Hidden | CheckKind::Budget | CheckKind::Lint => Trust::Outside,
     }
 }
 
@@ -30,10 +30,11 @@ pub(crate) fn sum_by_level(
     rubric: &Rubric,
     exercise: &Exercise,
     verdict_of: impl Fn(&CheckId) -> Verdict,
+    findings: &FindingCounts,
 ) -> TrustScore {
     TrustScore {
-        inside: sum_at_level(Trust::Inside, rubric, exercise, &verdict_of),
-        outside: sum_at_level(Trust::Outside, rubric, exercise, &verdict_of),
+        inside: sum_at_level(Trust::Inside, rubric, exercise, &verdict_of, findings),
+        outside: sum_at_level(Trust::Outside, rubric, exercise, &verdict_of, findings),
     }
 }
 
@@ -42,6 +43,7 @@ fn sum_at_level(
     rubric: &Rubric,
     exercise: &Exercise,
     verdict_of: impl Fn(&CheckId) -> Verdict,
+    findings: &FindingCounts,
 ) -> Score {
     let has_level = |id: &CheckId| level(id, exercise) == trust;
 
@@ -49,7 +51,13 @@ fn sum_at_level(
     let mut possible = Exact::ZERO;
     for criterion in rubric.criteria() {
         let earns = criteria::earns(criterion, &verdict_of);
-        earned = earned.plus(&criteria::share(criterion, |id| has_level(id) && earns(id)));
+        // A criterion that deducts per finding has only lints, which are all decided outside.
+        let points = if criterion.per_finding.is_some() && trust == Trust::Outside {
+            criteria::mark(criterion, None, &verdict_of, findings).earned
+        } else {
+            criteria::share(criterion, |id| has_level(id) && earns(id))
+        };
+        earned = earned.plus(&points);
         possible = possible.plus(&criteria::share(criterion, has_level));
     }
 

@@ -24,6 +24,9 @@ const TEST_ATTRIBUTES: [&str; 9] = [
     "bench",
 ];
 
+/// The tools whose attributes, such as `rustfmt::anything`, the compiler accepts and ignores.
+const TOOLS: [&str; 5] = ["clippy", "diagnostic", "miri", "rust_analyzer", "rustfmt"];
+
 /// Returns the usual name of this host's target, for use where no compiler can be asked.
 pub fn host_triple() -> String {
     format!("{}-unknown-linux-gnu", consts::ARCH)
@@ -238,6 +241,10 @@ impl Cfg {
 /// Returns whether the attribute whose name is at `at` makes tests of a function, as `test`,
 /// `tokio::test` and `test_case` do.
 pub(super) fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
+    if tokens.word(at).is_some_and(|name| TOOLS.contains(&name)) {
+        return false;
+    }
+
     let path = tokens
         .siblings(at)
         .take_while(|at| tokens.word(*at).is_some() || tokens.punct(*at, ':'));

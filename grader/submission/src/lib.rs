@@ -18,7 +18,9 @@
 //! - [`tokens`] splits Rust code into tokens. [`cfg`](mod@cfg) and [`modules`] read conditional
 //!   compilation and the module tree from them.
 //! - `completion` adds the starter's files to an upload that has only some.
-//! - [`rewrite`] edits the copy that the compiler sees.
+//! - [`rewrite`] edits the copy that the compiler sees, and [`suppressions`] those for clippy and
+//!   rustfmt.
+//! - [`outline`] finds the functions, statements and loops that lints refer to.
 
 pub mod archive;
 pub mod cfg;
@@ -28,10 +30,12 @@ mod fixtures;
 pub mod load;
 mod locate;
 pub mod modules;
+pub mod outline;
 pub mod policy;
 pub mod rewrite;
 pub mod sources;
 pub mod student_manifest;
+pub mod suppressions;
 pub mod targets;
 pub mod tokens;
 

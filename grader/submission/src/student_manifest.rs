@@ -77,6 +77,23 @@ impl Manifest {
         self.parsed.as_ref()?.package.as_ref()
     }
 
+    /// Returns the entries of `[lints.clippy]`, each with whether it is allowed. A later entry
+    /// overrides an earlier one.
+    pub fn clippy_lints(&self) -> Vec<(&str, bool)> {
+        let parsed = self.parsed.as_ref();
+        let groups = parsed.and_then(|manifest| manifest.lints.get().ok());
+        let Some(lints) = groups.and_then(|groups| groups.get("clippy")) else {
+            return Vec::new();
+        };
+
+        let mut entries = Vec::from_iter(lints);
+        entries.sort_by_key(|(_, lint)| lint.priority);
+        entries
+            .into_iter()
+            .map(|(name, lint)| (name.as_str(), lint.level == cargo_toml::LintLevel::Allow))
+            .collect()
+    }
+
     /// Returns whether there is a valid manifest.
     pub fn has_package(&self) -> bool {
         self.package().is_some()

@@ -73,6 +73,7 @@ fn merge(id: &str, group: &[&Criterion]) -> Criterion {
         manual: group[0].manual,
         visibility: Visibility::Hidden,
         rule: Rule::Proportional,
+        per_finding: None,
         checks: checks.into_iter().collect(),
     }
 }
@@ -135,6 +136,9 @@ fn to_table(criterion: &Criterion) -> serde_json::Value {
     }
     if let Some(cap) = criterion.cap {
         table["cap"] = json!(cap);
+    }
+    if let Some(each) = criterion.per_finding {
+        table["per_finding"] = json!(each);
     }
     if criterion.factor != Exact::ONE {
         table["factor"] = json!(criterion.factor);

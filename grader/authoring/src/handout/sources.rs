@@ -7,8 +7,9 @@ use super::writer::Writer;
 use crate::repository::lockfile;
 use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::Manifest;
-use moulinette_course::{Course, statement, translation};
+use moulinette_course::{Course, lints, statement, translation};
 use moulinette_model::language::Language;
+use moulinette_model::lint::Tool;
 
 /// The public sources in `exercises/exNN/`. They are compiled with submissions or their tests.
 const PUBLIC_SOURCES: [&str; 6] = [
@@ -45,6 +46,10 @@ pub(super) fn write_exercise(
     let id = &package.exercise.id;
     let folder = format!("exercises/{id}");
     write_settings(out, course, &format!("{folder}/exercise.toml"))?;
+    for tool in Tool::needed_by(package.lints()) {
+        let path = format!("{folder}/{}", tool.settings_file());
+        out.write_course_file(&path, lints::settings(course, id, tool))?;
+    }
 
     let original = statement::render(course, package, languages[0]);
     out.write_course_file(&format!("{folder}/statement.md"), original)?;

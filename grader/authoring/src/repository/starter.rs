@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::{RepositoryError, workspace};
+use super::{RepositoryError, lints, workspace};
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::portable_manifest::Manifest;
 use moulinette_course::suite::Test;
@@ -58,6 +58,8 @@ pub(super) fn files(
     if let Some(bytes) = files.get_mut(&format!("{id}/Cargo.toml")) {
         *bytes = translate(&translation, "Cargo.toml", bytes);
     }
+
+    lints::configure(course, package, &mut files);
     Ok(files)
 }
 

@@ -9,7 +9,7 @@ use moulinette_compile::reference;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_engine::run::checks::record;
-use moulinette_model::ids::CheckId;
+use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
@@ -148,7 +148,9 @@ fn uncapped_case<'p>(
     sources: Sources,
     rule: &'static str,
 ) -> VerifyCase<'p> {
-    let critical = critical_checks(package);
+    // These sources are generated, so their style is nobody's.
+    let mut critical = critical_checks(package);
+    critical.retain(|id| id.kind() != CheckKind::Lint);
     let wanted: Verdicts = critical
         .iter()
         .map(|id| (id.clone(), Verdict::Passed))

@@ -128,6 +128,12 @@ impl<'a> Job<'a> {
             return None;
         }
 
+        // Lints read the sources, of which a batch has only a mixture.
+        let mut lints = self.package.lints();
+        if lints.any(|lint| self.case.scope.contains(&lint.check_id())) {
+            return None;
+        }
+
         let checks = match self.scope.functional.as_ref()? {
             Scope::Only(ids) | Scope::FailFast(ids) => Some(ids.as_slice()),
             Scope::All | Scope::Unmeasured => None,

@@ -202,7 +202,7 @@ fn to_cases(
     for check in &package.checks {
         // A voided check costs nobody a point, so it catches nothing.
         let is_voided = package.rubric.voided().contains_key(&check.id);
-        if check.id.kind() != CheckKind::Budget && !is_voided {
+        if !matches!(check.id.kind(), CheckKind::Budget | CheckKind::Lint) && !is_voided {
             functional_checks.push(check.id.clone());
         }
     }

@@ -138,8 +138,11 @@ fn judge_passes_of_template(package: &Package, checks: &[CheckRecord]) -> Vec<St
 
     // A few checks need no work, such as those of a derived trait. More passes mean that the
     // template contains a solution, or that a check cannot fail.
-    let passes_all = passed.len() == checks.len();
-    let passes_over_a_tenth = passed.len() * 10 > checks.len();
+    // No starter passes a lint, so those do not count.
+    let ids = checks.iter().map(|check| &check.id);
+    let total = ids.filter(|id| id.kind() != CheckKind::Lint).count();
+    let passes_all = total > 0 && passed.len() == total;
+    let passes_over_a_tenth = passed.len() * 10 > total;
     let passes_too_many = passes_all || (package.is_specified() && passes_over_a_tenth);
     if !passes_too_many {
         return Vec::new();

@@ -38,6 +38,7 @@ pub fn score_results(
         hand_marks: None,
         digests: Digests::default(),
         toolchain: String::new(),
+        tools: BTreeMap::new(),
         seed: 0,
         sandbox: SandboxReport::default(),
         submitted_at: None,
@@ -98,6 +99,13 @@ fn describe_wrong_verdict(check: &CheckRecord, expected: Verdict, rule: &str) ->
         "{rule}: `{}` is {} instead of {expected}: {}",
         check.id, check.verdict, check.detail
     );
+    // The detail is the first finding.
+    for finding in check.findings.iter().skip(1) {
+        message += &format!(
+            "\n        {}:{}: {}",
+            finding.file, finding.line, finding.message
+        );
+    }
     if let Some(counterexample) = &check.counterexample {
         for step in &counterexample.steps {
             message += &format!("\n        {}  // {}", step.call, step.actual);

@@ -59,7 +59,7 @@ fn own_lines<'r>(rendered: &'r str, directory: &Path) -> Vec<&'r str> {
 }
 
 /// Returns `file` relative to `directory`, or `None` if it is outside.
-pub(super) fn own_file(file: &str, directory: &Path) -> Option<String> {
+pub(crate) fn own_file(file: &str, directory: &Path) -> Option<String> {
     let path = Path::new(file);
     let relative = if path.is_absolute() {
         path.strip_prefix(directory).ok()?.to_str()?

@@ -5,7 +5,7 @@ use std::ops::Range;
 use serde::Deserialize;
 use serde::de::{Deserializer, IgnoredAny};
 
-use super::{CallSite, Level, MAX_SPANS, MAX_TEXT, Message, Span, plain};
+use super::{CallSite, Level, MAX_SPANS, MAX_TEXT, Message, Span, Suggestion, plain};
 
 /// Maximum length of a line, in bytes. Longer lines are skipped.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
@@ -71,6 +71,7 @@ struct RawSpan<E> {
     column_start: u32,
     is_primary: bool,
     label: Option<String>,
+    suggested_replacement: Option<String>,
     expansion: Option<E>,
 }
 
@@ -137,12 +138,25 @@ impl<E: Expansion> RawMessage<E> {
 
         let mut help = Vec::new();
         let mut related = Vec::new();
-        for child in self.children {
+        let mut suggestion = None;
+        for mut child in self.children {
             if child.level == "help" && help.len() < MAX_HELPS {
                 help.push(plain(&child.message, MAX_TEXT));
             }
-            let room = MAX_SPANS - related.len();
-            related.extend(build_spans(child.spans, room));
+
+            let replacements: Vec<String> = child
+                .spans
+                .iter_mut()
+                .filter_map(|span| span.suggested_replacement.take())
+                .collect();
+            let spans = build_spans(child.spans, MAX_SPANS - related.len());
+            if suggestion.is_none() && !spans.is_empty() && replacements.len() == spans.len() {
+                suggestion = Some(Suggestion {
+                    help: plain(&child.message, MAX_TEXT),
+                    edits: spans.iter().cloned().zip(replacements).collect(),
+                });
+            }
+            related.extend(spans);
         }
 
         Some(Message {
@@ -153,6 +167,7 @@ impl<E: Expansion> RawMessage<E> {
             spans: build_spans(self.spans, MAX_SPANS),
             related,
             help,
+            suggestion,
         })
     }
 }

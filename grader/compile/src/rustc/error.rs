@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use sandbox::SandboxError;
 
+use moulinette_host::toolchain::ToolchainError;
 use moulinette_host::workdir::WorkdirError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::run_results::CompileError;
@@ -56,6 +57,17 @@ pub enum BuildError {
         /// The same errors, trimmed for the student.
         errors: Vec<CompileError>,
     },
+    /// A lint names something that does not exist, or the settings of its tool are invalid.
+    #[error("the course is broken: the lints of {exercise} cannot run, so no mark is given\n  {}", problems.join("\n  "))]
+    Lints {
+        /// The exercise.
+        exercise: ExerciseId,
+        /// Each problem, with its remedy.
+        problems: Vec<String>,
+    },
+    /// A tool that lints need does not answer.
+    #[error(transparent)]
+    Tool(#[from] ToolchainError),
     /// Code that only unit tests compile is against the policy. The build stage turns this into a
     /// result.
     #[error("the policy refuses code under `cfg(test)`")]

@@ -22,6 +22,9 @@ pub(super) const OPTIMISED: &str = "-Copt-level=1";
 /// code that it calls, again in every program that polls it.
 pub(super) const EAGER_CODEGEN: &str = "-Clink-dead-code";
 
+/// For the crates of a submission.
+pub(super) const MISSING_DOCS: &str = "--force-warn=missing_docs";
+
 /// For backtraces with line numbers.
 pub(super) const DEBUG_INFO: &[&str] = &["-Cdebuginfo=1", "-Cstrip=none"];
 

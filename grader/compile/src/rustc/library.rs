@@ -46,13 +46,13 @@ pub enum Emit {
 
 /// One crate of a submission.
 #[derive(Clone, Copy)]
-struct Unit<'a> {
+pub(super) struct Unit<'a> {
     /// The name of the program, or `None` for the library.
-    program: Option<&'a str>,
+    pub program: Option<&'a str>,
     /// The root file, relative to `root`.
     entry: &'a str,
     root: &'a Path,
-    emit: Emit,
+    pub emit: Emit,
     /// An edition to use in place of the manifest's.
     edition: Option<&'a str>,
 }
@@ -99,7 +99,12 @@ impl Builder<'_> {
     }
 
     /// Lists the crates to compile: the library, and then the programs, which may import it.
-    fn units<'u>(&self, admitted: &'u Admitted, root: &'u Path, emit: Emit) -> Vec<Unit<'u>> {
+    pub(super) fn units<'u>(
+        &self,
+        admitted: &'u Admitted,
+        root: &'u Path,
+        emit: Emit,
+    ) -> Vec<Unit<'u>> {
         let targets = admitted.targets();
         let unit = |program, entry| Unit {
             program,
@@ -301,7 +306,7 @@ impl Builder<'_> {
     }
 
     /// Returns the file that compiling `unit` writes.
-    fn output(&self, unit: Unit<'_>) -> PathBuf {
+    pub(super) fn output(&self, unit: Unit<'_>) -> PathBuf {
         let path = match unit.program {
             None => self.library(),
             Some(name) => self.out().join(name),
@@ -313,7 +318,7 @@ impl Builder<'_> {
     }
 
     /// Returns the compiler job for one crate, which may import the library in `crates`.
-    fn unit_job(&self, admitted: &Admitted, unit: Unit<'_>, crates: &Crates) -> Job {
+    pub(super) fn unit_job(&self, admitted: &Admitted, unit: Unit<'_>, crates: &Crates) -> Job {
         let exercise = admitted.exercise();
         let is_library = unit.program.is_none();
         let crate_name = match unit.program {
@@ -352,7 +357,7 @@ impl Builder<'_> {
                 &self.output(unit),
             ),
             // Missing documentation is reported as a finding.
-            "--force-warn=missing_docs".into(),
+            flags::MISSING_DOCS.into(),
         ]);
         if !exercise.may_use(Module::Unsafe) {
             for lint in UNSAFE_LINTS {

@@ -1,8 +1,10 @@
 //! Computes the digests that decide when a judge is rebuilt and when cached results are stale.
 
 use crate::suite::Suite;
-use crate::{Course, hash_file};
+use crate::{Course, hash_file, lints};
+use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::lint::Tool;
 
 /// The length of a key, in hexadecimal digits.
 const KEY_DIGITS: usize = 16;
@@ -10,8 +12,9 @@ const KEY_DIGITS: usize = 16;
 /// The endings of the files in `exercises/ID/` that no judge is built from.
 const UNUSED_FILES: [&str; 3] = [".md", "/mutants.toml", "/tests.lock"];
 
-/// The keys of exercise.toml that no verdict depends on.
-const PROSE_KEYS: [&str; 6] = [
+/// The keys of exercise.toml that no verdict depends on, and `lint`, which [`lint_key`] covers.
+const PROSE_KEYS: [&str; 7] = [
+    "lint",
     "title",
     "summary",
     "requirement",
@@ -76,6 +79,26 @@ pub(super) fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite)
     let files = exercise_key(course, exercise);
     let tests = suite.listing.to_toml();
     shorten(blake3::hash(format!("{files} {tests}").as_bytes()))
+}
+
+/// Returns `key` combined with the lints of `exercise`, the settings of their tools, and the
+/// starter, whose findings cost nothing. Without lints, it stays the same.
+pub(super) fn lint_key(key: String, course: &Course, exercise: &Exercise) -> String {
+    if exercise.lints.is_empty() {
+        return key;
+    }
+
+    let mut hasher = blake3::Hasher::new();
+    let declared = serde_json::to_vec(&exercise.lints).unwrap_or_default();
+    hash_file(&mut hasher, &key, &declared);
+    for tool in Tool::needed_by(&exercise.lints) {
+        let settings = lints::settings(course, &exercise.id, tool);
+        hash_file(&mut hasher, tool.name(), settings.as_bytes());
+    }
+    for (path, bytes) in exercise.starter.files.iter() {
+        hash_file(&mut hasher, path, bytes);
+    }
+    shorten(hasher.finalize())
 }
 
 /// Returns the key of the package `full_key` without its `dropped` checks.

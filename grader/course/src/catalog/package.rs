@@ -6,14 +6,15 @@ use std::sync::Arc;
 use super::Invalid;
 use super::assignments::{Parts, read_parts};
 use super::inputs::{required_text, to_diagnostics, workspace_crates};
-use super::key::{exercise_key, package_key, subset_key};
+use super::key::{exercise_key, lint_key, package_key, subset_key};
 use crate::diagnostic::Diagnostic;
 use crate::listing::Listing;
 use crate::suite::{Suite, Test};
-use crate::{Course, config, discovery, skeleton};
+use crate::{Course, config, discovery, lints, skeleton};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
+use moulinette_model::lint::Lint;
 use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::starter::Starter;
@@ -26,7 +27,7 @@ const RUBRIC_DIGEST_DIGITS: usize = 32;
 pub struct Package {
     /// The contents of exercise.toml.
     pub exercise: Exercise,
-    /// Its checks: public ones, hidden ones, budgets, each in the order of its file.
+    /// Its checks: public ones, hidden ones, budgets, lints, each in the order of its file.
     pub checks: Vec<CheckInfo>,
     /// The public checks.
     pub suite: Suite,
@@ -47,12 +48,19 @@ pub struct Package {
 }
 
 impl Package {
-    /// Returns whether every check names a requirement. `verify` holds such an exercise to the
+    /// Returns whether every check but the lints names a requirement. `verify` holds such an exercise to the
     /// rules for new exercises. An adopted one keeps its starter and its reference as they are.
     pub fn is_specified(&self) -> bool {
-        self.checks
-            .iter()
-            .all(|check| !check.requirements.is_empty())
+        let mut checks = self.checks.iter();
+        checks.all(|check| !check.requirements.is_empty() || check.id.kind() == CheckKind::Lint)
+    }
+
+    /// Returns the lints that are among its checks.
+    pub fn lints(&self) -> impl Iterator<Item = &Lint> {
+        self.exercise.lints.iter().filter(|lint| {
+            let id = lint.check_id();
+            self.checks.iter().any(|check| check.id == id)
+        })
     }
 
     /// Reads as much of an exercise as it takes to list its tests. The package has no checks, and
@@ -105,6 +113,9 @@ impl Package {
         exercise.tests.data.extend(used.of_tests());
         exercise.tests.own_files = used.solution.iter().cloned().collect();
 
+        exercise.lints = lints::combine(&rules.lints, &exercise.lints);
+        lints::validate_settings(course, id, &exercise.lints).map_err(|problem| vec![problem])?;
+
         // A handout, the course as packaged for students, lacks the sources of hidden checks. Its
         // manifest stores what is otherwise computed from them: the list of checks, and the key (a
         // digest) under which results are cached.
@@ -121,7 +132,7 @@ impl Package {
         };
         let key = match published {
             Some(published) => published.key.clone(),
-            None => package_key(course, id, &suite),
+            None => lint_key(package_key(course, id, &suite), course, &exercise),
         };
 
         let rubric_path = format!("rubrics/{id}.toml");
@@ -300,7 +311,7 @@ fn retain_listed_budgets(exercise: &mut Exercise, checks: &[CheckInfo]) {
     });
 }
 
-/// Returns all checks of an exercise: the `public` ones, then the hidden ones, then the budgets.
+/// Returns all checks of an exercise: the `public` ones, the hidden ones, budgets and lints.
 fn list_checks(
     course: &Course,
     exercise: &Exercise,
@@ -316,6 +327,7 @@ fn list_checks(
         let requirements = vec![budget.requirement.clone()];
         checks.push(CheckInfo::new(id, requirements, String::new()));
     }
+    checks.extend(exercise.lints.iter().map(lints::to_check));
 
     link_invariants(course, exercise, &mut checks)?;
     Ok(checks)

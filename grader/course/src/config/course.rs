@@ -6,12 +6,14 @@ use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use super::lints;
 use super::source::{Source, parse, suggest};
 use crate::Course;
 use crate::diagnostic::Diagnostic;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
+use moulinette_model::lint::Lint;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rubric::{Critical, Penalties};
 use moulinette_model::rules::{
@@ -62,6 +64,9 @@ pub struct CourseFile {
     /// The default penalties of all exercises.
     #[serde(default)]
     penalties: Penalties,
+    /// The checks of the code's style that all exercises have.
+    #[serde(default)]
+    lint: Vec<Lint>,
     /// The late policy.
     late: Option<LateTable>,
     /// Weights of exercises in the mean. Other exercises weigh 1.
@@ -141,6 +146,7 @@ fn to_rules(
     let critical_cap = file.critical_cap.unwrap_or(Critical::default().cap);
     validate_numbers(&file, critical_cap, source);
     validate_assignment_list(&file, source);
+    lints::validate(&file.lint, &[], source);
     let languages = parse_languages(file.languages, source);
     let letters = parse_letters(file.letter, source);
     let zone = file.time_zone.map(|name| find_zone(&name, source));
@@ -181,6 +187,7 @@ fn to_rules(
         term: file.term,
         hidden_results: file.hidden_results,
         penalties: file.penalties,
+        lints: file.lint,
         critical_cap,
         weights: file.weights,
         letters: letters?,

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::concepts::require_code;
+use super::lints;
 use super::source::{Source, parse, suggest};
 use crate::cargo_config;
 use crate::diagnostic::Diagnostic;
@@ -45,6 +46,7 @@ pub fn exercise(
         validate_requirements(&exercise.requirements, source);
         validate_invariants(&exercise, source);
         validate_budgets(&exercise, source);
+        lints::validate(&exercise.lints, &exercise.requirements, source);
         Some(exercise)
     })
 }

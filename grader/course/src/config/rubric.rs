@@ -12,7 +12,7 @@ use super::source::{Source, parse, suggest};
 use crate::diagnostic::Diagnostic;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exact::Exact;
-use moulinette_model::ids::{CheckId, CriterionId, ExerciseId};
+use moulinette_model::ids::{CheckId, CheckKind, CriterionId, ExerciseId};
 use moulinette_model::language::Text;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rubric::{
@@ -75,6 +75,9 @@ struct CriterionTable {
     /// The rule that turns passed checks into points.
     #[serde(default)]
     rule: Rule,
+    /// The points that each finding costs, down to 0. Only for a criterion of lints.
+    #[schemars(extend("minimum" = 0.01))]
+    per_finding: Option<Points>,
     /// Weights by selector. Other checks weigh 1.
     #[serde(default)]
     weights: BTreeMap<String, Weight>,
@@ -145,6 +148,7 @@ fn validate_manual(index: usize, table: &CriterionTable, source: &mut Source<'_>
         ("weights", !table.weights.is_empty()),
         ("rule", table.rule != Rule::default()),
         ("cap", table.cap.is_some()),
+        ("per_finding", table.per_finding.is_some()),
     ];
     for (key, is_given) in keys {
         if is_given {
@@ -167,6 +171,7 @@ fn build_criteria(
     let mut criteria = Vec::new();
     for (index, table) in tables.into_iter().enumerate() {
         source.require_text(&format!("criterion.{index}.title"), &table.title);
+        validate_deduction(index, &table, &checks_by_criterion[index], source);
         criteria.push(Criterion {
             checks: assign_weights(index, &table, &checks_by_criterion[index], source),
             id: table.id,
@@ -178,9 +183,35 @@ fn build_criteria(
             manual: table.manual,
             visibility: table.visibility,
             rule: table.rule,
+            per_finding: table.per_finding,
         });
     }
     criteria
+}
+
+/// Validates the `per_finding` of a criterion whose checks are `members`.
+fn validate_deduction(
+    index: usize,
+    table: &CriterionTable,
+    members: &[&CheckInfo],
+    source: &mut Source<'_>,
+) {
+    let Some(each) = table.per_finding else {
+        return;
+    };
+
+    let path = format!("criterion.{index}.per_finding");
+    source.require_range(&path, each, Points::from_hundredths(1)..=Points::FULL);
+    if table.rule == Rule::AllOrNothing {
+        let message = "with `all-or-nothing`, the first finding costs all points";
+        source.report(&path, message, "remove it, or `rule`");
+    }
+
+    let mut ids = members.iter().map(|check| &check.id);
+    if let Some(other) = ids.find(|id| id.kind() != CheckKind::Lint) {
+        let message = format!("`{other}` is not a lint, so it has no findings");
+        source.report(&path, message, "give the lints a criterion of their own");
+    }
 }
 
 /// Validates the list `critical`, and returns the checks that any of its `selectors` matches.

@@ -232,7 +232,7 @@ impl Source<'_> {
 }
 
 /// Returns a remedy that names the candidate closest to `word`, or `fallback` if none is close.
-pub(crate) fn suggest(
+pub fn suggest(
     word: &str,
     candidates: impl IntoIterator<Item = impl Display>,
     fallback: &str,

@@ -56,9 +56,10 @@ impl Grader {
     /// Runs the public tests on the reference, and writes `stamp` if all of them pass.
     async fn test_reference(&self, package: &Package, stamp: &Path) -> Result<(), RunError> {
         let sources = reference::sources(&self.env.course, package);
-        let scope = Scope::Only(public_tests(package));
+        // Running the lints on the reference shows whether the names in them exist.
+        let scope = Scope::Only(public_tests_and_lints(package));
         let problems = match self.check(package, sources, &scope).await {
-            Ok(results) => problems(results),
+            Ok(results) => problems(without_lints(results)),
             Err(RunError::Prepare(PrepareError::Build(BuildError::Checks { text, .. }))) => {
                 vec![format!("the tests do not compile with it:\n{text}")]
             }
@@ -99,7 +100,7 @@ impl Grader {
     fn stamp_path(&self, package: &Package) -> PathBuf {
         let kit = &self.env.kit;
         let layers = isolation::active_layers(&self.env.sandbox);
-        let settings = format!("{:?} {layers:?}", public_tests(package));
+        let settings = format!("{:?} {layers:?}", public_tests_and_lints(package));
         let package_digest = blake3::hash(package.key.as_bytes());
         let key = Key::new(package_digest, &[kit.key(), &settings]).to_string();
 
@@ -110,10 +111,20 @@ impl Grader {
     }
 }
 
-/// Returns the public tests that count. Voiding a wrong test is a way to repair a course.
-fn public_tests(package: &Package) -> Vec<CheckId> {
+/// Removes the records of lints. A finding in the reference makes no mark wrong, so only `verify`
+/// reports it.
+fn without_lints(mut results: RunResults) -> RunResults {
+    if let RunResults::Graded { checks, .. } = &mut results {
+        checks.retain(|check| check.id.kind() != CheckKind::Lint);
+    }
+    results
+}
+
+/// Returns the public tests and lints that count. Voiding a wrong one is a way to repair a course.
+fn public_tests_and_lints(package: &Package) -> Vec<CheckId> {
     let ids = package.checks.iter().map(|check| check.id.clone());
-    ids.filter(|id| id.kind() == CheckKind::Spec && !package.rubric.voided().contains_key(id))
+    ids.filter(|id| matches!(id.kind(), CheckKind::Spec | CheckKind::Lint))
+        .filter(|id| !package.rubric.voided().contains_key(id))
         .collect()
 }
 

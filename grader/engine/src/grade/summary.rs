@@ -11,6 +11,7 @@ use moulinette_course::catalog::Package;
 use moulinette_host::isolation;
 use moulinette_host::scheduler::Queue;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::lint::Tool;
 use moulinette_model::repetition::Repetition;
 use moulinette_model::result::Session;
 use moulinette_model::run_results::RunResults;
@@ -63,6 +64,7 @@ impl<'a> Summary<'a> {
     /// Combines the results of all exercises.
     pub fn finish(&self, graded: Vec<Graded<'_>>, submission: &Submission) -> Grading {
         let stages_ms = self.total_stages_ms(&graded);
+        let tools = self.tool_versions(&graded);
 
         let mut exercises = BTreeMap::new();
         let mut build_repetitions = BTreeMap::new();
@@ -84,6 +86,7 @@ impl<'a> Summary<'a> {
             hand_marks: None,
             digests: self.digests(&exercises),
             toolchain: toolchain.unwrap_or_default().to_owned(),
+            tools,
             seed: self.seed,
             sandbox: isolation::report(&self.env.sandbox, self.env.sandbox_mode),
             submitted_at: self.request.submitted_at,
@@ -96,6 +99,19 @@ impl<'a> Summary<'a> {
             build_repetitions,
         };
         Grading { exercises, session }
+    }
+
+    /// Returns the version of each installed tool that the lints of `exercises` need.
+    fn tool_versions(&self, exercises: &[Graded<'_>]) -> BTreeMap<Tool, String> {
+        let lints = exercises.iter().flat_map(|graded| graded.package.lints());
+
+        let mut versions = BTreeMap::new();
+        for tool in Tool::needed_by(lints) {
+            if let Ok(version) = self.env.toolchain.tool_version(tool) {
+                versions.insert(tool, version);
+            }
+        }
+        versions
     }
 
     /// Adds up the time in each stage, over the exercises and the jobs of the whole submission.

@@ -98,6 +98,7 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         printed: String::new(),
         is_stand_in: false,
         counterexample: None,
+        findings: Vec::new(),
         resource: None,
         measurement: None,
         repetitions: Vec::new(),

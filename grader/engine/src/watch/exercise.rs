@@ -113,8 +113,9 @@ impl<'a> Watched<'a> {
             Err(rejected) => return Ok(rejected),
         };
 
-        // Both calls add their results to `self.current`.
+        // These calls add their results to `self.current`.
         self.run_functional(&build, started).await?;
+        self.run_lints(&build, admitted.clone()).await?;
         self.run_budgets(admitted).await?;
 
         let mut checks = self.current.take();
@@ -129,6 +130,15 @@ impl<'a> Watched<'a> {
             checks,
             findings: build.programs.findings,
         })
+    }
+
+    async fn run_lints(&self, build: &Build, admitted: Admitted) -> Result<(), RunError> {
+        let mut records = run::lints::run(&build.context, admitted, &Scope::All).await?;
+        run::lints::require_compiled(&mut records, &self.current.borrow());
+        for record in records {
+            self.record(record);
+        }
+        Ok(())
     }
 
     /// Measures the budgets on a clean build of their own, as grading does.

@@ -10,7 +10,9 @@ use std::time::UNIX_EPOCH;
 
 use walkdir::WalkDir;
 
+use super::tools::program_name;
 use crate::{cache, permissions};
+use moulinette_model::lint::Tool;
 
 /// The name prefix of mirrors under construction.
 const UNFINISHED: &str = "unfinished-";
@@ -76,8 +78,8 @@ pub(super) fn is_self_contained(sysroot: &Path, host: &str) -> bool {
     parts(sysroot, host).is_ok_and(|parts| parts.iter().all(is_usable))
 }
 
-/// Lists the files of `sysroot` that a mirror needs: the compiler, its libraries, and the standard
-/// library and linkers for the target triple `host`.
+/// Lists the files of `sysroot` that a mirror needs: the compiler, its tools and libraries, and
+/// the standard library and linkers for the target triple `host`.
 ///
 /// Each part has its path relative to `sysroot`, and its real path with symlinks resolved.
 fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
@@ -87,10 +89,16 @@ fn parts(sysroot: &Path, host: &str) -> io::Result<Vec<Part>> {
         WalkDir::new(sysroot.join("lib")).max_depth(1),
         WalkDir::new(host_folder.join("lib")),
     ];
-    // Not every toolchain brings linkers.
-    let linkers = host_folder.join("bin");
-    if linkers.exists() {
-        walks.push(WalkDir::new(linkers));
+    // Not every toolchain brings linkers, clippy and rustfmt.
+    let optional = [
+        host_folder.join("bin"),
+        sysroot.join("bin").join(program_name(Tool::Clippy)),
+        sysroot.join("bin").join(program_name(Tool::Rustfmt)),
+    ];
+    for path in optional {
+        if path.exists() {
+            walks.push(WalkDir::new(path));
+        }
     }
 
     let mut resolver = Resolver::default();

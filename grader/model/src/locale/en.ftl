@@ -355,6 +355,20 @@ secret-tests =
         [one] The official mark also counts { $count } secret test, which you cannot read or run.
        *[other] The official mark also counts { $count } secret tests, which you cannot read or run.
     }
+lint-rule-clippy = `cargo clippy` must find nothing with these lints: { $names }.
+lint-rule-rustfmt = The code must be formatted as by `cargo fmt`.
+lint-rule-forbid = Do not use { $names }.
+lint-rule-except = Exceptions: { $names }.
+lint-rule-functions = This applies only to { $names }, including the helpers that you add.
+lint-rule-suppress = You may switch it off with an attribute.
+lint-rules = These rules apply to the code that you write, even where an attribute switches them off. Findings in the starter's code cost nothing, and an untouched starter earns nothing.
+lint-deduction = { $points } off per finding
+lint-help = help: { $text }
+lint-findings =
+    { $count ->
+        [one] { $count } finding
+       *[other] { $count } findings
+    }
 checks-by-requirement = Checks by requirement
 
 ## Init
@@ -445,6 +459,11 @@ reason-deadline = the time limit for grading was reached; raise `--deadline` or 
 reason-no-loopback = this host cannot create a private loopback network; enable user namespaces, or pass `--allow-host-loopback` inside a disposable container
 reason-strict-memory = this host cannot limit the total memory of child processes or many threads, as `--sandbox strict` requires; provide a writable control group, or use `--sandbox auto`
 reason-strict-signals = this host cannot confine the signals of child processes, as `--sandbox strict` requires; grade as root or on Linux 6.12, or use `--sandbox auto`
+reason-no-tool = { $tool } is not installed for the compiler at `{ $rustc }`; run `{ $command }`, or install your distribution's package
+lint-forbidden = `{ $name }` is forbidden here
+lint-unformatted = this is not formatted as `cargo fmt` would
+lint-unformattable = rustfmt cannot format this: { $reason }
+lint-untouched = there is no code of your own to check yet
 sandbox-off = graded without a sandbox: the submission had the same access as the grader
 sandbox-host-loopback = graded with `--allow-host-loopback`: network exercises could reach the host's network; { $incomplete }
 sandbox-incomplete = the sandbox was not complete: { $layers }

@@ -363,6 +363,20 @@ secret-tests =
         [one] La note officielle compte aussi { $count } test secret, que vous ne pouvez ni lire ni lancer.
        *[other] La note officielle compte aussi { $count } tests secrets, que vous ne pouvez ni lire ni lancer.
     }
+lint-rule-clippy = `cargo clippy` ne doit rien signaler avec ces lints : { $names }.
+lint-rule-rustfmt = Le code doit être mis en forme comme par `cargo fmt`.
+lint-rule-forbid = N'utilisez pas { $names }.
+lint-rule-except = Exceptions : { $names }.
+lint-rule-functions = Cela ne vaut que pour { $names }, y compris les fonctions auxiliaires que vous ajoutez.
+lint-rule-suppress = Vous pouvez désactiver cette règle avec un attribut.
+lint-rules = Ces règles s'appliquent au code que vous écrivez, même là où un attribut les désactive. Les remarques sur le code de départ ne coûtent rien, et un code de départ inchangé ne rapporte rien.
+lint-deduction = { $points } de moins par remarque
+lint-help = aide : { $text }
+lint-findings =
+    { $count ->
+        [one] { $count } remarque
+       *[other] { $count } remarques
+    }
 checks-by-requirement = Vérifications par exigence
 
 ## Init
@@ -453,6 +467,11 @@ reason-deadline = le temps imparti à la correction est écoulé ; augmentez `--
 reason-no-loopback = cette machine ne peut pas créer de réseau local privé ; activez les espaces de noms utilisateur, ou passez `--allow-host-loopback` dans un conteneur jetable
 reason-strict-memory = cette machine ne peut pas limiter la mémoire totale de processus fils ou de nombreux threads, comme l'exige `--sandbox strict` ; fournissez un groupe de contrôle modifiable, ou utilisez `--sandbox auto`
 reason-strict-signals = cette machine ne peut pas confiner les signaux de processus fils, comme l'exige `--sandbox strict` ; corrigez en tant que root ou sous Linux 6.12, ou utilisez `--sandbox auto`
+reason-no-tool = { $tool } n'est pas installé pour le compilateur `{ $rustc }` ; lancez `{ $command }`, ou installez le paquet de votre distribution
+lint-forbidden = `{ $name }` est interdit ici
+lint-unformatted = ce code n'est pas mis en forme comme par `cargo fmt`
+lint-unformattable = rustfmt ne peut pas mettre ce code en forme : { $reason }
+lint-untouched = il n'y a pas encore de code écrit par vous à vérifier
 sandbox-off = corrigé sans bac à sable : le rendu avait les mêmes droits que le correcteur
 sandbox-host-loopback = corrigé avec `--allow-host-loopback` : les exercices en réseau avaient accès à celui de la machine ; { $incomplete }
 sandbox-incomplete = le bac à sable était incomplet : { $layers }

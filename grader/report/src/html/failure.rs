@@ -4,8 +4,9 @@ use maud::{Markup, html};
 
 use super::{plot, prose, space_time, timeline};
 use crate::failures::Failure;
-use crate::{escape, replay, view};
+use crate::{escape, lints, replay, view};
 use moulinette_model::diagram::Diagram;
+use moulinette_model::lint::LintFinding;
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::Counterexample;
 use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard};
@@ -40,6 +41,7 @@ pub fn render(
     html! {
         summary.(title_class) { (escape::line(&failure.title())) }
         (reason(failure))
+        @for finding in &check.findings { (lint_finding(finding)) }
         @for check in &failure.checks {
             (measurement(card, exercise, check))
         }
@@ -72,12 +74,27 @@ fn reason(failure: &Failure<'_>) -> Markup {
                     dd { (prose(text.trim_start())) }
                 }
             }
-        } @else if !lines.is_empty() {
+        } @else if !lines.is_empty() && failure.first().findings.is_empty() {
             pre { (lines.join("\n")) }
         }
         @if !printed.is_empty() {
             p { (tr!("test-printed")) }
             pre { (printed.join("\n")) }
+        }
+    }
+}
+
+/// Renders the place and the problem of a finding, then the tool's advice and change.
+fn lint_finding(finding: &LintFinding) -> Markup {
+    html! {
+        p { strong { (escape::line(&lints::location(finding))) } " " (prose(&lints::problem(finding))) }
+        @if let Some(help) = lints::help(finding) { p.faint { (prose(&help)) } }
+        @if !finding.suggestion.is_empty() {
+            pre {
+                @for line in &finding.suggestion {
+                    span.bad[line.starts_with('-')].good[line.starts_with('+')] { (escape::line(line)) "\n" }
+                }
+            }
         }
     }
 }

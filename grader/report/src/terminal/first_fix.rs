@@ -2,11 +2,11 @@
 
 use moulinette_model::locale::tr;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard};
-use moulinette_model::verdict::MISPLACED_ENTRY;
+use moulinette_model::verdict::{MISPLACED_ENTRY, Verdict};
 
 use crate::failures::Failure;
-use crate::page::{DIM, FAILED, PLAIN, Page, WARNING};
-use crate::view;
+use crate::page::{BOLD, DIM, FAILED, PLAIN, Page, WARNING};
+use crate::{lints, view};
 
 /// Lines shown of a counterexample or a compiler error.
 const MAX_CODE_LINES: usize = 6;
@@ -14,6 +14,8 @@ const MAX_CODE_LINES: usize = 6;
 const MAX_REASON_LINES: usize = 6;
 /// Lines shown of a test's output: enough for a small difference from a snapshot.
 const MAX_PRINTED_LINES: usize = 14;
+/// Findings shown of each lint.
+const MAX_LINT_FINDINGS: usize = 3;
 
 /// Names the first thing to fix: a compiler error, a failure, or else the penalties.
 pub fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
@@ -76,6 +78,20 @@ pub(crate) fn write_first_fix(
     if !remarks.is_empty() {
         page.text(2, DIM, &tr!("also", text = view::join_phrases(remarks)));
     }
+
+    // Findings are quick to fix, and need not wait until all tests pass.
+    for failure in failures.iter().skip(1) {
+        if has_own_section(failure) {
+            page.text(2, BOLD, &failure.title());
+            lints::write(page, 4, &failure.first().findings, MAX_LINT_FINDINGS);
+        }
+    }
+}
+
+/// Returns whether a failure is shown even if it is not the first.
+fn has_own_section(failure: &Failure<'_>) -> bool {
+    let check = failure.first();
+    !check.findings.is_empty() && check.verdict != Verdict::NotRun
 }
 
 /// Counts the problems of the same kind as the one that is shown, and lists the deductions.
@@ -138,6 +154,7 @@ fn write_failure(
         }
     }
     write_printed(page, failure);
+    lints::write(page, 2, &check.findings, MAX_LINT_FINDINGS);
     if let Some(measurement) = view::measurement(card, exercise, check) {
         page.text(2, PLAIN, &measurement);
     }

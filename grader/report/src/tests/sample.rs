@@ -57,6 +57,7 @@ fn criterion(id: &str, title: &str, points: f64, checks: &[&str]) -> Criterion {
         manual: false,
         visibility: Visibility::Public,
         rule: Rule::Proportional,
+        per_finding: None,
         checks: checks
             .iter()
             .map(|check| (check.parse().expect("a check id"), Weight::ONE))
@@ -153,6 +154,7 @@ fn exercise(exercise: &str, title: &str) -> Exercise {
         core: Vec::new(),
         invariants: Vec::new(),
         budgets: Vec::new(),
+        lints: Vec::new(),
         shims: Vec::new(),
         programs: Vec::new(),
         starter: Default::default(),
@@ -168,6 +170,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         printed: String::new(),
         is_stand_in: false,
         counterexample: None,
+        findings: Vec::new(),
         resource: None,
         measurement: None,
         repetitions: Vec::new(),
@@ -456,6 +459,7 @@ fn session() -> Session {
             course: "c0".to_owned(),
         },
         toolchain: "rustc 1.95.0".to_owned(),
+        tools: Default::default(),
         seed: 7,
         sandbox: SandboxReport {
             host_loopback: false,

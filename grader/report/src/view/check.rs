@@ -6,14 +6,15 @@ use moulinette_model::run_results::{Counterexample, CounterexampleStep};
 use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
 use super::{MAX_INLINE_CHARS, concept, on_one_line};
-use crate::escape;
 use crate::failures::Failure;
+use crate::{escape, lints};
 
 /// Describes a failure in plain text: verdict, reason, requirements and counterexample.
 pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
     let check = failure.first();
     let mut lines = vec![failure.title()];
     lines.extend(failure.reason_lines());
+    lines.extend(lints::lines(&check.findings));
 
     let printed = failure.printed_lines();
     if !printed.is_empty() {

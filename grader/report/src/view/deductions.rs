@@ -41,6 +41,10 @@ fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> Str
         share = tr!("at-least", text = share);
     }
 
+    if let Some(each) = criterion.per_finding {
+        share += &format!(" ({})", tr!("lint-deduction", points = points(each)));
+    }
+
     let bonus = if criterion.bonus { " (bonus)" } else { "" };
     let label = format!("{}{bonus}", criterion.title);
     tr!("labelled", label = label, text = share)

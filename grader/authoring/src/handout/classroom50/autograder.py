@@ -68,12 +68,20 @@ def install_handout(work):
 
 
 def install_compiler(handout):
-    release = re.search(r'channel = "(.*)"', (handout / "rust-toolchain.toml").read_text())[1]
+    release, *components = re.findall(r'"(.*?)"', (handout / "rust-toolchain.toml").read_text())
     version = output_of("rustc", "--version", env={**os.environ, "RUSTUP_AUTO_INSTALL": "0"})
     if not version.startswith(f"rustc {release} "):
         command = ["rustup", "toolchain", "install", release, "--profile=minimal", "--no-self-update"]
+        command += [f"--component={component}" for component in components]
         if not shutil.which("rustup") or subprocess.call(command):
             fail(f"cannot install Rust {release}; set `rust` in the assignment's `runtime`")
+        return
+
+    programs = Path(output_of("rustc", "--print", "sysroot").strip()) / "bin"
+    for component in components:
+        if not (programs / component.replace("clippy", "clippy-driver")).exists():
+            if not shutil.which("rustup") or subprocess.call(["rustup", "component", "add", component]):
+                fail(f"cannot install {component}, which the lints need; tell your instructor")
 
 
 def submission_time(checkout):

@@ -19,10 +19,18 @@ chmod go= handout.tar.gz moulinette-handout/course
 chmod a+x . ..
 
 release=$(sed -n 's/^channel = "\(.*\)"$/\1/p' moulinette-handout/rust-toolchain.toml)
-if [[ $(rustc --version 2>/dev/null) != "rustc $release "* ]]; then
+components=$(sed -n '/^components = /{s/^[^[]*//;s/[][" ]//g;p}' moulinette-handout/rust-toolchain.toml)
+has_toolchain() {
+  [[ $(rustc --version 2>/dev/null) == "rustc $release "* ]] || return
+  for component in ${components//,/ }; do
+    [[ -x $(rustc --print sysroot)/bin/${component/clippy/clippy-driver} ]] || return
+  done
+}
+if ! has_toolchain; then
   export RUSTUP_HOME=/opt/rustup CARGO_HOME=/opt/cargo PATH=/opt/cargo/bin:$PATH
   curl --proto '=https' --fail --silent --show-error --retry 3 https://sh.rustup.rs |
-    sh -s -- -y --no-modify-path --profile minimal --default-toolchain "$release"
+    sh -s -- -y --no-modify-path --profile minimal --default-toolchain "$release" \
+      ${components:+--component "$components"}
 fi
 # run_autograder does not inherit this script's environment.
 ln -sfn "$(rustc --print sysroot)" toolchain

@@ -61,7 +61,14 @@ if ! grep -qF "host: $architecture-" "$handout/handout.json"; then
 fi
 
 release=$(sed -n 's/^channel = "\(.*\)"$/\1/p' "$handout/rust-toolchain.toml")
+components=$(sed -n '/^components = /{s/^[^[]*//;s/[][" ]//g;p}' "$handout/rust-toolchain.toml")
 if [[ $(RUSTUP_AUTO_INSTALL=0 rustc --version 2>/dev/null) != "rustc $release "* ]]; then
-  rustup toolchain install "$release" --profile minimal --no-self-update
+  rustup toolchain install "$release" --profile minimal --no-self-update \
+    ${components:+--component "$components"}
+elif command -v rustup >/dev/null; then
+  for component in ${components//,/ }; do
+    [[ -x $(rustc --print sysroot)/bin/${component/clippy/clippy-driver} ]] ||
+      rustup component add "$component"
+  done
 fi
 echo "installed $handout/bin/moulinette"

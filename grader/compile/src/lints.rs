@@ -1,0 +1,198 @@
+//! Runs the lints of an exercise: clippy, rustfmt, and the rules that forbid items and loops.
+//!
+//! One run of [`clippy`] serves all lints, since it also resolves the forbidden paths. The tools
+//! get a copy of the submission in which its attributes hide nothing. Their findings then count if
+//! they are in the student's own [`code`], and in the [`scope`] of their lint.
+
+use sandbox::{Outcome, Resource, Termination};
+
+use crate::context::{Context, PrepareError};
+use crate::reference::is_reference;
+use crate::rustc::Builder;
+use moulinette_model::ids::CheckId;
+use moulinette_model::lint::{Lint, LintFinding};
+use moulinette_model::locale::msg;
+use moulinette_model::text::plain;
+use moulinette_model::verdict::Verdict;
+use moulinette_submission::policy::Admitted;
+
+mod clippy;
+mod code;
+mod names;
+mod rustfmt;
+mod scope;
+mod starter;
+mod suggestion;
+mod validate;
+
+use code::Code;
+use scope::Scope;
+
+/// A lint with more findings earns nothing, whatever each would cost.
+const MAX_FINDINGS: usize = 500;
+
+/// The number of characters of a tool's complaint that are quoted.
+const MAX_QUOTED_CHARS: usize = 300;
+
+/// The result of one lint.
+#[derive(Debug)]
+pub struct Linted {
+    /// Its check.
+    pub id: CheckId,
+    /// `Failed` if the code was checked and has findings.
+    pub verdict: Verdict,
+    /// The reason for a verdict that has no findings; may be empty.
+    pub detail: String,
+    /// The limit that the tool has reached, if the verdict is `Exhausted`.
+    pub resource: Option<Resource>,
+    /// The findings, by file and line.
+    pub findings: Vec<LintFinding>,
+}
+
+/// A submission that is being linted in one working directory.
+struct Linter<'a> {
+    context: &'a Context,
+    builder: Builder<'a>,
+    admitted: &'a Admitted,
+    code: Code,
+}
+
+/// Runs `lints` on a submission that compiles. Returns their results in the same order.
+///
+/// # Errors
+///
+/// Fails on a fault of the host. On the reference, it also fails if a lint names something that
+/// does not exist.
+pub fn run(
+    context: &Context,
+    admitted: &Admitted,
+    lints: &[Lint],
+) -> Result<Vec<Linted>, PrepareError> {
+    let workdir = context.build_dir()?;
+    let builder = context.builder(&workdir);
+    let linter = Linter {
+        code: Code::read(context, admitted, &builder.cfg_of(admitted)),
+        context,
+        builder,
+        admitted,
+    };
+    if is_reference(context, admitted) {
+        linter.validate(lints)?;
+    }
+
+    // Lints that students may suppress need another copy of the sources.
+    let mut results = Vec::new();
+    for may_suppress in [false, true] {
+        let mut group = lints.to_vec();
+        group.retain(|lint| lint.may_suppress == may_suppress);
+        if !group.is_empty() {
+            results.extend(linter.run_group(&group, may_suppress)?);
+        }
+    }
+
+    results.sort_by_key(|linted| lints.iter().position(|lint| lint.id == linted.id.name()));
+    Ok(results)
+}
+
+impl Linter<'_> {
+    /// Runs `lints`, which all have this value of `may_suppress`.
+    fn run_group(&self, lints: &[Lint], may_suppress: bool) -> Result<Vec<Linted>, PrepareError> {
+        // Even without clippy, only the compiler can tell which files are part of the crates.
+        let report = self.run_clippy(lints, may_suppress)?;
+        if let Some(failure) = &report.checked.failure {
+            return Ok(lints.iter().map(|lint| unchecked(lint, failure)).collect());
+        }
+        let compiled = &report.checked.files;
+
+        let mut results = Vec::new();
+        for lint in lints {
+            let scope = Scope::of(lint, &self.code, compiled);
+            if !scope.has_work() {
+                results.push(self.untouched(lint));
+                continue;
+            }
+
+            let findings = if lint.rustfmt {
+                self.run_rustfmt(lint, &scope, compiled)?
+            } else {
+                let mut findings = self.select_findings(lint, &scope, &report);
+                findings.extend(scope.forbidden_loops(lint));
+                Ok(findings)
+            };
+            results.push(match findings {
+                Ok(findings) => conclude(lint, findings),
+                Err(failure) => unchecked(lint, &failure),
+            });
+        }
+        Ok(results)
+    }
+
+    /// Returns the result of a lint that has no code of the student's to check.
+    fn untouched(&self, lint: &Lint) -> Linted {
+        let entry = self.admitted.targets().entry.as_deref().unwrap_or_default();
+        let finding = self
+            .code
+            .finding(entry, &(0..0), "untouched", msg!("lint-untouched"));
+        Linted {
+            findings: vec![finding],
+            ..Linted::new(lint, Verdict::NotRun)
+        }
+    }
+}
+
+impl Linted {
+    fn new(lint: &Lint, verdict: Verdict) -> Self {
+        Self {
+            id: lint.check_id(),
+            verdict,
+            detail: String::new(),
+            resource: None,
+            findings: Vec::new(),
+        }
+    }
+}
+
+/// Returns the result of a lint whose tool has checked all code.
+fn conclude(lint: &Lint, mut findings: Vec<LintFinding>) -> Linted {
+    // A module may be part of several crates, and a macro is reported for each call.
+    findings.sort();
+    findings.dedup();
+
+    let mut linted = Linted::new(lint, Verdict::Failed);
+    if findings.is_empty() {
+        linted.verdict = Verdict::Passed;
+    } else if findings.len() > MAX_FINDINGS {
+        findings.truncate(MAX_FINDINGS);
+        linted.verdict = Verdict::Exhausted;
+        linted.resource = Some(Resource::Output);
+    }
+    Linted { findings, ..linted }
+}
+
+/// Returns the result of a lint whose tool has failed repeatedly, on a host that works.
+fn unchecked(lint: &Lint, failure: &Outcome) -> Linted {
+    let (verdict, resource) = match failure.termination {
+        Termination::TimedOut(_) => (Verdict::TimedOut, None),
+        Termination::Exhausted(resource) => (Verdict::Exhausted, Some(resource)),
+        // The code compiles, so this may be a fault of the tool.
+        _ => (Verdict::Inconclusive, None),
+    };
+
+    let mut detail = format!(
+        "the code could not be checked: the tool {}",
+        failure.termination
+    );
+    let messages = crate::diagnostics::read(&failure.stderr);
+    if let Some(error) = messages
+        .iter()
+        .find(|it| it.is_error() && !it.code.is_empty())
+    {
+        detail += &format!(": {}", plain(&error.text, MAX_QUOTED_CHARS));
+    }
+
+    Linted {
+        detail,
+        resource,
+        ..Linted::new(lint, verdict)
+    }
+}

@@ -1,0 +1,303 @@
+//! Runs clippy once for several lints, and gives each its findings.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use super::code::File;
+use super::names::Names;
+use super::scope::Scope;
+use super::{Linter, suggestion};
+use crate::diagnostics::{self, Message, Span};
+use crate::rustc::{BuildError, CRATE, Checked, ClippyOptions, write};
+use moulinette_course::lints::{self, DISALLOWING_LINTS};
+use moulinette_model::lint::{Lint, LintFinding, Tool};
+use moulinette_model::locale::msg;
+use moulinette_submission::suppressions;
+
+/// The lints that judge the body of a function, but point to its signature.
+const LINTS_OF_BODIES: [&str; 4] = [
+    "cognitive_complexity",
+    "missing_panics_doc",
+    "panic_in_result_fn",
+    "too_many_lines",
+];
+
+/// The outcome of one run.
+pub(super) struct Report {
+    pub checked: Checked,
+    names: Names,
+    /// The paths that any of the lints forbids.
+    forbidden: Vec<String>,
+    /// The bytes of the attributes that were disabled, by file.
+    disabled: BTreeMap<String, Vec<Range<usize>>>,
+}
+
+/// The copy of a submission that clippy gets.
+#[derive(Default)]
+struct Copy {
+    /// The bytes of the attributes that were disabled, by file.
+    disabled: BTreeMap<String, Vec<Range<usize>>>,
+    /// Whether it may have suppressions that could not be disabled.
+    may_suppress: bool,
+}
+
+/// A range of a submitted file.
+struct Place<'a> {
+    path: &'a str,
+    file: &'a File,
+    bytes: Range<usize>,
+}
+
+impl Linter<'_> {
+    /// Type-checks the submission, with clippy if one of `lints` needs it.
+    pub(super) fn run_clippy(
+        &self,
+        lints: &[Lint],
+        may_suppress: bool,
+    ) -> Result<Report, BuildError> {
+        let copy = self.write_copy(may_suppress)?;
+        let forbidden = self.forbidden_paths(lints);
+
+        let mut names = Names::default();
+        let mut options = None;
+        if Tool::needed_by(lints).contains(&Tool::Clippy) {
+            names = Names::parse(&self.builder.toolchain.clippy_help()?);
+
+            let mut enabled = BTreeSet::new();
+            for lint in lints {
+                enabled.extend(names.selected_by(lint));
+            }
+            if !forbidden.is_empty() {
+                enabled.extend(DISALLOWING_LINTS.map(str::to_owned));
+            }
+            if may_suppress {
+                enabled = &enabled - &self.allowed_by_manifest(&names);
+            }
+
+            // Forcing is the last resort, since it also overrides the macros of other crates.
+            let level = if copy.may_suppress {
+                "force-warn"
+            } else {
+                "warn"
+            };
+            let flags = enabled
+                .iter()
+                .map(|name| format!("--{level}=clippy::{name}"));
+            options = Some(ClippyOptions {
+                settings: lints::disallow(&self.settings(Tool::Clippy), &forbidden),
+                flags: flags.collect(),
+                rust_version: self.code.starter.rust_version.clone(),
+            });
+        }
+
+        Ok(Report {
+            checked: self.builder.check_crates(self.admitted, options.as_ref())?,
+            names,
+            forbidden,
+            disabled: copy.disabled,
+        })
+    }
+
+    /// Returns the course's settings of `tool`.
+    pub(super) fn settings(&self, tool: Tool) -> String {
+        lints::settings(&self.context.env.course, self.builder.exercise, tool)
+    }
+
+    /// Returns the paths that any of `lints` forbids, as clippy wants them.
+    pub(super) fn forbidden_paths(&self, lints: &[Lint]) -> Vec<String> {
+        let written = lints.iter().flat_map(Lint::forbidden_paths);
+        let crate_name = &self.builder.suite.crate_name;
+        let paths: BTreeSet<_> = written
+            .map(|path| lints::absolute_path(path, crate_name))
+            .collect();
+        paths.into_iter().collect()
+    }
+
+    /// Writes the submission. Unless the student `may_suppress` findings, only the starter's
+    /// attributes stay in force.
+    fn write_copy(&self, may_suppress: bool) -> Result<Copy, BuildError> {
+        let root = self.builder.directory.join(CRATE);
+        for (path, bytes) in &self.admitted.sources().assets {
+            write(&root.join(path), bytes)?;
+        }
+
+        let mut files = self.code.files.values();
+        let has_macros = !may_suppress && files.any(|file| suppressions::has_macros(&file.text));
+
+        let mut copy = Copy::default();
+        for (path, file) in &self.code.files {
+            let is_permitted = |bytes: &Range<usize>| may_suppress || file.is_supplied(bytes);
+            let rewritten = suppressions::for_clippy(&file.text, has_macros, &is_permitted);
+            write(&root.join(path), rewritten.text)?;
+
+            copy.disabled.insert(path.clone(), rewritten.attributes);
+            copy.may_suppress |= rewritten.may_suppress && !may_suppress;
+        }
+        Ok(copy)
+    }
+
+    /// Writes the submission for a run whose findings do not count.
+    pub(super) fn write_unchanged(&self) -> Result<(), BuildError> {
+        self.write_copy(true).map(drop)
+    }
+
+    /// Returns the lints that the submission's `[lints.clippy]` allows.
+    fn allowed_by_manifest(&self, names: &Names) -> BTreeSet<String> {
+        let mut allowed = BTreeSet::new();
+        for (name, is_allowed) in self.admitted.manifest().clippy_lints() {
+            for lint in names.expand(name) {
+                if is_allowed {
+                    allowed.insert(lint.clone());
+                } else {
+                    allowed.remove(lint);
+                }
+            }
+        }
+        allowed
+    }
+
+    /// Returns the messages of `report` that count for `lint`.
+    pub(super) fn select_findings(
+        &self,
+        lint: &Lint,
+        scope: &Scope<'_>,
+        report: &Report,
+    ) -> Vec<LintFinding> {
+        let selected = report.names.selected_by(lint);
+
+        let mut findings = Vec::new();
+        for message in &report.checked.messages {
+            let name = message.code.strip_prefix("clippy::");
+            let primary = message.spans.iter().find(|span| span.primary);
+            let (Some(name), Some(span)) = (name, primary) else {
+                continue;
+            };
+
+            // The first place is the code itself, and the others are the macro calls around it.
+            let places = self.own_places(span);
+            let Some(place) = places.first() else {
+                continue;
+            };
+            let is_in_scope = places.iter().any(|it| scope.contains(it.file, &it.bytes));
+            if !is_in_scope || self.is_excused(name, place, report) {
+                continue;
+            }
+
+            match disallowed_path(name, message, &report.forbidden) {
+                Some(path) if self.is_written(span, place) => {
+                    findings.extend(self.forbidden_finding(lint, path, place));
+                }
+                None if selected.contains(name) => findings.push(self.finding(message, place)),
+                _ => {}
+            }
+        }
+        findings
+    }
+
+    /// Returns the places of `span` that are in the submission.
+    fn own_places(&self, span: &Span) -> Vec<Place<'_>> {
+        let mut places = Vec::new();
+        for place in span.places() {
+            if let Some((path, file)) = self.own_file(place.file) {
+                let bytes = place.bytes;
+                places.push(Place { path, file, bytes });
+            }
+        }
+        places
+    }
+
+    /// Returns the submitted file that the compiler calls `name`, with its path.
+    fn own_file(&self, name: &str) -> Option<(&str, &File)> {
+        let path = diagnostics::own_file(name, &self.builder.directory.join(CRATE))?;
+        let (path, file) = self.code.files.get_key_value(&path)?;
+        Some((path, file))
+    }
+
+    /// Returns whether a finding of the lint `name` is about code that the student did not write.
+    fn is_excused(&self, name: &str, place: &Place<'_>, report: &Report) -> bool {
+        let Place { path, file, bytes } = place;
+        let mut disabled = report.disabled[*path].iter();
+        if disabled.any(|attribute| attribute.contains(&bytes.start)) {
+            return true;
+        }
+
+        if LINTS_OF_BODIES.contains(&name) {
+            let function = file.outline.definition_at(bytes);
+            return file.is_supplied(function.map_or(bytes, |function| &function.bytes));
+        }
+        file.is_supplied(bytes) || file.has_supplied_signature(bytes)
+    }
+
+    /// Returns whether the code at `span` is in the student's text, and does not come from a derive
+    /// or from the macro of another crate. `place` is its first place in the submission.
+    fn is_written(&self, span: &Span, place: &Place<'_>) -> bool {
+        if self.own_file(&span.file).is_none() {
+            return false;
+        }
+
+        // A macro that is defined in a function has no definition of its own in the outline.
+        let definition = place.file.outline.definition_at(&place.bytes);
+        let may_be_in_own_macro = definition.is_some_and(|it| it.mentions.contains("macro_rules"));
+        span.expanded_at.is_empty() || may_be_in_own_macro
+    }
+
+    /// Returns the finding for a use of `path`, if `lint` forbids it.
+    fn forbidden_finding(&self, lint: &Lint, path: &str, place: &Place<'_>) -> Option<LintFinding> {
+        let crate_name = &self.builder.suite.crate_name;
+        let mut entries = lint.forbidden_paths();
+        let entry =
+            entries.find(|entry| is_same_item(&lints::absolute_path(entry, crate_name), path))?;
+
+        let message = msg!("lint-forbidden", name = entry);
+        Some(
+            self.code
+                .finding(place.path, &place.bytes, "forbid", message),
+        )
+    }
+
+    /// Converts a message of one of clippy's own lints.
+    fn finding(&self, message: &Message, place: &Place<'_>) -> LintFinding {
+        let text = message.text.as_str().into();
+        let mut finding = self
+            .code
+            .finding(place.path, &place.bytes, &message.code, text);
+
+        if let Some(suggested) = &message.suggestion {
+            let mut edits = Vec::new();
+            for (span, replacement) in &suggested.edits {
+                if self
+                    .own_file(&span.file)
+                    .is_some_and(|(path, _)| path == place.path)
+                {
+                    edits.push((span.bytes.clone(), replacement.as_str()));
+                }
+            }
+            finding.help.clone_from(&suggested.help);
+            finding.suggestion = suggestion::of_edits(place.file, edits);
+        } else if let Some(help) = message.help.first() {
+            // Clippy's own advice precedes its link to the lint's documentation.
+            finding.help.clone_from(help);
+        }
+        finding
+    }
+}
+
+/// Returns the one of the `forbidden` paths that a message of the lint `name` reports, if any. The
+/// course's clippy.toml may disallow further paths.
+fn disallowed_path<'p>(name: &str, message: &Message, forbidden: &'p [String]) -> Option<&'p str> {
+    if !DISALLOWING_LINTS.contains(&name) {
+        return None;
+    }
+    let mut paths = forbidden.iter().map(String::as_str);
+    paths.find(|path| message.text.contains(&format!("`{path}`")))
+}
+
+/// Returns whether two paths are equal, apart from the crate of the standard library that they
+/// start with. Clippy reports an item under only one of its paths.
+fn is_same_item(first: &str, second: &str) -> bool {
+    let in_std = |path: &str| match path.split_once("::") {
+        Some(("core" | "alloc", rest)) => format!("std::{rest}"),
+        _ => path.to_owned(),
+    };
+    in_std(first) == in_std(second)
+}

@@ -1,0 +1,157 @@
+//! The files of a submission, and which parts of them the student wrote.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use super::starter::Starter;
+use crate::context::Context;
+use moulinette_model::lint::LintFinding;
+use moulinette_model::message::Message;
+use moulinette_submission::cfg::Cfg;
+use moulinette_submission::outline::{FragmentKind, Outline};
+use moulinette_submission::policy::Admitted;
+
+/// The code of a submission.
+pub(super) struct Code {
+    /// The files that may be code, by path. Some may not be part of any crate.
+    pub files: BTreeMap<String, File>,
+    pub starter: Starter,
+}
+
+/// One file of a submission.
+pub(super) struct File {
+    pub text: String,
+    pub outline: Outline,
+    /// Whether the text is only known to be included as data.
+    pub is_data: bool,
+    /// For each fragment of the outline, whether the starter supplied it.
+    is_supplied: Vec<bool>,
+    /// The offset at which each line starts.
+    line_starts: Vec<usize>,
+}
+
+impl Code {
+    /// Reads a submission, as a build with `cfg` has it, and compares it with the starter.
+    pub fn read(context: &Context, admitted: &Admitted, cfg: &Cfg) -> Self {
+        let sources = admitted.sources();
+        let starter = Starter::read(context, cfg);
+
+        // A statement that the starter has once excuses only one copy of it.
+        let mut unmatched = starter.counts.clone();
+        let mut files = BTreeMap::new();
+        for (path, text) in &sources.files {
+            files.insert(path.clone(), File::read(text, cfg, &mut unmatched));
+        }
+
+        if files.values().any(|file| file.outline.includes_code) {
+            for (path, bytes) in &sources.assets {
+                if let Ok(text) = str::from_utf8(bytes) {
+                    files.insert(path.clone(), File::read(text, cfg, &mut unmatched));
+                }
+            }
+        }
+
+        let lines = sources.files.values().flat_map(|text| text.lines());
+        let data_inclusions: Vec<&str> = lines
+            .filter(|line| line.contains("include_str!") || line.contains("include_bytes!"))
+            .collect();
+        for (path, file) in &mut files {
+            let name = path.rsplit('/').next().unwrap_or(path);
+            let is_named = data_inclusions.iter().any(|line| line.contains(name));
+            file.is_data = is_named && !sources.files.contains_key(path);
+        }
+        Self { files, starter }
+    }
+
+    /// Returns a finding without a suggestion at these `bytes` of the file `path`.
+    pub fn finding(
+        &self,
+        path: &str,
+        bytes: &Range<usize>,
+        rule: &str,
+        message: Message,
+    ) -> LintFinding {
+        let file = self.files.get(path);
+        let position = |offset| file.map_or((1, 1), |file| file.position(offset));
+        let (line, column) = position(bytes.start);
+        let (end_line, end_column) = position(bytes.end);
+
+        LintFinding {
+            file: path.to_owned(),
+            line,
+            column,
+            end_line,
+            end_column,
+            rule: rule.to_owned(),
+            message,
+            help: String::new(),
+            suggestion: Vec::new(),
+        }
+    }
+}
+
+impl File {
+    /// Reads a file. Its fragments use up those of the starter that are still `unmatched`.
+    fn read(text: &str, cfg: &Cfg, unmatched: &mut BTreeMap<String, usize>) -> Self {
+        let outline = Outline::read(text, cfg);
+
+        let mut is_supplied = Vec::new();
+        for fragment in &outline.fragments {
+            let count = unmatched.get_mut(&fragment.key).filter(|count| **count > 0);
+            is_supplied.push(count.is_some());
+            if let Some(count) = count {
+                *count -= 1;
+            }
+        }
+
+        let mut line_starts = vec![0];
+        line_starts.extend(text.match_indices('\n').map(|(offset, _)| offset + 1));
+        Self {
+            text: text.to_owned(),
+            outline,
+            is_data: false,
+            is_supplied,
+            line_starts,
+        }
+    }
+
+    /// Returns whether the starter supplied all the code at `bytes`.
+    pub fn is_supplied(&self, bytes: &Range<usize>) -> bool {
+        let supplied = &self.is_supplied[self.fragments_at(bytes)];
+        !supplied.is_empty() && !supplied.contains(&false)
+    }
+
+    /// Returns whether `bytes` start with a signature that the starter supplied.
+    pub fn has_supplied_signature(&self, bytes: &Range<usize>) -> bool {
+        self.fragments_at(bytes).next().is_some_and(|first| {
+            self.outline.fragments[first].kind == FragmentKind::Signature && self.is_supplied[first]
+        })
+    }
+
+    /// Returns the indices of the fragments that overlap `bytes`.
+    fn fragments_at(&self, bytes: &Range<usize>) -> Range<usize> {
+        let fragments = &self.outline.fragments;
+        let first = fragments.partition_point(|it| it.bytes.end <= bytes.start);
+        let end = fragments.partition_point(|it| it.bytes.start < bytes.end);
+        first..end.max(first)
+    }
+
+    /// Returns the line and the column, both from 1, of the byte at `offset`.
+    pub fn position(&self, offset: usize) -> (u32, u32) {
+        let offset = self.text.floor_char_boundary(offset);
+        let line = self.line_starts.partition_point(|start| *start <= offset);
+        let column = self.text[self.line_starts[line - 1]..offset]
+            .chars()
+            .count()
+            + 1;
+        (line as u32, column as u32)
+    }
+
+    /// Returns the bytes of a line, from 1, without its line break. Beyond the end, they are empty.
+    pub fn line(&self, number: usize) -> Range<usize> {
+        let length = self.text.len();
+        let start = self.line_starts.get(number.saturating_sub(1));
+        let end = self.line_starts.get(number.max(1)).map(|next| next - 1);
+        start.copied().unwrap_or(length)..end.unwrap_or(length)
+    }
+}

@@ -1,0 +1,55 @@
+//! The lints and groups that the installed clippy has.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use moulinette_course::lints::clippy_name;
+use moulinette_model::lint::Lint;
+
+/// The lints that each name stands for. Names have no `clippy::`.
+#[derive(Debug, Default)]
+pub(super) struct Names(BTreeMap<String, Vec<String>>);
+
+impl Names {
+    /// Reads the output of `clippy-driver -Whelp`. Each of its rows has a lint and its level, or a
+    /// group and its lints.
+    pub fn parse(help: &str) -> Self {
+        let mut names = BTreeMap::new();
+        for line in help.lines() {
+            let Some((name, rest)) = line.trim_start().split_once(' ') else {
+                continue;
+            };
+            if !name.starts_with("clippy::") {
+                continue;
+            }
+
+            let rest = rest.trim_start();
+            let is_group = rest.starts_with("clippy::");
+            let members = if is_group { rest } else { name };
+            let lints = members.split(", ").map(clippy_name).collect();
+            names.insert(clippy_name(name), lints);
+        }
+        Self(names)
+    }
+
+    /// Returns the lints that `name` stands for, which are none if it is unknown.
+    pub fn expand(&self, name: &str) -> &[String] {
+        self.0.get(&clippy_name(name)).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the lints of clippy that `lint` selects.
+    pub fn selected_by(&self, lint: &Lint) -> BTreeSet<String> {
+        let mut selected = BTreeSet::new();
+        for name in &lint.clippy {
+            selected.extend(self.expand(name).iter().cloned());
+        }
+        for excepted in lint.except.iter().flat_map(|name| self.expand(name)) {
+            selected.remove(excepted);
+        }
+        selected
+    }
+
+    /// Returns all names.
+    pub fn all(&self) -> impl Iterator<Item = &String> {
+        self.0.keys()
+    }
+}

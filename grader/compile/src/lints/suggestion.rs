@@ -1,0 +1,59 @@
+//! Turns the change that a tool suggests into a few lines of a diff.
+
+use std::ops::Range;
+
+use super::code::File;
+use moulinette_model::text::plain;
+
+/// The most lines of a suggestion.
+const MAX_LINES: usize = 16;
+
+/// The most characters of each.
+const MAX_LINE_CHARS: usize = 200;
+
+/// Returns the diff for replacing some bytes of `file`. Without edits, it has no lines.
+pub(super) fn of_edits(file: &File, mut edits: Vec<(Range<usize>, &str)>) -> Vec<String> {
+    edits.sort_by_key(|(bytes, _)| bytes.start);
+    let Some(last_byte) = edits.iter().map(|(bytes, _)| bytes.end).max() else {
+        return Vec::new();
+    };
+    let line_at = |offset| file.line(file.position(offset).0 as usize);
+    let old_lines = line_at(edits[0].0.start).start..line_at(last_byte).end;
+
+    let mut new = String::new();
+    let mut copied = old_lines.start;
+    for (bytes, replacement) in edits {
+        // An edit that overlaps an earlier one is an alternative to it.
+        if let Some(unchanged) = file.text.get(copied..bytes.start) {
+            new += unchanged;
+            new += replacement;
+            copied = bytes.end;
+        }
+    }
+    new += file.text.get(copied..old_lines.end).unwrap_or_default();
+
+    let old = &file.text[old_lines];
+    let removed = old
+        .lines()
+        .take(MAX_LINES / 2)
+        .map(|line| format!("-{line}"));
+    let mut lines: Vec<String> = removed.collect();
+    if old.lines().count() > lines.len() {
+        lines.push("-...".to_owned());
+    }
+    lines.extend(new.lines().map(|line| format!("+{line}")));
+    shorten(lines.iter().map(String::as_str))
+}
+
+/// Returns the first lines of a diff, made safe to store.
+pub(super) fn shorten<'l>(lines: impl Iterator<Item = &'l str>) -> Vec<String> {
+    let mut shortened = Vec::new();
+    for line in lines {
+        if shortened.len() == MAX_LINES {
+            shortened.push(" ...".to_owned());
+            break;
+        }
+        shortened.push(plain(&line.replace('\t', "    "), MAX_LINE_CHARS));
+    }
+    shortened
+}

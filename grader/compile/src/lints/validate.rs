@@ -1,0 +1,226 @@
+//! Asks the tools whether the names in an exercise's lints exist, and whether its settings are valid.
+//!
+//! A misspelt name would otherwise make a lint that nobody can fail.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::names::Names;
+use super::{Linter, MAX_QUOTED_CHARS, scope};
+use crate::diagnostics::Message;
+use crate::rustc::{BuildError, CRATE, ClippyOptions, write};
+use moulinette_course::config::suggest;
+use moulinette_course::lints::{self, DISALLOWING_LINTS};
+use moulinette_model::lint::{Lint, Tool};
+use moulinette_model::text::plain;
+
+/// The last segment of a path that exists in no crate.
+const ABSENT_ITEM: &str = "moulinette_absent_item";
+
+impl Linter<'_> {
+    /// Validates `lints`, with the reference as the submission.
+    pub(super) fn validate(&self, lints: &[Lint]) -> Result<(), BuildError> {
+        let tools = Tool::needed_by(lints);
+        let mut problems = Vec::new();
+
+        if tools.contains(&Tool::Clippy) {
+            let names = Names::parse(&self.builder.toolchain.clippy_help()?);
+            for lint in lints {
+                problems.extend(validate_names(lint, &names));
+            }
+            problems.extend(self.validate_clippy_settings()?);
+            problems.extend(self.validate_paths(lints)?);
+        }
+        if tools.contains(&Tool::Rustfmt) {
+            problems.extend(self.validate_rustfmt_settings()?);
+        }
+        for lint in lints {
+            problems.extend(self.validate_functions(lint));
+        }
+
+        if problems.is_empty() {
+            return Ok(());
+        }
+        let exercise = self.builder.exercise.clone();
+        Err(BuildError::Lints { exercise, problems })
+    }
+
+    fn validate_clippy_settings(&self) -> Result<Option<String>, BuildError> {
+        let options = ClippyOptions {
+            settings: self.settings(Tool::Clippy),
+            ..ClippyOptions::default()
+        };
+        if options.settings.is_empty() {
+            return Ok(None);
+        }
+
+        let messages = self.builder.check_empty_crate("empty", &options)?;
+        let error = messages.iter().find(|message| message.is_error());
+        Ok(error.map(|error| self.describe_invalid(Tool::Clippy, &error.text)))
+    }
+
+    fn validate_rustfmt_settings(&self) -> Result<Option<String>, BuildError> {
+        let settings = self.settings(Tool::Rustfmt);
+        if settings.is_empty() {
+            return Ok(None);
+        }
+
+        let name = "moulinette-empty.rs";
+        write(&self.builder.directory.join(CRATE).join(name), "\n")?;
+        let files = BTreeSet::from([name.to_owned()]);
+        let outcome = self
+            .builder
+            .check_format(self.admitted, &files, &settings)?;
+        if outcome.termination.success() {
+            return Ok(None);
+        }
+
+        let directory = self.builder.directory.display().to_string();
+        let complaint = String::from_utf8_lossy(&outcome.stderr).replace(&directory, "");
+        Ok(Some(self.describe_invalid(Tool::Rustfmt, &complaint)))
+    }
+
+    fn describe_invalid(&self, tool: Tool, reason: &str) -> String {
+        let course = &self.context.env.course;
+        let path = lints::settings_path(course, self.builder.exercise, tool).unwrap_or_default();
+        let reason = plain(reason.trim(), MAX_QUOTED_CHARS);
+        format!(
+            "{} rejects `{}`; correct it: {reason}",
+            tool.name(),
+            course.label(&path)
+        )
+    }
+
+    fn validate_functions(&self, lint: &Lint) -> Vec<String> {
+        let files = self.code.files.values();
+        let definitions = Vec::from_iter(files.flat_map(|file| &file.outline.definitions));
+
+        let mut problems = Vec::new();
+        for name in &lint.functions {
+            if !definitions.iter().any(|it| scope::is_named(it, name)) {
+                let known = definitions.iter().map(|definition| definition.path());
+                let remedy = suggest(name, known, "correct it in `functions`");
+                let id = lint.check_id();
+                problems.push(format!(
+                    "`{id}`: the reference has no function `{name}`; {remedy}"
+                ));
+            }
+        }
+        problems
+    }
+
+    /// Returns a problem for each forbidden path that names no function, type or macro.
+    fn validate_paths(&self, lints: &[Lint]) -> Result<Vec<String>, BuildError> {
+        let mut paths_by_root: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for path in self.forbidden_paths(lints) {
+            let root = path.split("::").next().unwrap_or_default().to_owned();
+            paths_by_root.entry(root).or_default().push(path);
+        }
+
+        let mut unknown = Vec::new();
+        for (root, paths) in paths_by_root {
+            unknown.extend(self.find_unknown(&root, paths)?);
+        }
+
+        let mut problems = Vec::new();
+        for lint in lints {
+            for path in lint.forbidden_paths() {
+                if unknown.contains(&lints::absolute_path(path, &self.builder.suite.crate_name)) {
+                    problems.push(format!(
+                        "`{}`: `{path}` names no function, method, type or macro; write its full path, as in `std::vec::Vec::push`, `std::iter::Iterator::sum` or `slice::sort`",
+                        lint.check_id()
+                    ));
+                }
+            }
+        }
+        Ok(problems)
+    }
+
+    /// Returns those of `paths` that clippy finds in none of its three lists. All start with `root`.
+    fn find_unknown(&self, root: &str, mut paths: Vec<String>) -> Result<Vec<String>, BuildError> {
+        // This path shows whether clippy reports unknown ones at all.
+        paths.push(format!("{root}::{ABSENT_ITEM}"));
+
+        let mut settings = String::new();
+        let mut path_by_line = vec![None];
+        for lint in DISALLOWING_LINTS {
+            settings += &format!("{} = [\n", lint.replace('_', "-"));
+            path_by_line.push(None);
+            for path in &paths {
+                settings += &format!("{{ path = \"{path}\" }},\n");
+                path_by_line.push(Some(path));
+            }
+            settings += "]\n";
+            path_by_line.push(None);
+        }
+
+        let mut reported_lines = BTreeSet::new();
+        for message in self.resolve_paths(root, settings)? {
+            if let Some(span) = message.spans.first()
+                && span.file.ends_with(Tool::Clippy.settings_file())
+            {
+                reported_lines.insert(span.line as usize);
+            }
+        }
+        let is_unknown = |path: &String| {
+            let lines = reported_lines.iter();
+            let reports = lines.filter(|line| path_by_line.get(**line) == Some(&Some(path)));
+            reports.count() == DISALLOWING_LINTS.len()
+        };
+
+        let is_trustworthy = paths.last().is_some_and(is_unknown);
+        let unknown = paths
+            .iter()
+            .filter(|path| !is_trustworthy || is_unknown(path));
+        Ok(unknown.cloned().collect())
+    }
+
+    /// Returns clippy's messages about `settings` whose paths start with `root`.
+    fn resolve_paths(&self, root: &str, settings: String) -> Result<Vec<Message>, BuildError> {
+        let flags = DISALLOWING_LINTS.map(|name| format!("--warn=clippy::{name}"));
+        let options = ClippyOptions {
+            settings,
+            flags: flags.to_vec(),
+            ..ClippyOptions::default()
+        };
+
+        if root == self.builder.suite.crate_name {
+            self.write_unchanged()?;
+            return Ok(self
+                .builder
+                .check_crates(self.admitted, Some(&options))?
+                .messages);
+        }
+        // Clippy says nothing of a path unless a loaded crate has the name of its first segment.
+        // Giving that name to the checked crate makes it report `slice::sorte` too.
+        self.builder.check_empty_crate(root, &options)
+    }
+}
+
+/// Returns a problem for each name in `clippy` or `except` that cannot be used.
+fn validate_names(lint: &Lint, names: &Names) -> Vec<String> {
+    let id = lint.check_id();
+    let mut problems = Vec::new();
+    for name in lint.clippy.iter().chain(&lint.except) {
+        if names.expand(name).is_empty() {
+            let remedy = suggest(name, names.all(), "`clippy-driver -Whelp` lists them");
+            problems.push(format!(
+                "`{id}`: clippy has no lint or group `{name}`; {remedy}"
+            ));
+        }
+    }
+
+    let selected = names.selected_by(lint);
+    if let Some(name) = names
+        .expand("cargo")
+        .iter()
+        .find(|it| selected.contains(*it))
+    {
+        problems.push(format!(
+            "`{id}`: `{name}` needs cargo, which does not run on submissions; remove the lints of the group `cargo`"
+        ));
+    }
+    if selected.is_empty() && !lint.clippy.is_empty() && problems.is_empty() {
+        problems.push(format!("`{id}`: `except` leaves no lint; shorten it"));
+    }
+    problems
+}

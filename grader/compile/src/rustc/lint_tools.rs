@@ -1,0 +1,203 @@
+//! Runs clippy and rustfmt in the sandbox, for the [lints](crate::lints).
+
+use std::collections::BTreeSet;
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use sandbox::{Job, Outcome, Profile, Termination};
+
+use super::{BuildError, Builder, Crates, Emit, failed_call, flag, flags, write};
+use crate::diagnostics::{self, Message};
+use moulinette_model::lint::Tool;
+use moulinette_submission::cfg::Cfg;
+use moulinette_submission::policy::Admitted;
+
+/// The folder of a working directory that holds the submission.
+pub(crate) const CRATE: &str = "crate";
+
+/// The folder that holds the course's settings. No tool looks for the submission's own.
+const SETTINGS: &str = "settings";
+
+/// The variable by which cargo tells clippy the oldest Rust that its suggestions may need.
+const RUST_VERSION: &str = "CARGO_PKG_RUST_VERSION";
+
+/// The settings of one run of clippy.
+#[derive(Debug, Default)]
+pub(crate) struct ClippyOptions {
+    /// The text of clippy.toml.
+    pub settings: String,
+    /// The flags that enable its lints.
+    pub flags: Vec<String>,
+    /// The `rust-version` of the package; may be empty.
+    pub rust_version: String,
+}
+
+/// The result of type-checking all crates of a submission.
+#[derive(Debug, Default)]
+pub(crate) struct Checked {
+    /// The messages about all crates.
+    pub messages: Vec<Message>,
+    /// The submitted files that the compiler read.
+    pub files: BTreeSet<String>,
+    /// The outcome of the call that failed, if one did. The other fields are then incomplete.
+    pub failure: Option<Outcome>,
+}
+
+impl Builder<'_> {
+    /// Returns the options for `cfg` with which `admitted` is checked.
+    pub(crate) fn cfg_of(&self, admitted: &Admitted) -> Cfg {
+        let manifest = admitted.manifest();
+        self.cfg(manifest, &self.features(manifest))
+    }
+
+    /// Type-checks the sources in [`CRATE`] with clippy, or with the compiler if there are no
+    /// `options`.
+    pub(crate) fn check_crates(
+        &self,
+        admitted: &Admitted,
+        options: Option<&ClippyOptions>,
+    ) -> Result<Checked, BuildError> {
+        let root = self.directory.join(CRATE);
+        let mut crates = Crates::default();
+        let mut checked = Checked::default();
+
+        for mut unit in self.units(admitted, &root, Emit::Metadata) {
+            unit.emit = Emit::Metadata;
+            let mut job = self.unit_job(admitted, unit, &crates);
+            job.args.retain(|argument| argument != flags::MISSING_DOCS);
+            // The build has reported the compiler's own lints.
+            job.args
+                .extend(["--cap-lints=warn", "--allow=unused"].map(OsString::from));
+            if let Some(options) = options {
+                self.use_clippy(&mut job, options)?;
+            }
+
+            let mut outcome = self.run(&job, &self.output(unit))?;
+            if diagnostics::exceeds_limits(&outcome.stderr) {
+                outcome.termination = Termination::Exhausted(sandbox::Resource::Output);
+            }
+
+            // Clippy also reads its settings. Messages could quote any other file, so they go.
+            let Some(files) = self.files_read(&outcome, self.directory) else {
+                checked.failure = Some(Outcome::silent(Termination::Exited(1)));
+                break;
+            };
+            for file in files {
+                let submitted = file.strip_prefix(&format!("{CRATE}/"));
+                checked.files.extend(submitted.map(str::to_owned));
+            }
+
+            checked.messages.extend(diagnostics::read(&outcome.stderr));
+            if !outcome.termination.success() {
+                checked.failure = Some(outcome);
+                break;
+            }
+            if unit.program.is_none() {
+                crates.library = Some(self.output(unit));
+            }
+        }
+        Ok(checked)
+    }
+
+    /// Runs clippy on an empty crate called `name` that loads all allowed crates.
+    pub(crate) fn check_empty_crate(
+        &self,
+        name: &str,
+        options: &ClippyOptions,
+    ) -> Result<Vec<Message>, BuildError> {
+        let mut source = "extern crate alloc as _;\n".to_owned();
+        for library in &self.kit.allowed {
+            source += &format!("extern crate {} as _;\n", library.name);
+        }
+        let root = self.directory.join("empty");
+        let entry = root.join("lib.rs");
+        write(&entry, source)?;
+
+        let output = self.out().join("empty.rmeta");
+        let mut job = self.job(name, &root);
+        job.args.extend([
+            "--crate-type=lib".into(),
+            "--edition=2024".into(),
+            flag("--emit=metadata=", &output),
+            entry.into(),
+        ]);
+        job.reads.push(root);
+        self.link_crates(&mut job, &Crates::default(), &[&self.kit.allowed]);
+        self.use_clippy(&mut job, options)?;
+
+        let outcome = self.run(&job, &output)?;
+        if outcome.termination.success() || !failed_call::error_messages(&outcome).is_empty() {
+            return Ok(diagnostics::read(&outcome.stderr));
+        }
+        Err(BuildError::Lints {
+            exercise: self.exercise.clone(),
+            problems: vec![format!(
+                "clippy fails on an empty crate: {}",
+                failed_call::describe(&outcome)
+            )],
+        })
+    }
+
+    /// Turns a job of the compiler into one of clippy.
+    fn use_clippy(&self, job: &mut Job, options: &ClippyOptions) -> Result<(), BuildError> {
+        self.write_settings(Tool::Clippy, &options.settings)?;
+        let folder = self.directory.join(SETTINGS);
+
+        job.program = self.toolchain.tool(Tool::Clippy);
+        job.args.push("--allow=clippy::all".into());
+        job.args.extend(options.flags.iter().map(OsString::from));
+
+        job.env.retain(|(name, _)| {
+            name != RUST_VERSION && !name.as_encoded_bytes().starts_with(b"CLIPPY_")
+        });
+        job.env
+            .push((RUST_VERSION.into(), (&options.rust_version).into()));
+        job.env.push(("CLIPPY_CONF_DIR".into(), (&folder).into()));
+        job.reads.push(folder);
+        Ok(())
+    }
+
+    /// Runs `rustfmt --check` on exactly these `files` of [`CRATE`].
+    pub(crate) fn check_format(
+        &self,
+        admitted: &Admitted,
+        files: &BTreeSet<String>,
+        settings: &str,
+    ) -> Result<Outcome, BuildError> {
+        let root = self.directory.join(CRATE);
+        let settings_file = self.write_settings(Tool::Rustfmt, settings)?;
+        let edition = self.edition(admitted.manifest(), None);
+
+        let program = self.toolchain.tool(Tool::Rustfmt);
+        let mut job = Job::new(program, self.out(), self.limits, Profile::Compile);
+        job.args = vec![
+            "--check".into(),
+            "--color=never".into(),
+            format!("--edition={edition}").into(),
+            flag("--config-path=", &settings_file),
+            // A module may be missing from the upload, and loading has converted all line endings.
+            "--config=skip_children=true,newline_style=Auto".into(),
+        ];
+        job.args
+            .extend(files.iter().map(|file| OsString::from(root.join(file))));
+        job.reads = vec![root, self.directory.join(SETTINGS)];
+        job.reads.extend(self.toolchain.readable());
+
+        // With status 1 and no complaint, it has only found differences.
+        let is_final = |outcome: &Outcome| {
+            let has_only_differences = !outcome.stdout.is_empty() && outcome.stderr.is_empty();
+            match outcome.termination {
+                Termination::Exited(1) => has_only_differences,
+                termination => termination.success(),
+            }
+        };
+        self.with_retries(|| Ok(self.sandbox.run(&job)?), is_final)
+    }
+
+    /// Writes the course's settings of `tool`, and returns their path.
+    fn write_settings(&self, tool: Tool, text: &str) -> Result<PathBuf, BuildError> {
+        let path = self.directory.join(SETTINGS).join(tool.settings_file());
+        write(&path, text)?;
+        Ok(path)
+    }
+}

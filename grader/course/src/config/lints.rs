@@ -1,0 +1,95 @@
+//! Validates the tables `[[lint]]` of exercise.toml and course.toml.
+//!
+//! Only the tools can tell whether a name exists. They are asked when the reference is checked.
+
+use super::source::Source;
+use moulinette_model::exercise::Requirement;
+use moulinette_model::ids::CheckId;
+use moulinette_model::lint::{LOOP_KEYWORDS, Lint};
+
+/// Validates the `lints` of a file that has these `requirements`.
+pub(super) fn validate(lints: &[Lint], requirements: &[Requirement], source: &mut Source<'_>) {
+    source.require_unique("lint.*.id", lints.iter().map(|lint| &lint.id));
+
+    for (index, lint) in lints.iter().enumerate() {
+        let path = format!("lint.{index}");
+        if format!("lint/{}", lint.id).parse::<CheckId>().is_err() {
+            let remedy = "use letters, digits, `-` and `_`";
+            source.report(&format!("{path}.id"), "invalid lint ID", remedy);
+        }
+
+        if let Some(id) = &lint.requirement
+            && !requirements.iter().any(|known| known.id == *id)
+        {
+            let remedy = "write the ID of a `[[requirement]]` in this file, or remove the key";
+            source.report(
+                &format!("{path}.requirement"),
+                "unknown requirement",
+                remedy,
+            );
+        }
+
+        validate_keys(lint, &path, source);
+        validate_names(lint, &path, source);
+    }
+}
+
+/// Requires exactly one rule, and only the other keys that apply to it.
+fn validate_keys(lint: &Lint, path: &str, source: &mut Source<'_>) {
+    let rules = [
+        !lint.clippy.is_empty(),
+        lint.rustfmt,
+        !lint.forbid.is_empty(),
+    ];
+    if rules.iter().filter(|is_given| **is_given).count() != 1 {
+        source.report(
+            &format!("{path}.id"),
+            "a lint needs exactly one of `clippy`, `rustfmt` and `forbid`",
+            "write one `[[lint]]` for each, as with `clippy = [\"all\"]` or `rustfmt = true`",
+        );
+    }
+
+    if !lint.except.is_empty() && lint.clippy.is_empty() {
+        let message = "`except` applies only to `clippy`";
+        source.report(&format!("{path}.except"), message, "remove it");
+    }
+
+    let has_keywords = lint.forbidden_paths().count() < lint.forbid.len();
+    if lint.may_suppress && has_keywords {
+        let message = "no attribute can allow a forbidden keyword";
+        source.report(&format!("{path}.may_suppress"), message, "remove it");
+    }
+}
+
+fn validate_names(lint: &Lint, path: &str, source: &mut Source<'_>) {
+    source.require_unique(&format!("{path}.clippy.*"), &lint.clippy);
+    source.require_unique(&format!("{path}.except.*"), &lint.except);
+    source.require_unique(&format!("{path}.forbid.*"), &lint.forbid);
+    source.require_unique(&format!("{path}.functions.*"), &lint.functions);
+
+    for (index, entry) in lint.forbid.iter().enumerate() {
+        if !is_path(entry) {
+            let keywords = LOOP_KEYWORDS.join("`, `");
+            let remedy = format!(
+                "write a path without `!`, `()` or `<>`, such as `slice::sort` or `std::println`, or one of `{keywords}`"
+            );
+            let message = format!("`{entry}` is not a path");
+            source.report(&format!("{path}.forbid.{index}"), message, &remedy);
+        }
+    }
+
+    for (index, name) in lint.functions.iter().enumerate() {
+        if !is_path(name) || name.split("::").count() > 2 {
+            let message = format!("`{name}` is not the name of a function");
+            let remedy = "write `function` or `Type::method`, without modules";
+            source.report(&format!("{path}.functions.{index}"), message, remedy);
+        }
+    }
+}
+
+fn is_path(text: &str) -> bool {
+    text.split("::").all(|segment| {
+        let is_word = segment.chars().all(|c| c.is_alphanumeric() || c == '_');
+        is_word && segment.starts_with(|c: char| !c.is_numeric())
+    })
+}

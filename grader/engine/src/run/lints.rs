@@ -1,0 +1,67 @@
+//! Runs the lints, and adds their records to those of the other checks.
+
+use std::time::Instant;
+
+use super::RunError;
+use super::checks::record;
+use moulinette_compile::context::Context;
+use moulinette_compile::lints::{self, Linted};
+use moulinette_host::scheduler::Stage;
+use moulinette_model::lint::Lint;
+use moulinette_model::run_results::CheckRecord;
+use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
+use moulinette_submission::policy::Admitted;
+
+/// Runs the lints in `scope` on a submission that compiles, in one job.
+pub(crate) async fn run(
+    context: &Context,
+    admitted: Admitted,
+    scope: &Scope,
+) -> Result<Vec<CheckRecord>, RunError> {
+    let mut selected: Vec<Lint> = context.package.lints().cloned().collect();
+    selected.retain(|lint| scope.contains(&lint.check_id()));
+    if selected.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let job = move |context: &Context| {
+        let started = Instant::now();
+        let results = lints::run(context, &admitted, &selected)?;
+
+        // The lints share their runs of the tools, and so the time.
+        let wall_ms = started.elapsed().as_secs_f64() * 1e3 / selected.len() as f64;
+        let records = results.into_iter().map(|linted| to_record(linted, wall_ms));
+        Ok(records.collect())
+    };
+    context.job(Stage::Build, job).await
+}
+
+/// Takes the points of `lints` away if none of the `others` compiles. The submission then lacks all
+/// that the exercise asks for.
+pub(crate) fn require_compiled(lints: &mut [CheckRecord], others: &[CheckRecord]) {
+    let is_compiled = |other: &CheckRecord| other.verdict != Verdict::NotCompiled;
+    if others.is_empty() || others.iter().any(is_compiled) {
+        return;
+    }
+
+    for lint in lints {
+        let detail = "none of the other checks compiles with the submission";
+        *lint = record(lint.id.clone(), Verdict::NotCompiled, detail);
+    }
+}
+
+fn to_record(linted: Linted, wall_ms: f64) -> CheckRecord {
+    // Readers that ignore the findings still get the first one.
+    let detail = match linted.findings.first() {
+        Some(first) => format!("{}:{}: {}", first.file, first.line, first.message),
+        None => linted.detail,
+    };
+
+    CheckRecord {
+        findings: linted.findings,
+        resource: linted.resource,
+        wall_ms,
+        ..record(linted.id, linted.verdict, &detail)
+    }
+}

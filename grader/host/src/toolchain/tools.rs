@@ -1,0 +1,67 @@
+//! Finds clippy and rustfmt. They must be those beside the compiler: clippy can only read libraries
+//! of its own release, and the formatting may change between releases.
+
+use std::path::{Path, PathBuf};
+
+use super::probe_cache::{Key, ProbeCache};
+use super::{Toolchain, ToolchainError, ask};
+use moulinette_model::lint::Tool;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+
+/// Returns the name of the file of `tool` in a toolchain's `bin/`.
+pub(super) fn program_name(tool: Tool) -> &'static str {
+    match tool {
+        Tool::Clippy => "clippy-driver",
+        Tool::Rustfmt => "rustfmt",
+    }
+}
+
+impl Toolchain {
+    /// Returns the program of `tool` for sandboxed jobs. It may not exist.
+    pub fn tool(&self, tool: Tool) -> PathBuf {
+        self.rustc.with_file_name(program_name(tool))
+    }
+
+    /// Returns the version of `tool` on one line.
+    ///
+    /// # Errors
+    ///
+    /// Says how to install the tool, if it is missing or does not start.
+    pub fn tool_version(&self, tool: Tool) -> Result<String, Message> {
+        match self.ask_tool(tool, "--version") {
+            Ok(version) => Ok(version.trim_end().to_owned()),
+            Err(_) => Err(msg!(
+                "reason-no-tool",
+                tool = tool.name(),
+                rustc = self.trusted.display().to_string(),
+                command = self.install_command(tool)
+            )),
+        }
+    }
+
+    /// Returns the tables of lints and groups that clippy prints.
+    pub fn clippy_help(&self) -> Result<String, ToolchainError> {
+        self.ask_tool(Tool::Clippy, "-Whelp")
+    }
+
+    fn ask_tool(&self, tool: Tool, question: &str) -> Result<String, ToolchainError> {
+        let program = self.trusted.with_file_name(program_name(tool));
+        let key = Key::of_compiler(question, &program);
+        ProbeCache::new(&self.cache).get(key, || ask(program.as_os_str(), &[question]))
+    }
+
+    /// Returns the command that adds `tool` to this toolchain, which may not be rustup's default.
+    fn install_command(&self, tool: Tool) -> String {
+        let mut command = format!("rustup component add {}", tool.name());
+
+        let sysroot = self.trusted.ancestors().nth(2).unwrap_or(Path::new("/"));
+        if let Some(folder) = sysroot.parent()
+            && folder.ends_with("toolchains")
+            && let Some(name) = sysroot.file_name()
+        {
+            command += &format!(" --toolchain {}", name.display());
+        }
+        command
+    }
+}

@@ -1,0 +1,153 @@
+//! Lints: checks that read a submission's code instead of running it.
+
+use std::collections::BTreeSet;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::ids::{CheckId, CheckKind};
+use super::locale::tr;
+use super::message::Message;
+
+/// The keywords that a lint can forbid.
+pub const LOOP_KEYWORDS: [&str; 3] = ["for", "while", "loop"];
+
+/// A check of the code's style. It has exactly one of `clippy`, `rustfmt` and `forbid`.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+pub struct Lint {
+    /// Its name. A lint of an exercise replaces the one of this name in course.toml.
+    pub id: String,
+    /// The requirement that it belongs to, if any. Only in exercise.toml.
+    #[serde(default)]
+    pub requirement: Option<String>,
+    /// The lints and groups of clippy that must find nothing, such as `all` or `unwrap_used`.
+    #[serde(default)]
+    pub clippy: Vec<String>,
+    /// The lints and groups that are left out of `clippy`.
+    #[serde(default)]
+    pub except: Vec<String>,
+    /// Whether the code must be formatted as rustfmt does.
+    #[serde(default)]
+    pub rustfmt: bool,
+    /// The full paths of functions, methods, types and macros, or `for`, `while` and `loop`.
+    #[serde(default)]
+    pub forbid: Vec<String>,
+    /// Limits it to these functions, as `function` or `Type::method`, and to their helpers.
+    #[serde(default)]
+    pub functions: Vec<String>,
+    /// Whether students may switch it off, as with `#[allow]` or `#[rustfmt::skip]`.
+    #[serde(default)]
+    pub may_suppress: bool,
+}
+
+/// An optional component of the toolchain that lints need.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "lowercase")]
+pub enum Tool {
+    /// Runs its own lints, and resolves forbidden paths.
+    Clippy,
+    /// Checks the formatting.
+    Rustfmt,
+}
+
+/// A place where the code breaks the rule of a lint.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+pub struct LintFinding {
+    /// The file, relative to the exercise's folder.
+    pub file: String,
+    /// The first line, from 1.
+    pub line: u32,
+    /// The first column, in characters, from 1.
+    pub column: u32,
+    /// The last line, from 1.
+    pub end_line: u32,
+    /// The column after the last character.
+    pub end_column: u32,
+    /// Clippy's name for it, such as `clippy::len_zero`, or else `rustfmt`, `forbid` or `untouched`.
+    pub rule: String,
+    /// The problem.
+    pub message: Message,
+    /// The tool's advice; may be empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub help: String,
+    /// The change that the tool suggests, as lines of a diff that start with `-`, `+` or a space.
+    /// May be empty or shortened.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub suggestion: Vec<String>,
+}
+
+impl Lint {
+    /// Returns the ID of its check.
+    pub fn check_id(&self) -> CheckId {
+        CheckId::new(CheckKind::Lint, &self.id)
+    }
+
+    /// Returns the entries of `forbid` that are not keywords.
+    pub fn forbidden_paths(&self) -> impl Iterator<Item = &str> {
+        let entries = self.forbid.iter().map(String::as_str);
+        entries.filter(|entry| !LOOP_KEYWORDS.contains(entry))
+    }
+
+    /// Returns the tool that it needs. A lint that forbids only keywords needs none.
+    pub fn tool(&self) -> Option<Tool> {
+        if self.rustfmt {
+            return Some(Tool::Rustfmt);
+        }
+
+        let needs_clippy = !self.clippy.is_empty() || self.forbidden_paths().next().is_some();
+        needs_clippy.then_some(Tool::Clippy)
+    }
+
+    /// States its rule in the current language, as Markdown.
+    pub fn describe(&self) -> String {
+        let mut sentences = Vec::new();
+        if self.rustfmt {
+            sentences.push(tr!("lint-rule-rustfmt"));
+        } else if self.forbid.is_empty() {
+            sentences.push(tr!("lint-rule-clippy", names = quote(&self.clippy)));
+        } else {
+            sentences.push(tr!("lint-rule-forbid", names = quote(&self.forbid)));
+        }
+
+        if !self.except.is_empty() {
+            sentences.push(tr!("lint-rule-except", names = quote(&self.except)));
+        }
+        if !self.functions.is_empty() {
+            sentences.push(tr!("lint-rule-functions", names = quote(&self.functions)));
+        }
+        if self.may_suppress {
+            sentences.push(tr!("lint-rule-suppress"));
+        }
+        sentences.join(" ")
+    }
+}
+
+impl Tool {
+    /// Returns the tools that any of `lints` needs.
+    pub fn needed_by<'l>(lints: impl IntoIterator<Item = &'l Lint>) -> BTreeSet<Self> {
+        lints.into_iter().filter_map(Lint::tool).collect()
+    }
+
+    /// Returns its name, which is also that of its component in rustup.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Clippy => "clippy",
+            Self::Rustfmt => "rustfmt",
+        }
+    }
+
+    /// Returns the name of its settings file.
+    pub fn settings_file(self) -> &'static str {
+        match self {
+            Self::Clippy => "clippy.toml",
+            Self::Rustfmt => "rustfmt.toml",
+        }
+    }
+}
+
+fn quote(names: &[String]) -> String {
+    format!("`{}`", names.join("`, `"))
+}
