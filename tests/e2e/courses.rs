@@ -24,6 +24,7 @@ mod leaks;
 mod limits;
 mod output;
 mod partial;
+mod programs;
 mod repetitions;
 mod restructuring;
 mod secrets;

@@ -128,6 +128,7 @@ impl Bench {
                 let budget = budgets.find(|budget| budget.id == check.id.name());
                 work.reach(budget.map(|budget| budget.workload.as_str()))
             }
+            CheckKind::Case | CheckKind::Lint => unreachable!("the built-in course has none"),
         };
         package
             .checks

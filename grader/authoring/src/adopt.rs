@@ -22,6 +22,7 @@ use moulinette_host::scheduler;
 
 mod candidates;
 mod cargo_config;
+mod cases;
 mod crates;
 mod differences;
 mod draft;

@@ -120,7 +120,7 @@ fn write_exercise(
     out.write_course_file(&format!("rubrics/{id}.toml"), rubric)?;
 
     // An exercise is "judged" if it has hidden checks or performance checks, that is, any check
-    // other than the public tests (`Spec`) and lints. Those count for the official mark even if this
+    // other than the tests, the cases and lints. Those count for the official mark even if this
     // handout leaves them out, so the whole exercise is consulted.
     let mut all_checks = whole.checks.iter();
     Ok(PublishedExercise {
@@ -128,8 +128,12 @@ fn write_exercise(
         checks: reduced.checks,
         parts: reduced.parts,
         omitted_tests: reduce::count_omitted_tests(whole, options),
-        is_judged: all_checks
-            .any(|check| !matches!(check.id.kind(), CheckKind::Spec | CheckKind::Lint)),
+        is_judged: all_checks.any(|check| {
+            !matches!(
+                check.id.kind(),
+                CheckKind::Spec | CheckKind::Case | CheckKind::Lint
+            )
+        }),
         changed_signatures: interface::changed_signatures(course, whole),
     })
 }

@@ -64,7 +64,7 @@ fn count_checks(package: &Package) -> String {
     tr!(
         "list-counts",
         requirements = tr!("requirements", count = package.exercise.requirements.len()),
-        public = count(CheckKind::Spec) - secret,
+        public = count(CheckKind::Spec) + count(CheckKind::Case) - secret,
         hidden = count(CheckKind::Hidden) + secret,
         budgets = tr!("budgets", count = count(CheckKind::Budget))
     )

@@ -1,6 +1,7 @@
 //! An object file in each program of a submission, which reports a limit that the program reaches.
 //!
 //! `child_limits.rs.in` explains how. CPU time needs no report, because the sandbox adds it up.
+//! The object also fixes the keys of hash maps, if [`SEED_VARIABLE`] is set.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -15,7 +16,13 @@ use crate::kit::ExerciseKit;
 use moulinette_host::toolchain::Toolchain;
 
 /// The source of the object.
-pub(crate) const SOURCE: &str = include_str!("child_limits.rs.in");
+pub(crate) const SOURCE: &str = concat!(
+    include_str!("child_limits.rs.in"),
+    include_str!("hash_keys.rs.in")
+);
+
+/// The variable from which a program derives the keys of its hash maps.
+pub const SEED_VARIABLE: &str = "MOULINETTE_SEED";
 
 /// The file name of the object, which every kit has among its dependencies.
 const OBJECT: &str = "moulinette_child_limits.o";

@@ -69,6 +69,31 @@ pub fn test_program(
     build_once(context, &name, Purpose::Checking, build).map(Some)
 }
 
+/// Returns the reference's own program `name`, and builds it if needed and `may_build` is set. A
+/// handout has none.
+pub fn program(
+    context: &Context,
+    name: &str,
+    may_build: bool,
+) -> Result<Option<PathBuf>, PrepareError> {
+    if context.env.course.handout().is_some() {
+        return Ok(None);
+    }
+
+    let stored_name = format!("program-{name}");
+    if !may_build {
+        let stored = stored_path(context, &stored_name);
+        return Ok(is_intact(&stored).then_some(stored));
+    }
+
+    let build = |_: &Builder<'_>, _: &Admitted, crates: &Crates| {
+        let problem = format!("the reference has no program `{name}`");
+        let built = crates.programs.get(name).cloned();
+        built.ok_or_else(|| reference::invalid(&context.package.exercise, problem))
+    };
+    build_once(context, &stored_name, Purpose::Checking, build).map(Some)
+}
+
 /// Returns the path of the baseline: the reference's workloads, which budgets are measured
 /// against. Builds it if it is missing or damaged.
 pub fn baseline(context: &Context) -> Result<PathBuf, PrepareError> {

@@ -100,9 +100,8 @@ fn build_all(
     admitted: &Admitted,
     scope: &Scope,
 ) -> Result<Built<Programs>, PrepareError> {
-    // Public checks have the kind `Spec`.
     let has_public_or_hidden_checks =
-        needs(context, scope, CheckKind::Spec) || needs(context, scope, CheckKind::Hidden);
+        needs_tests(context, scope) || needs(context, scope, CheckKind::Hidden);
     // Lints give no points for code that does not compile.
     let mut programs = if has_public_or_hidden_checks || needs(context, scope, CheckKind::Lint) {
         match build_in_new_dir(context, admitted, scope, DebugInfo::Without)? {
@@ -136,6 +135,11 @@ fn build_all(
 fn needs(context: &Context, scope: &Scope, kind: CheckKind) -> bool {
     let mut checks = context.package.checks.iter();
     checks.any(|check| check.id.kind() == kind && scope.contains(&check.id))
+}
+
+/// Returns whether `scope` has a cargo test or a case.
+fn needs_tests(context: &Context, scope: &Scope) -> bool {
+    needs(context, scope, CheckKind::Spec) || needs(context, scope, CheckKind::Case)
 }
 
 /// Returns whether the submission behaves the same with and without debug assertions.
@@ -246,6 +250,7 @@ pub(super) fn build_checks(
     // nothing else is selected, the build here only needs to check the code, like `cargo check`.
     let needs_code = has_hidden_checks
         || builds_bench
+        || needs(context, scope, CheckKind::Case)
         || !are_tests_of_first_crate(&package.suite, &selected_tests);
     let emit = if needs_code {
         Emit::Code
@@ -281,9 +286,9 @@ pub(super) fn build_checks(
         None => Some(runners.build(Parts::Driver)?),
     };
 
-    // Build the test programs for the public checks, which have the kind `Spec`.
+    // Build the test programs. Cases need none, since they run a program among `crates`.
     let mut tests = None;
-    if needs(context, scope, CheckKind::Spec) {
+    if needs_tests(context, scope) {
         let programs = match suite::build(context, builder, admitted, &crates, &selected_tests) {
             Ok(programs) => programs,
             Err(BuildError::Refused(findings)) => return Ok(Err(RunResults::Refused { findings })),

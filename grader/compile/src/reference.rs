@@ -134,6 +134,6 @@ pub(super) fn invalid(exercise: &Exercise, problem: impl Display) -> BuildError 
 }
 
 /// Returns whether the submission has the reference's code.
-pub(super) fn is_reference(context: &Context, admitted: &Admitted) -> bool {
+pub fn is_reference(context: &Context, admitted: &Admitted) -> bool {
     admitted.sources().files == sources(&context.env.course, &context.package).files
 }

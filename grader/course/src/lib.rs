@@ -12,7 +12,7 @@
 //!    its settings, checks and rubric. The rest of the grader works from those.
 //!
 //! The catalog is built by [`config`], which parses the TOML files, [`suite`], which finds the
-//! public checks from a [`listing`], and [`discovery`], which finds the hidden ones.
+//! public checks from a [`listing`] and the [`cases`], and [`discovery`], which finds the hidden ones.
 //!
 //! The other modules produce text from a course: [`statement`], [`translation`] and
 //! [`portable_manifest`] for students, and [`samples`] and [`skeleton`] for its authors.
@@ -21,6 +21,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 pub mod cargo_config;
+pub mod cases;
 pub mod catalog;
 pub mod config;
 mod defaults;

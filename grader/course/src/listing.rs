@@ -1,14 +1,15 @@
 //! The tests that the compiler found in a reference solution: the contents of `tests.lock`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
 use super::Course;
+use super::cases::Answer;
 use super::catalog::exercise_key;
 use super::extracted::{Example, UnitTests};
 use super::file_use::FileUse;
-use moulinette_model::ids::ExerciseId;
+use moulinette_model::ids::{CheckId, ExerciseId};
 
 const HEADER: &str =
     "# The tests that the compiler lists. `moulinette verify` updates this file.\n";
@@ -27,6 +28,9 @@ pub struct Listing {
     /// The test programs. One that has test code but no test still has to compile.
     #[serde(default, rename = "program", skip_serializing_if = "Vec::is_empty")]
     pub programs: Vec<Listed>,
+    /// The results of the reference on the cases that leave some out.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub answers: BTreeMap<CheckId, Answer>,
 }
 
 /// The kinds of crates that `cargo test` builds.

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use crate::Course;
 use crate::catalog::Package;
 use moulinette_model::exercise::Requirement;
-use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::language::unwrap_lines;
 use moulinette_model::locale::{self, Language, tr};
 use moulinette_model::rubric::Visibility;
@@ -118,6 +118,9 @@ fn test_notes(package: &Package) -> Vec<String> {
     if has_ignored {
         notes.push(tr!("ignored-tests"));
     }
+    if suite.public_case_files().next().is_some() {
+        notes.push(tr!("public-cases"));
+    }
     if secret_count > 0 {
         notes.push(tr!("secret-tests", count = secret_count));
     }
@@ -145,7 +148,8 @@ fn lints_note(package: &Package) -> Option<String> {
 fn skipped_tests_note(package: &Package) -> Option<String> {
     let mut items = Vec::new();
     for test in &package.suite.skipped {
-        if !test.is_secret {
+        // Students do not get a skipped case.
+        if !test.is_secret && test.id.kind() != CheckKind::Case {
             let reason = package.exercise.tests.skip[&test.id].get(locale::current());
             items.push(format!("- `{}`: {}", test.id.name(), unwrap_lines(reason)));
         }

@@ -1,12 +1,14 @@
 //! The public tests of an exercise: their cargo targets, their files and their checks.
 //!
 //! They are the tests of the crate `reference/ID`, plus `exercises/ID/spec.rs` as `tests/spec.rs`.
-//! Only the compiler knows their names; see [`Listing`].
+//! Only the compiler knows their names; see [`Listing`]. Each [case](crate::cases) is a test too.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::cases::Case;
 use super::diagnostic::Diagnostic;
 use super::extracted::Example;
 use super::listing::{Listed, Listing, TargetKind};
@@ -16,6 +18,7 @@ use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 
+mod cases;
 mod checks;
 mod cut;
 mod files;
@@ -67,6 +70,12 @@ pub struct Suite {
     /// The table `[cargo]` of the exercise.
     #[serde(default, skip_serializing_if = "CargoConfig::is_empty")]
     pub cargo: CargoConfig,
+    /// The cases, by check. Only those among `tests` are graded.
+    #[serde(skip)]
+    pub cases: BTreeMap<CheckId, Arc<Case>>,
+    /// Whether the whole exercise has cases. A handout may lack them all.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_cases: bool,
     /// The tests that the compiler found.
     pub listing: Listing,
     /// The tests that are graded, in the order of the checks.
@@ -98,8 +107,8 @@ pub struct Target {
 pub struct Test {
     /// The ID of the check.
     pub id: CheckId,
-    /// The index of its program in the listing. `None` for `spec/compiles`, the only check of an
-    /// exercise without tests.
+    /// The index of its program in the listing. `None` for a case, and for `spec/compiles`, the only
+    /// check of an exercise without tests.
     pub program: Option<usize>,
     /// Its path in that program.
     pub name: String,
@@ -128,6 +137,7 @@ impl Suite {
         suite.has_build_script = exercise.generated;
         suite.files = crates.select_files(&suite.targets, &suite.undecided)?;
         suite.secret = crates.select_secrets(&suite.files, &BTreeSet::new())?;
+        suite.read_cases(course, &exercise.id)?;
         suite.listing.digest = crates.listing_digest(&suite);
         Ok(suite)
     }
@@ -161,7 +171,11 @@ impl Suite {
         suite.files = crates.select_files(&suite.targets, &kept)?;
         suite.secret = crates.select_secrets(&suite.files, &used.secret)?;
 
+        suite.complete_cases();
+        suite.require_secret_cases_withheld(course, id)?;
+
         let mut graded = checks::list(course, exercise, &suite)?;
+        suite.add_case_tests(&mut graded);
         suite.skipped = skip::remove(course, exercise, &mut graded)?;
 
         let (tests, checks) = graded.into_iter().unzip();
@@ -186,7 +200,8 @@ impl Suite {
 
         self.listing = listing.clone();
         // The only error is that no test is graded.
-        let listed = checks::list(course, &grading_all, self).unwrap_or_default();
+        let mut listed = checks::list(course, &grading_all, self).unwrap_or_default();
+        self.add_case_tests(&mut listed);
         let (tests, checks) = listed.into_iter().unzip();
         self.tests = tests;
         checks
@@ -204,6 +219,7 @@ impl Suite {
         }
 
         self.tests.retain(|test| !test.is_secret);
+        self.cases.retain(|_, case| !case.is_secret);
         self.files.retain(|path, _| !self.secret.contains(path));
     }
 
@@ -214,6 +230,11 @@ impl Suite {
             published.push((format!("exercises/{id}/suite/{path}"), bytes.clone()));
         }
 
+        let folder = super::cases::folder(id);
+        for (path, bytes) in self.graded_cases().flat_map(|case| &case.files) {
+            published.push((format!("{folder}/{path}"), bytes.clone()));
+        }
+
         // An example that is not graded may be a piece of the solution from its documentation.
         let mut reduced = self.clone();
         for listed in &mut reduced.listing.programs {
@@ -221,6 +242,9 @@ impl Suite {
                 .examples
                 .retain(|example| self.grades_example(example));
         }
+
+        let answers = &mut reduced.listing.answers;
+        answers.retain(|check, _| self.test(check).is_some());
 
         let index = serde_json::to_vec_pretty(&reduced).expect("a suite is plain data");
         published.push((format!("exercises/{id}/suite.json"), index));
@@ -253,6 +277,9 @@ impl Suite {
                 .files
                 .insert(path[folder.len()..].to_owned(), bytes.to_vec());
         }
+
+        suite.read_cases(course, id)?;
+        suite.complete_cases();
         Ok(suite)
     }
 

@@ -53,6 +53,9 @@ pub enum NoTest {
     /// The check is a public test.
     #[error("this check is already a test of the crate; run `cargo test {0}`")]
     Public(String),
+    /// The check is a public case.
+    #[error("this check runs your program; its input is in the folder `cases`")]
+    Case,
     /// The check is a secret test.
     #[error("this test is secret; write a test of your own for its requirement")]
     Secret,
@@ -175,9 +178,10 @@ impl Replay {
     /// Explains a replay for which the judge wrote no test.
     fn why_no_test(&self) -> NoTest {
         let record = &self.outcome.record;
-        if record.id.kind() == CheckKind::Spec {
+        if record.id.kind().is_test() {
             return match self.context.package.suite.test(&record.id) {
                 Some(test) if test.is_secret => NoTest::Secret,
+                _ if record.id.kind() == CheckKind::Case => NoTest::Case,
                 // The ID of a doctest is not a name that cargo knows.
                 _ if record.id.name().starts_with("doc::") => NoTest::Public("--doc".to_owned()),
                 Some(test) if test.program.is_some() => NoTest::Public(test.name.clone()),

@@ -13,6 +13,7 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
+pub(crate) mod answers;
 mod attempt;
 mod batches;
 pub mod checks;
@@ -50,7 +51,7 @@ pub struct RunOptions {
 /// Runs the checks in `scope`: public ones, then hidden ones, then budgets. Lints need no
 /// programs, and are left to [`lints`].
 ///
-/// Public checks are tests that `cargo test` would run, hidden checks are decided by the exercise's
+/// Public checks are cargo's tests and the cases of programs, hidden checks are decided by the exercise's
 /// judge program, and budgets limit performance. The first two kinds are called functional.
 pub async fn run_checks(
     context: &Context,
@@ -99,10 +100,8 @@ async fn run_functional(
     options: &RunOptions,
     hangs: &mut Hangs,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    let (public, hidden): (Vec<_>, Vec<_>) = ids
-        .iter()
-        .cloned()
-        .partition(|id| id.kind() == CheckKind::Spec);
+    let (public, hidden): (Vec<_>, Vec<_>) =
+        ids.iter().cloned().partition(|id| id.kind().is_test());
 
     let mut records = run_public(context, programs, &public, options, hangs).await?;
     records.extend(run_hidden(context, programs, &hidden, options, *hangs).await?);

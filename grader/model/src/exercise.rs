@@ -115,6 +115,9 @@ pub struct TestSettings {
     /// The files that the solution opens of its own accord. A submission runs with its own copies.
     #[serde(skip)]
     pub own_files: Vec<String>,
+    /// Whether the exercise has a folder of cases. Its programs may then call `std::process::exit`.
+    #[serde(skip)]
+    pub has_cases: bool,
     /// Whether a test can pass although it gives an empty value, such as `None`, to a field that the
     /// submission lacks. Code that no test reaches then need not compile either.
     pub optional_fields: bool,
@@ -131,6 +134,7 @@ impl Default for TestSettings {
             secret: Vec::new(),
             data: Vec::new(),
             own_files: Vec::new(),
+            has_cases: false,
             optional_fields: false,
             skip: BTreeMap::new(),
         }

@@ -48,7 +48,7 @@ pub enum IdError {
     Reserved(String),
     /// Not a check id.
     #[error(
-        "invalid check ID `{0}`: write `spec/name`, `hidden/name`, `budget/name` or `lint/name`"
+        "invalid check ID `{0}`: write `spec/name`, `case/name`, `hidden/name`, `budget/name` or `lint/name`"
     )]
     Check(String),
     /// Not a criterion id.
@@ -127,6 +127,8 @@ impl TryFrom<String> for ExerciseId {
 pub enum CheckKind {
     /// A public check: a test function that runs in the submission's process.
     Spec,
+    /// A run of the submission's program, whose output and status the grader compares.
+    Case,
     /// A hidden check: judged outside the submission's process.
     Hidden,
     /// A performance check: relative time, growth rate or allocation count.
@@ -136,10 +138,16 @@ pub enum CheckKind {
 }
 
 impl CheckKind {
+    /// Returns whether the check is a cargo test or a case. Students get these unless they are secret.
+    pub fn is_test(self) -> bool {
+        matches!(self, Self::Spec | Self::Case)
+    }
+
     /// The part of a check id before the slash.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Spec => "spec",
+            Self::Case => "case",
             Self::Hidden => "hidden",
             Self::Budget => "budget",
             Self::Lint => "lint",
@@ -184,6 +192,7 @@ impl FromStr for CheckId {
     fn from_str(text: &str) -> Result<Self, IdError> {
         let kind = match text.split_once('/') {
             Some(("spec", _)) => CheckKind::Spec,
+            Some(("case", _)) => CheckKind::Case,
             Some(("hidden", _)) => CheckKind::Hidden,
             Some(("budget", _)) => CheckKind::Budget,
             Some(("lint", _)) => CheckKind::Lint,

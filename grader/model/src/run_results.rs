@@ -82,6 +82,9 @@ pub struct CheckRecord {
     /// The end of the output of a failed public test. Empty for a secret one.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,
+    /// The input and the output of a public case that did not pass. `printed` has its standard error.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub transcript: Option<Box<Transcript>>,
     /// Whether the test passed, and has its verdict only on behalf of code that no test runs and
     /// that does not compile. Scoring moves that verdict to the test that costs least.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -106,6 +109,19 @@ pub struct CheckRecord {
     pub wall_ms: f64,
     /// Cpu time spent by the submission's process, milliseconds; kept in the timing block.
     pub cpu_ms: f64,
+}
+
+/// One run of a program, shortened for a report.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Transcript {
+    /// The arguments, quoted for a shell.
+    pub arguments: String,
+    /// The start of standard input.
+    pub input: String,
+    /// The expected output, from just before the first difference. Empty if there is none.
+    pub expected: String,
+    /// The program's output, from the same line.
+    pub actual: String,
 }
 
 /// The shortest failing script found.

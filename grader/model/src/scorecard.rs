@@ -279,7 +279,7 @@ pub enum Trust {
     /// the verdict.
     #[default]
     Inside,
-    /// A separate, trusted process (hidden checks, CPU time).
+    /// A separate, trusted process (hidden checks, cases, CPU time).
     Outside,
 }
 
@@ -314,6 +314,9 @@ pub struct CheckScore {
     /// The end of the output of a failed public test. Empty for a secret one.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub printed: String,
+    /// The input and the output of a public case that did not pass. `printed` has its standard error.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub transcript: Option<Box<super::run_results::Transcript>>,
     /// The cargo command that runs a public test which did not pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,

@@ -410,12 +410,11 @@ fn write_failure(
     }
     lints::write(page, 4, &check.findings, usize::MAX);
 
-    let printed = failure.printed_lines();
-    if !printed.is_empty() {
-        page.text(4, PLAIN, &tr!("test-printed"));
-    }
-    for line in &printed {
-        page.code(6, PLAIN, line);
+    for excerpt in failure.excerpts() {
+        page.text(4, PLAIN, &excerpt.heading);
+        for line in &excerpt.lines {
+            page.code(6, PLAIN, line);
+        }
     }
 
     if let Some(measurement) = view::measurement(card, exercise, check) {

@@ -8,6 +8,7 @@ use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore, S
 use moulinette_model::verdict::{Resource, Verdict};
 
 use super::escape;
+use super::excerpts::{self, Excerpt};
 
 /// The labels with which a judge begins the lines of a violation, and their messages.
 const LABELS: [(&str, &str); 4] = [
@@ -149,7 +150,8 @@ fn same_cause(left: &CheckScore, right: &CheckScore) -> bool {
     match (&left.counterexample, &right.counterexample) {
         (Some(left), Some(right)) => left.steps == right.steps,
         (None, None) => {
-            left.requirements.first() == right.requirements.first() && left.printed == right.printed
+            let same_text = left.printed == right.printed && left.transcript == right.transcript;
+            same_text && left.requirements.first() == right.requirements.first()
         }
         _ => false,
     }
@@ -253,9 +255,9 @@ impl<'c> Failure<'c> {
         reason_lines(self.labelled().as_deref().unwrap_or(self.reason()))
     }
 
-    /// Returns the escaped lines that the test printed. There may be none.
-    pub(crate) fn printed_lines(&self) -> Vec<String> {
-        escape::lines(&self.first().printed).collect()
+    /// Returns the text to quote below the reason.
+    pub(crate) fn excerpts(&self) -> Vec<Excerpt> {
+        excerpts::of(self.first())
     }
 
     /// Returns whether [`Self::reason_lines`] names the rule, the call and both outcomes.

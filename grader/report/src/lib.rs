@@ -19,6 +19,7 @@ pub mod class;
 pub mod classroom50;
 pub mod diff;
 pub mod escape;
+mod excerpts;
 mod explain;
 mod failures;
 mod gates;

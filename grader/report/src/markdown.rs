@@ -151,10 +151,9 @@ fn section_blocks(
         if !findings.is_empty() {
             blocks.push(fenced("diff", &findings));
         }
-        let printed = failure.printed_lines();
-        if !printed.is_empty() {
-            blocks.push(markdown_prose(&tr!("test-printed")) + "\n");
-            blocks.push(fenced("text", &printed));
+        for excerpt in failure.excerpts() {
+            blocks.push(markdown_prose(&excerpt.heading) + "\n");
+            blocks.push(fenced("text", &excerpt.lines));
         }
         if let Some(example) = &failure.first().counterexample {
             let steps: Vec<String> = view::steps(example).collect();

@@ -133,6 +133,7 @@ fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &Ch
         verdict: record.verdict,
         detail: record.detail.clone(),
         printed: String::new(),
+        transcript: record.transcript.clone(),
         command: None,
         counterexample: record.counterexample.clone(),
         findings: record.findings.clone(),
@@ -140,8 +141,15 @@ fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &Ch
         criterion: None,
         points: None,
     };
-    for line in Failure::of(&score).reason_lines() {
+    let failure = Failure::of(&score);
+    for line in failure.reason_lines() {
         page.text(2, style, &line);
+    }
+    for excerpt in failure.excerpts() {
+        page.text(2, PLAIN, &excerpt.heading);
+        for line in &excerpt.lines {
+            page.code(4, PLAIN, line);
+        }
     }
 }
 

@@ -87,6 +87,7 @@ fn all_from_records(infos: &[CheckInfo], records: &[CheckRecord]) -> Vec<CheckSc
 
         let mut check = with_verdict(info, record.verdict, &record.detail);
         check.printed = record.printed.clone();
+        check.transcript = record.transcript.clone();
         check.counterexample = record.counterexample.clone();
         check.findings = record.findings.clone();
         check.resource = record.resource;
@@ -109,6 +110,7 @@ fn with_verdict(info: &CheckInfo, verdict: Verdict, detail: &str) -> CheckScore 
         detail: detail.to_owned(),
         command: None,
         printed: String::new(),
+        transcript: None,
         counterexample: None,
         findings: Vec::new(),
         resource: None,

@@ -8,7 +8,7 @@ use std::mem;
 
 use crate::criteria::{self, Hand};
 use crate::exercise::points_before_penalties;
-use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::ids::CheckId;
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scorecard::CheckScore;
@@ -46,7 +46,7 @@ pub(crate) fn move_to_cheapest(
     let mut cheapest = stand_in;
     let mut most_points = points_without(&checks[stand_in].id);
     for (index, check) in checks.iter().enumerate() {
-        if check.id.kind() != CheckKind::Spec {
+        if !check.id.kind().is_test() {
             continue;
         }
         let points = points_without(&check.id);

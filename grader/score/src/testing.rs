@@ -124,6 +124,7 @@ pub fn record(id: &CheckId, verdict: Verdict) -> CheckRecord {
         verdict,
         detail: String::new(),
         printed: String::new(),
+        transcript: None,
         is_stand_in: false,
         counterexample: None,
         findings: Vec::new(),

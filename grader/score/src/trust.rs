@@ -13,7 +13,7 @@ pub(crate) fn level(id: &CheckId, exercise: &Exercise) -> Trust {
     match id.kind() {
         CheckKind::Spec => Trust::Inside,
         CheckKind::Budget if is_counted_by_submission(id, exercise) => Trust::Inside,
-        CheckKind::Hidden | CheckKind::Budget | CheckKind::Lint => Trust::Outside,
+        CheckKind::Case | CheckKind::Hidden | CheckKind::Budget | CheckKind::Lint => Trust::Outside,
     }
 }
 

@@ -17,7 +17,8 @@ use super::standalone_manifest::Manifest;
 use super::starter_tests::StarterTests;
 use super::trial::NOT_BUILT;
 use super::{
-    AdoptError, Files, Inputs, cargo_config, empty_starter, rename, tests_crate, tests_folder,
+    AdoptError, Files, Inputs, cargo_config, cases, empty_starter, rename, tests_crate,
+    tests_folder,
 };
 use moulinette_course::skeleton;
 
@@ -122,6 +123,10 @@ impl Draft {
         template.manifest.add_dev_dependencies(&reference.manifest);
         let differences = Differences::find(solution, &template.files, &reference.files);
 
+        let mut case_files = Files::new();
+        if solution.package.targets.iter().any(Target::is_bin) {
+            case_files = cases::take(&mut template.files, &mut reference.files);
+        }
         let starter_tests = StarterTests::take(&mut template.files, &reference.files);
         add_lockfile(&mut reference, solution)?;
         if let Some(tests) = separate_tests {
@@ -154,6 +159,10 @@ impl Draft {
             summary: summary(pair).to_owned(),
             entry: entry(solution)?,
         };
+        let cases_folder = moulinette_course::cases::folder(&id);
+        for (path, bytes) in case_files {
+            draft.copies.insert(format!("{cases_folder}/{path}"), bytes);
+        }
         draft.add_crate(&format!("templates/{id}"), template, helpers)?;
         draft.add_crate(&format!("reference/{id}"), reference, helpers)?;
         Ok(draft)

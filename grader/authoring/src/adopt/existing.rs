@@ -190,6 +190,7 @@ impl Existing {
 
         let folder = format!("exercises/{id}/");
         files.retain(|path, _| match path.strip_prefix(&folder) {
+            Some(name) if name.starts_with("cases/") => true,
             Some(name) => adopted.contains_key(path) || PUBLIC_SOURCES.contains(&name),
             None => true,
         });

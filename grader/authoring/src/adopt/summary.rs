@@ -171,6 +171,10 @@ fn headline(draft: &Draft, counts: &Counts) -> String {
         0 => "only has to compile".to_owned(),
         tests => count(tests, "test"),
     };
+    if counts.cases > 0 {
+        let cases = count(counts.cases, "case");
+        line += &format!(" (with {cases}, {} secret)", counts.secret_cases);
+    }
     if counts.ignored > 0 {
         line += &format!(" (and {} ignored)", counts.ignored);
     }

@@ -54,6 +54,10 @@ pub(super) enum Trial {
 pub(super) struct Counts {
     /// Those that are graded.
     pub tests: usize,
+    /// The cases among them.
+    pub cases: usize,
+    /// The secret ones among those cases.
+    pub secret_cases: usize,
     /// Those with `#[ignore]` that are not graded.
     pub ignored: usize,
     /// The graded ones in `src/`.
@@ -231,7 +235,7 @@ fn count_tests(
     let mut tests = 0;
     let mut unit_tests = 0;
     for test in &suite.tests {
-        // The check that an exercise compiles has no program, and is not a test.
+        // Neither a case nor the check that an exercise compiles is a cargo test.
         let Some(program) = test.program else {
             continue;
         };
@@ -245,9 +249,13 @@ fn count_tests(
     // The listing has every test that the compiler found. Those that are neither graded nor skipped
     // have `#[ignore]`.
     let listed: usize = programs.iter().map(|program| program.tests.len()).sum();
+    let skipped = suite.skipped.iter().filter(|test| test.program.is_some());
+    let cases = suite.graded_cases().count();
     Counts {
-        tests,
-        ignored: listed - tests - suite.skipped.len(),
+        tests: tests + cases,
+        cases,
+        secret_cases: suite.graded_cases().filter(|case| case.is_secret).count(),
+        ignored: listed - tests - skipped.count(),
         unit_tests,
         starter_passes,
         groups: suite.groups().into_iter().collect(),

@@ -7,9 +7,9 @@ use std::path::Path;
 use super::passages::normalize;
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::kit::ExerciseKit;
-use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::{Course, cases};
 
 /// The files in `exercises/ID/` that are shown to students or compiled with their work, by the
 /// start of their name.
@@ -125,6 +125,11 @@ impl<'a> Published<'a> {
             }
         }
 
+        for (path, bytes) in suite.public_case_files() {
+            let location = format!("exercises/{id}/{path}");
+            self.searched.push(File::new(&location, &path, bytes));
+        }
+
         for text in &solution.tests {
             self.written.push(text.clone().into_bytes().into());
         }
@@ -198,8 +203,8 @@ fn is_test_code(path: &str, bytes: &[u8], solution: &CrateCode) -> bool {
     })
 }
 
-/// Returns the reference's secret tests, and its files besides code that students do not get. Paths
-/// are relative to the course.
+/// Returns the secret tests and cases, and the reference's files besides code that students do not
+/// get. Paths are relative to the course.
 pub(super) fn private_files<'a>(course: &'a Course, package: &Package) -> Vec<(&'a str, &'a [u8])> {
     let suite = &package.suite;
     let used = suite.listing.files.of_tests();
@@ -210,6 +215,15 @@ pub(super) fn private_files<'a>(course: &'a Course, package: &Package) -> Vec<(&
         let path = &location[folder.len()..];
         let is_unused = suite.undecided.contains(path) && !used.contains(path);
         if is_unused || suite.secret.contains(path) {
+            files.push((location, bytes));
+        }
+    }
+
+    let cases_folder = cases::folder(&package.exercise.id);
+    for (location, bytes) in course.below(&cases_folder) {
+        let path = &location[cases_folder.len() + 1..];
+        let mut secret_cases = suite.cases.values().filter(|case| case.is_secret);
+        if secret_cases.any(|case| case.files.contains_key(path)) {
             files.push((location, bytes));
         }
     }

@@ -97,12 +97,16 @@ fn package_name(manifest: &toml::Table) -> Option<&str> {
     manifest.get("package")?.get("name")?.as_str()
 }
 
-/// Returns the tests and data that are not secret. The tests of extensions that are switched off
+/// Returns the tests, cases and data that are not secret. The tests of extensions that are switched off
 /// get `#[ignore]`.
 fn public_tests(package: &Package) -> Files {
     let id = &package.exercise.id;
     let mut files = Files::new();
     for (path, bytes) in package.suite.files_for(false) {
+        files.insert(format!("{id}/{path}"), bytes.to_vec());
+    }
+
+    for (path, bytes) in package.suite.public_case_files() {
         files.insert(format!("{id}/{path}"), bytes.to_vec());
     }
 

@@ -24,6 +24,7 @@ const REQUIRED_FOR_JUDGE: &[&str] = &[
 
 /// The other files and folders that an exercise may have.
 const OPTIONAL: &[&str] = &[
+    "cases",
     "driver",
     "judge",
     "mutants.toml",
@@ -64,7 +65,8 @@ pub(super) fn problems(course: &Course, package: &Package, rules: &CourseRules) 
     if course.has_hidden_checks(&exercise.id) {
         problems.extend(check_judge(course, package));
     }
-    if package.is_specified() {
+    // Cases reach the public items through `main`.
+    if package.is_specified() && !package.suite.has_cases {
         problems.extend(check_public_items(course, package));
     }
     problems.extend(translations::problems(course, package, rules));

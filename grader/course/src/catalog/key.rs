@@ -1,7 +1,7 @@
 //! Computes the digests that decide when a judge is rebuilt and when cached results are stale.
 
 use crate::suite::Suite;
-use crate::{Course, hash_file, lints};
+use crate::{Course, cases, hash_file, lints};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::lint::Tool;
@@ -26,13 +26,14 @@ const PROSE_KEYS: [&str; 7] = [
 /// Returns a digest of the files that an exercise's judge and verdicts depend on.
 ///
 /// Prose and mutants (deliberate mistakes that test the checks) are left out, so editing or
-/// translating them rebuilds nothing.
+/// translating them rebuilds nothing. So are the cases, which only [`package_key`] covers.
 pub fn exercise_key(course: &Course, exercise: &ExerciseId) -> String {
     let mut hasher = blake3::Hasher::new();
 
+    let cases_folder = format!("{}/", cases::folder(exercise));
     for (path, bytes) in course.below(&format!("exercises/{exercise}")) {
         let is_unused = UNUSED_FILES.iter().any(|ending| path.ends_with(ending));
-        if !is_unused {
+        if !is_unused && !path.starts_with(&cases_folder) {
             hash_without_prose(&mut hasher, path, bytes);
         }
     }
@@ -73,11 +74,14 @@ fn hash_without_prose(hasher: &mut blake3::Hasher, path: &str, bytes: &[u8]) {
     }
 }
 
-/// Returns [`exercise_key`] combined with the list of tests. The kit does not depend on that list,
-/// but results do.
+/// Returns [`exercise_key`] combined with the list of tests and the cases. The kit does not depend
+/// on those, but results do.
 pub(super) fn package_key(course: &Course, exercise: &ExerciseId, suite: &Suite) -> String {
     let files = exercise_key(course, exercise);
-    let tests = suite.listing.to_toml();
+    let mut tests = suite.listing.to_toml();
+    if suite.has_cases {
+        tests += &course.digest(&[&cases::folder(exercise)]).to_hex();
+    }
     shorten(blake3::hash(format!("{files} {tests}").as_bytes()))
 }
 

@@ -70,6 +70,7 @@ impl Package {
         let mut exercise = read_settings(course, id, &crates).map_err(Invalid)?;
         let suite = Suite::unlisted(course, &exercise).map_err(|problem| Invalid(vec![problem]))?;
         exercise.programs = list_programs(&suite);
+        exercise.tests.has_cases = suite.has_cases;
         exercise.tests.data.extend(suite.undecided.iter().cloned());
 
         Ok(Self {
@@ -109,6 +110,7 @@ impl Package {
         let (suite, public_checks) =
             Suite::read(course, &exercise).map_err(|problem| vec![problem])?;
         exercise.programs = list_programs(&suite);
+        exercise.tests.has_cases = suite.has_cases;
         let used = &suite.listing.files;
         exercise.tests.data.extend(used.of_tests());
         exercise.tests.own_files = used.solution.iter().cloned().collect();

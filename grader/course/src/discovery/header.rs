@@ -27,15 +27,23 @@ pub(super) enum HeaderError {
 impl Header {
     /// Like [`Self::of`], but a comment without requirements is all summary.
     pub(super) fn optional(attributes: &[Attribute]) -> Self {
-        Self::of(attributes).unwrap_or_else(|_| Self {
+        Self::of_text(&first_paragraph(attributes))
+    }
+
+    /// Like [`Self::optional`], for a comment on one line.
+    pub(crate) fn of_text(paragraph: &str) -> Self {
+        Self::parse(paragraph).unwrap_or_else(|_| Self {
             requirements: Vec::new(),
-            summary: first_paragraph(attributes),
+            summary: paragraph.to_owned(),
         })
     }
 
     /// Parses a function's doc comment.
     pub(super) fn of(attributes: &[Attribute]) -> Result<Self, HeaderError> {
-        let paragraph = first_paragraph(attributes);
+        Self::parse(&first_paragraph(attributes))
+    }
+
+    fn parse(paragraph: &str) -> Result<Self, HeaderError> {
         let (ids, summary) = paragraph
             .split_once(':')
             .ok_or(HeaderError::NoRequirement)?;

@@ -53,7 +53,7 @@ pub(super) fn list(
     let has_ignored_tests = programs
         .iter()
         .any(|listed| listed.kind != TargetKind::Doc && !listed.tests.is_empty());
-    if has_ignored_tests {
+    if has_ignored_tests && !suite.has_cases {
         return Err(Diagnostic::about(
             course.label(&Listing::path(&exercise.id)),
             "all tests have `#[ignore]`",

@@ -199,6 +199,7 @@ impl<'a> Crates<'a> {
             hash_file(&mut hasher, path, b"");
         }
 
+        suite.hash_answer_inputs(self.course, self.exercise, &mut hasher);
         hasher.finalize().to_hex()[..DIGEST_DIGITS].to_owned()
     }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use futures_util::future::try_join_all;
 
 use super::{BuildStage, Grader};
-use crate::run::RunError;
+use crate::run::{RunError, answers};
 use moulinette_compile::context::{Context, PrepareError};
 use moulinette_compile::kit::Kit;
 use moulinette_compile::rustc::BuildError;
@@ -85,10 +85,12 @@ pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError
     Ok(text)
 }
 
-/// Asks the compiler for the tests, and then observes which files they use.
+/// Asks the compiler for the tests, observes which files they use, and runs the reference on the
+/// cases that need its answers.
 async fn list_tests_and_files(context: &Context) -> Result<Listing, RunError> {
     let mut listing = context.job(Stage::Build, suite::list).await?;
     listing.files = file_use::observe(context, &listing).await?;
+    answers::record(context, &mut listing).await?;
     Ok(listing)
 }
 

@@ -123,7 +123,7 @@ fn without_lints(mut results: RunResults) -> RunResults {
 /// Returns the public tests and lints that count. Voiding a wrong one is a way to repair a course.
 fn public_tests_and_lints(package: &Package) -> Vec<CheckId> {
     let ids = package.checks.iter().map(|check| check.id.clone());
-    ids.filter(|id| matches!(id.kind(), CheckKind::Spec | CheckKind::Lint))
+    ids.filter(|id| id.kind().is_test() || id.kind() == CheckKind::Lint)
         .filter(|id| !package.rubric.voided().contains_key(id))
         .collect()
 }

@@ -96,6 +96,7 @@ pub fn record(id: CheckId, verdict: Verdict, detail: &str) -> CheckRecord {
         verdict,
         detail: detail.to_owned(),
         printed: String::new(),
+        transcript: None,
         is_stand_in: false,
         counterexample: None,
         findings: Vec::new(),

@@ -1,7 +1,8 @@
 //! Runs public checks, one libtest process each.
 //!
 //! The result comes from the [`harness`] inside the process. It counts only if it has the token
-//! that the process received at startup, and the exit status agrees with it.
+//! that the process received at startup, and the exit status agrees with it. A [`case`] runs
+//! the submission's own program instead, under the same limits.
 
 use std::cell::Cell;
 use std::ffi::OsString;
@@ -21,14 +22,18 @@ use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::{TestProgram, test_files};
 use moulinette_compile::suite::Tests;
-use moulinette_compile::{harness, prebuilt, units};
+use moulinette_compile::{harness, prebuilt, reference, units};
+use moulinette_course::cases::Case;
 use moulinette_course::suite::Test;
 use moulinette_host::advice;
 use moulinette_host::workdir::Workdir;
-use moulinette_model::ids::CheckId;
+use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::repetition::RepetitionCause;
+use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
+mod case;
+mod comparison;
 mod execution;
 mod printed;
 mod uncompiled;
@@ -62,10 +67,19 @@ pub(super) struct Testing<'a> {
 
 /// The result of looking for the test of a check.
 enum Lookup<'a> {
-    /// The test was compiled into this program.
-    Runnable(&'a Test, &'a TestProgram),
+    /// The test can be run.
+    Runnable(&'a Test, Runnable<'a>),
     /// The verdict is known without running anything.
     Settled(Box<Attempt>),
+}
+
+/// The program that a test runs.
+#[derive(Clone, Copy)]
+enum Runnable<'a> {
+    /// The test was compiled into this program.
+    Libtest(&'a TestProgram),
+    /// The test is this case, and runs the submission's program at this path.
+    Case(&'a Case, &'a Path),
 }
 
 impl Testing<'_> {
@@ -95,8 +109,7 @@ impl Testing<'_> {
             None => full_limits,
         };
 
-        let execution = self.execute(test, program, limits)?;
-        let mut attempt = self.attempt(test, program, &execution);
+        let (execution, mut attempt) = self.run_once(test, program, limits)?;
 
         // A deadlock is found without waiting, so it is no reason to shorten later limits.
         let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang else {
@@ -130,23 +143,46 @@ impl Testing<'_> {
             Lookup::Settled(attempt) => return Ok((*attempt, String::new())),
         };
 
-        let execution = self.execute(test, program, self.full_timeouts())?;
-        let output = if test.is_secret {
-            String::new()
-        } else {
-            execution.printed()
+        let (execution, attempt) = self.run_once(test, program, self.full_timeouts())?;
+        let output = match program {
+            _ if test.is_secret => String::new(),
+            Runnable::Libtest(_) => execution.printed(),
+            Runnable::Case(..) => case::printed(&execution.outcome),
         };
-        Ok((self.attempt(test, program, &execution), output))
+        Ok((attempt, output))
+    }
+
+    fn run_once(
+        &self,
+        test: &Test,
+        runnable: Runnable<'_>,
+        limits: Timeouts,
+    ) -> Result<(Execution, Attempt), RunError> {
+        let (execution, record) = match runnable {
+            Runnable::Libtest(program) => {
+                let execution = self.execute(test, program, limits)?;
+                let record = self.record_test(test, program, &execution);
+                (execution, record)
+            }
+            Runnable::Case(case, program) => {
+                let execution = self.execute_case(case, program, limits)?;
+                let record = self.record_case(test, case, &execution);
+                (execution, record)
+            }
+        };
+
+        let attempt = self.attempt(test, record, &execution);
+        Ok((execution, attempt))
     }
 
     /// Returns the copies of the package that a test can read: the one that it runs in, and the one
     /// that it was compiled in.
     pub(super) fn readable_copies(&self, id: &CheckId) -> Result<Vec<PathBuf>, RunError> {
         match self.find(id) {
-            Lookup::Runnable(test, program) => {
+            Lookup::Runnable(test, Runnable::Libtest(program)) => {
                 Ok(vec![self.folder("run", test)?, program.root.clone()])
             }
-            Lookup::Settled(_) => Ok(Vec::new()),
+            Lookup::Runnable(_, Runnable::Case(..)) | Lookup::Settled(_) => Ok(Vec::new()),
         }
     }
 
@@ -158,6 +194,9 @@ impl Testing<'_> {
     fn find(&self, id: &CheckId) -> Lookup<'_> {
         let suite = &self.context.package.suite;
         let test = suite.test(id).expect("every public check has a test");
+        if let Some(case) = suite.cases.get(id) {
+            return self.find_program(test, case);
+        }
         // Only `spec/compiles` has no program, and the submission did compile.
         let Some(index) = test.program else {
             return self.settled(test, Verdict::Passed, "");
@@ -169,7 +208,7 @@ impl Testing<'_> {
         };
         match program.missing(&test.name) {
             Some(reason) => self.settled(test, Verdict::NotCompiled, &reason),
-            None => Lookup::Runnable(test, program),
+            None => Lookup::Runnable(test, Runnable::Libtest(program)),
         }
     }
 
@@ -184,19 +223,29 @@ impl Testing<'_> {
         ))))
     }
 
-    /// Turns a finished process into a result whose message is fit for the student.
-    ///
-    /// The attempt is in doubt if the host may have caused its failure, so that it is repeated.
-    fn attempt(&self, test: &Test, program: &TestProgram, execution: &Execution) -> Attempt {
-        let limits = &self.context.package.exercise.limits;
+    /// Returns the result of a finished cargo test, with a message that is fit for the student.
+    fn record_test(
+        &self,
+        test: &Test,
+        program: &TestProgram,
+        execution: &Execution,
+    ) -> CheckRecord {
         let mut record = execution.record(test.id.clone());
-        record.detail = self.without_temporary_names(&record.detail, program);
+        record.detail = self.without_temporary_names(&record.detail, &program.root);
 
         // After a timeout or a crash, the amount of output would vary from run to run.
         if record.verdict == Verdict::Failed && !test.is_secret {
-            let output = self.without_temporary_names(&execution.printed(), program);
+            let output = self.without_temporary_names(&execution.printed(), &program.root);
             record.printed = printed::excerpt(&output);
         }
+        record
+    }
+
+    /// Completes the `record` of a finished process, and withholds the details of a secret test.
+    ///
+    /// The attempt is in doubt if the host may have caused its failure, so that it is repeated.
+    fn attempt(&self, test: &Test, mut record: CheckRecord, execution: &Execution) -> Attempt {
+        let limits = &self.context.package.exercise.limits;
 
         // Explain the exercise's limits, because the system's error does not mention them and the
         // same test passes under cargo.
@@ -232,21 +281,25 @@ impl Testing<'_> {
         // A secret test's message could quote its source. It is replaced last, because
         // `Attempt::new` needs the real message to decide whether the attempt is in doubt.
         if test.is_secret && attempt.record.verdict != Verdict::Passed {
-            attempt.record.detail = WITHHELD.to_owned();
+            attempt.record.printed.clear();
+            attempt.record.transcript = None;
+
+            // Cargo cannot tell the instructor why the reference fails a case.
+            let is_case_of_reference = test.id.kind() == CheckKind::Case
+                && reference::is_reference(self.context, &self.tests.admitted);
+            if !is_case_of_reference {
+                attempt.record.detail = WITHHELD.to_owned();
+            }
         }
         attempt
     }
 
     /// Removes the names of the harness and the working directories, which change with every
-    /// submission or grading.
-    fn without_temporary_names(&self, message: &str, program: &TestProgram) -> String {
+    /// submission or grading. `root` is the copy of the package that the program was compiled in.
+    fn without_temporary_names(&self, message: &str, root: &Path) -> String {
         let alias = harness::alias(self.tests.admitted.sources());
         let mut cleaned = units::clean(message, &alias);
-        for folder in [
-            &program.root,
-            self.workdir.path(),
-            self.tests.workdir.path(),
-        ] {
+        for folder in [root, self.workdir.path(), self.tests.workdir.path()] {
             cleaned = cleaned.replace(&format!("{}/", folder.display()), "");
         }
         cleaned
@@ -254,6 +307,9 @@ impl Testing<'_> {
 
     /// Returns the cost of a test on the reference, if it can be run and passes.
     fn reference_cost(&self, test: &Test, limits: Timeouts) -> Result<Option<Cost>, RunError> {
+        if let Some(case) = self.context.package.suite.cases.get(&test.id) {
+            return self.reference_cost_of_case(case, limits);
+        }
         // The cost would lack the work of child processes.
         if self.context.package.exercise.starts_programs() {
             return Ok(None);
@@ -361,12 +417,17 @@ impl Testing<'_> {
         env
     }
 
-    /// Runs a job under a watchdog that applies `limits` and the disk limit, and detects deadlocks.
+    /// Runs the job of a libtest program, and gives its harness a token to reply with.
     fn start(&self, mut job: Job, limits: Timeouts) -> Result<Execution, RunError> {
         // The keys of a `RandomState` are random, so the submission cannot guess the token.
         let token = RandomState::new().hash_one(&job.args);
         job.channel = Some(harness::request(token));
+        self.supervise(job, limits, token)
+    }
 
+    /// Runs a job under a watchdog that applies `limits` and the disk limit, and detects deadlocks.
+    /// `token` matters only if the job has a channel.
+    fn supervise(&self, mut job: Job, limits: Timeouts, token: u64) -> Result<Execution, RunError> {
         let full = timeouts(&job.limits);
         let detected = Arc::new(OnceLock::new());
         let meter = Arc::new(Mutex::new(Meter::start(DiskLimit {

@@ -46,7 +46,7 @@ pub async fn counterexamples(
     check_job(context, programs, options, work).await
 }
 
-/// Runs the check `id` again and captures prints and backtraces. A public check (`CheckKind::Spec`)
+/// Runs the check `id` again and captures prints and backtraces. A public check
 /// runs its test, and a hidden check runs `script`, a stored counterexample.
 ///
 /// A budget, or a hidden check without a script, is run as in grading, and nothing is captured.
@@ -59,7 +59,7 @@ pub(crate) async fn with_output(
     script: Option<StoredScript>,
     options: &RunOptions,
 ) -> Result<Replayed, RunError> {
-    if script.is_none() && id.kind() != CheckKind::Spec {
+    if script.is_none() && !id.kind().is_test() {
         let record = whole_check(context, programs, id, options).await?;
         return Ok(Replayed {
             record,
@@ -125,7 +125,10 @@ fn replay_public_test(job: &CheckJob<'_>, id: &CheckId) -> Result<Replayed, RunE
     })?;
 
     let call = ReplayedCall {
-        call: format!("{}()", id.name()),
+        call: match id.kind() {
+            CheckKind::Case => id.to_string(),
+            _ => format!("{}()", id.name()),
+        },
         result: String::new(),
         output,
     };

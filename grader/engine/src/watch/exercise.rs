@@ -177,7 +177,8 @@ impl<'a> Watched<'a> {
 
         // The public checks and the counterexamples are fast, so they give the first feedback.
         let replay = replay::counterexamples(context, programs, self.stored_scripts(), options);
-        let public_ids = self.failures_first(CheckKind::Spec);
+        let mut public_ids = self.failures_first(CheckKind::Spec);
+        public_ids.extend(self.failures_first(CheckKind::Case));
         let (replayed, hangs) = tokio::try_join!(biased; replay, streaming.public(&public_ids))?;
 
         let public_records = self.current.borrow().clone();

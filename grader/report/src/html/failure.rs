@@ -64,7 +64,6 @@ pub fn render(
 fn reason(failure: &Failure<'_>) -> Markup {
     let summary = &failure.first().summary;
     let lines = failure.reason_lines();
-    let printed = failure.printed_lines();
     html! {
         @if !summary.is_empty() && !failure.is_labelled() { p { (prose(summary)) } }
         @if failure.is_labelled() {
@@ -77,9 +76,9 @@ fn reason(failure: &Failure<'_>) -> Markup {
         } @else if !lines.is_empty() && failure.first().findings.is_empty() {
             pre { (lines.join("\n")) }
         }
-        @if !printed.is_empty() {
-            p { (tr!("test-printed")) }
-            pre { (printed.join("\n")) }
+        @for excerpt in failure.excerpts() {
+            p { (excerpt.heading) }
+            pre { (excerpt.lines.join("\n")) }
         }
     }
 }

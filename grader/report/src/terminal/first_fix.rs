@@ -153,7 +153,7 @@ fn write_failure(
             page.excerpt(2, style, line, max_wrapped_lines);
         }
     }
-    write_printed(page, failure);
+    write_excerpts(page, failure);
     lints::write(page, 2, &check.findings, MAX_LINT_FINDINGS);
     if let Some(measurement) = view::measurement(card, exercise, check) {
         page.text(2, PLAIN, &measurement);
@@ -173,20 +173,13 @@ fn write_failure(
     }
 }
 
-/// Writes the last lines that a failed test printed, if there are any.
-fn write_printed(page: &mut Page, failure: &Failure<'_>) {
-    let lines = failure.printed_lines();
-    if lines.is_empty() {
-        return;
-    }
-
-    page.text(2, PLAIN, &tr!("test-printed"));
-    let first_shown = lines.len().saturating_sub(MAX_PRINTED_LINES);
-    if first_shown > 0 {
-        page.code(4, DIM, "[...]");
-    }
-    for line in &lines[first_shown..] {
-        page.clipped(4, DIM, line);
+/// Writes the most useful lines of each excerpt.
+fn write_excerpts(page: &mut Page, failure: &Failure<'_>) {
+    for excerpt in failure.excerpts() {
+        page.text(2, PLAIN, &excerpt.heading);
+        for line in excerpt.shorten(MAX_PRINTED_LINES) {
+            page.clipped(4, DIM, line);
+        }
     }
 }
 

@@ -168,6 +168,7 @@ fn record(check: &str, verdict: Verdict, detail: &str) -> CheckRecord {
         verdict,
         detail: detail.to_owned(),
         printed: String::new(),
+        transcript: None,
         is_stand_in: false,
         counterexample: None,
         findings: Vec::new(),

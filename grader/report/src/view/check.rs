@@ -16,10 +16,9 @@ pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>
     lines.extend(failure.reason_lines());
     lines.extend(lints::lines(&check.findings));
 
-    let printed = failure.printed_lines();
-    if !printed.is_empty() {
-        lines.push(tr!("test-printed"));
-        lines.extend(printed);
+    for excerpt in failure.excerpts() {
+        lines.push(excerpt.heading);
+        lines.extend(excerpt.lines);
     }
 
     lines.extend(measurement(card, exercise, check));

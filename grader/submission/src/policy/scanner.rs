@@ -49,7 +49,12 @@ pub(super) fn scan(files: &[(&str, Tokens)], exercise: &Exercise) -> Vec<Finding
             findings.push(finding);
         }
 
-        let paths = resolve_paths(tokens);
+        let mut paths = resolve_paths(tokens);
+        // A case observes the status of a whole process, so exiting is a part of the task.
+        if exercise.tests.has_cases {
+            paths.retain(|path| !path.segments.starts_with(&["std", "process", "exit"]));
+        }
+
         for restricted in RESTRICTED {
             let is_allowed =
                 Module::named(restricted.module).is_some_and(|module| exercise.may_use(module));

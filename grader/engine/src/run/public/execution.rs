@@ -17,7 +17,7 @@ use moulinette_model::verdict::Verdict;
 const MAX_DETAIL_CHARS: usize = 2000;
 
 /// The starts of the messages of `todo!()` and `unimplemented!()`.
-const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
+pub(super) const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
 
 /// proptest repeats the message of a failed case after this.
 const PROPTEST_FAILURE: &str = "Test failed: ";

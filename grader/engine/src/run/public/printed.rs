@@ -1,13 +1,13 @@
-//! Shortens the output of a failed test for its report.
+//! Shortens the output of a failed test, and the input of a case, for its report.
 
 /// The number of lines that are kept. They are the last ones, which lead to the failure.
 const MAX_LINES: usize = 60;
 
 /// The number of characters that are kept of each line.
-const MAX_LINE_CHARS: usize = 200;
+pub(super) const MAX_LINE_CHARS: usize = 200;
 
 /// Stands for text that was left out.
-const OMISSION: &str = "[...]";
+pub(super) const OMISSION: &str = "[...]";
 
 /// Returns the end of `output`, without colours and without blank lines around it.
 pub(super) fn excerpt(output: &str) -> String {
@@ -19,13 +19,47 @@ pub(super) fn excerpt(output: &str) -> String {
     if first_kept > 0 {
         kept.push(OMISSION.to_owned());
     }
-    for line in &lines[first_kept..] {
-        match line.char_indices().nth(MAX_LINE_CHARS) {
-            Some((end, _)) => kept.push(format!("{}{OMISSION}", &line[..end])),
-            None => kept.push((*line).to_owned()),
+    kept.extend(lines[first_kept..].iter().map(|line| clip(line)));
+    kept.join("\n")
+}
+
+/// Returns the first lines of `input`.
+pub(super) fn start(input: &[u8]) -> String {
+    let text = String::from_utf8_lossy(input);
+    let mut lines = text.lines();
+
+    let mut kept = String::new();
+    for line in lines.by_ref().take(MAX_LINES) {
+        kept += &format!("{}\n", clip(line));
+    }
+    if lines.next().is_some() {
+        kept += OMISSION;
+    }
+    kept
+}
+
+/// Returns the start of a long `line`.
+pub(super) fn clip(line: &str) -> String {
+    match line.char_indices().nth(MAX_LINE_CHARS) {
+        Some((end, _)) => format!("{}{OMISSION}", &line[..end]),
+        None => line.to_owned(),
+    }
+}
+
+/// Removes the number from each `thread 'main' (1234) panicked`, because it varies.
+pub(super) fn without_thread_ids(text: &str) -> String {
+    let mut cleaned = String::new();
+    for line in text.split_inclusive('\n') {
+        if line.starts_with("thread '")
+            && let Some((name, rest)) = line.split_once("' (")
+            && let Some((_, place)) = rest.split_once(") panicked at ")
+        {
+            cleaned += &format!("{name}' panicked at {place}");
+        } else {
+            cleaned += line;
         }
     }
-    kept.join("\n")
+    cleaned
 }
 
 /// Removes sequences such as `ESC[1;31m`, which some crates print even into a pipe. Reports escape

@@ -1,0 +1,173 @@
+//! Runs a submission's program on a case.
+//!
+//! The process gets the arguments, the input and the files of the case, and nothing else of it. Its
+//! output is [compared](super::comparison) in the grader.
+
+use std::ffi::OsString;
+use std::path::Path;
+
+use judge::{Cost, Timeouts};
+use sandbox::{Job, Outcome, Profile, Resource, Termination};
+
+use super::comparison::{self, PANIC_STATUS};
+use super::{Execution, Lookup, Runnable, Testing, printed};
+use crate::run::RunError;
+use crate::run::attempt::Attempt;
+use moulinette_compile::rustc::test_files;
+use moulinette_compile::{child_limits, prebuilt};
+use moulinette_course::cases::{Answer, Case};
+use moulinette_course::suite::Test;
+use moulinette_model::ids::CheckId;
+use moulinette_model::run_results::{CheckRecord, Transcript};
+use moulinette_model::verdict::Verdict;
+
+impl Testing<'_> {
+    /// Returns the submission's program for `case`, or the result if it lacks that program.
+    pub(super) fn find_program<'a>(&'a self, test: &'a Test, case: &'a Case) -> Lookup<'a> {
+        match self.tests.crates.programs.get(&case.program) {
+            Some(program) => Lookup::Runnable(test, Runnable::Case(case, program)),
+            None => {
+                let detail = format!("the submission has no program `{}`", case.program);
+                self.settled(test, Verdict::NotCompiled, &detail)
+            }
+        }
+    }
+
+    /// Runs `program` on `case`, in a folder that no other check sees.
+    pub(super) fn execute_case(
+        &self,
+        case: &Case,
+        program: &Path,
+        limits: Timeouts,
+    ) -> Result<Execution, RunError> {
+        let exercise = &self.context.package.exercise;
+        let suite = &self.context.package.suite;
+        let mut files = test_files(&self.tests.admitted, suite.files_for(false));
+        files.extend(case.working_files());
+        let workdir = self.context.workdir()?;
+        let folder = workdir.scratch_with("run", || files)?;
+
+        let mut job = Job::new(program, &folder, exercise.limits.limits(), Profile::Run);
+        job.args = case.args.iter().map(OsString::from).collect();
+        job.stdin = case.input().to_vec();
+        job.network = exercise.network;
+        job.children = exercise.starts_programs();
+        // The limit is for the output that the case does not ask for.
+        job.limits.output += case.output().map_or(0, |output| output.len() as u64);
+
+        let seed = self.options.seed.to_string();
+        job.env.extend(suite.cargo.variables(&folder));
+        job.env.push(("CARGO_MANIFEST_DIR".into(), folder.into()));
+        job.env
+            .push((child_limits::SEED_VARIABLE.into(), seed.into()));
+        job.env.extend_from_slice(&self.options.env);
+
+        // Output that was cut off cannot be compared.
+        let mut execution = self.supervise(job, limits, 0)?;
+        let outcome = &mut execution.outcome;
+        if outcome.truncated && matches!(outcome.termination, Termination::Exited(_)) {
+            outcome.termination = Termination::Exhausted(Resource::Output);
+        }
+        Ok(execution)
+    }
+
+    /// Returns the result of a finished case, with all details even if it is secret.
+    pub(super) fn record_case(
+        &self,
+        test: &Test,
+        case: &Case,
+        execution: &Execution,
+    ) -> CheckRecord {
+        let mut record = execution.record(test.id.clone());
+        let mut transcript = Transcript {
+            arguments: case.quoted_args(),
+            input: printed::start(case.input()),
+            ..Transcript::default()
+        };
+
+        // After a timeout or a crash, the amount of output would vary from run to run.
+        if let Termination::Exited(status) = execution.outcome.termination {
+            let stdout = &execution.outcome.stdout;
+            let stderr = self.standard_error(&execution.outcome);
+            let Some(failure) = comparison::find_failure(case, status, stdout, &stderr) else {
+                record.verdict = Verdict::Passed;
+                record.detail.clear();
+                return record;
+            };
+
+            record.verdict = Verdict::Failed;
+            record.detail = failure.detail;
+            record.printed = printed::excerpt(&stderr);
+            transcript.expected = failure.expected;
+            transcript.actual = failure.actual;
+        } else {
+            record.detail = record.detail.replacen("the test", "the program", 1);
+        }
+
+        record.transcript = Some(Box::new(transcript));
+        record
+    }
+
+    /// Returns standard error without the parts that change with every run.
+    fn standard_error(&self, outcome: &Outcome) -> String {
+        let text = printed::without_thread_ids(&String::from_utf8_lossy(&outcome.stderr));
+        self.without_temporary_names(&text, &self.tests.workdir.path().join("crate"))
+    }
+
+    /// Returns the cost of a case on the reference, if it can be run and ends by itself.
+    pub(super) fn reference_cost_of_case(
+        &self,
+        case: &Case,
+        limits: Timeouts,
+    ) -> Result<Option<Cost>, RunError> {
+        let Some(program) = prebuilt::program(self.context, &case.program, self.may_build)? else {
+            return Ok(None);
+        };
+
+        let outcome = self.execute_case(case, &program, limits)?.outcome;
+        let has_exited = matches!(outcome.termination, Termination::Exited(_));
+        Ok(has_exited.then_some(Cost {
+            cpu: outcome.cpu,
+            wall: outcome.wall,
+        }))
+    }
+
+    /// Runs the case `id`, which lacks an expected result, and returns the program's answer if it
+    /// could serve as one.
+    pub(in crate::run) fn answer(
+        &self,
+        id: &CheckId,
+    ) -> Result<(Attempt, Option<Answer>), RunError> {
+        let (test, runnable) = match self.find(id) {
+            Lookup::Runnable(test, runnable) => (test, runnable),
+            Lookup::Settled(attempt) => return Ok((*attempt, None)),
+        };
+
+        let (execution, attempt) = self.run_once(test, runnable, self.full_timeouts())?;
+        let case = &self.context.package.suite.cases[id];
+        Ok((attempt, to_answer(case, execution.outcome)))
+    }
+}
+
+fn to_answer(case: &Case, outcome: Outcome) -> Option<Answer> {
+    let Termination::Exited(status) = outcome.termination else {
+        return None;
+    };
+    // A panic is a bug of the reference, unless the case expects that status.
+    if status == PANIC_STATUS && case.status.is_none() {
+        return None;
+    }
+
+    let stdout = match case.output() {
+        Some(_) => None,
+        None => Some(String::from_utf8(outcome.stdout).ok()?),
+    };
+    let status = u8::try_from(status).ok()?;
+    Some(Answer { status, stdout })
+}
+
+/// Returns standard output, then standard error.
+pub(super) fn printed(outcome: &Outcome) -> String {
+    let both = [outcome.stdout.as_slice(), &outcome.stderr].concat();
+    String::from_utf8_lossy(&both).into_owned()
+}

@@ -1,0 +1,193 @@
+//! Compares the output and the status of a program with those that its case expects.
+
+use super::execution::PLACEHOLDERS;
+use super::printed::{MAX_LINE_CHARS, OMISSION, clip};
+use moulinette_course::cases::{Case, Status};
+
+/// The exit status of a Rust program that panics.
+pub(super) const PANIC_STATUS: i32 = 101;
+
+/// The number of equal lines that are shown before the first difference.
+const CONTEXT_LINES: usize = 2;
+
+/// The number of lines that are kept of each output.
+const MAX_LINES: usize = 30;
+
+/// The number of equal characters that are shown before a difference late in a long line.
+const CONTEXT_CHARS: usize = 20;
+
+/// The failure of a case that the reference gave no answer to.
+const NO_ANSWER: &str = "the case has no expected result, because the reference's output varies \
+    or is not UTF-8; correct the reference, or give the case a `.stdout` file and a `status`";
+
+/// The way in which a program has failed its case.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct Failure {
+    /// One line for the student.
+    pub detail: String,
+    /// The expected output around the first difference. Empty if there is none.
+    pub expected: String,
+    /// The program's output at the same place.
+    pub actual: String,
+}
+
+/// Returns the failure of a program that exited with `status`, or `None` if it passes `case`.
+pub(super) fn find_failure(
+    case: &Case,
+    status: i32,
+    stdout: &[u8],
+    stderr: &str,
+) -> Option<Failure> {
+    let difference = case
+        .output()
+        .and_then(|expected| find_difference(expected, stdout, case.is_binary));
+    let is_status_right = case.status.is_some_and(|expected| expected.accepts(status));
+
+    // Otherwise a program that is still `todo!()` would pass every case that expects an error.
+    let panic = find_panic(stderr).filter(|_| status == PANIC_STATUS);
+    let is_placeholder = |message: &str| PLACEHOLDERS.iter().any(|it| message.starts_with(it));
+    let detail = match (panic, case.status) {
+        (Some((message, place)), _) if !is_status_right || is_placeholder(message) => {
+            format!("panicked: {} ({})", clip(message), clip(place))
+        }
+        (_, Some(expected)) if !is_status_right => describe_status(status, expected),
+        _ if difference.is_some() => return difference,
+        _ if case.is_complete() => return None,
+        _ => NO_ANSWER.to_owned(),
+    };
+
+    Some(Failure {
+        detail,
+        ..difference.unwrap_or_default()
+    })
+}
+
+fn describe_status(status: i32, expected: Status) -> String {
+    let expected = match expected {
+        Status::Success => "0".to_owned(),
+        Status::Failed => "that of an error".to_owned(),
+        Status::Code(code) => code.to_string(),
+    };
+    format!("the program exited with status {status} instead of {expected}")
+}
+
+/// Returns the first line of the last panic's message, and its place as `src/main.rs:7`.
+fn find_panic(stderr: &str) -> Option<(&str, &str)> {
+    let (_, report) = stderr.rsplit_once(" panicked at ")?;
+    let (with_column, message) = report.split_once(":\n")?;
+    let (place, _) = with_column.rsplit_once(':')?;
+    Some((message.lines().next()?, place))
+}
+
+fn find_difference(expected: &[u8], actual: &[u8], is_binary: bool) -> Option<Failure> {
+    let expected = to_lines(expected, is_binary);
+    let actual = to_lines(actual, is_binary);
+    if expected == actual {
+        return None;
+    }
+
+    let equal_lines = count_equal(&expected, &actual);
+    let equal_chars = match (expected.get(equal_lines), actual.get(equal_lines)) {
+        (Some(left), Some(right)) => {
+            let left = String::from_utf8_lossy(left);
+            count_equal(left.chars(), String::from_utf8_lossy(right).chars())
+        }
+        _ => 0,
+    };
+    Some(Failure {
+        detail: format!("the output differs in line {}", equal_lines + 1),
+        expected: excerpt(&expected, equal_lines, equal_chars),
+        actual: excerpt(&actual, equal_lines, equal_chars),
+    })
+}
+
+/// Returns the lines of `output` with their line breaks. Unless it `is_binary`, white space at the
+/// end of a line and empty lines at the end are dropped, since nobody can see them.
+fn to_lines(output: &[u8], is_binary: bool) -> Vec<Vec<u8>> {
+    let is_break = |byte: &u8| *byte == b'\n';
+    if is_binary {
+        return output.split_inclusive(is_break).map(Vec::from).collect();
+    }
+
+    let lines = output.trim_ascii_end().split_inclusive(is_break);
+    lines
+        .map(|line| [line.trim_ascii_end(), b"\n"].concat())
+        .collect()
+}
+
+/// Returns the length of the common start of two sequences.
+fn count_equal<T: PartialEq>(
+    left: impl IntoIterator<Item = T>,
+    right: impl IntoIterator<Item = T>,
+) -> usize {
+    let pairs = left.into_iter().zip(right);
+    pairs.take_while(|(left, right)| left == right).count()
+}
+
+/// Returns the lines around the first difference, which is at this `row` and `column`, from 0.
+fn excerpt(lines: &[Vec<u8>], row: usize, column: usize) -> String {
+    let first = row.saturating_sub(CONTEXT_LINES);
+
+    let mut text = String::new();
+    for (index, bytes) in lines.iter().enumerate().skip(first).take(MAX_LINES) {
+        let mut line = String::from_utf8_lossy(bytes).into_owned();
+        if index == row && column >= MAX_LINE_CHARS / 4 {
+            let rest: String = line.chars().skip(column - CONTEXT_CHARS).collect();
+            line = format!("{OMISSION}{rest}");
+        }
+
+        match line.strip_suffix('\n') {
+            Some(content) => text += &format!("{}\n", clip(content)),
+            None => text += &clip(&line),
+        }
+    }
+    if lines.len() > first + MAX_LINES {
+        text += &format!("{OMISSION}\n");
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn detail(expected: &str, actual: &str, is_binary: bool) -> Option<String> {
+        let difference = find_difference(expected.as_bytes(), actual.as_bytes(), is_binary);
+        difference.map(|failure| failure.detail)
+    }
+
+    #[test]
+    fn only_trailing_white_space_is_ignored() {
+        for actual in ["a\n\nb", "a \r\n\r\nb\r\n", "a\n\nb\n\n\n"] {
+            assert_eq!(detail("a\n\nb\n", actual, false), None, "{actual:?}");
+            assert!(detail("a\n\nb\n", actual, true).is_some(), "{actual:?}");
+        }
+        for (actual, line) in [("", 1), (" a\n\nb", 1), ("a\nb", 2), ("a\n\nb\nc", 4)] {
+            let expected = format!("the output differs in line {line}");
+            assert_eq!(detail("a\n\nb\n", actual, false), Some(expected));
+        }
+    }
+
+    #[test]
+    fn late_difference_is_in_the_excerpt() {
+        let output = |word| {
+            format!(
+                "{}{}{word}\n{}",
+                "x\n".repeat(900),
+                "é".repeat(900),
+                "y\n".repeat(900)
+            )
+        };
+
+        let failure = find_difference(
+            output("right").as_bytes(),
+            output("wrong").as_bytes(),
+            false,
+        )
+        .unwrap();
+
+        assert_eq!(failure.detail, "the output differs in line 901");
+        assert!(failure.expected.contains("éright\n") && failure.actual.contains("éwrong\n"));
+        assert!(failure.actual.len() < 200, "{}", failure.actual);
+    }
+}

@@ -1,0 +1,72 @@
+//! The quoted text below a failure: what a test printed, or the input and the output of a case.
+
+use crate::escape;
+use moulinette_model::locale::tr;
+use moulinette_model::run_results::Transcript;
+use moulinette_model::scorecard::CheckScore;
+
+/// Stands for lines that were left out.
+const OMISSION: &str = "[...]";
+
+/// A block of quoted text.
+pub(crate) struct Excerpt {
+    /// The line above it, in the current language.
+    pub heading: String,
+    /// Its escaped lines; never empty.
+    pub lines: Vec<String>,
+    /// Whether its last lines matter more than its first.
+    is_log: bool,
+}
+
+impl Excerpt {
+    fn new(heading: String, text: &str, is_log: bool) -> Self {
+        Self {
+            heading,
+            lines: escape::lines(text).collect(),
+            is_log,
+        }
+    }
+
+    /// Returns the `count` lines that matter most, and a mark in place of the others.
+    pub(crate) fn shorten(&self, count: usize) -> Vec<&str> {
+        let lines: Vec<&str> = self.lines.iter().map(String::as_str).collect();
+        if lines.len() <= count {
+            lines
+        } else if self.is_log {
+            [&[OMISSION], &lines[lines.len() - count..]].concat()
+        } else {
+            [&lines[..count], &[OMISSION]].concat()
+        }
+    }
+}
+
+/// Returns the excerpts for `check`. There may be none.
+pub(crate) fn of(check: &CheckScore) -> Vec<Excerpt> {
+    let mut excerpts = match &check.transcript {
+        None => vec![Excerpt::new(tr!("test-printed"), &check.printed, true)],
+        Some(transcript) => vec![
+            Excerpt::new(tr!("case-arguments"), &transcript.arguments, false),
+            Excerpt::new(tr!("case-input"), &transcript.input, false),
+            Excerpt::new(tr!("case-diff"), &diff(transcript), false),
+            Excerpt::new(tr!("case-stderr"), &check.printed, true),
+        ],
+    };
+    excerpts.retain(|excerpt| !excerpt.lines.is_empty());
+    excerpts
+}
+
+/// Returns a unified diff of the outputs. It has no line numbers, since they are only excerpts.
+fn diff(transcript: &Transcript) -> String {
+    let Transcript {
+        expected, actual, ..
+    } = transcript;
+    let diff = similar::TextDiff::from_lines(expected.as_str(), actual.as_str());
+    let unified = diff.unified_diff().context_radius(2).to_string();
+
+    let mut lines = Vec::new();
+    for line in unified.lines().skip(1) {
+        let starts_hunk = line.starts_with("@@");
+        lines.push(if starts_hunk { OMISSION } else { line });
+    }
+    lines.join("\n")
+}
