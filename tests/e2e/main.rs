@@ -3,6 +3,7 @@
 //! A test has `#[ignore = "reason"]` if it needs the kit of an exercise other than ex00 and ex26,
 //! or takes more than about 10 s. `.ci/run` runs those too.
 
+mod advice; // every advised command can be pasted
 mod builds; // one build for checks and budgets
 mod cards; // what a scorecard holds, and that it is the same twice
 mod ci; // the cases that CI verifies

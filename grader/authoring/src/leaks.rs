@@ -14,6 +14,7 @@ use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
+use moulinette_model::advise;
 
 mod archives;
 mod passages;
@@ -84,7 +85,11 @@ impl fmt::Display for Leaks {
             lines.push(format!("{}: {}", leak.location, leak.message()));
         }
         if self.0.len() > MAX_NAMED {
-            lines.push(format!("`moulinette verify` lists all {}", self.0.len()));
+            lines.push(format!(
+                "`{}` lists all {}",
+                advise!("verify"),
+                self.0.len()
+            ));
         }
         f.write_str(&lines.join("\n"))
     }

@@ -309,7 +309,7 @@ impl Writer<'_> {
             let on_disk = fs::read_to_string(self.root.join(name)).unwrap_or_default();
             if !on_disk.contains(&required) {
                 self.warn(format!(
-                    "kept `{name}`, which lacks `{required}`; edit it, or move it away and run `init` again"
+                    "kept `{name}`, which lacks `{required}`; edit it, or move it away and run the same command again"
                 ));
             }
         }

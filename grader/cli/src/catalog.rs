@@ -3,6 +3,7 @@
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::{Course, portable_manifest, statement};
+use moulinette_model::advise;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
 use moulinette_model::exercise::{Exercise, Module, Requirement};
@@ -173,9 +174,10 @@ fn join_or_none(names: &[&str]) -> String {
 /// Shows the named exercises, or those of the selected assignment.
 pub(super) fn show(named: &[ExerciseId], common: &Common) -> Result<Exit, CliError> {
     if named.is_empty() && common.assignment.is_none() {
-        return Err(CliError::Usage(
-            "name an exercise, as in `show ex07`, or pass `--assignment`".to_owned(),
-        ));
+        return Err(CliError::Usage(format!(
+            "name one of the exercises of `{}`, or pass `--assignment`",
+            advise!("list")
+        )));
     }
     let course = session::course(common)?;
     let catalog = selection::catalog(&course, named, common)?;

@@ -7,7 +7,7 @@ use clap::Args;
 
 use super::export::ExportArgs;
 use super::update::{self, UpdateArgs};
-use super::{CliError, Common, Exit, output, selection, session};
+use super::{CliError, Common, Exit, class_course, output, selection, session};
 use moulinette_cohort::{
     self as cohort, Class, CohortError, Completion, Concern, Input, Partition, Platform, Roster,
     RosterFiles, Settings, Update, Upload,
@@ -16,6 +16,7 @@ use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_engine::grade::Grader;
 use moulinette_host::signals;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
 mod display;
@@ -80,8 +81,9 @@ pub struct MergeArgs {
 /// Runs `moulinette cohort`: adds the uploads to the class, grades those that have no final
 /// results, and writes the grades.
 pub(super) fn run(args: &CohortArgs, common: &Common) -> Result<Exit, CliError> {
+    let common = &class_course::recall(&[&args.output], common)?;
     args.engine.validate()?;
-    let exports = args.exports.open()?;
+    let exports = args.exports.open(&args.output)?;
     if args.input.is_none() && Class::open_if_present(&args.output)?.is_none() {
         return Err(CliError::Usage(format!(
             "`{}` holds no class yet; give a folder of submissions or an LMS download",
@@ -238,7 +240,12 @@ fn grade_part(
     engine::require_marks(class, &uploads)?;
 
     output::print(&format!(
-        "part {part} is graded; `moulinette merge` writes the grades"
+        "part {part} is graded; once all parts are in this directory, or added to the command, `{}` writes the grades",
+        advise!(
+            "merge {} --output {}",
+            class.dir.display(),
+            class.dir.display()
+        )
     ))?;
     Ok(Exit::Done)
 }
@@ -249,7 +256,9 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
     for dir in &args.parts {
         parts.push(Class::open(dir)?);
     }
-    let exports = args.exports.open()?;
+    let common = &class_course::recall(&[&args.output], common)?;
+    let common = &class_course::recall(&args.parts[..1], common)?;
+    let exports = args.exports.open(&args.output)?;
     let mut update = args.class_options.begin(&args.output, common)?;
 
     // Parts that name no assignment leave the class its own.

@@ -9,6 +9,7 @@ use tempfile::NamedTempFile;
 
 use super::CliError;
 use super::output::FileId;
+use moulinette_model::advise;
 
 /// An output file that was checked to be writable.
 #[derive(Debug)]
@@ -66,7 +67,8 @@ impl Destination {
             let path = self.path.display();
             CliError::Failed(format!(
                 "cannot write `{path}`: {error}; \
-                 `moulinette report` can write it again without grading"
+                 give `{}` the same option to write it without grading again",
+                advise!("report")
             ))
         })
     }

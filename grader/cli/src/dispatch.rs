@@ -3,15 +3,17 @@
 use std::io::Write as _;
 use std::process::ExitCode;
 
-use clap::FromArgMatches;
+use clap::parser::ValueSource;
+use clap::{ArgMatches, FromArgMatches, ValueEnum};
 
 use crate::args::{self, Cli, Command};
 use crate::{
-    CliError, Common, Exit, Program, catalog, cohort, doctor, explain, grade, handout, history,
-    init, kit, new, output, replay, report, rescore, rubric, sample, schema, similarity, term,
-    verify, watch,
+    CliError, Common, Exit, Program, SandboxArg, catalog, cohort, doctor, explain, grade, handout,
+    history, init, kit, new, output, replay, report, rescore, rubric, sample, schema, similarity,
+    term, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
+use moulinette_model::command_line::{self, Context};
 use moulinette_model::locale;
 
 /// Parses the arguments, runs the command, and returns the exit status.
@@ -26,6 +28,7 @@ pub fn main(program: Program) -> ExitCode {
     if !command.is_untranslated() {
         locale::set_default(common.language());
     }
+    command_line::update_context(|context| *context = context_of(&matches, &common));
     set_up_diagnostics(&common);
     if let Err(error) = signals::listen() {
         output::complain(&format!("cannot listen for signals: {error}"));
@@ -40,6 +43,30 @@ pub fn main(program: Program) -> ExitCode {
         }
     };
     ExitCode::from(exit.code())
+}
+
+/// Returns the options of this run that advised commands repeat.
+fn context_of(matches: &ArgMatches, common: &Common) -> Context {
+    // The environment still holds when a command is pasted.
+    let is_cache_an_argument = matches.value_source("cache_dir") == Some(ValueSource::CommandLine);
+
+    let mut sandbox = None;
+    if let Some((_, arguments)) = matches.subcommand()
+        && let Ok(Some(mode)) = arguments.try_get_one::<SandboxArg>("sandbox")
+        && *mode != SandboxArg::Auto
+    {
+        sandbox = mode.to_possible_value();
+    }
+
+    Context {
+        course: common.course.clone(),
+        rubrics: common.rubrics.clone(),
+        assignment: common.assignment.clone(),
+        cache_dir: common.cache_dir.clone().filter(|_| is_cache_an_argument),
+        sandbox: sandbox.map(|mode| mode.get_name().to_owned()),
+        allow_host_loopback: common.allow_host_loopback,
+        ..Context::default()
+    }
 }
 
 /// Sets up the log, the message for a panic and the messages about waiting, on standard error.

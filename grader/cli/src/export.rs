@@ -8,7 +8,7 @@ use jiff::tz::TimeZone;
 
 use super::{CliError, Common, output};
 use moulinette_cohort::Row;
-use moulinette_cohort::export::{self, Filled, Gradebook, Report, Withheld, Worksheet};
+use moulinette_cohort::export::{self, Filled, Gradebook, Report, Review, Withheld, Worksheet};
 use moulinette_report as report;
 
 const WORKSHEET: &str = "moodle-worksheet.csv";
@@ -49,8 +49,8 @@ impl ExportArgs {
         self.moodle_worksheet.as_deref()
     }
 
-    /// Reads the instructor's sheets.
-    pub fn open(&self) -> Result<Exports, CliError> {
+    /// Reads the instructor's sheets, and what was exported into `dir` before.
+    pub fn open(&self, dir: &Path) -> Result<Exports, CliError> {
         if self.moodle_feedback && self.moodle_worksheet.is_none() {
             return Err(CliError::Usage(
                 "`--moodle-feedback` needs `--moodle-worksheet`: without it, a group's number cannot be told \
@@ -59,12 +59,22 @@ impl ExportArgs {
                     .to_owned(),
             ));
         }
+
+        let mut worksheet = read(self.moodle_worksheet.as_deref(), Worksheet::parse)?;
+        if let Some(worksheet) = &mut worksheet {
+            worksheet.recall(dir, WORKSHEET)?;
+        }
+        let mut gradebook = read(self.canvas_gradebook.as_deref(), |bytes| {
+            Gradebook::parse(bytes, self.canvas_column.as_deref())
+        })?;
+        if let Some(gradebook) = &mut gradebook {
+            gradebook.recall(dir, GRADEBOOK)?;
+        }
+
         Ok(Exports {
-            worksheet: read(self.moodle_worksheet.as_deref(), Worksheet::parse)?,
+            worksheet,
             feedback: self.moodle_feedback,
-            gradebook: read(self.canvas_gradebook.as_deref(), |bytes| {
-                Gradebook::parse(bytes, self.canvas_column.as_deref())
-            })?,
+            gradebook,
             allowed: self.export_anyway.clone(),
         })
     }
@@ -90,6 +100,33 @@ fn read<T, E: std::fmt::Display>(
 }
 
 impl Exports {
+    /// Returns the sheets, for listing the students whose grades they keep from being exported.
+    pub fn review(&self) -> Review {
+        Review {
+            worksheet: self.worksheet.clone(),
+            gradebook: self.gradebook.clone(),
+            allowed: self.allowed.clone(),
+        }
+    }
+
+    /// Says how to keep each LMS from counting a term's total on top of the term's assignments.
+    pub fn advise_on_total(&self) -> Vec<&'static str> {
+        let mut advice = Vec::new();
+        if self.worksheet.is_some() {
+            advice.push(
+                "Moodle adds this total to the assignments in its course total, so their work counts twice. In \
+                 \"Gradebook setup\", give every other item a weight of 0.",
+            );
+        }
+        if self.gradebook.is_some() {
+            advice.push(
+                "Canvas adds this total to the assignments in its own, so their work counts twice. Tick \"Do not \
+                 count this assignment towards the final grade\" for all others.",
+            );
+        }
+        advice
+    }
+
     /// Writes the requested exports into `dir`: Moodle's worksheet, Canvas's gradebook and Moodle's
     /// zip of feedback. Warns of each one that is not requested but is left from an earlier run.
     ///
@@ -148,11 +185,16 @@ impl Folder<'_> {
     /// Writes a sheet that was filled in, and prints its warnings and how to import it.
     fn write_sheet(&self, file: &str, filled: io::Result<Filled>) -> Result<(), CliError> {
         let filled = filled.map_err(|error| failed(file, &error))?;
+        let saved = filled.history.save(self.dir, file);
+        saved.map_err(|error| failed(file, &error))?;
         self.write(file, &filled.csv)?;
         self.warn(file, &filled.warnings);
 
         let path = self.dir.join(file);
-        let grades = report::count(filled.grades, "grade");
+        let mut grades = report::count(filled.grades, "grade");
+        if filled.unchanged > 0 {
+            grades += &format!(", besides {} that the LMS has already", filled.unchanged);
+        }
         output::print(&format!("Wrote {} with {grades}.", path.display()))?;
         for advice in filled.advice {
             output::print(advice)?;

@@ -59,9 +59,9 @@ fn parse_threshold(text: &str) -> Result<Threshold, &'static str> {
 /// The file given as `--baseline` cannot be used.
 #[derive(Debug, thiserror::Error)]
 enum BaselineError {
-    #[error("{0}; give a file written by `moulinette grade --output`")]
+    #[error("{0}; give a scorecard that `--output` wrote")]
     Unreadable(#[from] io::Error),
-    #[error("not a scorecard ({0}); give a file written by `moulinette grade --output`")]
+    #[error("not a scorecard ({0}); give one that `--output` wrote")]
     Malformed(#[from] serde_json::Error),
 }
 

@@ -16,6 +16,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Request;
 use moulinette_engine::run::RunOptions;
 use moulinette_host::signals;
+use moulinette_model::command_line;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::scorecard::{Scorecard, State};
 use moulinette_report::{Format, Options, render, unmet_gates};
@@ -72,6 +73,7 @@ fn timestamp(text: &str) -> Result<Timestamp, &'static str> {
 
 /// Grades a submission, prints the report, and returns the exit status.
 pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
+    command_line::update_context(|context| context.submission = Some(args.dir.clone()));
     super::sample::reject_sample_stored_as_patch(&args.dir)?;
 
     let request = args.request();

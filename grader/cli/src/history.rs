@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use jiff::tz::TimeZone;
 
 use super::export::ExportArgs;
-use super::{CliError, Common, Exit, output, update};
-use moulinette_cohort::{Class, Revision, Update, history, state_numbers};
+use super::{CliError, Common, Exit, class_course, output, update};
+use moulinette_cohort::{Class, Manifest, Update, history, state_numbers};
+use moulinette_model::{advise, dates};
 use moulinette_report::sanitize;
 
 /// The arguments of `moulinette history`.
@@ -32,8 +32,8 @@ pub(super) fn run(args: &HistoryArgs, common: &Common) -> Result<Exit, CliError>
     }
     let text = match args.state {
         Some(number) => {
-            let revision = history::read(&args.dir, number)?.revision;
-            format!("{}\n{}", heading(&revision), revision.details)
+            let state = history::read(&args.dir, number)?;
+            format!("{}\n{}", heading(&state), state.revision.details)
         }
         None => list(args)?,
     };
@@ -53,9 +53,9 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
     // The states are listed even if the class cannot be opened.
     let current = class.ok().map(|class| class.manifest.revision.number);
     let mut text = String::new();
-    for number in numbers {
+    for &number in &numbers {
         text += &match history::read(&args.dir, number) {
-            Ok(state) => heading(&state.revision),
+            Ok(state) => heading(&state),
             Err(error) => format!("{number:>3}  {error}"),
         };
         if current == Some(number) {
@@ -64,18 +64,17 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
         text.push('\n');
     }
 
-    let dir = args.dir.display();
+    let last = numbers[numbers.len() - 1];
     text += &format!(
-        "`moulinette history {dir} N` shows a state's changes, and `--restore N` returns to it."
+        "With a number, as in `{}`, this shows a state's changes; `--restore` returns to a state.",
+        advise!("history {} {}", args.dir.display(), last)
     );
     Ok(text)
 }
 
-fn heading(revision: &Revision) -> String {
-    let time = revision
-        .time
-        .to_zoned(TimeZone::system())
-        .strftime("%Y-%m-%d %H:%M %Z");
+fn heading(state: &Manifest) -> String {
+    let revision = &state.revision;
+    let time = dates::show(revision.time, &state.time_zone());
     format!(
         "{:>3}  {time}  {}: {}",
         revision.number, revision.command, revision.summary
@@ -88,6 +87,7 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
             "a state has its own rubrics; leave out `--rubrics`, and rescore afterwards".to_owned(),
         ));
     }
+    let common = &class_course::recall(&[&args.dir], common)?;
     let mut update = Update::restore(&args.dir, number, || {
         update::warn_of_wait(&args.dir, common)
     })?;
@@ -95,8 +95,9 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
     let assignment = update.class.manifest.assignment.clone();
     let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
     update.prepare(&course, &catalog)?;
+    update.remember_course(common.course.as_deref())?;
 
-    let exports = ExportArgs::default().open()?;
+    let exports = ExportArgs::default().open(&args.dir)?;
     let command = format!("restore {number}");
     let gaps = update::finish(&mut update, &catalog, &command, &exports, common)?;
     update::require_graded(gaps, &update.class)

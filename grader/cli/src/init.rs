@@ -11,6 +11,8 @@ use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::repository::{self, Ci, lockfile, settings};
 use moulinette_course::Course;
 use moulinette_host::toolchain::pinned;
+use moulinette_model::advise;
+use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 
@@ -96,7 +98,7 @@ pub(super) fn run(args: &InitArgs, common: &Common) -> Result<Exit, CliError> {
     for path in &summary.removed {
         text += &format!("\n{}", tr!("init-removed", path = path));
     }
-    let command = grade_command(&args.dir, &named, common);
+    let command = grade_command(&args.dir, &named);
     output::print(&format!("{text}\n{}", tr!("init-next", command = command)))?;
     Ok(Exit::Done)
 }
@@ -119,15 +121,10 @@ fn require_handout_url_for_ci(args: &InitArgs) -> Result<(), CliError> {
 }
 
 /// Returns the command that grades the same exercises as were selected for `dir`.
-fn grade_command(dir: &Path, named: &[ExerciseId], common: &Common) -> String {
-    let mut command = format!("moulinette grade {}", dir.display());
-    if named.is_empty()
-        && let Some(name) = &common.assignment
-    {
-        command += &format!(" --assignment {name}");
-    }
+fn grade_command(dir: &Path, named: &[ExerciseId]) -> CommandLine {
+    let mut command = advise!("grade {}", dir.display());
     for id in named {
-        command += &format!(" -e {id}");
+        command = command.option("-e", id);
     }
     command
 }

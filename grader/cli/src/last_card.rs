@@ -3,15 +3,19 @@
 //! It lives in the cache. If that is full or read-only, it goes to the temporary directory.
 
 use std::os::unix::fs::MetadataExt;
-use std::path::PathBuf;
+use std::path::{self, Path, PathBuf};
 use std::{env, fs};
 
 use nix::unistd::geteuid;
 
 use super::{CliError, Common, output};
 use moulinette_host::cache;
+use moulinette_model::command_line::{self, Context};
 use moulinette_model::scorecard::Scorecard;
 use moulinette_report::{Format, Options, render};
+
+/// The extension of the file, next to the scorecard, that has the arguments of its grading.
+const CONTEXT_EXTENSION: &str = "arguments";
 
 /// Stores `card` in place of the previous one. A failure does not affect grading.
 pub(super) fn save(card: &Scorecard, common: &Common) {
@@ -19,6 +23,8 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
         return;
     };
     let json = render(card, Format::Json, &Options::default());
+
+    save_context(&usual.with_extension(CONTEXT_EXTENSION));
 
     // `usual` is in the cache, and `spare` in the temporary directory. `find` prefers the spare
     // file, so an old one must not remain.
@@ -38,10 +44,72 @@ pub(super) fn save(card: &Scorecard, common: &Common) {
         ),
         Err(_) => format!(
             "cannot store the scorecard in the cache ({reason}); \
-             use `--output FILE` and `explain --scorecard FILE`"
+             write it with `--output`, and give that file to `explain`"
         ),
     };
     output::warn(&warning, common);
+}
+
+/// Stores the arguments of this grading at `path`, with absolute paths.
+fn save_context(path: &Path) {
+    let mut context = command_line::context();
+    for path in paths_in(&mut context) {
+        if let Ok(absolute) = path::absolute(&path) {
+            *path = absolute;
+        }
+    }
+
+    // If the file cannot be written, that of an earlier grading must not remain.
+    let _ = fs::remove_file(path);
+    if let Ok(json) = serde_json::to_vec(&context) {
+        let _ = cache::write_atomically(path, &json);
+    }
+}
+
+/// Makes advised commands refer to the submission and the course of the last grading, unless this
+/// run names its own.
+pub(super) fn resume_context(common: &Common) {
+    let Some(mut last) = read_context(common) else {
+        return;
+    };
+
+    let here = env::current_dir().unwrap_or_default();
+    for path in paths_in(&mut last) {
+        if *path == here {
+            *path = ".".into();
+        } else if let Ok(relative) = path.strip_prefix(&here) {
+            *path = relative.to_owned();
+        }
+    }
+
+    command_line::update_context(|context| {
+        context.submission = context.submission.take().or(last.submission);
+        context.course = context.course.take().or(last.course);
+        context.rubrics = context.rubrics.take().or(last.rubrics);
+        context.assignment = context.assignment.take().or(last.assignment);
+        context.sandbox = context.sandbox.take().or(last.sandbox);
+        context.allow_host_loopback |= last.allow_host_loopback;
+    });
+}
+
+fn read_context(common: &Common) -> Option<Context> {
+    let path = places(common).ok()?.usual.with_extension(CONTEXT_EXTENSION);
+
+    // Users may share a cache, and none of them may choose the commands that another is advised.
+    if fs::symlink_metadata(&path).ok()?.uid() != geteuid().as_raw() {
+        return None;
+    }
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
+fn paths_in(context: &mut Context) -> impl Iterator<Item = &mut PathBuf> {
+    [
+        &mut context.submission,
+        &mut context.course,
+        &mut context.rubrics,
+    ]
+    .into_iter()
+    .flatten()
 }
 
 /// Returns the file of the last scorecard.
@@ -56,7 +124,7 @@ pub(super) fn find(common: &Common) -> Result<PathBuf, CliError> {
     match fs::metadata(&usual) {
         Ok(file) if file.len() == 0 => Err(CliError::Usage(format!(
             "the last scorecard could not be stored in `{}`; \
-             free some space and grade again, or use `grade --output FILE` and `explain --scorecard FILE`",
+             free some space and grade again, or write one with `--output` and give that file",
             usual.display()
         ))),
         _ => Ok(usual),

@@ -11,6 +11,7 @@
 
 mod args;
 mod catalog;
+mod class_course;
 mod cohort;
 mod destination;
 mod dispatch;

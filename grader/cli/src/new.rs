@@ -7,6 +7,7 @@ use clap::{Args, Subcommand};
 use super::{CliError, Common, Exit, Program, output, session};
 use moulinette_authoring::adopt::{self, Adoption, Files, Inputs};
 use moulinette_course::skeleton;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
 /// The subcommands of `moulinette new`.
@@ -87,9 +88,10 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
 fn find_course(common: &Common) -> Result<PathBuf, CliError> {
     match common.course.clone().or_else(enclosing_course) {
         Some(root) if is_course(&root) => Ok(root),
-        _ => Err(CliError::usage(
-            "no course was found; pass `--course DIR`, or start one with `moulinette new course DIR`",
-        )),
+        _ => Err(CliError::Usage(format!(
+            "no course was found; pass `--course DIR`, or start one with `{}`",
+            advise!("new course my-course")
+        ))),
     }
 }
 
@@ -102,8 +104,8 @@ fn write_example(root: &Path, id: &ExerciseId, mut files: Files) -> Result<Exit,
 
     let report: String = files.keys().map(|name| format!("wrote {name}\n")).collect();
     output::print(&format!(
-        "{report}next: edit these files, then run `moulinette verify {id} --course {}`",
-        root.display()
+        "{report}next: edit these files, then run `{}`",
+        advise!("verify {} --course {}", id, root.display())
     ))?;
     Ok(Exit::Done)
 }
@@ -151,8 +153,8 @@ fn adopt(root: &Path, inputs: &Inputs<'_>, common: &Common) -> Result<Exit, CliE
 
     let changes = update.apply(root, inputs.runtimes)?;
     output::print(&format!(
-        "{summary}{changes}next: run `moulinette verify --course {}`",
-        root.display()
+        "{summary}{changes}next: run `{}`",
+        advise!("verify --course {}", root.display())
     ))?;
     Ok(Exit::Done)
 }

@@ -5,13 +5,14 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::report::{for_stdout, read_scorecard};
-use super::{CliError, Common, Exit, SandboxArg, output, selection, session};
+use super::{CliError, Common, Exit, SandboxArg, class_course, output, selection, session};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::replay::Replay;
 use moulinette_engine::run::RunOptions;
 use moulinette_model::check::CheckInfo;
+use moulinette_model::command_line;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::RunResults;
@@ -51,6 +52,7 @@ pub struct ReplayArgs {
 pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> {
     let (card_path, dir) = args.card_and_submission();
 
+    command_line::update_context(|context| context.submission = Some(dir.to_owned()));
     super::sample::reject_sample_stored_as_patch(dir)?;
 
     let card = read_scorecard(card_path, common)?;
@@ -62,6 +64,8 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         )));
     }
 
+    let class_dir = card_path.and_then(sources::class_of);
+    let common = &class_course::for_replay(class_dir.as_deref(), common)?;
     let course = session::course(common)?;
     let mut catalog = selection::catalog(&course, std::slice::from_ref(&exercise.id), common)?;
     if let Some(name) = &card.assignment {
@@ -135,14 +139,21 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
 }
 
 impl ReplayArgs {
-    /// Returns the scorecard, if one is given, and the submission. A folder that is the only
-    /// argument is the submission.
+    /// Returns the scorecard, if one is given, and the submission. A folder or an archive that
+    /// is the only argument is the submission.
     fn card_and_submission(&self) -> (Option<&Path>, &Path) {
         match (self.card.as_deref(), self.dir.as_deref()) {
-            (Some(only), None) if only.is_dir() => (None, only),
+            (Some(only), None) if only.is_dir() || is_archive(only) => (None, only),
             (card, dir) => (card, dir.unwrap_or(Path::new("."))),
         }
     }
+}
+
+fn is_archive(path: &Path) -> bool {
+    let extension = path.extension().unwrap_or_default().to_ascii_lowercase();
+    ["zip", "tar", "gz", "tgz"]
+        .iter()
+        .any(|known| extension == *known)
 }
 
 /// Returns the course's definition of the `stored` check, and warns if the exercise has changed.

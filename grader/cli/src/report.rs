@@ -8,6 +8,7 @@ use clap::{Args, ValueEnum};
 use super::destination::Destination;
 use super::gate::Baseline;
 use super::{CliError, Common, Exit, output};
+use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::{Audience, Scorecard};
 use moulinette_report::classroom50::Submission;
@@ -293,21 +294,25 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
 pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Scorecard, CliError> {
     let path = match given {
         Some(path) => path.to_owned(),
-        None => super::last_card::find(common)?,
+        None => {
+            super::last_card::resume_context(common);
+            super::last_card::find(common)?
+        }
     };
     let bytes = match fs_err::read(&path) {
         Ok(bytes) => bytes,
         Err(error) if given.is_none() && error.kind() == io::ErrorKind::NotFound => {
-            return Err(CliError::usage(
-                "nothing has been graded yet; run `moulinette grade DIR` first",
-            ));
+            return Err(CliError::Usage(format!(
+                "nothing has been graded yet; run `{}` in the submission's folder",
+                advise!("grade .")
+            )));
         }
         Err(error) => return Err(CliError::usage(error)),
     };
 
     serde_json::from_slice(&bytes).map_err(|error| {
         CliError::Usage(format!(
-            "`{}` is not a valid scorecard: {error}; write one with `moulinette grade --output FILE`",
+            "`{}` is not a valid scorecard: {error}; give one that the `--output` of `grade` wrote",
             path.display()
         ))
     })

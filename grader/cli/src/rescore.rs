@@ -8,7 +8,7 @@ use clap::Args;
 use super::export::ExportArgs;
 use super::report::read_scorecard;
 use super::update::{self, UpdateArgs};
-use super::{CliError, Common, Exit, output};
+use super::{CliError, Common, Exit, class_course, output};
 use moulinette_cohort::Class;
 use moulinette_report::diff::{self, Marks};
 use moulinette_report::sanitize;
@@ -31,7 +31,8 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     // `begin` locks the directory, and creates it if it is missing. The class is opened first, so
     // that a mistyped path is refused instead.
     let class = Class::open(&args.dir)?;
-    let exports = args.exports.open()?;
+    let common = &class_course::recall(&[&args.dir], common)?;
+    let exports = args.exports.open(&args.dir)?;
 
     // `pending` holds the class with the changes so far, which are recorded only by `finish`.
     let options = &args.update;

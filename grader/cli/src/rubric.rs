@@ -7,6 +7,8 @@ use clap::Subcommand;
 use super::{CliError, Common, Exit, output, selection, session};
 use crate::schema::{self, Kind};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::advise;
+use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rubric::{Criterion, Rubric, Rule, Visibility};
 use moulinette_model::rules::CourseRules;
@@ -110,8 +112,8 @@ fn export(dir: &Path, exercises: &[ExerciseId], common: &Common) -> Result<Strin
 
     let files = report::count(written, "TOML file");
     Ok(format!(
-        "Wrote {files}. After editing, run `moulinette rubric check {}`.",
-        dir.display()
+        "Wrote {files}. After editing, run `{}`.",
+        advise!("rubric check {}", dir.display())
     ))
 }
 
@@ -173,6 +175,10 @@ fn tags(criterion: &Criterion) -> Vec<String> {
     }
     if criterion.visibility == Visibility::Hidden {
         tags.push("hidden".to_owned());
+    }
+    if criterion.factor != Exact::ONE {
+        let written = criterion.cap.unwrap_or(criterion.points);
+        tags.push(format!("scaled from {written}"));
     }
     if criterion.cap.is_some() {
         let uncapped = criterion.factor.times(&criterion.points.into()).round();

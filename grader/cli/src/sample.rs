@@ -6,6 +6,7 @@ use clap::Subcommand;
 
 use super::{CliError, Common, Exit, output, session};
 use moulinette_course::{Course, samples};
+use moulinette_model::advise;
 
 /// Explains where samples come from.
 pub(super) const NO_SAMPLES: &str = "samples are not part of the program; run this in a checkout that has `tests/submissions`, or pass one with --course";
@@ -69,8 +70,9 @@ pub(super) fn reject_sample_stored_as_patch(folder: &Path) -> Result<(), CliErro
         return Ok(());
     }
     Err(CliError::usage(format!(
-        "`{}` is a sample stored as a patch; write it out with `moulinette sample export DIR` and use the copy in DIR",
-        folder.display()
+        "`{}` is a sample stored as a patch; write it out with `{}` and use the copy in `samples`",
+        folder.display(),
+        advise!("sample export samples")
     )))
 }
 

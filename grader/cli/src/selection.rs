@@ -5,10 +5,11 @@ use jiff::Timestamp;
 
 use super::{CliError, Common, Program, output, session};
 use moulinette_compile::kit::Kit;
-use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_course::listing::Listing;
+use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::listing;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 
@@ -45,8 +46,12 @@ pub(super) fn exercises(
         } else {
             "the course"
         };
+        let remedy = match course.origin() {
+            Origin::Embedded => ". For a course of your own, give `--course`",
+            Origin::Directory(_) | Origin::Handout(_) => "",
+        };
         return Err(CliError::Usage(format!(
-            "{source} has no exercise {}; it has {}",
+            "{source} has no exercise {}; it has {}{remedy}",
             unknown.join(", "),
             known.join(", ")
         )));
@@ -62,7 +67,8 @@ pub(super) fn exercises(
 
     if let Some(id) = named.iter().find(|id| !assigned.contains(id)) {
         return Err(CliError::Usage(format!(
-            "{id} is not part of assignment `{name}`; see `moulinette list`"
+            "{id} is not part of assignment `{name}`; see `{}`",
+            advise!("list")
         )));
     }
     Ok(named.to_vec())

@@ -17,6 +17,7 @@ use moulinette_host::scheduler::{self, HostSlots, ScheduledSandbox, Scheduler};
 use moulinette_host::signals;
 use moulinette_host::toolchain::{Toolchain, pinned};
 use moulinette_host::{advice, cache, isolation};
+use moulinette_model::advise;
 use sandbox::{ProcessSandbox, SandboxMode};
 
 /// Returns the root of the handout that this program is part of. The handout may be damaged.
@@ -50,11 +51,11 @@ pub(super) fn has_course(common: &Common) -> bool {
 /// Loads the course that the options select.
 pub(super) fn course(common: &Common) -> Result<Course, CliError> {
     if !has_course(common) {
-        return Err(CliError::Usage(
-            "this program has no built-in course; pass `--course DIR`, or start one with `moulinette new course DIR`. \
-             If it came with a handout, keep it in that handout's `bin/` (a symbolic link to it works)"
-                .to_owned(),
-        ));
+        return Err(CliError::Usage(format!(
+            "this program has no built-in course; pass `--course DIR`, or start one with `{}`. \
+             If it came with a handout, keep it in that handout's `bin/` (a symbolic link to it works)",
+            advise!("new course my-course")
+        )));
     }
 
     let embedded = Program::current().embedded;

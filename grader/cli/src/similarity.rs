@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::{CliError, Common, Exit, handout, output, selection, session};
+use super::{CliError, Common, Exit, class_course, handout, output, selection, session};
 use moulinette_cohort::similarity::{self, Options};
 use moulinette_cohort::{Class, SIMILARITY_FOLDER};
 use moulinette_model::ids::ExerciseId;
@@ -28,6 +28,7 @@ pub struct SimilarityArgs {
 /// Compares the stored sources and writes the report.
 pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir).map_err(CliError::usage)?;
+    let common = &class_course::recall(&[&args.dir], common)?;
     let course = session::course(common)?;
     if course.handout().is_some() {
         return Err(handout::needs_solutions("similarity"));

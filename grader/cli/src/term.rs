@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::export::ExportArgs;
-use super::{CliError, Common, Exit, output, selection, session, update};
+use super::{CliError, Common, Exit, class_course, output, selection, session, update};
 use moulinette_cohort::{Concern, Student, Term};
 use moulinette_course::Course;
 use moulinette_course::catalog::read_rules;
@@ -14,8 +14,8 @@ use moulinette_report::sanitize;
 
 #[derive(Debug, Args)]
 pub(super) struct TermArgs {
-    /// The class directories that `cohort` wrote, one per assignment
-    #[arg(required = true, value_name = "CLASS")]
+    /// The class directories that `cohort` wrote, one per assignment, and CSV files with external marks
+    #[arg(required = true, value_name = "CLASS|CSV")]
     classes: Vec<PathBuf>,
     /// The directory for the grades, the page and the statements
     #[arg(long, short, value_name = "DIR")]
@@ -34,7 +34,8 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         let message = "each class names its own assignment; leave out `--assignment`";
         return Err(CliError::Usage(message.to_owned()));
     }
-    let exports = args.exports.open()?;
+    let common = &class_course::recall(&args.classes, common)?;
+    let exports = args.exports.open(&args.output)?;
 
     // Load the course twice. The classes are opened with `course`, which ignores `--rubrics`. The
     // rules of the term come from `edited`, which includes it.
@@ -48,7 +49,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
     // Fail early if those rules are invalid.
     read_rules(&edited)?;
 
-    // The term calls this to load exercises if late work may have to be scored again.
+    // The term calls this to compare the checks, and to score late work again.
     let read_catalog = |course: &Course, exercises: &[ExerciseId]| {
         selection::catalog(course, exercises, common).map_err(|error| error.message().into())
     };
@@ -67,6 +68,7 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         )));
     }
 
+    totals.review_export(&exports.review());
     term.publish(&mut totals, &args.output)?;
     output::print(&sanitize(&format!(
         "{}\n{}\nWrote grades.csv, index.html and statements/ in `{}`.",
@@ -89,6 +91,9 @@ pub(super) fn run(args: &TermArgs, common: &Common) -> Result<Exit, CliError> {
         &read_statement,
         common,
     );
+    for advice in exports.advise_on_total() {
+        output::print(advice)?;
+    }
     output::print(&update::attention(&totals.attention))?;
     exported.map(|()| Exit::Done)
 }

@@ -10,6 +10,8 @@ use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_cohort::{AttentionList, Class, Roster, RosterFiles, Row, Student, Update};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
+use moulinette_model::advise;
+use moulinette_model::points::Points;
 use moulinette_report::{escape, sanitize};
 
 #[derive(Debug, Args)]
@@ -51,7 +53,8 @@ impl UpdateArgs {
         let manifest = &mut update.class.manifest;
         manifest.language = common.lang.unwrap_or(manifest.language);
         manifest.enrol(&self.remove, &self.reinstate)?;
-        Ok(update.prepare(course, catalog)?)
+        update.prepare(course, catalog)?;
+        Ok(update.remember_course(common.course.as_deref())?)
     }
 }
 
@@ -112,6 +115,7 @@ pub(super) fn finish(
     let announce = |text: &str| {
         output::print(text).map_err(|error| io::Error::other(error.message().to_owned()))
     };
+    update.export_review = Some(exports.review());
     let published = update.finish(catalog, command, announce)?;
     output::print(&sanitize(&summary(published.class, &published.rows)))?;
 
@@ -148,8 +152,8 @@ pub(super) fn require_no_gaps(gaps: usize, class: &Class, remedy: &str) -> Resul
 
 /// Like [`require_no_gaps`], after a command that grades nothing.
 pub(super) fn require_graded(gaps: usize, class: &Class) -> Result<Exit, CliError> {
-    let dir = class.dir.display();
-    let remedy = format!("fix the cause and run `moulinette cohort --output {dir}`");
+    let command = advise!("cohort --output {}", class.dir.display());
+    let remedy = format!("fix the cause and run `{command}`");
     require_no_gaps(gaps, class, &remedy)
 }
 
@@ -166,17 +170,24 @@ fn summary(class: &Class, rows: &[Row<'_>]) -> String {
 pub(super) fn count_grades(rows: &[Row<'_>]) -> String {
     // An upload that is nobody's has a line, but is not a student.
     let rows: Vec<_> = rows.iter().filter(|row| !row.student.unmatched).collect();
-    let marks: Vec<f64> = rows
-        .iter()
-        .filter_map(|row| Some(row.mark?.number()))
-        .collect();
+    let marks: Vec<Points> = rows.iter().filter_map(|row| row.mark).collect();
+    let automatic_parts: Vec<Points> = rows.iter().filter_map(|row| row.automatic_part).collect();
     let mut text = format!("{} of {} students have a grade", marks.len(), rows.len());
-    if !marks.is_empty() {
+
+    // The first final marks are often those of absentees, whose mean says nothing of the class.
+    if !automatic_parts.is_empty() {
+        let awaiting = automatic_parts.len();
+        let mean = mean(&automatic_parts);
+        text += &format!("; {awaiting} awaiting hand marks, automatic part: mean {mean:.1}");
+    } else if !marks.is_empty() {
         let passed = rows.iter().filter(|row| row.passed == Some(true)).count();
-        let mean = marks.iter().sum::<f64>() / marks.len() as f64;
-        text += &format!(": mean {mean:.1}, {passed} passed");
+        text += &format!(": mean {:.1}, {passed} passed", mean(&marks));
     }
     text
+}
+
+fn mean(marks: &[Points]) -> f64 {
+    marks.iter().copied().sum::<Points>().number() / marks.len() as f64
 }
 
 /// Describes what needs attention, after an empty line.

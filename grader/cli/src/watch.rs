@@ -14,6 +14,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_engine::run::RunOptions;
 use moulinette_engine::watch::{Watch, WatchError};
 use moulinette_host::signals;
+use moulinette_model::command_line;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::progress::{Event, Observer};
@@ -48,6 +49,7 @@ pub struct WatchArgs {
 
 /// Watches until a signal arrives or standard output is closed.
 pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
+    command_line::update_context(|context| context.submission = Some(args.dir.clone()));
     let path = canonical_folder(&args.dir)?;
     let course = session::course(common)?;
     let mut catalog = selection::catalog(&course, &args.exercises, common)?;

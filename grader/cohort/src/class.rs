@@ -19,6 +19,7 @@ use super::storage::{self, Format};
 use super::{CohortError, Manifest, Upload};
 use moulinette_engine::grade::Grading;
 use moulinette_host::signals;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, Submission};
@@ -79,7 +80,7 @@ impl Class {
     pub fn open(dir: &Path) -> Result<Self, CohortError> {
         Self::open_if_present(dir)?.ok_or_else(|| {
             CohortError::Input(format!(
-                "`{}` has no {MANIFEST}; give the `--output` of `moulinette cohort`",
+                "`{}` has no {MANIFEST}; give the `--output` of `cohort`",
                 dir.display()
             ))
         })
@@ -92,8 +93,8 @@ impl Class {
     pub fn open_if_present(dir: &Path) -> Result<Option<Self>, CohortError> {
         let path = dir.join(MANIFEST);
         let remedy = format!(
-            "`moulinette history {}` lists the states to restore",
-            dir.display()
+            "`{}` lists the states to restore",
+            advise!("history {}", dir.display())
         );
         if !path.exists() {
             let has_history = !state_numbers(dir)?.is_empty();
@@ -147,9 +148,8 @@ impl Class {
     ///
     /// Fails if the results exist and cannot be read.
     pub fn record(&self, upload: &Upload) -> Result<Option<Record>, CohortError> {
-        let dir = self.dir.display();
-        let remedy =
-            format!("no grade was changed, and `moulinette cohort --output {dir}` grades it again");
+        let command = advise!("cohort --output {}", self.dir.display());
+        let remedy = format!("no grade was changed, and `{command}` grades it again");
         self.read(RESULTS, &self.results_key(upload), &remedy)
     }
 
@@ -192,7 +192,7 @@ impl Class {
 
     /// Reads the stored copy of the upload that has this key.
     pub fn submission(&self, key: &str) -> Result<Submission, CohortError> {
-        let remedy = "run `moulinette cohort` on a download that has this upload";
+        let remedy = "grade a download that has this upload into the class";
         self.read(SUBMISSIONS, key, remedy)?.ok_or_else(|| {
             let path = self.dir.join(file_of(SUBMISSIONS, key));
             CohortError::Stored(format!("`{}` is missing; {remedy}", path.display()))

@@ -46,6 +46,8 @@ pub struct Row<'a> {
     pub mark: Option<Points>,
     /// The upper bound of a provisional mark.
     pub mark_at_most: Option<Points>,
+    /// The mark from the checks alone, rescaled to the maximum, while hand marks are awaited.
+    pub automatic_part: Option<Points>,
     /// Its letter.
     pub letter: Option<String>,
     /// Whether it reaches the pass mark, if that is decided.
@@ -71,6 +73,7 @@ impl<'a> Row<'a> {
             pass_mark: Points::ZERO,
             mark: None,
             mark_at_most: None,
+            automatic_part: None,
             letter: None,
             passed: None,
             days_late: 0,
@@ -190,7 +193,7 @@ fn status_of(card: &Scorecard) -> (Status, String) {
     }
     if card.provisional {
         let reason =
-            "a check was inconclusive, so the mark is a range; `moulinette cohort` tries it again";
+            "a check was inconclusive, so the mark is a range; the next grading tries it again";
         return (Status::Provisional, reason.to_owned());
     }
     (Status::Graded, String::new())

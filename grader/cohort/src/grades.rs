@@ -2,7 +2,10 @@
 
 use std::io;
 
+use jiff::tz::TimeZone;
+
 use super::{Row, Status, Upload};
+use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 
@@ -65,22 +68,36 @@ pub(super) fn attention_cells(row: &Row<'_>) -> [String; 2] {
     [concerns.join(" "), notes.join("; ")]
 }
 
-/// Returns the contents of `grades.csv`, with a column for each of `exercises`.
-pub(super) fn render(rows: &[Row<'_>], exercises: &[ExerciseId]) -> io::Result<Vec<u8>> {
+/// Returns the contents of `grades.csv`, with a column for each of `exercises` and times in `zone`.
+///
+/// While hand marks are awaited, a last column has the automatic parts. The others never move.
+pub(super) fn render(
+    rows: &[Row<'_>],
+    exercises: &[ExerciseId],
+    zone: &TimeZone,
+) -> io::Result<Vec<u8>> {
     let mut header = Vec::from(COLUMNS_BEFORE_EXERCISES);
     header.extend(exercises.iter().map(ExerciseId::as_str));
     header.extend(COLUMNS_AFTER_EXERCISES);
+    let has_automatic_parts = rows.iter().any(|row| row.automatic_part.is_some());
+    if has_automatic_parts {
+        header.push("automatic_part");
+    }
 
     let mut csv = writer();
     csv.write_record(header)?;
     for row in rows {
-        csv.write_record(cells(row, exercises).iter().map(|cell| safe_cell(cell)))?;
+        let mut cells = cells(row, exercises, zone);
+        if has_automatic_parts {
+            cells.push(mark_cell(row.automatic_part));
+        }
+        csv.write_record(cells.iter().map(|cell| safe_cell(cell)))?;
     }
     csv.into_inner().map_err(csv::IntoInnerError::into_error)
 }
 
 /// Returns the cells of one student, in the order of the header.
-fn cells(row: &Row<'_>, exercises: &[ExerciseId]) -> Vec<String> {
+fn cells(row: &Row<'_>, exercises: &[ExerciseId], zone: &TimeZone) -> Vec<String> {
     let student = row.student;
     let mut cells = vec![
         student.id.to_string(),
@@ -105,7 +122,7 @@ fn cells(row: &Row<'_>, exercises: &[ExerciseId]) -> Vec<String> {
     };
     let is_lateness_known = row.mark.is_some() && student.submitted_at.is_some();
     cells.extend([
-        optional_cell(submitted_at),
+        optional_cell(submitted_at.map(|time| dates::show_exactly(time, zone))),
         optional_cell(is_lateness_known.then_some(row.days_late)),
         optional_cell(row.attempt),
         student.attempts.len().to_string(),

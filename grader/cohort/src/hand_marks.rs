@@ -82,7 +82,7 @@ impl HandSheet {
                     criteria.push(Manual {
                         exercise: exercise.clone(),
                         id: criterion.id.clone(),
-                        maximum: criterion.possible(),
+                        maximum: criterion.points,
                     });
                 }
             }

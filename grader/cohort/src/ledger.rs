@@ -82,6 +82,13 @@ pub fn write_export(dir: &Path, file: &str, bytes: &[u8]) -> io::Result<Option<S
     Ok(message)
 }
 
+/// Returns the contents of an export in `dir`, if it is as moulinette wrote it.
+pub(super) fn read_export(dir: &Path, file: &str) -> io::Result<Option<Vec<u8>>> {
+    let ledger = Ledger::read_file(&dir.join(EXPORTS));
+    let bytes = storage::read(&dir.join(file))?;
+    Ok(bytes.filter(|bytes| ledger.is_ours(file, &storage::digest(bytes))))
+}
+
 /// Tells the instructor where their version of `file` is now.
 pub(super) fn describe_copy(file: &str, copy: &str) -> String {
     format!("`{file}` had contents of yours, which are now in `{copy}`")

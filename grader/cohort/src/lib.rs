@@ -31,6 +31,7 @@ mod attention;
 mod change;
 mod changes;
 mod class;
+mod course_link;
 mod download;
 mod enrolment;
 mod entry;
@@ -72,6 +73,7 @@ mod model_test;
 
 pub use attention::{Attention, Concern};
 pub use class::{Class, Record, state_numbers};
+pub use course_link::CourseLink;
 pub use download::{Download, random_seed};
 pub use entry::Row;
 pub use found::{Author, Found, Platform};

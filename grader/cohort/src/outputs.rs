@@ -7,10 +7,11 @@ use super::entry::{Entry, Marker, stream};
 use super::layout::APPLIED_RUBRICS;
 use super::ledger::{Writer, describe_copy};
 use super::{
-    Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, grades, page,
-    review,
+    Attention, AttentionList, Class, CohortError, Concern, Row, Status, Student, export, grades,
+    page, review,
 };
 use moulinette_course::catalog::Catalog;
+use moulinette_model::command_line;
 use moulinette_report::class::ClassPage;
 
 pub(super) const GRADES: &str = "grades.csv";
@@ -28,12 +29,17 @@ pub struct Published<'a> {
 
 /// Scores the class with the rubrics of `catalog`, and replaces its outputs: each student's files,
 /// `grades.csv`, the class page and the copies of the applied rubrics. `notes` are remarks on this
-/// run, which are added to the list of what needs the instructor's attention.
+/// run, which are added to the list of what needs the instructor's attention. So are the
+/// conflicts with the LMS that `export` finds.
 pub(super) fn publish<'a>(
     class: &'a Class,
     catalog: &Catalog,
     notes: &[Attention],
+    export: Option<&export::Review>,
 ) -> Result<Published<'a>, CohortError> {
+    // The state is recorded, so advised commands need not repeat the course and the rubrics.
+    command_line::update_context(|context| context.is_stored_in_class = true);
+
     let marker = Marker::new(class, catalog)?;
     let writer = begin_writing(class)?;
 
@@ -53,6 +59,12 @@ pub(super) fn publish<'a>(
         },
     )?;
 
+    let conflicts = export.map(|review| review.remarks(&rows));
+    for (index, remark) in conflicts.unwrap_or_default() {
+        rows[index].attention.push(remark);
+        rows[index].attention.sort();
+    }
+
     // Tell the instructor about each file of theirs that was copied before being replaced.
     let mut all_notes = notes.to_vec();
     for (file, copy) in &writer.kept {
@@ -60,7 +72,8 @@ pub(super) fn publish<'a>(
     }
     let attention = review::list(&marker, &rows, &all_notes);
 
-    writer.write(GRADES, &grades::render(&rows, &class.exercises())?)?;
+    let zone = &catalog.rules.time_zone;
+    writer.write(GRADES, &grades::render(&rows, &class.exercises(), zone)?)?;
     writer.write(
         PAGE,
         page::render(class, class_page, &attention)?.as_bytes(),
@@ -81,7 +94,7 @@ pub(super) fn publish<'a>(
 fn begin_writing(class: &Class) -> io::Result<Writer> {
     let manifest = &class.manifest;
 
-    let mut planned = BTreeSet::from([GRADES.to_owned(), PAGE.to_owned()]);
+    let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
     for student in &manifest.students {
         if let Some(outcome) = manifest.marks.get(&student.id)
             && (outcome.status.has_mark() || outcome.status == Status::Awaiting)
@@ -111,6 +124,9 @@ fn write_student<'a>(
     let class = marker.class;
     let mut entry = marker.mark(student)?;
     review::review(marker, &mut entry);
+    if entry.row.status == Status::Awaiting {
+        entry.row.automatic_part = entry.card.as_ref().and_then(|card| card.mark);
+    }
 
     page::write_sources(class, student)?;
     if let Some(card) = &entry.card {

@@ -6,6 +6,7 @@ use maud::html;
 
 use super::entry::{Entry, Marker};
 use super::{Attempt, AttentionList, Class, CohortError, Manifest, Student, Upload};
+use moulinette_model::{advise, command_line, dates};
 use moulinette_report::class::{self, ClassPage, layout, sources};
 use moulinette_submission::load::{LoadOutcome, Submission};
 
@@ -38,10 +39,7 @@ pub(super) fn add(page: &mut ClassPage, marker: &Marker<'_>, entry: &Entry<'_>) 
 fn list_attempt(marker: &Marker<'_>, attempt: &Attempt) -> class::Attempt {
     let upload = marker.class.manifest.upload_of(attempt);
     let time = match attempt.submitted_at {
-        Some(time) => {
-            let local_time = time.to_zoned(marker.catalog.rules.time_zone.clone());
-            local_time.strftime("%Y-%m-%d %H:%M %Z").to_string()
-        }
+        Some(time) => dates::show(time, &marker.catalog.rules.time_zone),
         None => String::new(),
     };
     class::Attempt {
@@ -70,9 +68,10 @@ pub(super) fn render(
 }
 
 fn similarity_placeholder() -> String {
+    let command = command_line::for_other_machine(|| advise!("similarity .").to_string());
     let hint = html! {
         nav { a href="../index.html" { "Class results" } }
-        p { "The submissions have not been compared. Run " code { "moulinette similarity DIR" } " on the class directory." }
+        p { "The submissions have not been compared. Run " code { (command) } " in the class directory." }
     };
     layout::document("Similarity", &hint)
 }

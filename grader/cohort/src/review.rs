@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::entry::{Entry, Marker};
-use super::{Attention, Concern, Manifest, Platform, Row, Status, Student};
+use super::{Attention, Class, Concern, Manifest, Platform, Row, Status, Student};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY};
@@ -29,7 +30,7 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
     if let Some(card) = &entry.card {
         items.extend(card.exercises.iter().filter_map(review_files));
         items.extend(card.exercises.iter().filter_map(review_signatures));
-        items.extend(review_withholding(card));
+        items.extend(review_withholding(marker.class, card));
         if let Some(number) = row.attempt {
             items.extend(attempt::review_choice(marker, student, number));
             items.extend(attempt::review_time(marker, student, number));
@@ -49,9 +50,8 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
     items.extend(review_team(&marker.class.manifest, student));
     if let Some(effect) = marker.class.manifest.changed_by_new_rules.get(&student.id) {
         let text = format!(
-            "this follows the rules of version 1.0.0; the current ones would {effect}, and `moulinette cohort \
-             --output {}` applies them",
-            marker.class.dir.display()
+            "this follows the rules of version 1.0.0; the current ones would {effect}, and `{}` applies them",
+            advise!("cohort --output {}", marker.class.dir.display())
         );
         items.push(Attention::new(Concern::Adjustment, text));
     }
@@ -233,10 +233,11 @@ fn review_signatures(exercise: &ExerciseScore) -> Option<Attention> {
 }
 
 /// Reports a student's report that lacks the hidden checks, because the work is not due yet.
-fn review_withholding(card: &Scorecard) -> Option<Attention> {
+fn review_withholding(class: &Class, card: &Scorecard) -> Option<Attention> {
     let students_card = card.before_due.as_ref()?;
     let time = students_card.withheld_until.as_ref()?;
-    let text = format!("the report leaves out hidden checks; run `rescore --apply` after {time}");
+    let command = advise!("rescore {} --apply", class.dir.display());
+    let text = format!("the report leaves out hidden checks; run `{command}` after {time}");
     Some(Attention::new(Concern::Withheld, text))
 }
 

@@ -78,6 +78,15 @@ impl Roster {
         })
     }
 
+    /// Returns the stage of the student's latest attempt, if a Moodle worksheet gave it.
+    pub(super) fn moodle_stage(&self, student: &Student) -> Option<Stage> {
+        let line = self
+            .lines
+            .iter()
+            .find(|line| line.student.id == student.id)?;
+        Some(line.moodle.as_ref()?.stage)
+    }
+
     /// Parses the contents of a CSV file. Times without an offset are in `zone`.
     pub(super) fn parse(bytes: &[u8], zone: &TimeZone) -> Result<Self, RosterError> {
         let sheet = Sheet::parse(bytes)?;

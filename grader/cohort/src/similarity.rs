@@ -128,7 +128,12 @@ pub fn write_report(
         progress(&compared.summarize());
         results.push(compared);
     }
-    let index = pages::index(&results, &unread, options.pairs);
+    let index = pages::index(
+        &results,
+        &unread,
+        options.pairs,
+        &class.manifest.time_zone(),
+    );
     fs::write(new_report.join("index.html"), index)?;
 
     // The earlier report is deleted with the scratch directory.

@@ -7,21 +7,24 @@ use std::error::Error;
 use std::path::PathBuf;
 
 use super::entry::{self, Marker};
-use super::{Attention, AttentionList, CohortError, Concern, Manifest, Row, Status};
+use super::{Attention, AttentionList, CohortError, Concern, Manifest, Row, Status, export};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::term::{Statement, TermEntry, Work};
+use moulinette_report::class::term::TermAssignment;
 use moulinette_score as score;
 
 mod assignment;
+mod external;
 mod outputs;
 mod people;
 mod settings;
 
 use assignment::Graded;
+use external::ExternalMarks;
 use people::Person;
 
 /// Reads these exercises of a course as they are graded, or says what is wrong with them.
@@ -35,6 +38,8 @@ pub struct Term {
     pub language: Language,
     /// Sorted by due date.
     assignments: Vec<Graded>,
+    /// In the order of `course.toml`. Their entries follow those of the assignments.
+    external: Vec<ExternalMarks>,
     /// Sorted by ID.
     people: Vec<Person>,
     /// Remarks on the whole term.
@@ -53,22 +58,24 @@ pub struct Totals<'a> {
 }
 
 impl Term {
-    /// Reads the classes in `dirs`, each of which holds one graded assignment, and identifies their
-    /// students across the classes.
+    /// Reads `paths`, and identifies the students across them. Each is a class directory with one
+    /// graded assignment, or a CSV file with external marks.
     ///
     /// `edited` is `course` with the files of `--rubrics` applied. `read` loads the exercises of a
-    /// course, and is called only if late work may have to be scored again.
+    /// course.
     ///
     /// # Errors
     ///
-    /// Fails if a class cannot be read, if two are for the same assignment, or if their settings
+    /// Fails if a path cannot be read, if two classes are for the same assignment, or if their settings
     /// for the term disagree.
     pub fn open(
-        dirs: &[PathBuf],
+        paths: &[PathBuf],
         course: &Course,
         edited: &Course,
         read: &ReadCatalog<'_>,
     ) -> Result<Self, CohortError> {
+        let (files, dirs): (Vec<&PathBuf>, Vec<&PathBuf>) =
+            paths.iter().partition(|path| external::is_file(path));
         let mut assignments = Vec::new();
         for dir in dirs {
             assignments.push(Graded::open(dir, course)?);
@@ -81,9 +88,8 @@ impl Term {
             notes.extend(graded.review()?);
 
             // Free late days cancel late deductions, so late work may have to be scored again.
-            if rules.term.free_late_days > 0 {
-                graded.prepare_scoring(read)?;
-            }
+            let has_free_days = rules.free_day_limit(&graded.name) > 0;
+            notes.extend(graded.read_exercises(read, has_free_days)?);
         }
 
         let manifests: Vec<&Manifest> = assignments
@@ -91,32 +97,78 @@ impl Term {
             .map(|graded| &graded.class.manifest)
             .collect();
         let people = people::join(&manifests, &mut notes);
+        let external = external::read(&files, &rules, &people, &mut notes)?;
         let language = manifests
             .last()
             .map(|last| last.language)
             .unwrap_or_default();
-        Ok(Self {
+        let mut term = Self {
             rules,
             language,
             assignments,
+            external,
             people,
             notes,
-        })
+        };
+        term.notes
+            .extend(settings::review(&term.rules, &term.parts()));
+        Ok(term)
     }
 
-    /// Returns one line with the settings in force.
+    /// Describes the settings in force: in one line, or with a line for each category.
     pub fn describe(&self) -> String {
-        let mut weights = Vec::new();
-        for graded in &self.assignments {
-            let weight = self.rules.assignment_weight(&graded.name);
-            weights.push(format!("{} {}", graded.name, weight.number()));
+        let term = &self.rules.term;
+        let mut free_days = format!("Free late days: {}", term.free_late_days);
+        if let Some(limit) = term.max_free_late_days {
+            free_days += &format!(", at most {limit} per assignment");
         }
-        format!(
-            "Weights: {}. Lowest marks dropped: {}. Free late days: {}.",
-            weights.join(", "),
-            self.rules.term.drop_lowest,
-            self.rules.term.free_late_days
-        )
+
+        let mut lines = Vec::new();
+        for category in term.groups() {
+            let mut weights = Vec::new();
+            for part in self.parts() {
+                if part.category == category.name {
+                    weights.push(format!("{} {}", part.name, part.weight.number()));
+                }
+            }
+            let title = match category.name.as_str() {
+                "" => "Weights".to_owned(),
+                name => format!("{name} (weight {})", category.weight.number()),
+            };
+            lines.push(format!(
+                "{title}: {}. Lowest marks dropped: {}.",
+                weights.join(", "),
+                category.drop_lowest
+            ));
+        }
+
+        let separator = if term.categories.is_empty() {
+            " "
+        } else {
+            "\n"
+        };
+        format!("{}{separator}{free_days}.", lines.join("\n"))
+    }
+
+    /// Returns the assignments and then the external marks, in the order of a statement's entries.
+    fn parts(&self) -> Vec<TermAssignment> {
+        let mut parts = Vec::new();
+        for graded in &self.assignments {
+            parts.push(TermAssignment {
+                name: graded.name.clone(),
+                due: graded.due(),
+                category: self
+                    .rules
+                    .assignment_category(&graded.name)
+                    .unwrap_or_default()
+                    .to_owned(),
+                weight: self.rules.assignment_weight(&graded.name),
+                source: graded.class.dir.display().to_string(),
+                state: Some(graded.class.manifest.revision.number),
+            });
+        }
+        parts.extend(self.external.iter().map(|marks| marks.part.clone()));
+        parts
     }
 
     /// Computes every student's total. Fails if stored results are needed and cannot be read.
@@ -127,9 +179,10 @@ impl Term {
         }
 
         let mut totals = Totals::new(&self.notes);
+        let people: Vec<(usize, &Person)> = self.people.iter().enumerate().collect();
         entry::stream(
-            &self.people,
-            |person| self.total(person, &markers),
+            &people,
+            |&(index, person)| self.total(index, person, &markers),
             |result| -> Result<(), CohortError> {
                 let (row, statement) = result?;
                 totals.add(row, statement);
@@ -139,9 +192,10 @@ impl Term {
         Ok(totals)
     }
 
-    /// Computes the total of one student. `markers` has an element for each assignment.
+    /// Computes the total of the student with this `index`. `markers` has an element for each assignment.
     fn total<'a>(
         &self,
+        index: usize,
         person: &'a Person,
         markers: &[Option<Marker<'_>>],
     ) -> Result<(Row<'a>, Statement), CohortError> {
@@ -154,7 +208,11 @@ impl Term {
             self.spend_free_days(person, markers, &mut entries, &mut attention)?;
         }
 
-        let statement = score::term::total(entries, self.rules.term.drop_lowest);
+        for marks in &self.external {
+            entries.push(marks.entry(index, &mut attention));
+        }
+
+        let statement = score::term::total(entries, &self.rules.term);
         attention.sort();
         Ok((self.row(person, &statement, attention), statement))
     }
@@ -164,8 +222,7 @@ impl Term {
     fn recorded_entries(&self, person: &Person, attention: &mut Vec<Attention>) -> Vec<TermEntry> {
         let mut entries = Vec::new();
         for (graded, &place) in self.assignments.iter().zip(&person.places) {
-            let weight = self.rules.assignment_weight(&graded.name);
-            let (mut entry, remark) = graded.entry(place, weight);
+            let (mut entry, remark) = graded.entry(place, &self.rules);
 
             let may_have_other_identity = person.is_doubtful && place.is_none();
             if may_have_other_identity {
@@ -211,7 +268,9 @@ impl Term {
             };
 
             let work = &mut entries[index].work;
-            if let Some(remark) = self.assignments[index].spend(marker, place, days_left, work)? {
+            let graded = &self.assignments[index];
+            let available = days_left.min(self.rules.free_day_limit(&graded.name));
+            if let Some(remark) = graded.spend(marker, place, available, work)? {
                 attention.push(remark);
             }
 
@@ -250,6 +309,19 @@ impl Term {
 }
 
 impl<'a> Totals<'a> {
+    /// Lists the students whose total cannot be exported without replacing a grade of the LMS.
+    pub fn review_export(&mut self, review: &export::Review) {
+        for (index, remark) in review.remarks(&self.rows) {
+            let row = &mut self.rows[index];
+            self.attention
+                .entry(remark.clone())
+                .or_default()
+                .push(row.student);
+            row.attention.push(remark);
+            row.attention.sort();
+        }
+    }
+
     /// Starts with no students, and with `notes` that concern nobody in particular.
     fn new(notes: &[Attention]) -> Self {
         Self {

@@ -9,7 +9,9 @@ use std::path::Path;
 
 use super::change::Change;
 use super::layout::{APPLIED_RUBRICS, MANIFEST};
-use super::{Attention, Class, CohortError, Concern, Manifest, Settings, old_rules};
+use super::{
+    Attention, Class, CohortError, Concern, CourseLink, Manifest, Settings, export, old_rules,
+};
 use moulinette_course::Course;
 
 mod finish;
@@ -25,6 +27,8 @@ pub struct Update {
     pub class: Class,
     /// Whether the instructor allows undoing applied changes and withdrawing marks.
     pub confirmed: bool,
+    /// The sheets of an LMS that the new marks will be exported to.
+    pub export_review: Option<export::Review>,
     /// The contents of `class.json`; `None` for a new class.
     saved: Option<Manifest>,
     /// The number of the state that is being restored.
@@ -67,6 +71,7 @@ impl Update {
         Self {
             class,
             confirmed: false,
+            export_review: None,
             saved,
             restored: None,
             notes: Vec::new(),
@@ -135,6 +140,16 @@ impl Update {
             self.class.manifest.unannounced = Some(self.changes.clone());
             self.class.write(MANIFEST, &encode(&self.class.manifest))?;
             self.saved = Some(self.class.manifest.clone());
+        }
+        Ok(())
+    }
+
+    /// Makes the class remember that its course is in the folder `course`, unless this is a preview.
+    pub fn remember_course(&self, course: Option<&Path>) -> Result<(), CohortError> {
+        if let Some(course) = course
+            && self.lock.is_some()
+        {
+            CourseLink::write(&self.class.dir, course)?;
         }
         Ok(())
     }

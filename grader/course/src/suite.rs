@@ -13,6 +13,7 @@ use super::diagnostic::Diagnostic;
 use super::extracted::Example;
 use super::listing::{Listed, Listing, TargetKind};
 use super::{Course, discovery};
+use moulinette_model::advise;
 use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::Exercise;
@@ -159,7 +160,7 @@ impl Suite {
             return Err(Diagnostic::about(
                 course.label(&Listing::path(id)),
                 "the list is out of date",
-                format!("run `moulinette verify {id}`"),
+                format!("run `{}`", advise!("verify {}", id)),
             ));
         };
         suite.listing = listing;

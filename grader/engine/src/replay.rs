@@ -67,7 +67,7 @@ pub enum NoTest {
     MissingItem,
     /// No test would fail reliably.
     #[error(
-        "this failure depends on chance, time or resource limits, or is too long for a test; use `moulinette replay` to check your fix"
+        "this failure depends on chance, time or resource limits, or is too long for a test; to check your fix, repeat this command without `--write-test`"
     )]
     Unreliable,
     /// The manifest lacks these dependencies of the starter crate.

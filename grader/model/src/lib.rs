@@ -2,7 +2,8 @@
 //!
 //! An [`exercise`] has [`check`]s. Running them gives [`run_results`], each with a [`verdict`]. A
 //! [`rubric`] and the course's [`rules`] turn those into a [`scorecard`], with [`exact`] fractions
-//! that are rounded to [`points`] once. [`locale`] holds the translated messages.
+//! that are rounded to [`points`] once. [`locale`] holds the translated messages, and
+//! [`command_line`] the commands that they advise.
 //!
 //! This crate reads no file and no clock.
 
@@ -10,6 +11,7 @@ pub mod adjustment;
 pub mod attempts;
 pub mod cargo_config;
 pub mod check;
+pub mod command_line;
 pub mod concepts;
 pub mod dates;
 pub mod exact;

@@ -10,7 +10,7 @@ use super::ids::{CheckId, CriterionId, ExerciseId};
 use super::language::Text;
 use super::points::{Points, Weight};
 
-/// A validated rubric: its criteria add up to 100 points and share no check.
+/// A validated rubric: its criteria are scaled to 100 points and share no check.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Rubric {
     exercise: ExerciseId,
@@ -45,11 +45,11 @@ pub struct Criterion {
     pub id: CriterionId,
     /// The heading in statements and reports.
     pub title: Text,
-    /// The points of all its checks together.
+    /// The points of all its checks together, as the file has them. Hand marks are out of these.
     pub points: Points,
     /// The most that counts, if less than `points`: a few checks may then fail without loss.
     pub cap: Option<Points>,
-    /// Multiplies `points`, `cap` and `per_finding`. It is 1 unless checks of the rubric were dropped.
+    /// Multiplies `points`, `cap` and `per_finding`. It scales the rubric's points to 100.
     pub factor: Exact,
     /// Whether its points come on top of the 100.
     pub bonus: bool,
@@ -113,9 +113,6 @@ pub struct Penalty {
 /// An inconsistency in a rubric. Indices start at 0.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum RubricError {
-    /// The criteria do not sum to a hundred.
-    #[error("the criteria award {0} points, and must award 100")]
-    Sum(Points),
     /// Two criteria with one name.
     #[error("duplicate criterion ID `{id}`")]
     DuplicateCriterion {
@@ -130,8 +127,8 @@ pub enum RubricError {
         /// The index of the criterion.
         criterion: usize,
     },
-    /// All of the 100 points are given by hand, so there is no automatic part to show.
-    #[error("all 100 points are marked by hand")]
+    /// All points are bonuses or are given by hand, so there is no automatic part to show.
+    #[error("all points are bonuses or are marked by hand")]
     NoAutomaticPoints,
     /// A criterion worth nothing.
     #[error("the criterion has no points")]
@@ -197,28 +194,28 @@ impl Rubric {
     /// Creates a rubric from `criteria`, each a group of checks that share some points. It has no
     /// critical checks yet, which would cap the points unless they pass.
     ///
+    /// The criteria without `bonus` are scaled to 100 points, and the bonuses by the same factor.
+    ///
     /// # Errors
     ///
     /// Returns every inconsistency found.
     pub fn new(
         exercise: ExerciseId,
-        criteria: Vec<Criterion>,
+        mut criteria: Vec<Criterion>,
         penalties: Penalties,
     ) -> Result<Self, Vec<RubricError>> {
         let mut errors = validate_criteria(&criteria);
-
-        // Apart from bonuses, the criteria must add up to 100 points. Checks must decide some of
-        // those points, so they cannot all be given by hand.
-        let regular = criteria.iter().filter(|criterion| !criterion.bonus);
-        let sum: Exact = regular.map(Criterion::value).sum();
-        if sum != Exact::full() {
-            errors.push(RubricError::Sum(sum.round()));
-        } else if automatic_points(&criteria) == Exact::ZERO {
+        if criteria.iter().all(|it| it.bonus || it.manual) {
             errors.push(RubricError::NoAutomaticPoints);
         }
-
         if !errors.is_empty() {
             return Err(errors);
+        }
+
+        let regular = criteria.iter().filter(|criterion| !criterion.bonus);
+        let sum: Exact = regular.map(Criterion::value).sum();
+        for criterion in &mut criteria {
+            criterion.factor = criterion.factor.times(&Exact::full()).over(&sum);
         }
         Ok(Self {
             exercise,
@@ -383,7 +380,7 @@ fn validate_criteria(criteria: &[Criterion]) -> Vec<RubricError> {
 /// Validates a criterion independently of the others.
 fn validate_criterion(index: usize, criterion: &Criterion) -> Vec<RubricError> {
     let mut errors = Vec::new();
-    if criterion.points == Points::ZERO {
+    if criterion.points == Points::ZERO || criterion.factor == Exact::ZERO {
         errors.push(RubricError::NoPoints { criterion: index });
     }
     if let Some(cap) = criterion.cap

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use jiff::{SignedDuration, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -105,6 +105,10 @@ pub struct Assignment {
     pub sections: BTreeMap<String, Timestamp>,
     /// Its weight in the total of a term.
     pub weight: Weight,
+    /// The category of the term in which it counts.
+    pub category: Option<String>,
+    /// The most free late days that it takes, if that differs from the term's limit.
+    pub max_free_late_days: Option<u32>,
 }
 
 /// A letter scale in descending order. The last letter starts at 0, so every mark has one.
@@ -164,6 +168,8 @@ pub struct LatePolicy {
     pub exercises: BTreeMap<ExerciseId, Timestamp>,
     /// Days late that cost nothing. Only `term` sets them, for one student at a time.
     pub free_days: u32,
+    /// Whether a due time such as 23:59:59 lasts until the end of that second, unlike in 1.0.0.
+    pub includes_last_second: bool,
 }
 
 impl CourseRules {
@@ -185,6 +191,18 @@ impl CourseRules {
     pub fn assignment_weight(&self, name: &str) -> Weight {
         self.assignment(name)
             .map_or(Weight::ONE, |assignment| assignment.weight)
+    }
+
+    /// Returns the category of an assignment, if it has one.
+    pub fn assignment_category(&self, name: &str) -> Option<&str> {
+        self.assignment(name)?.category.as_deref()
+    }
+
+    /// Returns the most free late days that one student can spend on an assignment.
+    pub fn free_day_limit(&self, name: &str) -> u32 {
+        let own_limit = self.assignment(name).and_then(|it| it.max_free_late_days);
+        let limit = own_limit.or(self.term.max_free_late_days);
+        limit.unwrap_or(u32::MAX).min(self.term.free_late_days)
     }
 
     /// Returns the weight of an exercise in the mean.
@@ -237,7 +255,19 @@ impl LatePolicy {
             due: None,
             exercises: BTreeMap::new(),
             free_days: 0,
+            includes_last_second: true,
         }
+    }
+
+    /// Returns the last instant that is not after the `due` date. A time in the last second of a
+    /// minute, such as the end of a day, includes that whole second.
+    pub fn last_instant(&self, due: Timestamp) -> Timestamp {
+        let is_last_second = due.as_second().rem_euclid(60) == 59 && due.subsec_nanosecond() == 0;
+        if !is_last_second || !self.includes_last_second {
+            return due;
+        }
+        let rest_of_second = SignedDuration::from_nanos(999_999_999);
+        due.checked_add(rest_of_second).unwrap_or(due)
     }
 }
 

@@ -1,23 +1,100 @@
 //! The marks of one student over a term, with every step from them to the total.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::adjustment::Adjustment;
 use super::points::{Points, Weight};
+use super::scale::Scale;
 
 /// The `[term]` table of `course.toml`.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Deserialize, JsonSchema)]
 #[serde(default)]
 #[schemars(deny_unknown_fields)]
 pub struct TermRules {
-    /// The number of lowest marks that do not count.
+    /// The number of lowest marks that do not count, in a term without categories.
     #[schemars(range(max = 100))]
     pub drop_lowest: u32,
     /// The days by which each student may be late over the term without a deduction.
     #[schemars(range(max = 365))]
     pub free_late_days: u32,
+    /// The most of those days that a student can spend on one assignment. By default, all of them.
+    #[schemars(range(max = 365))]
+    pub max_free_late_days: Option<u32>,
+    /// Groups of marks, such as labs and exams. The total is the weighted mean of their means.
+    #[serde(rename = "category")]
+    pub categories: Vec<Category>,
+    /// Marks that come from a CSV file, such as those of an exam.
+    pub external: Vec<External>,
+}
+
+/// A group of marks with a fixed share of the total.
+#[derive(Debug, Clone, PartialEq, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+pub struct Category {
+    /// The name that assignments give as their `category`.
+    pub name: String,
+    /// The weight of its mean in the total, such as a percentage.
+    pub weight: Weight,
+    /// The number of its lowest marks that do not count. Defaults to 0.
+    #[serde(default)]
+    #[schemars(range(max = 100))]
+    pub drop_lowest: u32,
+}
+
+/// A mark that is given outside moulinette.
+#[derive(Debug, Clone, PartialEq, Deserialize, JsonSchema)]
+#[schemars(deny_unknown_fields)]
+pub struct External {
+    /// Its name in statements, and the heading of its column in the CSV file.
+    pub name: String,
+    /// The full mark in that file, such as 60.
+    pub out_of: Scale,
+    /// The weight in the total, or in its category. Defaults to 1.
+    #[serde(default)]
+    pub weight: Weight,
+    /// The name of the `[[term.category]]` in which it counts.
+    pub category: Option<String>,
+}
+
+impl Category {
+    /// Names the setting by which it drops marks, for a message.
+    pub fn drop_setting(&self) -> String {
+        match self.name.as_str() {
+            "" => "`drop_lowest` in `[term]`".to_owned(),
+            name => format!("`drop_lowest` of the category `{name}`"),
+        }
+    }
+
+    /// Returns a warning if it drops marks although their `weights` differ.
+    pub fn warn_of_unequal_weights(&self, weights: &[Weight]) -> Option<String> {
+        let are_equal = weights.windows(2).all(|pair| pair[0] == pair[1]);
+        if self.drop_lowest == 0 || are_equal {
+            return None;
+        }
+        Some(format!(
+            "{} drops a mark whatever its weight, so skipping the heaviest work may cost nothing; \
+             drop only within a `[[term.category]]` of equal weights",
+            self.drop_setting()
+        ))
+    }
+}
+
+impl TermRules {
+    /// Returns the categories. A term without any has a single one with an empty name.
+    pub fn groups(&self) -> Vec<Category> {
+        if !self.categories.is_empty() {
+            return self.categories.clone();
+        }
+        vec![Category {
+            name: String::new(),
+            weight: Weight::ONE,
+            drop_lowest: self.drop_lowest,
+        }]
+    }
 }
 
 /// A student's marks for the term. All marks are on the course's scale.
@@ -25,16 +102,20 @@ pub struct TermRules {
 pub struct Statement {
     /// One entry per assignment, in the order of the term's assignments.
     pub entries: Vec<TermEntry>,
+    /// The rounded mean of each category that has a mark, by its name. Empty without a total.
+    pub means: BTreeMap<String, Points>,
     /// The total. `None` if a mark is pending, or if all work is excused.
     pub total: Option<Points>,
 }
 
-/// One assignment of one student.
+/// One assignment or external mark of one student.
 #[derive(Debug, Clone, PartialEq)]
 pub struct TermEntry {
     /// The name of the assignment.
     pub assignment: String,
-    /// Its weight in the total.
+    /// The name of its category; empty if the term has none.
+    pub category: String,
+    /// Its weight in the category.
     pub weight: Weight,
     /// The student's own due date: the latest among the exercises.
     pub due: Option<Timestamp>,
@@ -62,6 +143,15 @@ pub enum Work {
         /// The instructor's adjustments that apply to it.
         adjustments: Vec<Adjustment>,
     },
+    /// It was marked outside moulinette.
+    External {
+        /// The number in the instructor's file.
+        given: Points,
+        /// The full mark in that file.
+        out_of: Scale,
+        /// The mark on the course's scale.
+        mark: Points,
+    },
     /// Nothing was submitted, which counts as 0.
     Missing,
     /// It does not count, for this reason.
@@ -74,7 +164,7 @@ impl Work {
     /// Returns the mark that enters the total unless it is dropped.
     pub fn mark(&self) -> Option<Points> {
         match self {
-            Self::Marked { mark, .. } => Some(*mark),
+            Self::Marked { mark, .. } | Self::External { mark, .. } => Some(*mark),
             Self::Missing => Some(Points::ZERO),
             Self::Excused(_) | Self::Pending => None,
         }
@@ -93,11 +183,6 @@ impl Statement {
     /// Returns whether a mark is not known yet.
     pub fn is_pending(&self) -> bool {
         self.entries.iter().any(|entry| entry.work == Work::Pending)
-    }
-
-    /// Returns the marks and weights that make up the total.
-    pub fn counted(&self) -> impl Iterator<Item = (Points, Weight)> {
-        self.entries.iter().filter_map(TermEntry::counted)
     }
 
     /// Returns the number of free late days that were used.

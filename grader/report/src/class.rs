@@ -88,6 +88,8 @@ struct Row {
     /// Whether the cells show only the automatic part.
     is_awaiting: bool,
     mark: Option<Points>,
+    /// The mark from the checks alone, while hand marks are awaited.
+    automatic_part: Option<Points>,
     passed: bool,
     /// Whether the range of a provisional mark has both passing and failing marks.
     is_undecided: bool,
@@ -104,11 +106,12 @@ impl Row {
         self.is_awaiting = card.automatic_only;
         self.adjustments.clone_from(&card.adjustments);
         self.mark = if card.automatic_only { None } else { card.mark };
+        self.automatic_part = card.mark.filter(|_| card.automatic_only);
         self.passed = card.passed;
 
         let upper_bound = self.student.mark_at_most;
         let could_pass = upper_bound.is_some_and(|bound| bound >= card.pass_mark);
-        self.is_undecided = !card.passed && could_pass;
+        self.is_undecided = self.mark.is_some() && !card.passed && could_pass;
     }
 }
 

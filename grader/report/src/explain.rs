@@ -128,7 +128,7 @@ fn suggest_check(name: &str, ids: &[String]) -> String {
 
     match closest.first().or(containing) {
         Some(id) => format!("did you mean `{id}`?"),
-        None => "`moulinette explain` lists the failed checks".to_owned(),
+        None => "leave out the name to list the failed checks".to_owned(),
     }
 }
 
@@ -158,8 +158,10 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
     write_findings(page, exercise);
 
-    if !sections.is_empty() {
-        let command = view::explain_command(exercise, options);
+    if !sections.is_empty()
+        && let Some(example) = exercise.open().next()
+    {
+        let command = view::explain_command(exercise, options).value(&example.id);
         page.text(0, DIM, &tr!("one-check-in-full", command = command));
         page.blank();
     }

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use moulinette_model::advise;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::FindingKind;
@@ -141,7 +142,12 @@ fn summarize(level: &'static str, omitted: &[&Annotation]) -> Annotation {
             .push(annotation);
     }
 
-    let mut message = vec![tr!("github-omitted", count = omitted.len(), level = level)];
+    let mut message = vec![tr!(
+        "github-omitted",
+        count = omitted.len(),
+        level = level,
+        command = advise!("explain")
+    )];
     for (subject, annotations) in by_subject {
         let excerpt = escape::truncate(&annotations[0].message[0], MAX_EXCERPT_CHARS);
         message.push(format!("{subject} ({}): {excerpt}", annotations.len()));

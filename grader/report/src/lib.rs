@@ -10,6 +10,7 @@
 //! Reports show only facts that are in the scorecard. [`Scorecard::for_audience`] removes
 //! instructor-only data beforehand, so no format can leak it.
 
+use moulinette_model::command_line;
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::locale;
 use moulinette_model::points::Points;
@@ -115,6 +116,16 @@ impl Default for Options {
 /// Renders `card` in the current language; JSON is the same in all languages. The result is safe to
 /// print to a terminal or a CI log.
 pub fn render(card: &Scorecard, format: Format, options: &Options) -> String {
+    // The other formats, and the reports of a class, are sent to their readers.
+    let is_read_here =
+        matches!(format, Format::Terminal | Format::Html) && options.heading.is_none();
+    if is_read_here {
+        return render_format(card, format, options);
+    }
+    command_line::for_other_machine(|| render_format(card, format, options))
+}
+
+fn render_format(card: &Scorecard, format: Format, options: &Options) -> String {
     let card = match format {
         Format::Json => card,
         _ => &*card.in_language(locale::current()),

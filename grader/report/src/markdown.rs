@@ -1,5 +1,6 @@
 //! Markdown for a pull request or a job summary.
 
+use moulinette_model::advise;
 use moulinette_model::locale::tr;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
@@ -121,7 +122,12 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     }
 
     if is_shortened {
-        shown.push(tr!("details-too-long", exercise = exercise.id) + "\n");
+        shown.push(
+            tr!(
+                "details-too-long",
+                command = advise!("explain {}", exercise.id)
+            ) + "\n",
+        );
     }
     shown.join("\n")
 }

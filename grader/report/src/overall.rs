@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use moulinette_model::command_line;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
@@ -23,7 +24,7 @@ pub fn headline(card: &Scorecard) -> String {
         return if card.incomplete {
             tr!("no-mark")
         } else {
-            tr!("no-mark-preview")
+            tr!("no-mark-preview", command = command_line::grade_again())
         };
     };
 

@@ -63,7 +63,16 @@ impl Page {
     }
 
     /// Adds wrapped text with a hanging indent. Empty text adds nothing.
+    ///
+    /// An advised command is never wrapped, since it could not be pasted then.
     pub fn text(&mut self, indent: usize, style: Style, text: &str) {
+        let is_too_long = text.chars().count() > self.width - indent;
+        if is_too_long && let Some(start) = find_command(text) {
+            let (sentence, command) = text.split_at(start);
+            self.excerpt(indent, style, sentence, usize::MAX);
+            self.code(indent + 2, style, command);
+            return;
+        }
         self.excerpt(indent, style, text, usize::MAX);
     }
 
@@ -90,6 +99,12 @@ impl Page {
         let lines: Vec<&str> = self.text.lines().map(str::trim_end).collect();
         lines.join("\n").trim_matches('\n').to_owned() + "\n"
     }
+}
+
+/// Returns the start of a command of ours that follows a backtick or a colon.
+fn find_command(text: &str) -> Option<usize> {
+    let after_colon = text.find(": moulinette ").map(|colon| colon + ": ".len());
+    text.find("`moulinette ").or(after_colon)
 }
 
 /// Shortens `text` to `width` characters, including the ellipsis.

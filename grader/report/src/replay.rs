@@ -1,5 +1,7 @@
 //! The output of `moulinette replay`, and the command that other reports suggest.
 
+use std::path::Path;
+
 use super::failures::Failure;
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::{Options, escape, view};
@@ -9,6 +11,7 @@ use moulinette_model::locale::tr;
 use moulinette_model::run_results::{CheckRecord, Replayed, RunResults};
 use moulinette_model::scorecard::{CheckScore, ExerciseScore, Trust};
 use moulinette_model::verdict::Verdict;
+use moulinette_model::{advise, command_line};
 
 /// Lines shown of the output of one call. The last ones are kept, since they hold the backtrace.
 const MAX_OUTPUT_LINES: usize = 200;
@@ -38,12 +41,16 @@ pub(super) fn suggestion(
         _ => tr!("replay-offer"),
     };
 
-    let mut command = "moulinette replay".to_owned();
-    if let Some(file) = card_file {
-        command += &format!(" {file}");
+    let mut command = match card_file {
+        Some(file) => advise!("replay {} -e {} --check {}", file, exercise.id, check.id),
+        None => advise!("replay -e {} --check {}", exercise.id, check.id),
+    };
+    if let Some(submission) = command_line::context().submission
+        && submission != Path::new(".")
+    {
+        command = command.value(submission.display());
     }
-    command += &format!(" -e {} --check {}", exercise.id, check.id);
-    Some((label, command))
+    Some((label, command.to_string()))
 }
 
 /// The facts about a check that a replay takes from a scorecard. They include no text.
@@ -114,7 +121,10 @@ fn write_output(page: &mut Page, output: &str) {
 fn write_verdict(page: &mut Page, check: &CheckInfo, before: Before, record: &CheckRecord) {
     let (style, verdict) = match record.verdict {
         // Only the stored counterexample was run, so other cases of the check may still fail.
-        Verdict::Passed if before.has_script => (PASSED, tr!("replay-case-passes")),
+        Verdict::Passed if before.has_script => (
+            PASSED,
+            tr!("replay-case-passes", command = command_line::grade_again()),
+        ),
         Verdict::Passed => (PASSED, tr!("replay-passes")),
         Verdict::Inconclusive => (WARNING, tr!("replay-inconclusive")),
         _ if before.passed => (FAILED, tr!("replay-now-fails")),

@@ -4,10 +4,11 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use super::{escape, view};
 use moulinette_model::adjustment::{Adjustment, Change};
+use moulinette_model::dates;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rules::CourseRules;
-use moulinette_model::term::{Statement, TermEntry, Work};
+use moulinette_model::term::{Statement, TermEntry, TermRules, Work};
 
 const STYLE: &str = concat!(
     include_str!("page.css"),
@@ -38,6 +39,7 @@ pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> Stri
                 div.scroll { table {
                     tr {
                         th { (tr!("html-assignment")) }
+                        @if !rules.term.categories.is_empty() { th { (tr!("term-column-category")) } }
                         th { (tr!("term-column-due")) }
                         th.number { (tr!("term-column-late")) }
                         @if has_free_days { th.number { (tr!("term-column-free")) } }
@@ -49,14 +51,8 @@ pub fn render(student: &str, statement: &Statement, rules: &CourseRules) -> Stri
                 } }
                 @if let Some(total) = statement.total {
                     h2 { (tr!("term-calculation")) }
-                    p { (formula(&entries, total)) }
-                    ul.faint {
-                        @if has_free_days {
-                            li { (tr!("term-rule-free", used = statement.free_days(), budget = rules.term.free_late_days)) }
-                        }
-                        @if rules.term.drop_lowest > 0 { li { (tr!("term-rule-drop", count = rules.term.drop_lowest)) } }
-                        li { (tr!("term-rule-mean")) }
-                    }
+                    @for line in calculation(&entries, statement, total, &rules.term) { p { (line) } }
+                    ul.faint { @for rule in explain_rules(statement, &rules.term) { li { (rule) } } }
                 } @else if statement.is_pending() {
                     p.warning { (tr!("term-rule-pending")) }
                 }
@@ -102,12 +98,13 @@ fn row(entry: &TermEntry, rules: &CourseRules) -> Markup {
     html! {
         tr.faint[entry.is_dropped] {
             td { (escape::line(&entry.assignment)) }
-            td { @if let Some(due) = entry.due { (due.to_zoned(rules.time_zone.clone()).strftime("%F %R %Z")) } }
+            @if !rules.term.categories.is_empty() { td { (escape::line(&entry.category)) } }
+            td { @if let Some(due) = entry.due { (dates::show(due, &rules.time_zone)) } }
             (days_cell(days_late))
             @if rules.term.free_late_days > 0 { (days_cell(entry.work.free_days())) }
             td.number { (mark) }
             td.number { (weight(entry.weight)) }
-            td { (view::join_phrases(remarks(entry))) }
+            td { (view::join_phrases(remarks(entry, rules))) }
         }
     }
 }
@@ -118,12 +115,13 @@ fn days_cell(days: u32) -> Markup {
 }
 
 /// Returns the phrases that explain an assignment's mark, or why it has none or does not count.
-fn remarks(entry: &TermEntry) -> Vec<String> {
+fn remarks(entry: &TermEntry, rules: &CourseRules) -> Vec<String> {
     let mut remarks = Vec::new();
     match &entry.work {
         Work::Marked {
             before,
             mark,
+            days_late,
             kept_percent,
             adjustments,
             ..
@@ -137,9 +135,18 @@ fn remarks(entry: &TermEntry) -> Vec<String> {
             if before != mark {
                 remarks.push(tr!("term-without-free-days", mark = decimal(*before)));
             }
+
+            let limit = rules.free_day_limit(&entry.assignment);
+            if *days_late > limit && limit < rules.term.free_late_days {
+                remarks.push(tr!("term-free-limit", count = limit));
+            }
             remarks.extend(adjustments.iter().map(describe));
         }
+        Work::External { given, out_of, .. } => {
+            remarks.push(tr!("part-of", part = *given, total = *out_of));
+        }
         Work::Missing => remarks.push(tr!("state-missing")),
+        Work::Excused(reason) if reason.is_empty() => remarks.push(tr!("term-excused-plainly")),
         Work::Excused(reason) => remarks.push(tr!("term-excused", reason = escape::line(reason))),
         Work::Pending => remarks.push(tr!("term-pending")),
     }
@@ -162,15 +169,78 @@ fn describe(adjustment: &Adjustment) -> String {
     }
 }
 
+/// Returns the formula of each category that has a mean, and then that of the total.
+fn calculation(
+    entries: &[&TermEntry],
+    statement: &Statement,
+    total: Points,
+    rules: &TermRules,
+) -> Vec<String> {
+    let marks_in = |category: &str| -> Vec<(Points, Weight)> {
+        let members = entries.iter().filter(|entry| entry.category == category);
+        members.filter_map(|entry| entry.counted()).collect()
+    };
+    if rules.categories.is_empty() {
+        return vec![formula(&marks_in(""), total)];
+    }
+
+    let mut lines = Vec::new();
+    let mut means = Vec::new();
+    for category in &rules.categories {
+        let Some(&mean) = statement.means.get(&category.name) else {
+            continue;
+        };
+        let text = formula(&marks_in(&category.name), mean);
+        lines.push(tr!(
+            "labelled",
+            label = escape::line(&category.name),
+            text = text
+        ));
+        means.push((mean, category.weight));
+    }
+    lines.push(tr!("term-total-formula", formula = formula(&means, total)));
+    lines
+}
+
+/// Returns a sentence for each rule that the calculation follows.
+fn explain_rules(statement: &Statement, rules: &TermRules) -> Vec<String> {
+    let mut sentences = Vec::new();
+    if rules.free_late_days > 0 {
+        sentences.push(tr!(
+            "term-rule-free",
+            used = statement.free_days(),
+            budget = rules.free_late_days
+        ));
+    }
+    if rules.drop_lowest > 0 {
+        sentences.push(tr!("term-rule-drop", count = rules.drop_lowest));
+    }
+    for category in &rules.categories {
+        if category.drop_lowest > 0 {
+            let text = tr!("term-rule-drop", count = category.drop_lowest);
+            sentences.push(tr!(
+                "labelled",
+                label = escape::line(&category.name),
+                text = text
+            ));
+        }
+    }
+
+    if rules.categories.is_empty() {
+        sentences.push(tr!("term-rule-mean"));
+    } else {
+        sentences.push(tr!("term-rule-categories"));
+    }
+    sentences
+}
+
 /// Returns a line such as `(2 × 15.00 + 1 × 12.00) ÷ (2 + 1) = 14.00`.
-fn formula(entries: &[&TermEntry], total: Points) -> String {
+fn formula(marks: &[(Points, Weight)], total: Points) -> String {
     let mut products = Vec::new();
     let mut weights = Vec::new();
-    for entry in entries {
-        if let Some((mark, factor)) = entry.counted() {
-            products.push(format!("{} × {}", weight(factor), decimal(mark)));
-            weights.push(weight(factor));
-        }
+    for &(mark, factor) in marks {
+        products.push(format!("{} × {}", weight(factor), decimal(mark)));
+        weights.push(weight(factor));
     }
 
     let numerator = products.join(" + ");

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use moulinette_model::advise;
+use moulinette_model::command_line::CommandLine;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
 use moulinette_model::locale::{decimal, tr, translate_stored};
@@ -113,10 +115,10 @@ pub(crate) fn has_details(exercise: &ExerciseScore) -> bool {
 }
 
 /// Returns the command that shows the details of an exercise.
-pub(crate) fn explain_command(exercise: &ExerciseScore, options: &Options) -> String {
+pub(crate) fn explain_command(exercise: &ExerciseScore, options: &Options) -> CommandLine {
     match &options.card_file {
-        Some(file) => format!("moulinette explain --scorecard {file} {}", exercise.id),
-        None => format!("moulinette explain {}", exercise.id),
+        Some(file) => advise!("explain --scorecard {} {}", file, exercise.id),
+        None => advise!("explain {}", exercise.id),
     }
 }
 

@@ -76,7 +76,7 @@ pub(crate) fn mark(
     }
 
     let uncapped = match hand_mark(criterion, hand) {
-        Some(mark) if criterion.manual => Exact::from(mark.points),
+        Some(mark) if criterion.manual => criterion.factor.times(&mark.points.into()),
         _ => share(criterion, earns),
     };
     Marked {

@@ -20,11 +20,12 @@ pub(crate) fn assess(
 ) -> Option<Lateness> {
     let due = rules.due(exercise)?;
     let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
-    if submitted_at.duration_since(due) <= grace {
+    let last_instant = rules.late.last_instant(due);
+    if submitted_at.duration_since(last_instant) <= grace {
         return None;
     }
 
-    let days = started_days(due, submitted_at, &rules.time_zone);
+    let days = started_days(last_instant, submitted_at, &rules.time_zone);
     // `kept` is the fraction of the points, from 0 to 1, that remains after the deduction.
     let kept = kept_share(&rules.late, days);
     let before = percent.round();
@@ -77,6 +78,23 @@ fn started_days(due: Timestamp, submitted_at: Timestamp, zone: &TimeZone) -> u32
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn due_day_includes_its_last_second() {
+        let id = crate::testing::exercise_id("ex00");
+        for (due, submitted_at, days) in [
+            ("2027-01-30T23:59:59Z", "2027-01-30T23:59:59.999Z", 0),
+            ("2027-01-30T23:59:59Z", "2027-01-31T00:00:00Z", 1),
+            ("2027-01-30T23:59:59Z", "2027-01-31T23:59:59.4Z", 1),
+            ("2027-01-30T23:59:59Z", "2027-02-01T00:00:00Z", 2),
+            ("2027-01-30T18:00:00Z", "2027-01-30T18:00:00.4Z", 1),
+        ] {
+            let mut rules = CourseRules::default();
+            rules.late.due = due.parse().ok();
+            let late = assess(&rules, &id, &Exact::full(), submitted_at.parse().unwrap());
+            assert_eq!(late.map_or(0, |late| late.days), days, "{submitted_at}");
+        }
+    }
 
     #[test]
     fn late_days_follow_the_calendar_across_clock_changes() {

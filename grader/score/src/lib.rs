@@ -59,6 +59,8 @@ mod model_test;
 #[cfg(test)]
 mod properties;
 #[cfg(test)]
+mod scaling_tests;
+#[cfg(test)]
 mod tests;
 
 /// Counts `things` in the integer type of a scorecard.

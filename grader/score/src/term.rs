@@ -1,37 +1,59 @@
 //! Computes the total of a term from the marks of its assignments.
 
-use moulinette_model::exact::Exact;
-use moulinette_model::term::{Statement, TermEntry};
+use std::collections::BTreeMap;
 
-/// Drops the `drop_lowest` lowest marks, and takes the weighted mean of the others.
+use moulinette_model::exact::Exact;
+use moulinette_model::term::{Category, Statement, TermEntry, TermRules};
+
+/// Drops the lowest marks of each category, takes the weighted mean of its other marks, and then
+/// the weighted mean of the categories.
 ///
-/// Excused work uses no drop, and one mark always stays. Of equal marks the heavier goes first,
-/// which is never worse for the student, and then the earlier. Nothing is dropped while a mark is
-/// pending.
-pub fn total(entries: Vec<TermEntry>, drop_lowest: u32) -> Statement {
+/// Excused work uses no drop, and one mark of a category always stays. Of equal marks the heavier
+/// goes first, which is never worse for the student, and then the earlier. A category without a
+/// mark is left out. Nothing is dropped while a mark is pending.
+pub fn total(entries: Vec<TermEntry>, rules: &TermRules) -> Statement {
     let mut statement = Statement {
         entries,
+        means: BTreeMap::new(),
         total: None,
     };
-    let has_marks = statement.counted().next().is_some();
-    if statement.is_pending() || !has_marks {
+    if statement.is_pending() {
         return statement;
     }
 
-    drop_lowest_marks(&mut statement.entries, drop_lowest);
+    let mut means = Vec::new();
+    for category in rules.groups() {
+        drop_lowest_marks(&mut statement.entries, &category);
+        if let Some(mean) = mean_of(&statement.entries, &category) {
+            statement.means.insert(category.name, mean.round());
+            means.push((mean, category.weight));
+        }
+    }
 
-    let marks = statement
-        .counted()
-        .map(|(mark, weight)| (Exact::from(mark), weight));
-    statement.total = Some(Exact::mean(marks).round());
+    if !means.is_empty() {
+        statement.total = Some(Exact::mean(means).round());
+    }
     statement
 }
 
-/// Sets `is_dropped` on up to `count` of the entries that have a mark, from the lowest.
-fn drop_lowest_marks(entries: &mut [TermEntry], count: u32) {
+/// Returns the weighted mean of the marks that count in `category`, unless there are none.
+fn mean_of(entries: &[TermEntry], category: &Category) -> Option<Exact> {
+    let mut marks = Vec::new();
+    for entry in entries {
+        if entry.category == category.name
+            && let Some((mark, weight)) = entry.counted()
+        {
+            marks.push((Exact::from(mark), weight));
+        }
+    }
+    (!marks.is_empty()).then(|| Exact::mean(marks))
+}
+
+/// Sets `is_dropped` on as many entries with a mark as `category` drops, from the lowest.
+fn drop_lowest_marks(entries: &mut [TermEntry], category: &Category) {
     let mut candidates: Vec<_> = entries
         .iter_mut()
-        .filter(|entry| entry.work.mark().is_some())
+        .filter(|entry| entry.category == category.name && entry.work.mark().is_some())
         .collect();
     candidates.sort_by(|a, b| {
         let lower_first = a.work.mark().cmp(&b.work.mark());
@@ -41,7 +63,7 @@ fn drop_lowest_marks(entries: &mut [TermEntry], count: u32) {
 
     // The best mark always stays.
     candidates.pop();
-    for entry in candidates.into_iter().take(count as usize) {
+    for entry in candidates.into_iter().take(category.drop_lowest as usize) {
         entry.is_dropped = true;
     }
 }

@@ -441,20 +441,13 @@ fn contradictory_rubrics_are_refused() {
     let refused = |criteria| {
         Rubric::new(exercise_id("ex00"), criteria, Penalties::default()).expect_err("refused")
     };
-    assert_eq!(refused(vec![]), [RubricError::Sum(Points::ZERO)]);
-    assert_eq!(
-        refused(vec![criterion("a", 95.0, &["spec/a"])]),
-        [RubricError::Sum(points(95.0))]
-    );
+    assert_eq!(refused(vec![]), [RubricError::NoAutomaticPoints]);
 
     let bonus = Criterion {
         bonus: true,
         ..criterion("b", 5.0, &["spec/b"])
     };
-    assert_eq!(
-        refused(vec![criterion("a", 95.0, &["spec/a"]), bonus]),
-        [RubricError::Sum(points(95.0))]
-    );
+    assert_eq!(refused(vec![bonus]), [RubricError::NoAutomaticPoints]);
 
     let first = criterion("a", 50.0, &["spec/a"]);
     let second = criterion("b", 50.0, &["spec/b", "spec/a"]);

@@ -303,7 +303,7 @@ fn classroom50_download_is_its_own_roster_and_its_times_are_flagged() {
     assert_eq!(
         site.grades("class", "id name status mark submitted_at"),
         [
-            "Ada-L|Ada Example|graded|0.00|2027-01-31T12:00:00Z",
+            "Ada-L|Ada Example|graded|0.00|2027-01-31T13:00:00+01:00",
             "bob|Bob Example|absent||"
         ]
     );

@@ -7,6 +7,7 @@ use moulinette_course::catalog::Invalid;
 use moulinette_course::handout::Damaged;
 use moulinette_course::portable_manifest::SolutionCrate;
 use moulinette_host::glibc::ObjdumpError;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
 /// A failure to write or pack a handout.
@@ -25,7 +26,8 @@ pub enum HandoutError {
     },
     /// Two different files belong at this path of the handout.
     #[error(
-        "two exercises use different builds of `{0}`; run `moulinette kit clean` and try again"
+        "two exercises use different builds of `{0}`; run `{clean}` and try again",
+        clean = advise!("kit clean")
     )]
     ConflictingBuilds(String),
     /// The `strip` program cannot be started.

@@ -36,6 +36,7 @@ pub(super) fn run(common: &Common) -> Result<String, CliError> {
 
     let mut warnings = point_warnings(&catalog);
     warnings.extend(date_warnings(rules));
+    warnings.extend(drop_warnings(rules));
     warnings.extend(catalog.packages.values().filter_map(unassigned_warning));
     for warning in &warnings {
         output::warn(warning, common);
@@ -221,6 +222,29 @@ fn list_parts(catalog: &Catalog, name: &str) -> Vec<String> {
         }
     }
     lines
+}
+
+/// Warns of each category of the term that drops one of several marks with unequal weights.
+fn drop_warnings(rules: &CourseRules) -> Vec<String> {
+    let mut members = Vec::new();
+    for assignment in &rules.assignments {
+        members.push((&assignment.category, assignment.weight));
+    }
+    for external in &rules.term.external {
+        members.push((&external.category, external.weight));
+    }
+
+    let mut warnings = Vec::new();
+    for category in rules.term.groups() {
+        let mut weights = Vec::new();
+        for (name, weight) in &members {
+            if name.as_deref().unwrap_or_default() == category.name {
+                weights.push(*weight);
+            }
+        }
+        warnings.extend(category.warn_of_unequal_weights(&weights));
+    }
+    warnings
 }
 
 /// Warns of the checks of a divided exercise that no assignment counts.

@@ -94,8 +94,10 @@ fn is_for_other_exercise(key: &str, class: &Manifest) -> bool {
 }
 
 fn is_for_term(key: &str) -> bool {
-    let is_weight_of_assignment = key.starts_with("assignment.") && key.ends_with(".weight");
-    key.starts_with("term.") || is_weight_of_assignment
+    let endings = [".weight", ".category", ".max_free_late_days"];
+    let has_ending = endings.iter().any(|ending| key.ends_with(ending));
+    let is_in_term_table = key.starts_with("term.");
+    is_in_term_table || (key.starts_with("assignment.") && has_ending)
 }
 
 fn is_graded(exercise: &str, class: &Manifest) -> bool {

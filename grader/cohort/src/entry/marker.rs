@@ -169,6 +169,7 @@ impl<'a> Marker<'a> {
             }
         }
         rules.late.free_days = free_days;
+        rules.late.includes_last_second = !self.class.manifest.has_old_rules;
         rules
     }
 

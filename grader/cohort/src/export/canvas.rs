@@ -1,12 +1,14 @@
 //! The CSV export of a Canvas gradebook.
 
 use std::io;
+use std::path::Path;
 
-use super::recipients::{self, Refusal, Table};
+use super::recipients::{self, Recipients, Refusal, Table};
 use super::{Filled, Withheld};
-use crate::Row;
 use crate::roster::{RosterError, canvas_assignment};
 use crate::sheet::{self, Sheet, SheetError, is_one_of};
+use crate::{CohortError, Row};
+use moulinette_model::points::Points;
 
 /// The reason why a gradebook cannot be filled in, with its remedy.
 #[derive(Debug, thiserror::Error)]
@@ -39,7 +41,7 @@ pub enum GradebookError {
 /// A gradebook, reduced to the columns that identify students and one assignment.
 ///
 /// Importing the other assignments would undo any grading done since the download.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Gradebook {
     table: Table,
     maximum: f64,
@@ -67,30 +69,52 @@ impl Gradebook {
         kept_columns.push(grade_column);
         sheet.select(&kept_columns);
         Ok(Self {
-            table: Table::new(sheet)?,
+            table: Table::new(sheet, section_column + 1)?,
             maximum,
             decimal_separator,
         })
     }
 
-    /// Enters the marks, scaled to the points possible. Excused students stay excused.
+    /// Loads the grades that earlier runs exported to `file` in `dir`. Only those are replaced.
+    pub fn recall(&mut self, dir: &Path, file: &str) -> Result<(), CohortError> {
+        // Canvas's last export also repeats the grades that teachers gave, so it proves nothing.
+        self.table.recall(dir, file, |_| None)
+    }
+
+    /// Enters the marks, scaled to the points possible.
     pub fn fill(&self, rows: &[Row<'_>], allowed: &[Withheld]) -> io::Result<Filled> {
-        let mut recipients = self.table.recipients(rows, allowed);
+        let recipients = self.recipients(rows, allowed);
         let mut sheet = self.table.sheet.clone();
         let grade_column = sheet.header.len() - 1;
 
-        for (recipient, &position) in recipients.rows.iter_mut().zip(&self.table.positions) {
-            let cell = &mut sheet.lines[position][grade_column];
-            if is_one_of(cell, &["EX"]) {
-                *recipient = Err(Refusal::Excused);
-            } else if let Ok(row) = recipient
-                && let Some(mark) = row.mark
-            {
-                let grade = recipients::scale(row, mark, self.maximum);
-                *cell = grade.replace('.', self.decimal_separator);
+        for (recipient, &position) in recipients.rows.iter().zip(&self.table.positions) {
+            if let Ok(row) = recipient {
+                let grade = format!("{:.2}", self.grade_of(row).number());
+                sheet.lines[position][grade_column] = grade.replace('.', self.decimal_separator);
             }
         }
-        recipients.finish(&self.table, sheet, Vec::new())
+        recipients.finish(&self.table, sheet, Vec::new(), |row| self.grade_of(row))
+    }
+
+    /// Matches students with lines. Excused students stay excused, and teachers' grades stay.
+    pub(super) fn recipients<'a>(
+        &self,
+        rows: &'a [Row<'a>],
+        allowed: &[Withheld],
+    ) -> Recipients<'a> {
+        let mut recipients = self.table.recipients(rows, allowed);
+        for (recipient, shown) in recipients.rows.iter_mut().zip(&self.table.shown) {
+            if is_one_of(&shown.grade, &["EX"]) {
+                *recipient = Err(Refusal::Excused);
+            }
+        }
+        self.table
+            .protect_grades(&mut recipients, allowed, |row| self.grade_of(row));
+        recipients
+    }
+
+    fn grade_of(&self, row: &Row<'_>) -> Points {
+        recipients::scale(row, row.mark.unwrap_or_default(), self.maximum)
     }
 }
 

@@ -1,6 +1,8 @@
 //! Moodle's offline grading worksheet, in English or French.
 
-use std::{io, mem};
+use std::collections::BTreeSet;
+use std::io;
+use std::path::Path;
 
 use jiff::tz::TimeZone;
 
@@ -9,11 +11,12 @@ use super::{Filled, Withheld};
 use crate::matching::spellings;
 use crate::moodle::{
     EDITABLE, EMAIL, GRADE, GRADED_AT, GROUP, IDENTIFIER, MAXIMUM, NAME, STATUS, SUBMITTED_AT,
-    WORKFLOW,
+    Stage, WORKFLOW,
 };
 use crate::roster::{Line, RosterError};
 use crate::sheet::{self, Sheet, SheetError};
-use crate::{Author, Platform, Row, Student};
+use crate::{Author, CohortError, Platform, Row, Student};
+use moulinette_model::points::Points;
 
 /// The columns that are sent back. Moodle would replace the teacher's comments with their export,
 /// which lacks links and layout, and plugins may import further columns.
@@ -57,7 +60,7 @@ pub enum WorksheetError {
 }
 
 /// A validated grading worksheet.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Worksheet {
     pub(super) table: Table,
     grade_column: usize,
@@ -85,13 +88,21 @@ impl Worksheet {
             _ => return Err(WorksheetError::NoMaximum),
         };
         Ok(Self {
-            table: Table::new(sheet)?,
+            table: Table::new(sheet, grade_column)?,
             grade_column,
             maximum,
         })
     }
 
-    /// Returns a copy of the worksheet with the marks of `rows`, scaled to Moodle's maximum grade.
+    /// Loads the grades that earlier runs exported to `file` in `dir`. Only those are replaced.
+    pub fn recall(&mut self, dir: &Path, file: &str) -> Result<(), CohortError> {
+        let parse = |bytes: &[u8]| Some(Self::parse(bytes).ok()?.table);
+        self.table.recall(dir, file, parse)
+    }
+
+    /// Returns a copy of the worksheet with those marks of `rows` that differ from its grades,
+    /// scaled to Moodle's maximum grade.
+    ///
     /// `allowed` lists the kinds of marks that are exported although they are normally withheld.
     ///
     /// All other grade cells are emptied. Moodle skips empty cells on import, so an old worksheet
@@ -112,23 +123,26 @@ impl Worksheet {
         for (line, recipient) in recipients.rows.iter().enumerate() {
             let sheet_index = table.positions[line];
             let cell = &mut sheet.lines[sheet_index][self.grade_column];
-            let old_grade = mem::take(cell);
+            cell.clear();
             let Ok(row) = recipient else { continue };
             let Some(mark) = row.mark else { continue };
+            let shown = &table.shown[line];
+            let grade = self.grade_of(row).number();
+            if shown.equals(grade) {
+                continue;
+            }
 
             // The grade is written with a decimal point, which Moodle reads in every language.
-            let full_mark = row.scale.maximum();
-            *cell = recipients::scale(row, mark.min(full_mark), self.maximum);
+            *cell = format!("{grade:.2}");
 
             let name = table.name(line);
-            if mark > full_mark {
+            if mark > row.scale.maximum() {
                 warnings.push(format!(
                     "{name}: {mark} was lowered to Moodle's maximum grade"
                 ));
             }
-            let old_number = sheet::number(&old_grade);
-            if old_number.is_some() && old_number != sheet::number(cell) {
-                warnings.push(format!("{name}: {cell} replaces the grade {old_grade}"));
+            if shown.number().is_some() {
+                warnings.push(format!("{name}: {cell} replaces the grade {}", shown.grade));
                 entered.replaces_grades = true;
             }
             if row.days_late > 0 || table.lines[line].is_late_in_moodle() {
@@ -137,9 +151,15 @@ impl Worksheet {
         }
 
         drop_other_columns(&mut sheet);
-        let mut filled = recipients.finish(table, sheet, warnings)?;
+        let mut filled = recipients.finish(table, sheet, warnings, |row| self.grade_of(row))?;
         filled.advice = self.advice(&entered);
         Ok(filled)
+    }
+
+    /// Converts the mark of `row` to a grade. Moodle skips one that is above its maximum.
+    fn grade_of(&self, row: &Row<'_>) -> Points {
+        let mark = row.mark.unwrap_or_default().min(row.scale.maximum());
+        recipients::scale(row, mark, self.maximum)
     }
 
     fn refuse_locked_lines(&self, recipients: &mut Recipients<'_>) {
@@ -164,7 +184,7 @@ impl Worksheet {
                 && let Some(problem) = compare_times(&self.table.lines[line], row.student, zone)
             {
                 warnings.push(format!(
-                    "{}: Moodle shows {problem}; run `cohort` on a new download with this worksheet",
+                    "{}: Moodle shows {problem}; grade a new download with this worksheet",
                     self.table.name(line)
                 ));
             }
@@ -199,20 +219,48 @@ impl Worksheet {
         advice
     }
 
-    /// Matches students with lines, and refuses to give a line the upload of another group.
-    ///
-    /// A roster without names and groups may have given a student the upload of the group that has
-    /// their number.
+    /// Matches students with lines, and refuses the marks that would do damage in Moodle.
     pub(super) fn recipients<'a>(
         &self,
         rows: &'a [Row<'a>],
         allowed: &[Withheld],
     ) -> Recipients<'a> {
         let mut recipients = self.table.recipients(rows, allowed);
-        if !self.has_groups() {
-            return recipients;
+        if self.has_groups() {
+            self.refuse_other_groups(&mut recipients);
+        }
+        self.refuse_reopened_lines(&mut recipients);
+        self.table
+            .protect_grades(&mut recipients, allowed, |row| self.grade_of(row));
+        recipients
+    }
+
+    /// Refuses to grade an attempt that is empty. If attempts reopen until a student passes, Moodle
+    /// would count it as failed, and open the next. A group's attempt is that of all its members.
+    fn refuse_reopened_lines(&self, recipients: &mut Recipients<'_>) {
+        let mut reopened_groups = BTreeSet::new();
+        for (index, line) in self.table.lines.iter().enumerate() {
+            if line
+                .moodle
+                .as_ref()
+                .is_some_and(|status| status.stage == Stage::Reopened)
+            {
+                recipients.rows[index] = Err(Refusal::Reopened);
+                reopened_groups.insert(self.cell(index, GROUP));
+            }
         }
 
+        reopened_groups.remove("");
+        for (line, recipient) in recipients.rows.iter_mut().enumerate() {
+            if reopened_groups.contains(self.cell(line, GROUP)) {
+                *recipient = Err(Refusal::Reopened);
+            }
+        }
+    }
+
+    /// Refuses to give a line the upload of another group. A roster without names and groups may
+    /// have given a student the upload of the group that has their number.
+    fn refuse_other_groups(&self, recipients: &mut Recipients<'_>) {
         for (line, recipient) in recipients.rows.iter_mut().enumerate() {
             if let Ok(row) = recipient
                 && let Some(author) = moodle_author(row)
@@ -224,7 +272,6 @@ impl Worksheet {
                 });
             }
         }
-        recipients
     }
 
     /// Returns whether the assignment is submitted in groups.

@@ -1,15 +1,19 @@
 //! Decides which mark each line of an LMS's sheet gets, by the rule that matches uploads.
 
 use std::io;
+use std::path::Path;
 
 use jiff::tz::TimeZone;
 
+use super::history::{History, Shown, Standing};
 use super::{Filled, Withheld};
 use crate::matching::{self, NoCertainLine};
-use crate::moodle::Stage;
+use crate::moodle::{GRADED_AT, Stage};
 use crate::roster::{self, Line, RosterError};
 use crate::sheet::{self, Sheet};
-use crate::{Concern, Row, Status, Student, safe_cell};
+use crate::{
+    Attention, CohortError, Concern, Row, Status, Student, StudentId, ledger, safe_cell, time,
+};
 use moulinette_model::exact::Exact;
 use moulinette_model::points::Points;
 
@@ -17,12 +21,16 @@ use moulinette_model::points::Points;
 const MAX_SUGGESTED: usize = 5;
 
 /// A downloaded sheet, with the students that it lists.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(super) struct Table {
     pub sheet: Sheet,
     pub lines: Vec<Line>,
     /// The index in the sheet of each of `lines`.
     pub positions: Vec<usize>,
+    /// The grade that each of `lines` has in the LMS.
+    pub shown: Vec<Shown>,
+    /// The earlier exports.
+    pub history: History,
 }
 
 /// The outcome for each of a [`Table`]'s lines.
@@ -45,12 +53,27 @@ pub(super) enum Refusal {
     NoMark { reason: String },
     #[error("{advice}, or add `--export-anyway {kind}`", advice = explain(*kind))]
     Withheld { kind: Withheld },
+    #[error(
+        "the LMS has the grade {old}, which was not exported from here, so {new:.2} is not sent; adjust the mark to \
+         keep that grade, or add `--export-anyway overwrite`"
+    )]
+    ForeignGrade {
+        student: StudentId,
+        old: String,
+        new: f64,
+    },
+    #[error(
+        "an earlier run was given a newer worksheet; download it again, or add `--export-anyway overwrite`"
+    )]
+    OutdatedSheet { student: StudentId },
+    #[error("the attempt was reopened and is still empty; a grade could use it up")]
+    Reopened,
     #[error("it is locked in Moodle")]
     Locked,
     #[error("the student is excused")]
     Excused,
     #[error(
-        "the upload is that of the group `{group}`, which the student is not in; run `cohort` with this \
+        "the upload is that of the group `{group}`, which the student is not in; grade the class with this \
          worksheet as `--roster`"
     )]
     OtherGroup { group: String },
@@ -64,21 +87,85 @@ fn explain(kind: Withheld) -> &'static str {
             "the mark has a late deduction, but Moodle shows the work as on time; check the due date, the \
              extensions and `--time-zone`"
         }
+        Withheld::Overwrite => "the LMS has another grade; adjust the mark",
     }
 }
 
 impl Table {
-    /// Reads the students of `sheet` as those of a roster.
-    pub fn new(sheet: Sheet) -> Result<Self, RosterError> {
+    /// Reads the students of `sheet` as those of a roster, with their grades in `grade_column`.
+    pub fn new(sheet: Sheet, grade_column: usize) -> Result<Self, RosterError> {
         // In UTC, the times keep the values that the sheet shows.
-        let (positions, lines) = roster::parse_lines(&sheet, &TimeZone::UTC)?
-            .into_iter()
-            .unzip();
+        let (positions, lines): (Vec<usize>, Vec<Line>) =
+            roster::parse_lines(&sheet, &TimeZone::UTC)?
+                .into_iter()
+                .unzip();
+
+        let mut shown = Vec::new();
+        for (&position, line) in positions.iter().zip(&lines) {
+            let cells = &sheet.lines[position];
+            shown.push(Shown {
+                key: line.student.lms_id.clone(),
+                grade: cells[grade_column].trim().to_owned(),
+                graded_at: time::parse(sheet.cell(cells, GRADED_AT), &TimeZone::UTC),
+                submitted_at: line.moodle.as_ref().and_then(|status| status.submitted_at),
+            });
+        }
         Ok(Self {
             sheet,
             lines,
             positions,
+            shown,
+            history: History::default(),
         })
+    }
+
+    /// Loads the history of the export `file` in `dir`. Version 1.0.0 kept none, so without one
+    /// the grades of that file count as exported. `parse` reads it.
+    pub fn recall(
+        &mut self,
+        dir: &Path,
+        file: &str,
+        parse: impl Fn(&[u8]) -> Option<Self>,
+    ) -> Result<(), CohortError> {
+        if let Some(history) = History::read(dir, file)? {
+            self.history = history;
+        } else if let Some(bytes) = ledger::read_export(dir, file)?
+            && let Some(last_export) = parse(&bytes)
+        {
+            for shown in &last_export.shown {
+                if let Some(grade) = shown.number() {
+                    self.history.add(&shown.key, grade);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Refuses each mark that would replace a grade which did not come from us. `grade_of` converts
+    /// a mark for the LMS.
+    pub fn protect_grades(
+        &self,
+        recipients: &mut Recipients<'_>,
+        allowed: &[Withheld],
+        grade_of: impl Fn(&Row<'_>) -> Points,
+    ) {
+        if allowed.contains(&Withheld::Overwrite) {
+            return;
+        }
+
+        for (recipient, shown) in recipients.rows.iter_mut().zip(&self.shown) {
+            let Ok(row) = recipient else { continue };
+            let student = row.student.id.clone();
+            let new = grade_of(row).number();
+            match self.history.standing(shown) {
+                Standing::Outdated => *recipient = Err(Refusal::OutdatedSheet { student }),
+                Standing::Foreign if !shown.equals(new) => {
+                    let old = shown.grade.clone();
+                    *recipient = Err(Refusal::ForeignGrade { student, old, new });
+                }
+                Standing::Foreign | Standing::Replaceable => {}
+            }
+        }
     }
 
     /// Decides, for each line of the sheet, which of `rows` gives it its mark, or why none does.
@@ -208,12 +295,35 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
                 matches!(stage, Stage::Submitted | Stage::Draft) && !line.is_late_in_moodle();
             is_on_time_in_moodle && row.days_late > 0
         }
+        // This depends on the grade that the LMS has; see `Table::protect_grades`.
+        Withheld::Overwrite => false,
     }
 }
 
 impl Recipients<'_> {
+    /// Returns a remark for each of `rows`, by index, whose mark the LMS's own grade keeps out.
+    pub fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
+        let mut remarks = Vec::new();
+        for refusal in self.rows.iter().filter_map(|row| row.as_ref().err()) {
+            if let Refusal::ForeignGrade { student, .. } | Refusal::OutdatedSheet { student } =
+                refusal
+                && let Some(index) = rows.iter().position(|row| row.student.id == *student)
+            {
+                remarks.push((
+                    index,
+                    Attention::new(Concern::Conflict, refusal.to_string()),
+                ));
+            }
+        }
+
+        // Without a roster, a group is one row for several lines.
+        remarks.sort();
+        remarks.dedup();
+        remarks
+    }
+
     /// Renders `sheet` as CSV. It is a copy of the table's sheet, in which the caller has entered
-    /// the marks.
+    /// the marks, as `grade_of` converts them.
     ///
     /// The result has the caller's `warnings` first. Then comes one for each line that got no mark,
     /// or a mark whose status is not `graded`. Warnings about marks that fit no line come last.
@@ -222,15 +332,35 @@ impl Recipients<'_> {
         table: &Table,
         mut sheet: Sheet,
         mut warnings: Vec<String>,
+        grade_of: impl Fn(&Row<'_>) -> Points,
     ) -> io::Result<Filled> {
+        let mut history = table.history.clone();
+        let mut grades = 0;
+        let mut unchanged = 0;
         for (line, recipient) in self.rows.iter().enumerate() {
             let name = table.name(line);
+            let shown = &table.shown[line];
+            let grade = recipient.as_ref().ok().map(|row| grade_of(row).number());
+            history.observe(shown, grade);
+
             match recipient {
-                Ok(row) if row.status == Status::Graded => {}
-                Ok(row) => warnings.push(format!(
-                    "{name}: grade entered, but {}: {}",
-                    row.status, row.reason
-                )),
+                Ok(_) if grade == shown.number() => {
+                    unchanged += 1;
+                    if let Some(other) = history.unconfirmed(shown) {
+                        warnings.push(format!(
+                            "{name}: {other:.2} was exported earlier; if you imported it after this download, download again"
+                        ));
+                    }
+                }
+                Ok(row) => {
+                    grades += 1;
+                    if row.status != Status::Graded {
+                        warnings.push(format!(
+                            "{name}: grade entered, but {}: {}",
+                            row.status, row.reason
+                        ));
+                    }
+                }
                 Err(refusal) => warnings.push(format!("{name}: grade left as it was: {refusal}")),
             }
         }
@@ -239,11 +369,9 @@ impl Recipients<'_> {
         escape_formulas(&mut sheet);
         Ok(Filled {
             csv: sheet.render()?,
-            grades: self
-                .rows
-                .iter()
-                .filter(|recipient| recipient.is_ok())
-                .count(),
+            grades,
+            unchanged,
+            history,
             warnings,
             advice: Vec::new(),
         })
@@ -261,9 +389,7 @@ fn escape_formulas(sheet: &mut Sheet) {
 }
 
 /// Converts `mark`, which is on the scale of `row`, to a grade out of `maximum`.
-pub(super) fn scale(row: &Row<'_>, mark: Points, maximum: f64) -> String {
-    let grade = row
-        .scale
-        .convert(mark, row.pass_mark, &Exact::decimal(maximum));
-    format!("{:.2}", grade.number())
+pub(super) fn scale(row: &Row<'_>, mark: Points, maximum: f64) -> Points {
+    row.scale
+        .convert(mark, row.pass_mark, &Exact::decimal(maximum))
 }

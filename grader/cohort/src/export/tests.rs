@@ -9,6 +9,8 @@ use crate::matching::tests::{roster, upload};
 use crate::{Platform, Row, Status, Student, Upload, matching};
 use moulinette_model::points::Points;
 
+mod rounds;
+
 const GROUPS: &str = "Identifier,Full name,Group,Grade,Maximum grade,Last modified (grade)
 Participant 7,Ada,Red_1,,100.00,-
 Participant 8,Bob,Red_1,,100.00,-
@@ -92,7 +94,10 @@ Participant6;Absent;10,00;20,00;Oui;-;;
     );
     let worksheet = Worksheet::parse(text.as_bytes()).unwrap();
     let filled = worksheet
-        .fill(&rows(&students, &[62.5, 105.0, 90.0, 80.0]), &[])
+        .fill(
+            &rows(&students, &[62.5, 105.0, 90.0, 80.0]),
+            &[Withheld::Overwrite],
+        )
         .unwrap();
     let expected = "\u{feff}Identifiant;Nom complet;Note;Note maximale;La note peut être modifiée;\
         Dernière modification (note)

@@ -10,6 +10,8 @@ use super::gradescope::{self, MetadataError};
 use super::tree::{Entries, Tree};
 use super::{Found, Input, entry_names};
 use crate::{CohortError, Platform};
+use moulinette_model::advise;
+use moulinette_model::command_line::CommandLine;
 use moulinette_model::ids::ExerciseId;
 use moulinette_submission::archive::ArchiveError;
 
@@ -18,10 +20,8 @@ use moulinette_submission::archive::ArchiveError;
 enum LayoutError {
     #[error(transparent)]
     Archive(ArchiveError),
-    #[error(
-        "it looks like one submission; use `moulinette grade`, or insist with `--from folders`"
-    )]
-    OneSubmission,
+    #[error("it looks like one submission; use `{0}`, or insist with `--from folders`")]
+    OneSubmission(CommandLine),
     #[error(transparent)]
     Classroom50(#[from] ClassroomError),
     #[error("{file}: {0}; export the submissions again", file = gradescope::METADATA)]
@@ -66,7 +66,8 @@ impl Input {
             .iter()
             .any(|id| folder.entries.contains_key(id.as_str()));
         if platform.is_none() && has_exercise_folder {
-            return Err(LayoutError::OneSubmission.at(path));
+            let command = advise!("grade {}", path.display());
+            return Err(LayoutError::OneSubmission(command).at(path));
         }
 
         // A download of Classroom 50 is recognised by its `scores.csv`, whose text is `scores`.

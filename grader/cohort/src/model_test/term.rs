@@ -9,6 +9,7 @@ use super::fixture::{COURSE, Fixture, read_catalog};
 use super::model::{Command, Handed, Policy, Work};
 use crate::{CohortError, Term};
 
+mod categories;
 mod scenarios;
 
 const NAMES: [&str; 5] = ["a", "b", "c", "d", "e"];
@@ -95,6 +96,10 @@ struct Plan {
     scale: i64,
     drops: usize,
     budget: i64,
+    /// The most free days per assignment, unless it has its own limit.
+    limit: i64,
+    /// The weights of the two categories, if there are any. Only the first drops marks.
+    categories: Option<[i64; 2]>,
     assignments: Vec<PlannedAssignment>,
     students: Vec<PlannedStudent>,
 }
@@ -104,6 +109,8 @@ struct PlannedAssignment {
     weight: i64,
     /// The due dates in the sections 0 and 1.
     dues: [i64; 2],
+    limit: Option<i64>,
+    category: usize,
 }
 
 #[derive(Debug)]
@@ -197,7 +204,12 @@ impl Plan {
         for _ in 0..dice.pick(&[1, 2, 3, 4, 5, 5]) {
             let dues = [0, 1].map(|_| dice.pick(&[10, 11, 13, 14, 20]) * DAY);
             let weight = dice.pick(&[1, 4, 8, 8, 8, 16, 20]);
-            assignments.push(PlannedAssignment { weight, dues });
+            assignments.push(PlannedAssignment {
+                weight,
+                dues,
+                limit: dice.pick(&[None, None, None, Some(0), Some(3)]),
+                category: dice.pick(&[0, 0, 1]),
+            });
         }
 
         let mut students = Vec::new();
@@ -211,6 +223,8 @@ impl Plan {
             scale: dice.pick(&[100, 20, 6]),
             drops: dice.pick(&[0, 1, 1, 2, 5]),
             budget: dice.pick(&[0, 1, 3, 3, 7]),
+            limit: dice.pick(&[1, 2, 365, 365]),
+            categories: dice.pick(&[None, None, Some([1, 9]), Some([30, 70])]),
             assignments,
             students,
         }
@@ -228,8 +242,14 @@ impl Plan {
         columns.sort_by_key(|&assignment| self.assignments[assignment].dues[0]);
 
         let (marks, free_days_used) = self.marks(student, &columns, coverage);
-        let counted = self.without_lowest(&marks, &columns, coverage);
-        let total = self.weighted_mean(&marks, &counted, coverage);
+        let (counted, total) = match self.categories {
+            Some(weights) => self.by_category(weights, &marks, &columns, coverage),
+            None => {
+                let counted = self.without_lowest(&marks, &columns, coverage);
+                let total = self.weighted_mean(&marks, &counted, coverage);
+                (counted, total)
+            }
+        };
 
         let mut dropped = Vec::new();
         for assignment in columns {
@@ -284,7 +304,9 @@ impl Plan {
                 continue;
             }
 
-            let free_days = days_late.min(days_left);
+            let limit = self.assignments[assignment].limit.unwrap_or(self.limit);
+            let free_days = days_late.min(days_left).min(limit);
+            coverage.note("limited", free_days < days_late.min(days_left));
             let charged_days = days_late - free_days;
             days_left -= free_days;
             coverage.note("partly free", free_days > 0 && charged_days > 0);
@@ -353,12 +375,60 @@ impl Plan {
         (2 * sum + weights).checked_div(2 * weights)
     }
 
+    /// Returns the assignments that count, and the total of categories with these `weights`.
+    fn by_category(
+        &self,
+        weights: [i64; 2],
+        marks: &[Option<i64>],
+        columns: &[usize],
+        coverage: &mut Coverage,
+    ) -> (Vec<usize>, Option<i64>) {
+        let mut all_counted = Vec::new();
+        let (mut numerator, mut denominator, mut shares) = (0, 1, 0);
+        for (category, share) in weights.into_iter().enumerate() {
+            let mut counted = columns.to_vec();
+            counted.retain(|&at| self.assignments[at].category == category && marks[at].is_some());
+            if category == 0 {
+                counted = self.without_lowest(marks, &counted, coverage);
+            }
+            coverage.note("empty category", counted.is_empty());
+            if counted.is_empty() {
+                continue;
+            }
+
+            // Add `share * sum / weight` to the fraction.
+            let weight_of = |at: usize| self.assignments[at].weight;
+            let weight: i64 = counted.iter().map(|&at| weight_of(at)).sum();
+            let sum: i64 = counted
+                .iter()
+                .map(|&at| weight_of(at) * marks[at].unwrap())
+                .sum();
+            numerator = numerator * weight + share * sum * denominator;
+            denominator *= weight;
+            shares += share;
+            all_counted.extend(counted);
+        }
+
+        let divisor = denominator * shares;
+        (
+            all_counted,
+            (2 * numerator + divisor).checked_div(2 * divisor),
+        )
+    }
+
     fn course_toml(&self) -> String {
+        let drops = match self.categories {
+            Some([first, second]) => format!(
+                "category = [{{ name = 'c0', weight = {first}, drop_lowest = {} }}, {{ name = 'c1', weight = {second} }}]",
+                self.drops
+            ),
+            None => format!("drop_lowest = {}", self.drops),
+        };
         let mut course = format!(
             "scale = {}\npass_mark = 50\nletter = [{{ letter = 'A', from = 0 }}]\n\
-             term = {{ drop_lowest = {}, free_late_days = {} }}\n\
+             term = {{ {drops}, free_late_days = {}, max_free_late_days = {} }}\n\
              late = {{ grace_minutes = {GRACE}, percent_per_day = 15, max_days = 5, floor = 40 }}\n",
-            self.scale, self.drops, self.budget
+            self.scale, self.budget, self.limit
         );
         for (name, assignment) in NAMES.iter().zip(&self.assignments) {
             let weight = assignment.weight as f64 / 8.0;
@@ -367,6 +437,12 @@ impl Plan {
             course += &format!(
                 "[[assignment]]\nname = '{name}'\nexercises = ['ex']\nweight = {weight}\ndue = {due}\nsections.g1 = {section_due}\n"
             );
+            if let Some(limit) = assignment.limit {
+                course += &format!("max_free_late_days = {limit}\n");
+            }
+            if self.categories.is_some() {
+                course += &format!("category = 'c{}'\n", assignment.category);
+            }
         }
         course
     }
@@ -443,7 +519,7 @@ fn random_terms_agree_with_the_model() {
     }
     assert_eq!(
         coverage.0.len(),
-        7,
+        9,
         "a kind of case never came up: {coverage:?}"
     );
 }

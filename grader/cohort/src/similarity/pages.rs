@@ -2,11 +2,13 @@
 
 use std::io;
 
+use jiff::tz::TimeZone;
 use maud::{Markup, html};
 
 use super::Compared;
 use super::copydetect::Side;
 use super::corpus::{Author, Corpus};
+use moulinette_model::dates;
 use moulinette_report::class::layout::{column, document, share, text};
 
 /// The number of authors named for one side of a pair.
@@ -16,7 +18,12 @@ const ALL: usize = usize::MAX;
 
 /// Renders the front page. `unread` are the uploads that could not be compared, and `limit` is the
 /// maximum number of pairs per exercise.
-pub(super) fn index(results: &[Compared], unread: &[Author], limit: u16) -> String {
+pub(super) fn index(
+    results: &[Compared],
+    unread: &[Author],
+    limit: u16,
+    zone: &TimeZone,
+) -> String {
     let exercises: Vec<&str> = results
         .iter()
         .map(|result| result.corpus.exercise.as_str())
@@ -28,7 +35,7 @@ pub(super) fn index(results: &[Compared], unread: &[Author], limit: u16) -> Stri
             "Starter code, public tests, comments, layout and names are ignored."
         }
         p.faint {
-            "Compared " (exercises.join(", ")) " on " (jiff::Timestamp::now().strftime("%F at %R UTC"))
+            "Compared " (exercises.join(", ")) " on " (dates::show(jiff::Timestamp::now(), zone))
             ". Later uploads are not included. For the course staff only: these pages show solutions."
         }
         (omissions(results, unread))

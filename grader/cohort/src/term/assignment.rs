@@ -13,6 +13,7 @@ use crate::{Attention, Class, CohortError, Concern, Status, Student, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
 use moulinette_model::adjustment::{Adjustment, Decisions};
+use moulinette_model::advise;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
@@ -80,12 +81,10 @@ impl Graded {
 
     /// Reports edits that are not applied, and uploads that are nobody's.
     pub fn review(&self) -> Result<Vec<Attention>, CohortError> {
-        let dir = self.class.dir.display();
+        let rescore = advise!("rescore {} --apply", self.class.dir.display());
         let mut notes = Vec::new();
         for file in self.unapplied_edits()? {
-            let text = format!(
-                "your edits of `{file}` are not in the marks; run `moulinette rescore {dir} --apply`"
-            );
+            let text = format!("your edits of `{file}` are not in the marks; run `{rescore}`");
             notes.push(self.note(Concern::Pending, &text));
         }
 

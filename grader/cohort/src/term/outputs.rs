@@ -13,8 +13,8 @@ use crate::outputs::{GRADES, PAGE};
 use crate::{Attention, CohortError, Concern, Row, Student, entry, grades, page, safe_cell};
 use moulinette_model::locale;
 use moulinette_model::points::Points;
-use moulinette_model::term::{Statement, Work};
-use moulinette_report::class::term::{TermAssignment, TermPage};
+use moulinette_model::term::{Category, Statement, Work};
+use moulinette_report::class::term::TermPage;
 use moulinette_report::{class, statement};
 
 /// The headings of `grades.csv` before those of the assignments.
@@ -88,15 +88,19 @@ impl Term {
 
     fn render_grades(&self, totals: &Totals<'_>) -> io::Result<Vec<u8>> {
         let mut headings = Vec::from(LEADING_HEADINGS.map(str::to_owned));
-        for graded in &self.assignments {
-            headings.push(assignment_heading(&graded.name));
+        for part in self.parts() {
+            headings.push(assignment_heading(&part.name));
+        }
+        let categories = &self.rules.term.categories;
+        for category in categories {
+            headings.push(safe_cell(&format!("{} (mean)", category.name)));
         }
         headings.extend(TRAILING_HEADINGS.map(str::to_owned));
 
         let mut csv = grades::writer();
         csv.write_record(headings)?;
         for (row, statement) in totals.rows.iter().zip(&totals.statements) {
-            let cells = grade_cells(row, statement);
+            let cells = grade_cells(row, statement, categories);
             csv.write_record(cells.iter().map(|cell| safe_cell(cell)))?;
         }
         csv.into_inner().map_err(csv::IntoInnerError::into_error)
@@ -104,16 +108,6 @@ impl Term {
 
     /// Returns the HTML page for the course staff.
     fn render_page(&self, totals: &Totals<'_>) -> String {
-        let mut assignments = Vec::new();
-        for graded in &self.assignments {
-            assignments.push(TermAssignment {
-                name: graded.name.clone(),
-                due: graded.due(),
-                class: graded.class.dir.display().to_string(),
-                state: graded.class.manifest.revision.number,
-            });
-        }
-
         let mut students = Vec::new();
         for (row, statement) in totals.rows.iter().zip(&totals.statements) {
             let student = class::Student {
@@ -128,7 +122,7 @@ impl Term {
 
         let page = TermPage {
             rules: &self.rules,
-            assignments,
+            assignments: self.parts(),
             students,
             attention: page::list_attention(&totals.attention),
         };
@@ -146,8 +140,8 @@ fn assignment_heading(name: &str) -> String {
 }
 
 /// Returns a student's cells of `grades.csv`, not yet escaped: those of [`LEADING_HEADINGS`], the
-/// mark of each assignment, and those of [`TRAILING_HEADINGS`].
-fn grade_cells(row: &Row<'_>, statement: &Statement) -> Vec<String> {
+/// mark of each assignment, the mean of each category, and those of [`TRAILING_HEADINGS`].
+fn grade_cells(row: &Row<'_>, statement: &Statement, categories: &[Category]) -> Vec<String> {
     let mut cells = vec![
         row.student.id.to_string(),
         row.student.name.clone(),
@@ -171,6 +165,10 @@ fn grade_cells(row: &Row<'_>, statement: &Statement) -> Vec<String> {
         if matches!(entry.work, Work::Excused(_)) {
             excused.push(entry.assignment.as_str());
         }
+    }
+
+    for category in categories {
+        cells.push(mark_cell(statement.means.get(&category.name).copied()));
     }
 
     cells.push(dropped.join("|"));

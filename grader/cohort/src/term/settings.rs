@@ -4,8 +4,11 @@ use super::assignment::Graded;
 use crate::{Attention, CohortError, Concern, changes};
 use moulinette_course::Course;
 use moulinette_course::catalog::read_rules;
+use moulinette_model::advise;
 use moulinette_model::points::Weight;
 use moulinette_model::rules::CourseRules;
+use moulinette_model::term::Category;
+use moulinette_report::class::term::TermAssignment;
 
 const FILE: &str = "course.toml";
 /// The path of [`FILE`] in a course.
@@ -38,11 +41,21 @@ pub(super) fn resolve(
         require_class_fits_rules(graded, &rules, &course_toml_label)?;
 
         notes.extend(report_unapplied_changes(graded, &course));
+        notes.extend(report_other_exercises(graded, &rules));
         rules_by_class.push(rules);
     }
 
     let rules = require_agreement(rules_by_class, assignments)?;
-    notes.extend(report_ineffective_settings(&rules, assignments));
+    for graded in assignments {
+        require_category(graded, &rules)?;
+        if graded.class.manifest.assignment.is_none() {
+            let text = format!(
+                "graded without `--assignment`, so it is named after its directory and weighs {}",
+                rules.assignment_weight(&graded.name).number()
+            );
+            notes.push(graded.note(Concern::Ignored, &text));
+        }
+    }
     Ok((rules, notes))
 }
 
@@ -81,28 +94,74 @@ fn require_class_fits_rules(
 
     if graded.rules.scale != rules.scale {
         return Err(CohortError::Input(format!(
-            "`{dir}` has marks out of {}, but `{file}` has `scale = {}`; apply that file with `moulinette rescore`",
-            graded.rules.scale, rules.scale
+            "`{dir}` has marks out of {}, but `{file}` has `scale = {}`; apply that file with `{}`",
+            graded.rules.scale,
+            rules.scale,
+            advise!("rescore {} --apply", dir)
         )));
     }
     Ok(())
 }
 
-/// Reports each setting of `course` that differs from those with which the class was scored.
+/// Fails if the term has categories, and the assignment of a class is in none.
+fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), CohortError> {
+    let name = &graded.name;
+    if rules.term.categories.is_empty() || rules.assignment_category(name).is_some() {
+        return Ok(());
+    }
+    Err(CohortError::Input(format!(
+        "`{name}` is in none of the term's categories; in {FILE}, give the `[[assignment]]` of that name a `category`"
+    )))
+}
+
+/// Reports each setting in the rubrics of `course` that differs from those with which the class was
+/// scored.
 fn report_unapplied_changes(graded: &Graded, course: &Course) -> Vec<Attention> {
     let manifest = &graded.class.manifest;
-    let new_text = course.text(PATH).unwrap_or_default();
+    let rescore = advise!("rescore {} --apply", graded.class.dir.display());
 
     let mut notes = Vec::new();
-    for change in changes::in_rubric(FILE, manifest.rubrics.text(FILE), &new_text, manifest) {
-        let text = format!(
-            "its marks do not reflect `{change}`; run `moulinette rescore {} --apply` with the same `--rubrics` \
-             and `--course`",
-            graded.class.dir.display()
-        );
-        notes.push(graded.note(Concern::Pending, &text));
+    for (name, applied_text) in manifest.rubrics.files() {
+        let new_text = course.text(&format!("rubrics/{name}")).unwrap_or_default();
+        for change in changes::in_rubric(name, applied_text, &new_text, manifest) {
+            // `report_other_exercises` has the remedy for this one.
+            if change.source != FILE
+                || change.key != format!("assignment.{}.exercises", graded.name)
+            {
+                let text = format!("its marks do not reflect `{change}`; run `{rescore}`");
+                notes.push(graded.note(Concern::Pending, &text));
+            }
+        }
     }
     notes
+}
+
+/// Reports a class that was graded on other exercises than its assignment has now.
+fn report_other_exercises(graded: &Graded, rules: &CourseRules) -> Option<Attention> {
+    let assignment = rules.assignment(graded.class.manifest.assignment.as_ref()?)?;
+    let mut assigned = assignment.exercises.clone();
+    assigned.sort();
+    let marked = graded.class.exercises();
+    if assigned == marked {
+        return None;
+    }
+
+    let names: Vec<&str> = marked.iter().map(|id| id.as_str()).collect();
+    let problem = format!(
+        "its marks are for {}, but the assignment has other exercises",
+        names.join(", ")
+    );
+
+    // The instructor may have chosen some of the exercises with `-e`.
+    let mut expected = graded.class.manifest.assigned_exercises(rules);
+    expected.sort();
+    if expected == marked {
+        return Some(graded.note(Concern::Ignored, &problem));
+    }
+
+    let cohort = advise!("cohort --output {}", graded.class.dir.display());
+    let text = format!("{problem}; run `{cohort}`");
+    Some(graded.note(Concern::Pending, &text))
 }
 
 /// Returns the rules of the last class, provided that those of the others give the same totals.
@@ -138,6 +197,12 @@ fn first_difference(
         .iter()
         .any(|graded| a.assignment_weight(&graded.name) != b.assignment_weight(&graded.name));
 
+    let roles_differ = assignments.iter().any(|graded| {
+        let name = &graded.name;
+        a.assignment_category(name) != b.assignment_category(name)
+            || a.free_day_limit(name) != b.free_day_limit(name)
+    });
+
     if a.term != b.term {
         Some("`[term]` tables")
     } else if a.scale != b.scale {
@@ -148,21 +213,24 @@ fn first_difference(
         Some("letters")
     } else if weights_differ {
         Some("weights of assignments")
+    } else if roles_differ {
+        Some("categories or limits of free late days")
     } else {
         None
     }
 }
 
-/// Reports settings that have less effect than they seem to.
-fn report_ineffective_settings(rules: &CourseRules, assignments: &[Graded]) -> Vec<Attention> {
+/// Reports settings that do not have the effect that they seem to have on these `parts`.
+pub(super) fn review(rules: &CourseRules, parts: &[TermAssignment]) -> Vec<Attention> {
+    let is_given = |name: &str| parts.iter().any(|part| part.name == name);
     let mut notes = Vec::new();
 
     for known in &rules.assignments {
         // A course may define more assignments than one term uses. One is taken to belong to this
-        // term if it was given a due date, or a weight other than the default.
-        let is_in_this_term = known.due.is_some() || known.weight != Weight::ONE;
-        let has_class = assignments.iter().any(|graded| graded.name == known.name);
-        if is_in_this_term && !has_class {
+        // term if it was given a due date, a category, or a weight other than the default.
+        let is_in_this_term =
+            known.due.is_some() || known.category.is_some() || known.weight != Weight::ONE;
+        if is_in_this_term && !is_given(&known.name) {
             let text = format!(
                 "{}: no class was given for it, so it is not in the total",
                 known.name
@@ -170,20 +238,43 @@ fn report_ineffective_settings(rules: &CourseRules, assignments: &[Graded]) -> V
             notes.push(Attention::new(Concern::Ignored, text));
         }
     }
-
-    for graded in assignments {
-        if graded.class.manifest.assignment.is_none() {
+    for external in &rules.term.external {
+        if !is_given(&external.name) {
             let text = format!(
-                "graded without `--assignment`, so it is named after its directory and weighs {}",
-                rules.assignment_weight(&graded.name).number()
+                "{}: no CSV file with these marks was given, so they are not in the total",
+                external.name
             );
-            notes.push(graded.note(Concern::Ignored, &text));
+            notes.push(Attention::new(Concern::Ignored, text));
         }
     }
 
-    if rules.term.drop_lowest as usize >= assignments.len() {
-        let text = "`drop_lowest` would leave no mark, so each student's highest one counts";
-        notes.push(Attention::new(Concern::Ignored, text));
+    for category in rules.term.groups() {
+        let members = parts.iter().filter(|part| part.category == category.name);
+        let weights: Vec<Weight> = members.map(|part| part.weight).collect();
+        notes.extend(review_category(&category, &weights));
     }
     notes
+}
+
+/// Reports a category that has no marks, or whose drops are questionable. `weights` are those of
+/// its marks.
+fn review_category(category: &Category, weights: &[Weight]) -> Option<Attention> {
+    if weights.is_empty() {
+        let text = format!(
+            "the category `{}` has no marks, so the others make up the whole total",
+            category.name
+        );
+        return Some(Attention::new(Concern::Ignored, text));
+    }
+    if let Some(warning) = category.warn_of_unequal_weights(weights) {
+        return Some(Attention::new(Concern::Conflict, warning));
+    }
+    if category.drop_lowest as usize >= weights.len() {
+        let text = format!(
+            "{} would leave no mark, so each student's highest one counts",
+            category.drop_setting()
+        );
+        return Some(Attention::new(Concern::Ignored, text));
+    }
+    None
 }

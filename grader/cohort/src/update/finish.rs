@@ -13,6 +13,7 @@ use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentI
 use crate::{announce, history, outputs, review, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
+use moulinette_model::advise;
 
 type Outcomes = BTreeMap<StudentId, Outcome>;
 
@@ -74,7 +75,12 @@ impl Update {
         announce: impl FnOnce(&str) -> io::Result<()>,
     ) -> Result<Published<'_>, CohortError> {
         self.record(catalog, command, announce)?;
-        outputs::publish(&self.class, catalog, &self.notes)
+        outputs::publish(
+            &self.class,
+            catalog,
+            &self.notes,
+            self.export_review.as_ref(),
+        )
     }
 
     /// Does the work of [`Self::finish`], except for the outputs.
@@ -217,9 +223,9 @@ impl Update {
         }
         Err(CohortError::Stored(format!(
             "these students would lose their marks, because their uploads lack results:\n{}\nNo grade was changed. \
-             Run `moulinette cohort --output {}` to grade them, or add `--confirm` to withdraw the marks.",
+             Run `{}` to grade them, or add `--confirm` to withdraw the marks.",
             withdrawn.join("\n"),
-            class.dir.display()
+            advise!("cohort --output {}", class.dir.display())
         )))
     }
 }

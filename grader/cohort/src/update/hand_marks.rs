@@ -8,6 +8,7 @@ use crate::layout::HAND_MARKS;
 use crate::sheet::SheetError;
 use crate::{CohortError, Concern, ledger, storage};
 use moulinette_course::catalog::Catalog;
+use moulinette_model::advise;
 
 /// Restoring a state writes its sheet here, and leaves the instructor's alone.
 const RESTORED: &str = "restored-hand-marks.csv";
@@ -56,7 +57,8 @@ impl Update {
                 return self.write_restored_sheet(&sheet);
             }
             let text = format!(
-                "{HAND_MARKS} was saved during this run; `moulinette rescore --apply` applies it"
+                "{HAND_MARKS} was saved during this run; `{}` applies it",
+                advise!("rescore {} --apply", self.class.dir.display())
             );
             self.note(Concern::Ignored, text);
             return Ok(());

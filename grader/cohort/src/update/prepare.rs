@@ -7,6 +7,7 @@ use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
 use crate::{Attention, CohortError, Concern, announce, changes, old_rules, renumbering, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
+use moulinette_model::advise;
 
 impl Update {
     /// Takes over the rubrics of `course`, the assignment of `catalog`, the adjustments and the
@@ -52,15 +53,16 @@ impl Update {
         for (id, package) in &catalog.packages {
             let Some(graded_key) = graded_with.get(id) else {
                 return Err(CohortError::Input(format!(
-                    "{id} is now part of the assignment, but the class has not stored or graded it; grade the \
-                     download again with `moulinette cohort DOWNLOAD --output {}`",
+                    "{id} is now part of the assignment, but the class has not stored or graded it; give the \
+                     whole download to `cohort` again, with `{}` as its `--output`",
                     self.class.dir.display()
                 )));
             };
             if *graded_key != package.key {
                 return Err(CohortError::Input(format!(
                     "the class was graded with other checks for {id}; use the same program, `--course`, \
-                     `extensions` setting and `tests` of the assignment, or grade again with `moulinette cohort`"
+                     `extensions` setting and `tests` of the assignment, or grade again with `{}`",
+                    advise!("cohort --output {}", self.class.dir.display())
                 )));
             }
         }
@@ -103,9 +105,7 @@ impl Update {
         for id in self.class.exercises() {
             if let Err(error) = catalog.rules.require_one_due_date(&id) {
                 // The message ends with the name of an option, which this completes.
-                return Err(CohortError::Input(format!(
-                    "{error} of `moulinette cohort`"
-                )));
+                return Err(CohortError::Input(format!("{error} of `cohort`")));
             }
         }
         Ok(())

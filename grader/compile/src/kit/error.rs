@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::harness::HarnessError;
 use crate::instrumentation::ToolchainTestError;
 use moulinette_course::handout::Damaged;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 
 /// A failure to provide a kit. It is never the submission's fault.
@@ -59,7 +60,8 @@ pub enum KitError {
     },
     /// Cargo succeeded but did not report an expected artifact.
     #[error(
-        "cargo built the kit of {exercise} but named no library for `{library}`; run `moulinette kit clean` and try again"
+        "cargo built the kit of {exercise} but named no library for `{library}`; run `{clean}` and try again",
+        clean = advise!("kit clean")
     )]
     NotBuilt {
         /// The exercise being built.

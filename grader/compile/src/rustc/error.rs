@@ -7,6 +7,7 @@ use sandbox::SandboxError;
 
 use moulinette_host::toolchain::ToolchainError;
 use moulinette_host::workdir::WorkdirError;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::Finding;
@@ -38,7 +39,8 @@ pub enum BuildError {
     Truncated(PathBuf),
     /// The control program failed.
     #[error(
-        "cannot grade {exercise}: known-good code also fails on this host, so no mark is given\n{reason}\nrun `moulinette doctor`, or repeat the command with `-v`"
+        "cannot grade {exercise}: known-good code also fails on this host, so no mark is given\n{reason}\nrun `{doctor}`, or repeat the command with `-v`",
+        doctor = advise!("doctor")
     )]
     Control {
         /// The exercise whose kit and limits were used.
@@ -48,7 +50,7 @@ pub enum BuildError {
     },
     /// The checks do not compile, even in part. This is the submission's fault only if they compile
     /// with the reference.
-    #[error("the checks of {exercise} do not compile:\n{text}\nrun `moulinette verify {exercise}`")]
+    #[error("the checks of {exercise} do not compile:\n{text}\nrun `{verify}`", verify = advise!("verify {}", exercise))]
     Checks {
         /// The exercise.
         exercise: ExerciseId,

@@ -294,7 +294,7 @@ fn suggest(entry: &str, places: &Places, package: &Package) -> String {
 
     let groups = Vec::from_iter(package.suite.groups().into_iter().take(MAX_SUGGESTED));
     let fallback = if groups.is_empty() {
-        "name a file or module with tests; `moulinette show` lists the checks".to_owned()
+        "name a file or module with tests, or a check".to_owned()
     } else {
         format!("name a file or module, such as `{}`", groups.join("`, `"))
     };

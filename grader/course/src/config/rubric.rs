@@ -37,7 +37,7 @@ pub struct RubricFile {
     /// That cap, from 0 to 100, if it differs from the one in course.toml.
     #[schemars(extend("maximum" = 100))]
     critical_cap: Option<Points>,
-    /// The criteria. Those without `bonus` add up to 100 points.
+    /// The criteria. The points of those without `bonus` may have any sum, which is scaled to 100.
     criterion: Vec<CriterionTable>,
     /// Penalties that differ from the defaults in course.toml.
     #[serde(default)]
@@ -258,7 +258,7 @@ fn assemble(
 /// `last_regular`, the last without a bonus.
 fn path_of(error: &RubricError, last_regular: usize) -> String {
     let (index, key) = match *error {
-        RubricError::Sum(_) | RubricError::NoAutomaticPoints => (last_regular, "points"),
+        RubricError::NoAutomaticPoints => (last_regular, "points"),
         RubricError::DuplicateCriterion { criterion, .. } => (criterion, "id"),
         RubricError::NoChecks { criterion } => (criterion, "checks"),
         RubricError::NoPoints { criterion } => (criterion, "points"),
@@ -270,7 +270,6 @@ fn path_of(error: &RubricError, last_regular: usize) -> String {
 
 fn remedy_for(error: &RubricError) -> &'static str {
     match error {
-        RubricError::Sum(_) => "adjust `points` (or `cap`) of the criteria without `bonus`",
         RubricError::NoAutomaticPoints => "leave some points to criteria with checks",
         RubricError::DuplicateCriterion { .. } => "rename one of them",
         RubricError::NoChecks { .. } => {
@@ -297,7 +296,7 @@ fn void_checks(
         let is_known = checks.iter().any(|check| check.id == *id);
         if !is_known {
             let known = checks.iter().map(|check| &check.id);
-            let fallback = "`moulinette rubric show` lists the checks";
+            let fallback = "write the ID that reports give the check";
             let remedy = suggest(&id.to_string(), known, fallback);
             source.report(&path, format!("unknown check `{id}`"), &remedy);
         }

@@ -7,6 +7,7 @@ use moulinette_compile::context::PrepareError;
 use moulinette_compile::kit::KitError;
 use moulinette_compile::rustc::BuildError;
 use moulinette_host::workdir::WorkdirError;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use sandbox::{SandboxError, Termination};
 
@@ -27,8 +28,9 @@ pub enum RunError {
     Judge(#[from] JudgeError),
     /// The reference does not pass the exercise's public tests.
     #[error(
-        "the course is broken: `reference/{exercise}` does not pass its own public tests, so no mark is given\n  {}\ncorrect the reference or the tests; `moulinette verify {exercise}` shows the details",
-        problems.join("\n  ")
+        "the course is broken: `reference/{exercise}` does not pass its own public tests, so no mark is given\n  {}\ncorrect the reference or the tests; `{verify}` shows the details",
+        problems.join("\n  "),
+        verify = advise!("verify {}", exercise)
     )]
     Reference {
         /// The exercise.
@@ -89,7 +91,7 @@ pub enum JudgeError {
         termination: Termination,
     },
     /// The judge omitted a result.
-    #[error("the judge `{0}` did not answer every check; run `moulinette kit clean` and try again")]
+    #[error("the judge `{0}` did not answer every check; run `{clean}` and try again", clean = advise!("kit clean"))]
     Incomplete(PathBuf),
     /// A path cannot be encoded in the JSON request.
     #[error("the path `{0}` is not UTF-8; use another cache or temporary directory")]

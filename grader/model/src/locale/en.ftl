@@ -24,7 +24,7 @@ concepts-to-review = Concepts to review
 ## The whole grading
 
 no-mark = No mark: grading is incomplete
-no-mark-preview = These points are a preview. For a mark, run `moulinette grade .`
+no-mark-preview = These points are a preview. For a mark, run `{ $command }`
 mark = Mark { $mark } / { $scale }
 mark-automatic = Automatic part { $mark } / { $scale } (rescaled; awaiting hand marks)
 mark-letter = letter { $letter }
@@ -56,18 +56,27 @@ term-title = Statement for the term
 term-total = Total { $mark } / { $scale }
 term-no-total = No total yet: a mark is pending
 term-all-excused = No total: all work is excused
+term-column-category = Category
 term-column-due = Due
 term-column-late = Days late
 term-column-free = Free days used
 term-column-weight = Weight
 term-kept = late work keeps { $percent } %
 term-without-free-days = { $mark } without free days
+term-free-limit =
+    { $count ->
+        [0] free days cannot be used here
+        [one] at most one free day can be used here
+       *[other] at most { $count } free days can be used here
+    }
 term-replaced = mark set by the instructor: { $reason }
 term-adjusted = mark adjusted by the instructor: { $reason }
 term-excused = excused: { $reason }
+term-excused-plainly = excused
 term-pending = no final mark yet
 term-dropped = dropped
 term-calculation = Calculation
+term-total-formula = Total: { $formula }
 term-rule-free = Free late days: { $used } of { $budget } used. They are spent in the order of the due dates, before any mark is dropped. Only the other days late cost points.
 term-rule-drop =
     { $count ->
@@ -75,6 +84,7 @@ term-rule-drop =
        *[other] The { $count } lowest marks are dropped, but one mark always stays.
     }
 term-rule-mean = The total is the weighted mean of the marks that count, rounded to two decimals. Work that was not submitted counts as 0, and excused work is left out.
+term-rule-categories = Each category has the weighted mean of its marks that count. The total is the weighted mean of the categories, which are rounded only to show them. Work that was not submitted counts as 0. Excused work is left out, and so is a category without a mark.
 term-rule-pending = Free late days are spent and marks are dropped once every mark is final.
 
 ## Gates
@@ -185,7 +195,7 @@ case-stderr = Standard error:
 returns-normally = returns normally
 hint = Hint: { $text }
 hint-for = Hint for { $requirement }: { $text }
-hint-reread = Reread requirement { $requirement } in `moulinette show { $exercise }`.
+hint-reread = Reread requirement { $requirement } in `{ $command }`.
 hint-concepts = Course concepts to review: { $concepts }.
 
 ## Terminal summary and explain
@@ -214,7 +224,7 @@ lines-omitted =
     }
 other-undocumented = and { $count } more without documentation; `#![warn(missing_docs)]` lists them all
 same-cause = Same cause: { $names }
-one-check-in-full = One check in full: { $command } CHECK
+one-check-in-full = One check in full: { $command }
 run-public-test = Run it in your crate: { $command }
 finding-note = note: { $text }
 
@@ -261,12 +271,12 @@ plot-growth = CPU time of one operation, on logarithmic axes. Only the slope cou
 
 ## Platform reports
 
-details-too-long = Some details are too long to show here; run `moulinette explain { $exercise }`.
+details-too-long = Some details are too long to show here; run `{ $command }`.
 github-result = result
 github-missing = missing exercises
 github-notes = notes
 github-summary = summary
-github-omitted = { $count } more { $level }s; `moulinette explain` shows them all.
+github-omitted = { $count } more { $level }s; `{ $command }` shows them all.
 gradescope-not-final = The score counts only the points that are certain, and is not final.
 gradescope-regrade = Grading is incomplete: regrade before publishing
 
@@ -276,7 +286,7 @@ replay-offer = Run it again on your current code:
 replay-offer-test = Run it again on your current code (add `--write-test` to get it as a Rust test):
 replay-whole-check = No counterexample is stored for this check, so the whole check was run.
 replay-omitted = (earlier lines omitted: { $count })
-replay-case-passes = ✓ This case now passes. Run `moulinette grade` for the other cases of the check.
+replay-case-passes = ✓ This case now passes. Run `{ $command }` for the other cases of the check.
 replay-passes = ✓ The check passes.
 replay-inconclusive = ? The result is inconclusive.
 replay-now-fails = ✗ The check now fails.
@@ -391,7 +401,7 @@ init-kept =
 init-updated = updated `{ $path }`
 init-removed = removed `{ $path }`, which the course no longer has
 init-edited = the course has changed `{ $path }`, which you have edited; yours was kept, and the new one is `{ $copy }`
-init-differs = kept `{ $path }`, which differs from the course's `{ $copy }`; if you never edited it, delete it and run `init` again
+init-differs = kept `{ $path }`, which differs from the course's `{ $copy }`; if you never edited it, delete it and run the same command again
 init-obsolete = the course no longer has `{ $path }`; delete it unless your work needs it
 init-unknown = the course has no `{ $path }`; delete it unless you wrote it
 init-later = { $exercise } already has the tests of `{ $assignment }`, so it was left as it is; to update it, run `init` for the latest assignment
@@ -432,7 +442,7 @@ template-phrases =
     .architecture = this handout does not run on
     .emulation = To emulate x86-64 in the dev container, add --platform=linux/amd64 after FROM in its Dockerfile.
     .installed = installed $handout
-    .settings = Settings of install.sh and grade.sh. `moulinette init` changes those that it is given as options.
+    .settings = Settings of install.sh and grade.sh. `init` changes those that it is given as options.
     .url = The address of the handout archive. {"{arch}"} stands for the output of
     .checksum = The accepted checksums, one per architecture. If empty, the one published at the address plus
     .assignment = The assignment that CI grades. If empty, CI grades all released exercises of the handout.

@@ -28,7 +28,7 @@ concepts-to-review = Notions à revoir
 ## The whole grading
 
 no-mark = Pas de note : la correction est incomplète
-no-mark-preview = Ces points sont un aperçu. Pour obtenir une note, lancez `moulinette grade .`
+no-mark-preview = Ces points sont un aperçu. Pour obtenir une note, lancez `{ $command }`
 mark = Note { $mark } / { $scale }
 mark-automatic = Partie automatique { $mark } / { $scale } (ramenée au maximum ; en attente de la correction manuelle)
 mark-letter = lettre { $letter }
@@ -60,18 +60,27 @@ term-title = Relevé du semestre
 term-total = Moyenne { $mark } / { $scale }
 term-no-total = Pas encore de moyenne : une note est en attente
 term-all-excused = Pas de moyenne : dispense pour tous les devoirs
+term-column-category = Catégorie
 term-column-due = Échéance
 term-column-late = Jours de retard
 term-column-free = Jours de grâce utilisés
 term-column-weight = Coefficient
 term-kept = le travail en retard garde { $percent } %
 term-without-free-days = { $mark } sans les jours de grâce
+term-free-limit =
+    { $count ->
+        [0] aucun jour de grâce n'est utilisable ici
+        [one] un seul jour de grâce est utilisable ici
+       *[other] au plus { $count } jours de grâce sont utilisables ici
+    }
 term-replaced = note fixée par l'enseignant : { $reason }
 term-adjusted = note ajustée par l'enseignant : { $reason }
 term-excused = dispense : { $reason }
+term-excused-plainly = dispense
 term-pending = pas encore de note définitive
 term-dropped = note écartée
 term-calculation = Calcul
+term-total-formula = Moyenne générale : { $formula }
 term-rule-free = Jours de grâce utilisés : { $used } sur { $budget }. Ils sont décomptés dans l'ordre des échéances, avant d'écarter une note. Seuls les autres jours de retard coûtent des points.
 term-rule-drop =
     { $count ->
@@ -79,6 +88,7 @@ term-rule-drop =
        *[other] Les { $count } notes les plus basses sont écartées, mais il reste toujours une note.
     }
 term-rule-mean = La moyenne est pondérée par les coefficients des notes retenues, puis arrondie à deux décimales. Un devoir non rendu compte pour 0, et un devoir avec dispense ne compte pas.
+term-rule-categories = Chaque catégorie a la moyenne pondérée de ses notes retenues. La moyenne générale est pondérée par les coefficients des catégories, dont les moyennes ne sont arrondies que pour l'affichage. Un devoir non rendu compte pour 0. Un devoir avec dispense ne compte pas, ni une catégorie sans note.
 term-rule-pending = Les jours de grâce sont décomptés et les notes écartées une fois toutes les notes définitives.
 
 ## Gates
@@ -193,7 +203,7 @@ case-stderr = Sortie d'erreur :
 returns-normally = se termine normalement
 hint = Indice : { $text }
 hint-for = Indice pour { $requirement } : { $text }
-hint-reread = Relisez l'exigence { $requirement } dans `moulinette show { $exercise }`.
+hint-reread = Relisez l'exigence { $requirement } dans `{ $command }`.
 hint-concepts = Notions du cours à revoir : { $concepts }.
 
 ## Terminal summary and explain
@@ -222,7 +232,7 @@ lines-omitted =
     }
 other-undocumented = et { $count } de plus sans documentation ; `#![warn(missing_docs)]` les liste tous
 same-cause = Même cause : { $names }
-one-check-in-full = Le détail d'une vérification : { $command } VÉRIFICATION
+one-check-in-full = Le détail d'une vérification : { $command }
 run-public-test = À lancer dans votre crate : { $command }
 finding-note = remarque : { $text }
 
@@ -269,12 +279,12 @@ plot-growth = Temps CPU d'une opération, en échelles logarithmiques. Seule la 
 
 ## Platform reports
 
-details-too-long = Certains détails sont trop longs pour figurer ici ; lancez `moulinette explain { $exercise }`.
+details-too-long = Certains détails sont trop longs pour figurer ici ; lancez `{ $command }`.
 github-result = résultat
 github-missing = exercices non rendus
 github-notes = remarques
 github-summary = résumé
-github-omitted = { $count } autres annotations de niveau `{ $level }` ; `moulinette explain` les montre toutes.
+github-omitted = { $count } autres annotations de niveau `{ $level }` ; `{ $command }` les montre toutes.
 gradescope-not-final = La note ne compte que les points acquis et n'est pas définitive.
 gradescope-regrade = La correction est incomplète : relancez-la avant de publier
 
@@ -284,7 +294,7 @@ replay-offer = Pour rejouer ce cas sur votre code actuel :
 replay-offer-test = Pour rejouer ce cas sur votre code actuel (`--write-test` en fait un test Rust) :
 replay-whole-check = Aucun contre-exemple n'est enregistré : toute la vérification a été relancée.
 replay-omitted = (lignes précédentes omises : { $count })
-replay-case-passes = ✓ Ce cas réussit maintenant. Lancez `moulinette grade` pour les autres cas.
+replay-case-passes = ✓ Ce cas réussit maintenant. Lancez `{ $command }` pour les autres cas.
 replay-passes = ✓ La vérification réussit.
 replay-inconclusive = ? Le résultat est indécis.
 replay-now-fails = ✗ La vérification échoue maintenant.
@@ -399,7 +409,7 @@ init-kept =
 init-updated = `{ $path }` mis à jour
 init-removed = `{ $path }` supprimé, car il ne fait plus partie du cours
 init-edited = le cours a changé `{ $path }`, que vous avez modifié ; votre version est conservée, et la nouvelle est `{ $copy }`
-init-differs = `{ $path }` est conservé, mais diffère de la version du cours, `{ $copy }` ; si vous ne l'avez jamais modifié, supprimez-le et relancez `init`
+init-differs = `{ $path }` est conservé, mais diffère de la version du cours, `{ $copy }` ; si vous ne l'avez jamais modifié, supprimez-le et relancez la même commande
 init-obsolete = `{ $path }` ne fait plus partie du cours ; supprimez-le, sauf si votre travail en a besoin
 init-unknown = `{ $path }` ne fait pas partie du cours ; supprimez-le, sauf si vous l'avez écrit
 init-later = { $exercise } contient déjà les tests de `{ $assignment }` et reste donc inchangé ; pour le mettre à jour, lancez `init` pour le dernier devoir
@@ -440,7 +450,7 @@ template-phrases =
     .architecture = cette archive ne fonctionne pas sur
     .emulation = Pour émuler x86-64 dans le conteneur de développement, ajoutez --platform=linux/amd64 après FROM dans son Dockerfile.
     .installed = installé : $handout
-    .settings = Réglages de install.sh et grade.sh. `moulinette init` modifie ceux qu'il reçoit en option.
+    .settings = Réglages de install.sh et grade.sh. `init` modifie ceux qu'il reçoit en option.
     .url = L'adresse de l'archive du cours. {"{arch}"} y représente le résultat de
     .checksum = Les empreintes acceptées, une par architecture. Par défaut, celle publiée à la même adresse suivie de
     .assignment = Le devoir que la CI corrige. Par défaut, tous les exercices publiés de l'archive.

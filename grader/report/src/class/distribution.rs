@@ -15,15 +15,27 @@ const FAILED: RGBColor = RGBColor(224, 130, 60);
 const GREY: RGBColor = RGBColor(128, 128, 128);
 
 /// Renders the numbers of students by outcome, the mean and median mark, and the histogram.
+///
+/// The last three count a student who awaits hand marks with the automatic part, and say so.
 pub(super) fn render(page: &ClassPage) -> Markup {
     let mut marks: Vec<f64> = page
         .rows
         .iter()
-        .filter_map(|row| Some(row.mark?.number()))
+        .filter_map(|row| Some(row.mark.or(row.automatic_part)?.number()))
         .collect();
     marks.sort_by(f64::total_cmp);
 
     let mark_count = marks.len();
+    let awaiting = page
+        .rows
+        .iter()
+        .filter(|row| row.automatic_part.is_some())
+        .count();
+    let (suffix, axis) = if awaiting > 0 {
+        (" (automatic part)", "Mark, or automatic part")
+    } else {
+        ("", "Mark")
+    };
     let passed = page
         .rows
         .iter()
@@ -37,21 +49,25 @@ pub(super) fn render(page: &ClassPage) -> Markup {
         dl.figures {
             div { dt { "Students" } dd { (page.rows.len()) } }
             div { dt { "Passed" } dd { (passed) } }
-            div { dt { "Not passed" } dd { (mark_count - passed - undecided) } }
+            div { dt { "Not passed" } dd { (mark_count - awaiting - passed - undecided) } }
             @if undecided > 0 { div { dt { "Undecided" } dd { (undecided) } } }
+            @if awaiting > 0 { div { dt { "Awaiting hand marks" } dd { (awaiting) } } }
             div { dt { "No mark" } dd { (page.rows.len() - mark_count) } }
             @if mark_count > 0 {
                 @let mean = marks.iter().sum::<f64>() / mark_count as f64;
                 @let median = marks[(mark_count - 1) / 2].midpoint(marks[mark_count / 2]);
-                div { dt { "Mean" } dd { (format!("{mean:.1}")) } }
-                div { dt { "Median" } dd { (format!("{median:.1}")) } }
+                div { dt { "Mean" (suffix) } dd { (format!("{mean:.1}")) } }
+                div { dt { "Median" (suffix) } dd { (format!("{median:.1}")) } }
             }
         }
         @if mark_count > 0 {
-            @match histogram(&marks, page.pass_mark.number(), page.scale.into()) {
+            @match histogram(&marks, page.pass_mark.number(), page.scale.into(), axis) {
                 Ok(svg) => figure {
                     div role="img" aria-label="Histogram of the marks" { (PreEscaped(svg)) }
-                    figcaption.faint { "The vertical line is the pass mark, " (page.pass_mark) "." }
+                    figcaption.faint {
+                        "The vertical line is the pass mark, " (page.pass_mark) "."
+                        @if awaiting > 0 { " Students who await hand marks count with their automatic part, rescaled to the maximum." }
+                    }
                 },
                 Err(error) => p.warning { "Cannot draw the histogram: " (error) },
             }
@@ -62,7 +78,12 @@ pub(super) fn render(page: &ClassPage) -> Markup {
 /// Draws the number of students per range of marks as SVG, with a line at the pass mark.
 ///
 /// The range from zero to `maximum`, the highest mark of the scale, is divided into `BINS` bins.
-fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<dyn Error>> {
+fn histogram(
+    marks: &[f64],
+    pass_mark: f64,
+    maximum: f64,
+    axis: &str,
+) -> Result<String, Box<dyn Error>> {
     let bin_width = maximum / BINS as f64;
     let mut all = [0u32; BINS];
     let mut failed = [0u32; BINS];
@@ -91,7 +112,7 @@ fn histogram(marks: &[f64], pass_mark: f64, maximum: f64) -> Result<String, Box<
             .label_style(("sans-serif", 16))
             .x_label_formatter(&|mark: &f64| Points::rounded(*mark).to_string())
             .y_labels(7)
-            .x_desc("Mark")
+            .x_desc(axis)
             .y_desc("Students")
             .draw()?;
 

@@ -8,7 +8,8 @@ use maud::{Markup, html};
 use super::layout::{self, column, text};
 use super::{Attention, ClassPage, Row, Student, distribution, heat_map, uploads};
 use crate::{count, escape, view};
-use moulinette_model::points::Points;
+use moulinette_model::dates;
+use moulinette_model::points::{Points, Weight};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::term::{Statement, TermEntry, Work};
 
@@ -25,17 +26,21 @@ pub struct TermPage<'a> {
     pub attention: Vec<Attention>,
 }
 
-/// An assignment, as listed on the page.
-#[derive(Debug)]
+/// An assignment or an external mark, as listed on the page.
+#[derive(Debug, Clone)]
 pub struct TermAssignment {
     /// Its name.
     pub name: String,
     /// The due date of students who have none of their own.
     pub due: Option<Timestamp>,
-    /// The path of the class directory.
-    pub class: String,
+    /// The name of its category; empty if the term has none.
+    pub category: String,
+    /// Its weight in the category.
+    pub weight: Weight,
+    /// The path of the class directory, or of the file with external marks.
+    pub source: String,
     /// The number of the class's state that was read.
-    pub state: u32,
+    pub state: Option<u32>,
 }
 
 impl TermPage<'_> {
@@ -71,16 +76,22 @@ impl TermPage<'_> {
     }
 
     fn assignments(&self) -> Markup {
-        let term = self.rules.term;
+        let term = &self.rules.term;
         html! {
             p.faint {
                 "Marks are out of " (self.rules.scale) ". Each student has "
-                (count(term.free_late_days as usize, "free late day")) ", and "
-                (count(term.drop_lowest as usize, "lowest mark")) " dropped."
+                (count(term.free_late_days as usize, "free late day"))
+                @if term.categories.is_empty() { ", and " (count(term.drop_lowest as usize, "lowest mark")) " dropped" }
+                "."
+                @for category in &term.categories {
+                    " The category " b { (text(&category.name)) } " weighs " (category.weight.number())
+                    @if category.drop_lowest > 0 { " and drops " (count(category.drop_lowest as usize, "lowest mark")) }
+                    "."
+                }
             }
             div.scroll { table id="assignment-list" {
                 thead { tr {
-                    @for title in ["Assignment", "Due", "Weight", "Mean if submitted", "Missing", "Excused", "Pending", "Dropped", "Class"] {
+                    @for title in ["Assignment", "Due", "Weight", "Mean if submitted", "Missing", "Excused", "Pending", "Dropped", "Source"] {
                         (column(title))
                     }
                 } }
@@ -103,7 +114,7 @@ impl TermPage<'_> {
         for (_, statement) in &self.students {
             let entry = &statement.entries[at];
             match entry.work {
-                Work::Marked { mark, .. } => marks.push(mark),
+                Work::Marked { mark, .. } | Work::External { mark, .. } => marks.push(mark),
                 Work::Missing => missing += 1,
                 Work::Excused(_) => excused += 1,
                 Work::Pending => pending += 1,
@@ -115,10 +126,9 @@ impl TermPage<'_> {
             }
         }
 
-        let weight = self.rules.assignment_weight(&assignment.name);
         let mean = view::mean(marks.into_iter());
         let figures = [
-            weight.number().to_string(),
+            assignment.weight.number().to_string(),
             mean.map(decimal).unwrap_or_default(),
             missing.to_string(),
             excused.to_string(),
@@ -128,12 +138,15 @@ impl TermPage<'_> {
 
         html! {
             tr {
-                th scope="row" { (text(&assignment.name)) }
-                td { @if let Some(due) = assignment.due { (due.to_zoned(self.rules.time_zone.clone()).strftime("%F %R %Z")) } }
+                th scope="row" { (text(&assignment.name)) " " span.faint { (text(&assignment.category)) } }
+                td { @if let Some(due) = assignment.due { (dates::show(due, &self.rules.time_zone)) } }
                 @for figure in &figures { td.number data-value=(figure) { (figure) } }
 
                 // `state` numbers the version of the class directory that was read.
-                td { code { (text(&assignment.class)) } " " span.faint { "state " (assignment.state) } }
+                td {
+                    code { (text(&assignment.source)) }
+                    @if let Some(state) = assignment.state { " " span.faint { "state " (state) } }
+                }
             }
         }
     }
@@ -159,6 +172,7 @@ impl TermPage<'_> {
                 thead { tr {
                     (column("Student")) (column("Total")) (column("Letter"))
                     @for assignment in &self.assignments { (column(&escape::line(&assignment.name))) }
+                    @for category in &self.rules.term.categories { (column(&format!("Mean of {}", escape::line(&category.name)))) }
                     (column("Free days used"))
                 } }
                 tbody { @for (row, (student, statement)) in rows.iter().zip(&self.students) {
@@ -175,6 +189,10 @@ impl TermPage<'_> {
                             td {}
                         }
                         @for entry in &statement.entries { (self.cell(entry)) }
+                        @for category in &self.rules.term.categories {
+                            @let mean = statement.means.get(&category.name).copied().map(decimal).unwrap_or_default();
+                            td data-value=(mean) { (mean) }
+                        }
                         td data-value=(statement.free_days()) { (statement.free_days()) }
                     }
                 } }
@@ -185,7 +203,7 @@ impl TermPage<'_> {
     /// Renders one mark or the reason for none, struck out if dropped, with any free days it used.
     fn cell(&self, entry: &TermEntry) -> Markup {
         let (shade, shown) = match &entry.work {
-            Work::Marked { mark, .. } => (
+            Work::Marked { mark, .. } | Work::External { mark, .. } => (
                 Some(heat_map::shade(*mark, self.rules.scale)),
                 decimal(*mark),
             ),

@@ -1,5 +1,6 @@
 //! Wording about one check: its failure, requirements, measurement and counterexample.
 
+use moulinette_model::advise;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::locale::{decimal, tr};
 use moulinette_model::run_results::{Counterexample, CounterexampleStep};
@@ -54,7 +55,7 @@ pub fn hint(
         "" => tr!(
             "hint-reread",
             requirement = requirement.id,
-            exercise = exercise.id
+            command = advise!("show {}", exercise.id)
         ),
         text => text.to_owned(),
     };

@@ -1,5 +1,8 @@
 //! Wording about lost points: criteria, caps, penalties, and the findings and errors behind them.
 
+use jiff::tz::TimeZone;
+
+use moulinette_model::dates;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::run_results::CompileError;
 use moulinette_model::scorecard::{
@@ -102,11 +105,18 @@ pub fn lateness(late: &Lateness) -> String {
         Some(zone) => tr!("calendar-days", zone = zone),
         None => tr!("days-of-24-hours"),
     };
+
+    // The scorecard has the due date in UTC.
+    let zone = late.time_zone.as_deref().and_then(dates::find_zone);
+    let due = match late.due.parse() {
+        Ok(due) => dates::show(due, &zone.unwrap_or(TimeZone::UTC)),
+        Err(_) => late.due.clone(),
+    };
     tr!(
         "lateness",
         days = tr!("days", count = late.days),
         kind = kind,
-        due = late.due,
+        due = due,
         points = points(late.lost),
         kept = late.kept_percent
     )

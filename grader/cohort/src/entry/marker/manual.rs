@@ -1,5 +1,7 @@
 //! Completes a student's automatic mark with hand marks, and gives an absentee a mark by hand.
 
+use std::path::Path;
+
 use super::Marker;
 use crate::adjustments;
 use crate::entry::Entry;
@@ -8,6 +10,7 @@ use crate::layout::HAND_MARKS;
 use crate::{Attention, CohortError, Concern, Record, Row, Status, Student};
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, HandMarks};
+use moulinette_model::advise;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scorecard::Scorecard;
 
@@ -52,7 +55,7 @@ impl Marker<'_> {
             let mistakes = selection.mistakes.join("; ");
             withhold_mark(automatic, format!("{HAND_MARKS}, {mistakes}"))
         } else if !awaited.is_empty() {
-            withhold_mark(automatic, describe_awaited(&awaited))
+            withhold_mark(automatic, describe_awaited(&awaited, &self.class.dir))
         } else if !is_absent {
             let card = self.score_attempt_again(&automatic.row, rules, marks, &applied)?;
 
@@ -149,10 +152,11 @@ fn awaited_criteria(
     names
 }
 
-fn describe_awaited(criteria: &[String]) -> String {
+fn describe_awaited(criteria: &[String], dir: &Path) -> String {
     format!(
-        "awaiting hand marks: fill in {} in {HAND_MARKS}, then run `moulinette rescore --apply`",
-        criteria.join(", ")
+        "awaiting hand marks: fill in {} in {HAND_MARKS}, then run `{}`",
+        criteria.join(", "),
+        advise!("rescore {} --apply", dir.display())
     )
 }
 

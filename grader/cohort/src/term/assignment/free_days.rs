@@ -4,26 +4,37 @@ use super::{Graded, final_mark, is_replaced, wrong_course};
 use crate::entry::{Entry, Marker};
 use crate::term::ReadCatalog;
 use crate::{Attention, CohortError, Concern, Student};
+use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Choice;
+use moulinette_model::advise;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::term::Work;
 
 impl Graded {
-    /// Loads the exercises and their rubrics into `self.catalog` with `read`, so that late work can
-    /// be scored again. Does nothing if no student could use free late days here.
-    ///
-    /// Fails if the checks of an exercise are not those that the stored results come from.
-    pub(crate) fn prepare_scoring(&mut self, read: &ReadCatalog<'_>) -> Result<(), CohortError> {
+    /// Loads the exercises with `read`, and returns a remark if their checks are not those that the
+    /// marks come from. If the assignment `has_free_days` and a student could use them, keeps the
+    /// exercises in `self.catalog` to score late work again, and then fails instead.
+    pub(crate) fn read_exercises(
+        &mut self,
+        read: &ReadCatalog<'_>,
+        has_free_days: bool,
+    ) -> Result<Option<Attention>, CohortError> {
+        let mut students = self.class.manifest.students.iter();
+        let is_needed = has_free_days && students.any(|student| self.may_use_free_days(student));
+
+        match self.read_unchanged_exercises(read) {
+            Ok(catalog) => {
+                self.catalog = is_needed.then_some(catalog);
+                Ok(None)
+            }
+            Err(error) if is_needed => Err(error),
+            Err(error) => Ok(Some(self.note(Concern::Pending, &error.to_string()))),
+        }
+    }
+
+    fn read_unchanged_exercises(&self, read: &ReadCatalog<'_>) -> Result<Catalog, CohortError> {
         let dir = &self.class.dir;
         let manifest = &self.class.manifest;
-        let is_needed = manifest
-            .students
-            .iter()
-            .any(|student| self.may_use_free_days(student));
-        if !is_needed {
-            return Ok(());
-        }
-
         let mut catalog = read(&self.course, &self.class.exercises())
             .map_err(|error| wrong_course(dir, &error))?;
         if let Some(name) = &manifest.assignment {
@@ -31,25 +42,22 @@ impl Graded {
                 .select_assignment(name)
                 .map_err(|error| wrong_course(dir, &error))?;
         }
+
         for (id, graded_key) in &manifest.settings.exercises {
-            let has_same_checks = catalog
-                .packages
-                .get(id)
-                .is_some_and(|package| package.key == *graded_key);
-            if !has_same_checks {
-                let dir = dir.display();
+            let current_key = catalog.packages.get(id).map(|package| &package.key);
+            if current_key != Some(graded_key) {
                 return Err(CohortError::Input(format!(
-                    "`{dir}` was graded with other checks for {id}, so free late days cannot be applied to it; use \
-                     the same program and `--course`, or grade again with `moulinette cohort --output {dir}`"
+                    "`{}` was graded with other checks for {id}; use the same program and `--course`, or grade \
+                     again with `{}`",
+                    dir.display(),
+                    advise!("cohort --output {}", dir.display())
                 )));
             }
         }
-
-        self.catalog = Some(catalog);
-        Ok(())
+        Ok(catalog)
     }
 
-    /// Returns the scorer of the class, if [`Self::prepare_scoring`] found a use for it.
+    /// Returns the scorer of the class, if [`Self::read_exercises`] found a use for it.
     pub fn marker(&self) -> Result<Option<Marker<'_>>, CohortError> {
         match &self.catalog {
             Some(catalog) => Ok(Some(Marker::new(&self.class, catalog)?)),

@@ -3,19 +3,23 @@
 use std::path::PathBuf;
 
 use super::{Graded, final_mark, is_replaced};
-use crate::layout::HAND_MARKS;
+use crate::layout::{ADJUSTMENTS, HAND_MARKS};
+use crate::moodle::Stage;
 use crate::outputs::PAGE;
 use crate::{Attention, CohortError, Concern, Outcome, Status, Student};
-use moulinette_model::points::{Points, Weight};
+use moulinette_model::advise;
+use moulinette_model::points::Points;
+use moulinette_model::rules::CourseRules;
 use moulinette_model::term::{TermEntry, Work};
 
 /// The reason why a student's mark is not final, with the class's directory or page.
 #[derive(Debug, thiserror::Error)]
 enum NotFinal {
-    #[error("grading did not finish; run `moulinette cohort --output {dir}`")]
+    #[error("grading did not finish; run `{cohort}`", cohort = advise!("cohort --output {}", dir.display()))]
     Unfinished { dir: PathBuf },
     #[error(
-        "awaiting hand marks; fill in `{dir}/{HAND_MARKS}`, then run `moulinette rescore {dir} --apply`"
+        "awaiting hand marks; fill in `{dir}/{HAND_MARKS}`, then run `{rescore}`",
+        rescore = advise!("rescore {} --apply", dir.display())
     )]
     AwaitingHandMarks { dir: PathBuf },
     #[error("an upload could not be read; see `{page}`")]
@@ -24,6 +28,11 @@ enum NotFinal {
     DoubtfulUpload { page: PathBuf },
     #[error("the LMS shows work that the class lacks; see `{page}`")]
     MissingUpload { page: PathBuf },
+    #[error(
+        "reopened in Moodle, whose download lacks the earlier attempt; grade the next one, or give a mark in \
+         `{dir}/{ADJUSTMENTS}`"
+    )]
+    Reopened { dir: PathBuf },
     #[error("a decision of yours may be for other work; see `{page}`")]
     WaitingDecision { page: PathBuf },
     #[error("the status is `{status}`; see `{page}`")]
@@ -35,10 +44,18 @@ enum NotFinal {
 impl Graded {
     /// Returns the recorded work of the student at `place` in the class, with a remark if it is
     /// missing or pending. `place` is `None` if the class lacks the student.
-    pub fn entry(&self, place: Option<usize>, weight: Weight) -> (TermEntry, Option<Attention>) {
+    pub fn entry(
+        &self,
+        place: Option<usize>,
+        rules: &CourseRules,
+    ) -> (TermEntry, Option<Attention>) {
         let mut entry = TermEntry {
             assignment: self.name.clone(),
-            weight,
+            category: rules
+                .assignment_category(&self.name)
+                .unwrap_or_default()
+                .to_owned(),
+            weight: rules.assignment_weight(&self.name),
             due: None,
             work: Work::Missing,
             is_dropped: false,
@@ -65,12 +82,13 @@ impl Graded {
         (entry, remark)
     }
 
-    /// Returns a remark if the class doubts the upload, the time or the team behind a mark.
+    /// Returns a remark if the class doubts the upload, its code, the time or the team behind a mark.
     fn repeat_doubt(&self, student: &Student) -> Option<Attention> {
         let outcome = self.class.manifest.marks.get(&student.id)?;
         let doubts = [
             Concern::Conflict,
             Concern::Doubtful,
+            Concern::Signature,
             Concern::Attempts,
             Concern::Time,
             Concern::Roster,
@@ -117,6 +135,13 @@ impl Graded {
             }
             if has_concern(student, Concern::Conflict) {
                 return Err(NotFinal::MissingUpload { page });
+            }
+            let stage = manifest
+                .roster
+                .as_ref()
+                .and_then(|roster| roster.moodle_stage(student));
+            if stage == Some(Stage::Reopened) {
+                return Err(NotFinal::Reopened { dir });
             }
             return Ok(Work::Missing);
         }

@@ -145,7 +145,9 @@ impl Resolver<'_, '_> {
             0..=MAX_GRACE_MINUTES,
         );
         source.require_range("late.percent_per_day", table.percent_per_day, 0.0..=100.0);
-        source.require_range("late.max_days", table.max_days, 0..=MAX_DAYS);
+        if let Some(days) = table.max_days {
+            source.require_range("late.max_days", days, 0..=MAX_DAYS);
+        }
         source.require_range("late.floor", table.floor, 0.0..=100.0);
 
         let mut due_by_exercise = BTreeMap::new();
@@ -161,10 +163,11 @@ impl Resolver<'_, '_> {
             exercises: due_by_exercise,
             grace_minutes: table.grace_minutes,
             percent_per_day: table.percent_per_day,
-            max_days: table.max_days,
+            max_days: table.max_days.unwrap_or(u32::MAX),
             floor: table.floor,
             // The file has no such key. The command `term` grants free days, one student at a time.
             free_days: 0,
+            includes_last_second: true,
             due: self.resolve_due("late.due", table.due),
         }
     }
@@ -204,6 +207,8 @@ impl Resolver<'_, '_> {
             due,
             sections,
             weight: table.weight,
+            category: table.category,
+            max_free_late_days: table.max_free_late_days,
         }
     }
 

@@ -81,7 +81,11 @@ pub(super) fn validate_selectors(
         }
 
         let ids = checks.iter().map(|check| &check.id);
-        let remedy = suggest(selector, ids, "`moulinette show` lists the checks");
+        let remedy = suggest(
+            selector,
+            ids,
+            "write the ID of a check or a requirement, or a pattern such as `spec/*`",
+        );
         let message = format!("`{selector}` matches no check");
         source.report(&format!("{path}.{index}"), message, &remedy);
     }

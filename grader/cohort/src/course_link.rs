@@ -1,0 +1,127 @@
+//! Remembers where the course of a class is, so that `--course` is needed only once.
+//!
+//! The place is no part of a state: it changes no mark, and restoring a state must not restore it.
+
+use std::io;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use super::CohortError;
+use super::storage::{self, Format};
+
+const FILE: &str = ".course.json";
+
+/// The places that a class and its course had in the last run that changed the class.
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CourseLink {
+    format: Format,
+    /// The canonical path of the course.
+    course: PathBuf,
+    /// The canonical path of the class directory.
+    class: PathBuf,
+    /// The inode number of the class directory, which a copy does not share.
+    inode: u64,
+}
+
+impl CourseLink {
+    /// Reads the link of the class in `dir`. A class of the built-in course has none.
+    pub fn read(dir: &Path) -> Result<Option<Self>, CohortError> {
+        let path = dir.join(FILE);
+        if !path.is_file() {
+            return Ok(None);
+        }
+        storage::read_json(&path, "give `--course`")
+    }
+
+    /// Makes the class in `dir` remember the folder `course`.
+    pub(super) fn write(dir: &Path, course: &Path) -> io::Result<()> {
+        let link = Self {
+            format: Format::V2,
+            course: fs_err::canonicalize(course)?,
+            class: fs_err::canonicalize(dir)?,
+            inode: fs_err::metadata(dir)?.ino(),
+        };
+
+        // JSON cannot hold a path that is not UTF-8. Such a course has to be given each time.
+        let Ok(json) = serde_json::to_vec(&link) else {
+            return storage::remove(&dir.join(FILE));
+        };
+        if storage::read(&dir.join(FILE))?.as_ref() == Some(&json) {
+            return Ok(());
+        }
+        storage::write(&dir.join(FILE), &json)
+    }
+
+    /// Returns the course of the class that is now in `dir`: the one that was moved or copied along
+    /// with it, or else the one at the old place.
+    pub fn find_course(&self, dir: &Path) -> Result<PathBuf, CohortError> {
+        let moved_along = dir.join(relative_path(&self.class, &self.course));
+        for candidate in [&moved_along, &self.course] {
+            if candidate.join("exercises").is_dir() {
+                return Ok(fs_err::canonicalize(candidate)?);
+            }
+        }
+        Err(CohortError::Input(format!(
+            "`{}` was graded with the course in `{}`, which is no longer there; give its new place with `--course`",
+            dir.display(),
+            self.course.display()
+        )))
+    }
+
+    /// Returns whether `dir` is the directory in which the link was written, and not a copy.
+    pub fn was_written_in(&self, dir: &Path) -> bool {
+        let is_same_inode = dir.metadata().is_ok_and(|it| it.ino() == self.inode);
+        is_same_inode && dir.canonicalize().is_ok_and(|path| path == self.class)
+    }
+}
+
+/// Returns the path that leads from the folder `from` to `to`. Both are canonical.
+fn relative_path(from: &Path, to: &Path) -> PathBuf {
+    let mut path = PathBuf::new();
+    for ancestor in from.ancestors() {
+        if let Ok(rest) = to.strip_prefix(ancestor) {
+            return path.join(rest);
+        }
+        path.push("..");
+    }
+    to.to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn course_is_found_after_the_class_moves_with_or_without_it() {
+        let scratch = tempfile::tempdir().unwrap();
+        let root = scratch.path().canonicalize().unwrap();
+        for folder in [
+            "a/course/exercises",
+            "a/class",
+            "b/course/exercises",
+            "b/class",
+            "c/class",
+        ] {
+            fs::create_dir_all(root.join(folder)).unwrap();
+        }
+        CourseLink::write(&root.join("a/class"), &root.join("a/course")).unwrap();
+        let link = CourseLink::read(&root.join("a/class")).unwrap().unwrap();
+
+        for (class, course) in [("a", "a"), ("b", "b"), ("c", "a")] {
+            let dir = root.join(class).join("class");
+            assert_eq!(
+                link.find_course(&dir).unwrap(),
+                root.join(course).join("course")
+            );
+            assert_eq!(link.was_written_in(&dir), class == "a");
+        }
+
+        fs::remove_dir_all(root.join("a/course")).unwrap();
+        let error = link.find_course(&root.join("a/class")).unwrap_err();
+        assert!(error.to_string().contains("`--course`"));
+    }
+}

@@ -1,0 +1,253 @@
+//! The commands that messages advise, in a form that can be pasted into a shell.
+//!
+//! A message never spells out a command. It calls [`advise!`](crate::advise), which quotes the
+//! values and repeats those options of the current run that the command needs.
+//! `tests/e2e/advice.rs` finds commands that are written in another way, and parses every template.
+
+use std::cell::Cell;
+use std::fmt::{self, Display};
+use std::path::PathBuf;
+use std::sync::{LazyLock, PoisonError, RwLock};
+
+use serde::{Deserialize, Serialize};
+
+/// The commands that work on a class, which remembers its course and its rubrics.
+const ON_A_CLASS: [&str; 4] = ["cohort", "rescore", "history", "similarity"];
+/// The commands that read no course, or take it as an argument.
+const WITHOUT_COURSE: [&str; 6] = [
+    "explain",
+    "report",
+    "diff",
+    "doctor",
+    "kit clean",
+    "new course",
+];
+/// The commands to which the rubrics matter.
+const WITH_RUBRICS: [&str; 8] = [
+    "grade",
+    "watch",
+    "cohort",
+    "merge",
+    "rescore",
+    "list",
+    "show",
+    "rubric show",
+];
+/// The commands that would select other exercises without `--assignment`.
+const WITH_ASSIGNMENT: [&str; 2] = ["grade", "watch"];
+/// The commands that take `--sandbox`.
+const WITH_SANDBOX: [&str; 4] = ["grade", "watch", "cohort", "replay"];
+
+static CONTEXT: LazyLock<RwLock<Context>> = LazyLock::new(RwLock::default);
+
+thread_local! {
+    static IS_FOR_OTHER_MACHINE: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Returns the [`CommandLine`] for a template without the program's name, such as
+/// `advise!("rescore {} --apply", dir.display())`. Each `{}` is one word, whatever its value holds.
+#[macro_export]
+macro_rules! advise {
+    ($template:literal $(, $value:expr)* $(,)?) => {
+        $crate::command_line::CommandLine::new($template, &[$(&$value),*])
+    };
+}
+
+/// The arguments of the current run that an advised command may need again.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Context {
+    /// The value of `--course`.
+    pub course: Option<PathBuf>,
+    /// The value of `--rubrics`.
+    pub rubrics: Option<PathBuf>,
+    /// The value of `--assignment`.
+    pub assignment: Option<String>,
+    /// The value of `--cache-dir`, unless it comes from the environment.
+    pub cache_dir: Option<PathBuf>,
+    /// The value of `--sandbox`, unless it is the default.
+    pub sandbox: Option<String>,
+    /// Whether `--allow-host-loopback` is given.
+    pub allow_host_loopback: bool,
+    /// The submission that is being graded.
+    pub submission: Option<PathBuf>,
+    /// Whether the class that the run works on has stored `course` and `rubrics`.
+    pub is_stored_in_class: bool,
+}
+
+/// A call of this program. It displays as a line for a POSIX shell, completed from the [`context`].
+#[derive(Debug, Clone)]
+pub struct CommandLine {
+    words: Vec<String>,
+}
+
+impl CommandLine {
+    /// Implements [`advise!`](crate::advise).
+    pub fn new(template: &str, values: &[&dyn Display]) -> Self {
+        debug_assert_eq!(template.matches("{}").count(), values.len(), "{template}");
+        let mut values = values.iter();
+
+        let mut line = Self { words: Vec::new() };
+        for word in template.split(' ') {
+            if word != "{}" {
+                line.words.push(word.to_owned());
+            } else if let Some(value) = values.next() {
+                line = line.value(value);
+            }
+        }
+        line
+    }
+
+    /// Appends a positional argument.
+    #[must_use]
+    pub fn value(mut self, value: impl Display) -> Self {
+        let text = value.to_string();
+
+        // Only a path can start with a dash, and it must not look like an option.
+        let prefix = if text.starts_with('-') { "./" } else { "" };
+        self.words.push(format!("{prefix}{text}"));
+        self
+    }
+
+    /// Appends an option and its value.
+    #[must_use]
+    pub fn option(mut self, name: &str, value: impl Display) -> Self {
+        self.words.push(name.to_owned());
+        self.value(value)
+    }
+
+    /// Returns the arguments, without quotes, followed by the options of `context` that they need.
+    pub fn arguments(&self, context: &Context) -> Vec<String> {
+        let is_stored = context.is_stored_in_class && self.is_one_of(&ON_A_CLASS);
+        let needs_course = !is_stored && !self.is_one_of(&WITHOUT_COURSE);
+        let needs_rubrics = !is_stored && self.is_one_of(&WITH_RUBRICS);
+        let runs_submissions = self.is_one_of(&WITH_SANDBOX);
+
+        let text = |path: &Option<PathBuf>| path.as_ref().map(|path| path.display().to_string());
+        let options = [
+            (
+                "--assignment",
+                context.assignment.clone(),
+                self.is_one_of(&WITH_ASSIGNMENT),
+            ),
+            ("--course", text(&context.course), needs_course),
+            ("--rubrics", text(&context.rubrics), needs_rubrics),
+            ("--sandbox", context.sandbox.clone(), runs_submissions),
+            ("--cache-dir", text(&context.cache_dir), true),
+        ];
+
+        let mut line = self.clone();
+        for (name, value, is_needed) in options {
+            let is_given = self.words.iter().any(|word| word == name);
+            if is_needed
+                && !is_given
+                && let Some(value) = value
+            {
+                line = line.option(name, value);
+            }
+        }
+        if context.allow_host_loopback && runs_submissions {
+            line.words.push("--allow-host-loopback".to_owned());
+        }
+        line.words
+    }
+
+    fn is_one_of(&self, commands: &[&str]) -> bool {
+        commands.iter().any(|command| {
+            let length = command.split(' ').count();
+            self.words.iter().take(length).eq(command.split(' '))
+        })
+    }
+}
+
+impl Display for CommandLine {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str("moulinette")?;
+        for word in self.arguments(&context()) {
+            write!(out, " {}", quote(&word))?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns `text` as one word of a POSIX shell, in quotes only if it needs them.
+pub fn quote(text: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "-_./:,+@".contains(c);
+    if !text.is_empty() && text.chars().all(is_plain) {
+        return text.to_owned();
+    }
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+/// Returns the context of advised commands, which is empty within [`for_other_machine`].
+pub fn context() -> Context {
+    if IS_FOR_OTHER_MACHINE.get() {
+        return Context::default();
+    }
+    CONTEXT
+        .read()
+        .unwrap_or_else(PoisonError::into_inner)
+        .clone()
+}
+
+/// Changes the context of the whole process.
+pub fn update_context(change: impl FnOnce(&mut Context)) {
+    change(&mut CONTEXT.write().unwrap_or_else(PoisonError::into_inner));
+}
+
+/// Calls `render` for text that is read elsewhere, where the paths of this run mean nothing.
+pub fn for_other_machine<T>(render: impl FnOnce() -> T) -> T {
+    let outer = IS_FOR_OTHER_MACHINE.replace(true);
+    let result = render();
+    IS_FOR_OTHER_MACHINE.set(outer);
+    result
+}
+
+/// Returns the command that grades the current submission, or else the current directory.
+pub fn grade_again() -> CommandLine {
+    let submission = context().submission.unwrap_or_else(|| ".".into());
+    advise!("grade {}", submission.display())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::Command;
+
+    use super::*;
+
+    #[test]
+    fn shell_reads_a_quoted_value_as_it_was() {
+        for value in [
+            "a/b.c", "week 9", "Ada's", "$HOME", "a*", "~", "a;b", "#1", "`a`", "é", "",
+        ] {
+            let script = format!("printf '[%s]' {}", quote(value));
+            let output = Command::new("sh").args(["-c", &script]).output().unwrap();
+            assert_eq!(
+                String::from_utf8(output.stdout).unwrap(),
+                format!("[{value}]")
+            );
+        }
+    }
+
+    #[test]
+    fn command_gets_only_the_options_that_it_needs() {
+        let context = Context {
+            course: Some("c".into()),
+            sandbox: Some("strict".to_owned()),
+            is_stored_in_class: true,
+            ..Context::default()
+        };
+        for (line, expected) in [
+            (advise!("verify {}", "a"), "verify a --course c"),
+            (advise!("verify --course {}", "d"), "verify --course d"),
+            (advise!("rescore {} --apply", "-a"), "rescore ./-a --apply"),
+            (
+                advise!("cohort --output {}", "a"),
+                "cohort --output a --sandbox strict",
+            ),
+            (advise!("kit clean"), "kit clean"),
+        ] {
+            assert_eq!(line.arguments(&context).join(" "), expected);
+        }
+    }
+}
