@@ -11,6 +11,7 @@ use crate::Course;
 use crate::diagnostic::Diagnostic;
 use crate::discovery::Header;
 use moulinette_model::check::CheckInfo;
+use moulinette_model::command_line::quote;
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 
 mod layout;
@@ -239,13 +240,4 @@ fn group_files(course: &Course, folder: &str) -> Result<Vec<Case>, Diagnostic> {
         case.files.insert(path.to_owned(), bytes.to_vec());
     }
     Ok(cases.into_values().collect())
-}
-
-/// Returns `text` as one word of a POSIX shell.
-fn quote(text: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "-_./:,+@".contains(c);
-    if !text.is_empty() && text.chars().all(is_plain) {
-        return text.to_owned();
-    }
-    format!("'{}'", text.replace('\'', r"'\''"))
 }
