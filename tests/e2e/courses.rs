@@ -22,6 +22,7 @@ mod interface;
 mod layouts;
 mod leaks;
 mod limits;
+mod lints;
 mod mutants;
 mod output;
 mod partial;

@@ -9,6 +9,7 @@ use sandbox::{Outcome, Resource, Termination};
 use crate::context::{Context, PrepareError};
 use crate::reference::is_reference;
 use crate::rustc::Builder;
+use moulinette_course::listing::TargetKind;
 use moulinette_model::ids::CheckId;
 use moulinette_model::lint::{Lint, LintFinding};
 use moulinette_model::locale::msg;
@@ -120,11 +121,31 @@ impl Linter<'_> {
                 Ok(findings)
             };
             results.push(match findings {
-                Ok(findings) => conclude(lint, findings),
+                Ok(findings) if findings.is_empty() => self.pass_unless_hidden(lint, &scope),
+                Ok(findings) => fail(lint, findings),
                 Err(failure) => unchecked(lint, &failure),
             });
         }
         Ok(results)
+    }
+
+    /// Returns the result of a lint without findings. Like `cargo clippy`, it has not seen the code
+    /// under `cfg(test)`, where a forbidden call would still earn the points of unit tests.
+    fn pass_unless_hidden(&self, lint: &Lint, scope: &Scope<'_>) -> Linted {
+        let mut programs = self.builder.suite.listing.programs.iter();
+        let has_unit_tests = programs.any(|program| {
+            !matches!(program.kind, TargetKind::Test | TargetKind::Doc) && !program.tests.is_empty()
+        });
+
+        match scope.find_test_switch() {
+            Some((path, line)) if has_unit_tests && !lint.forbid.is_empty() => Linted {
+                detail: format!(
+                    "{path}:{line}: the unit tests run other code than was checked; remove this `cfg`"
+                ),
+                ..Linted::new(lint, Verdict::Inconclusive)
+            },
+            _ => Linted::new(lint, Verdict::Passed),
+        }
     }
 
     /// Returns the result of a lint that has no code of the student's to check.
@@ -152,16 +173,14 @@ impl Linted {
     }
 }
 
-/// Returns the result of a lint whose tool has checked all code.
-fn conclude(lint: &Lint, mut findings: Vec<LintFinding>) -> Linted {
+/// Returns the result of a lint that has `findings`.
+fn fail(lint: &Lint, mut findings: Vec<LintFinding>) -> Linted {
     // A module may be part of several crates, and a macro is reported for each call.
     findings.sort();
     findings.dedup();
 
     let mut linted = Linted::new(lint, Verdict::Failed);
-    if findings.is_empty() {
-        linted.verdict = Verdict::Passed;
-    } else if findings.len() > MAX_FINDINGS {
+    if findings.len() > MAX_FINDINGS {
         findings.truncate(MAX_FINDINGS);
         linted.verdict = Verdict::Exhausted;
         linted.resource = Some(Resource::Output);

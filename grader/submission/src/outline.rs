@@ -25,6 +25,8 @@ pub struct Outline {
     pub fragments: Vec<Fragment>,
     /// The keyword of each loop.
     pub loops: Vec<Range<usize>>,
+    /// The `cfg` attributes that can give a function another body in unit tests.
+    pub test_switches: Vec<Range<usize>>,
     /// Whether it has an `include!` or a `#[path]`, which can turn any file into code.
     pub includes_code: bool,
 }
@@ -33,7 +35,8 @@ impl Outline {
     /// Reads the code that a build with `cfg` has. Text that is not made of tokens has no parts.
     pub fn read(text: &str, cfg: &Cfg) -> Self {
         with_lexer(|| {
-            let tokens = cfg.strip(Tokens::read(text));
+            let all_tokens = Tokens::read(text);
+            let tokens = cfg.strip(all_tokens.clone());
             let (definitions, traits) = definitions::read(&tokens);
 
             let mut outline = Self {
@@ -48,8 +51,32 @@ impl Outline {
                 }
                 outline.includes_code |= includes_code(&tokens, at);
             }
+
+            outline.test_switches = outline.find_test_switches(&all_tokens);
             outline
         })
+    }
+
+    /// Finds each `cfg(not(test))`, and each `cfg(test)` inside a definition. The `tokens` still have
+    /// the code that is configured out.
+    fn find_test_switches(&self, tokens: &Tokens) -> Vec<Range<usize>> {
+        let mut switches = Vec::new();
+        let mut at = 0;
+        while at < tokens.len() {
+            let Some((name, end)) = tokens.attribute(at) else {
+                at += 1;
+                continue;
+            };
+
+            let has_word = |word| (name..end).any(|at| tokens.word(at) == Some(word));
+            let bytes = tokens.bytes(at).start..tokens.bytes(end - 1).end;
+            let changes_code = has_word("not") || self.definition_at(&bytes).is_some();
+            if has_word("cfg") && has_word("test") && changes_code {
+                switches.push(bytes);
+            }
+            at = end;
+        }
+        switches
     }
 
     /// Returns the definition that contains the last byte of `bytes`, if one does.

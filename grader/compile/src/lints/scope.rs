@@ -97,6 +97,23 @@ impl<'a> Scope<'a> {
         })
     }
 
+    /// Returns the file and the line of a `cfg` by which the student gives unit tests other code.
+    pub fn find_test_switch(&self) -> Option<(&str, u32)> {
+        for (path, file) in &self.files {
+            for bytes in &file.outline.test_switches {
+                let (line, _) = file.position(bytes.start);
+                let is_supplied = self
+                    .code
+                    .starter
+                    .has_line(&file.text[file.line(line as usize)]);
+                if !is_supplied {
+                    return Some((path, line));
+                }
+            }
+        }
+        None
+    }
+
     /// Returns a finding for each loop of the student's that `lint` forbids.
     pub fn forbidden_loops(&self, lint: &Lint) -> Vec<LintFinding> {
         let mut findings = Vec::new();

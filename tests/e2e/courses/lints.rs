@@ -1,0 +1,285 @@
+//! Lints give points for clippy, rustfmt and forbidden items.
+
+use sandbox::testing::lacks;
+use serde_json::Value;
+
+use super::{Example, Graded};
+use crate::support::cache;
+use moulinette_host::toolchain::Toolchain;
+use moulinette_model::lint::Tool;
+
+mod hiding;
+mod hosts;
+
+const LINTS: &str = "
+[[lint]]
+id = 'clippy'
+clippy = ['all', 'unwrap_used']
+
+[[lint]]
+id = 'format'
+rustfmt = true
+
+[[lint]]
+id = 'own-sort'
+forbid = ['slice::sort', 'std::collections::BTreeSet', 'std::dbg', 'loop']
+";
+
+const RUBRIC: &str = "exercise = 'lists'
+criterion = [
+    { id = 'tests', title = 'Tests', points = 70, checks = ['*'] },
+    { id = 'style', title = 'Style', points = 20, checks = ['lint/*'], per_finding = 3 },
+    { id = 'own', title = 'Own work', points = 10, checks = ['lint/own-sort'] },
+]
+penalties.warning = { each = 1, cap = 5 }
+";
+
+/// Passes the test and all lints.
+const SOLUTION: &str = "pub fn smallest(values: &[u8]) -> Option<u8> {
+    values.iter().copied().min()
+}
+";
+
+const TEST: &str = "#[test] fn smallest() { assert_eq!(lists::smallest(&[2, 1]), Some(1)); }";
+
+/// Returns a course with these `lints`, or `None` if this host lacks one of the tools.
+fn course(lints: &str) -> Option<Example> {
+    let toolchain = Toolchain::locate("rustc".as_ref(), cache()).expect("Rust is installed");
+    for tool in [Tool::Clippy, Tool::Rustfmt] {
+        if lacks(tool.name(), toolchain.tool_version(tool).is_ok()) {
+            return None;
+        }
+    }
+
+    let reference = [("src/lib.rs", SOLUTION), ("tests/a.rs", TEST)];
+    Some(Example::new(lints, &reference))
+}
+
+fn check<'g>(graded: &'g Graded, id: &str) -> &'g Value {
+    let checks = graded.0["exercises"][0]["checks"].as_array();
+    let mut checks = checks.into_iter().flatten();
+    checks.find(|check| check["id"] == id).expect("it exists")
+}
+
+/// Returns the findings of a lint, each as `FILE:LINE RULE` without `src/` and `clippy::`.
+fn findings(graded: &Graded, id: &str) -> Vec<String> {
+    let mut lines = Vec::new();
+    for finding in check(graded, id)["findings"]
+        .as_array()
+        .into_iter()
+        .flatten()
+    {
+        let text = |key: &str| finding[key].as_str().unwrap_or_default();
+        let file = text("file").trim_start_matches("src/");
+        let rule = text("rule").trim_start_matches("clippy::");
+        lines.push(format!("{file}:{} {rule}", finding["line"]));
+    }
+    lines
+}
+
+#[test]
+fn findings_are_charged_once_and_shown_with_their_suggestions() {
+    let Some(course) = course(LINTS) else { return };
+    course.write("course", &[("rubrics/lists.toml", RUBRIC)]);
+    let library = "pub fn smallest(values: &[u8]) -> Option<u8> {
+    let mut all = values.to_vec();
+    all.sort();
+    let unused = 1;
+    return all.first().copied();
+}
+pub fn  compare(a: u8) {
+    a == a;
+}
+";
+
+    let graded = course.grade(&[("src/lib.rs", library)]);
+
+    let expected = [
+        "lib.rs:5 needless_return",
+        "lib.rs:8 eq_op",
+        "lib.rs:8 no_effect",
+    ];
+    assert_eq!(findings(&graded, "lint/clippy"), expected);
+    assert_eq!(findings(&graded, "lint/format"), ["lib.rs:7 rustfmt"]);
+    let forbidden = &check(&graded, "lint/own-sort")["findings"][0];
+    let range = ["line", "column", "end_line", "end_column"].map(|key| forbidden[key].as_u64());
+    assert_eq!(range, [3, 9, 3, 13].map(Some));
+    // Four findings cost 12 points, the call 10, and only one of the two warnings 1.
+    assert_eq!(graded.0["mark"], 77);
+    assert!(graded.0["tools"]["clippy"].is_string() && graded.0["tools"]["rustfmt"].is_string());
+
+    for (format, place) in [
+        ("terminal", "src/lib.rs:5:5"),
+        ("html", "src/lib.rs:5:5"),
+        ("markdown", "src/lib.rs:5:5"),
+        ("junit", "src/lib.rs:5:5"),
+        ("github", "src/lib.rs,line=5,col=5,endColumn=32"),
+    ] {
+        let report = course
+            .run(&format!("grade student --format {format}"))
+            .stdout;
+        for text in [
+            place,
+            "+    all.first().copied()",
+            "+pub fn compare",
+            "slice::sort",
+        ] {
+            assert!(report.contains(text), "{format} lacks `{text}`:\n{report}");
+        }
+    }
+
+    let many = format!(
+        "{SOLUTION}pub fn f(a: Option<u8>) {{\n{}}}\n",
+        "    a.unwrap();\n".repeat(9)
+    );
+    assert_eq!(course.grade(&[("src/lib.rs", &many)]).0["mark"], 80);
+}
+
+#[test]
+fn only_the_students_own_code_earns_or_costs_points() {
+    let Some(course) = course(LINTS) else { return };
+    let starter = "pub fn  given(values: &mut Vec<u8>) -> usize {
+    values.sort();
+    return values.len();
+}
+
+pub fn count(_values: &Vec<u8>) -> usize {
+    unimplemented!()
+}
+
+#[allow(clippy::needless_return)]
+pub fn smallest(values: &[u8]) -> Option<u8> {
+    unimplemented!()
+}
+";
+    course.write("course/templates/lists", &[("src/lib.rs", starter)]);
+    let untouched = "smallest=failed lint/clippy=not_run lint/format=not_run lint/own-sort=not_run";
+    let uncompiled = untouched
+        .replace("failed", "not_run")
+        .replace("not_run", "not_compiled");
+
+    let commented = format!("// Mine.\n{}", starter.replace("fn  ", "fn "));
+    for (library, verdicts) in [
+        (starter, untouched),
+        (&commented, untouched),
+        ("", &uncompiled),
+        ("pub fn other() -> u8 {\n    1\n}\n", &uncompiled),
+        ("pub fn smallest() -> u8 {\n    true\n}\n", &uncompiled),
+    ] {
+        course
+            .grade(&[("src/lib.rs", library)])
+            .assert_verdicts(verdicts);
+    }
+
+    // The copies of the starter's statements are the student's.
+    let solved = starter
+        .replace("_values", "list")
+        .replacen(
+            "unimplemented!()",
+            "let mut values = list.to_vec();\n    values.sort();\n    return values.len();",
+            1,
+        )
+        .replace("unimplemented!()", "return values.iter().copied().min();");
+    let graded = course.grade(&[("src/lib.rs", &solved)]);
+    assert_eq!(
+        findings(&graded, "lint/clippy"),
+        ["lib.rs:9 needless_return"]
+    );
+    assert_eq!(findings(&graded, "lint/own-sort"), ["lib.rs:8 forbid"]);
+    assert_eq!(check(&graded, "lint/format")["verdict"], "passed");
+}
+
+#[test]
+fn a_limited_rule_covers_its_functions_and_their_helpers() {
+    let lints = "[[lint]]\nid = 'own'\nforbid = ['slice::sort', 'for', 'crate::given']\nfunctions = ['smallest']";
+    let Some(course) = course(lints) else { return };
+    let given = "pub fn given() {}\n";
+    let starter = format!("{given}pub fn allowed() {{}}\n");
+    course.write("course/templates/lists", &[("src/lib.rs", &starter)]);
+    course.write(
+        "course/reference/lists",
+        &[("src/lib.rs", &format!("{given}{SOLUTION}"))],
+    );
+    let library = "pub fn given() {}
+pub fn allowed() { for _ in 0..1 { [1].sort(); } }
+pub fn unrelated() { for _ in 0..1 { [1].sort(); } }
+fn helper() { for _ in 0..1 {} }
+trait Ordered { fn order(&mut self); }
+impl Ordered for Vec<u8> { fn order(&mut self) { self.sort(); } }
+pub struct Other;
+impl Other { pub fn first(&self) { for _ in 0..1 {} } }
+pub fn smallest(values: &[u8]) -> Option<u8> {
+    let mut all = values.to_vec();
+    allowed(); helper(); all.order();
+    given();
+    all.first().copied()
+}";
+
+    let graded = course.grade(&[("src/lib.rs", library)]);
+
+    let expected = ["lib.rs:4 forbid", "lib.rs:6 forbid", "lib.rs:12 forbid"];
+    assert_eq!(findings(&graded, "lint/own"), expected);
+
+    let elsewhere = "pub fn allowed() { let _ = 1; }\npub fn smallest(_: &[u8]) -> Option<u8> { unimplemented!() }";
+    let graded = course.grade(&[("src/lib.rs", elsewhere)]);
+    graded.assert_verdicts("smallest=failed lint/own=not_run");
+}
+
+#[test]
+fn names_of_nothing_are_errors_of_the_course() {
+    let lints = "lint = [
+        { id = 'a', forbid = ['slice::sorte', 'Vec::push', 'std::mem::swop', 'std::mem', 'f64', 'str::len'] },
+        { id = 'b', clippy = ['all', 'unwrap_use', 'cargo'], functions = ['smalest'] },
+        { id = 'c', rustfmt = true },
+    ]";
+    let Some(course) = course(lints) else { return };
+    course.write(
+        "course",
+        &[
+            ("clippy.toml", "no-such-key = 1"),
+            ("rustfmt.toml", "max_width = 'a'"),
+        ],
+    );
+    course.write("student/lists", &[("src/lib.rs", SOLUTION)]);
+
+    let outcome = course.run("grade student");
+
+    assert!(
+        outcome.code != 0 && outcome.stdout.is_empty(),
+        "{outcome:?}"
+    );
+    for text in [
+        "`slice::sorte` names no",
+        "`Vec::push` names no",
+        "`std::mem::swop` names no",
+        "`std::mem` names no",
+        "did you mean `unwrap_used`?",
+        "the group `cargo`",
+        "did you mean `smallest`?",
+        "clippy rejects `course/clippy.toml`",
+        "rustfmt rejects `course/rustfmt.toml`",
+    ] {
+        assert!(
+            outcome.stderr.contains(text),
+            "no `{text}`:\n{}",
+            outcome.stderr
+        );
+    }
+    assert!(!outcome.stderr.contains("`f64`") && !outcome.stderr.contains("`str::len`"));
+}
+
+#[test]
+fn verify_requires_the_reference_to_pass_its_lints() {
+    let Some(course) = course(LINTS) else { return };
+    course.run("verify").expect(0);
+
+    course.write(
+        "course/reference/lists",
+        &[("src/lib.rs", &SOLUTION.replace("fn ", "fn  "))],
+    );
+
+    let outcome = course.run("verify").expect(1);
+    let printed = outcome.stdout + &outcome.stderr;
+    assert!(printed.contains("`lint/format` is failed"), "{printed}");
+    assert_eq!(course.grade(&[("src/lib.rs", SOLUTION)]).0["mark"], 100);
+}
