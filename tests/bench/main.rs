@@ -22,6 +22,7 @@ mod comparison;
 mod experiments;
 mod faults;
 mod hangs;
+mod lints;
 mod load;
 mod new_course;
 mod ours;
@@ -80,6 +81,8 @@ enum Command {
     Cohort(cohort::Cohort),
     /// Compare the first grading in a new course with another build, and later ones with `cargo test`
     NewCourse(new_course::NewCourse),
+    /// Compare the time that lints add to a grading with `cargo clippy`
+    Lints(lints::Lints),
     /// Check that independent solutions and their edits get the marks that they deserve
     Variants(experiments::variants::Variants),
     /// Check that race mutants are caught on every seed, and that correct samples pass
@@ -126,6 +129,7 @@ fn main() -> ExitCode {
         Command::Stall(stall) => stall.run(),
         Command::Cohort(cohort) => cohort.run(),
         Command::NewCourse(new_course) => new_course.run(),
+        Command::Lints(lints) => lints.run(),
         Command::Load(cost) => cost.run(),
         Command::Variants(variants) => variants.run(),
         Command::Races(races) => races.run(),

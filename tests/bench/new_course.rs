@@ -175,7 +175,7 @@ impl NewCourse {
 }
 
 /// Formats the other's figure, ours and their ratio, with the largest ratio that meets the target.
-fn row(unit: &str, [other, ours]: [f64; 2], target: Option<f64>) -> String {
+pub fn row(unit: &str, [other, ours]: [f64; 2], target: Option<f64>) -> String {
     let ratio = ours / other;
     let verdict = target.map_or_else(String::new, |most| {
         format!(

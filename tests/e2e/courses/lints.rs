@@ -105,7 +105,7 @@ pub fn  compare(a: u8) {
     let range = ["line", "column", "end_line", "end_column"].map(|key| forbidden[key].as_u64());
     assert_eq!(range, [3, 9, 3, 13].map(Some));
     // Four findings cost 12 points, the call 10, and only one of the two warnings 1.
-    assert_eq!(graded.0["mark"], 77);
+    assert_eq!(graded.0["mark"], 77.0);
     assert!(graded.0["tools"]["clippy"].is_string() && graded.0["tools"]["rustfmt"].is_string());
 
     for (format, place) in [
@@ -132,7 +132,7 @@ pub fn  compare(a: u8) {
         "{SOLUTION}pub fn f(a: Option<u8>) {{\n{}}}\n",
         "    a.unwrap();\n".repeat(9)
     );
-    assert_eq!(course.grade(&[("src/lib.rs", &many)]).0["mark"], 80);
+    assert_eq!(course.grade(&[("src/lib.rs", &many)]).0["mark"], 80.0);
 }
 
 #[test]
@@ -281,5 +281,5 @@ fn verify_requires_the_reference_to_pass_its_lints() {
     let outcome = course.run("verify").expect(1);
     let printed = outcome.stdout + &outcome.stderr;
     assert!(printed.contains("`lint/format` is failed"), "{printed}");
-    assert_eq!(course.grade(&[("src/lib.rs", SOLUTION)]).0["mark"], 100);
+    assert_eq!(course.grade(&[("src/lib.rs", SOLUTION)]).0["mark"], 100.0);
 }

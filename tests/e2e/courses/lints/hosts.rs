@@ -116,8 +116,7 @@ fn a_missing_tool_gives_no_mark_and_only_matters_with_lints() {
 
     let settings = "id = 'lists'\ntitle = 'Lists'\nsummary = 'An example'\nentry = 'src/lib.rs'";
     course.write("course", &[("exercises/lists/exercise.toml", settings)]);
-    assert_eq!(
-        run("grade student --format json").expect(0).json()["mark"],
-        100
-    );
+    // In the sandbox, the link to the compiler's libraries would lead nowhere.
+    let outcome = run("grade student --format json --sandbox off").expect(0);
+    assert_eq!(outcome.json()["mark"], 100.0);
 }
