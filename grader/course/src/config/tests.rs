@@ -589,18 +589,3 @@ fn critical_checks_use_selectors_and_inherit_the_cap() {
             .contains("spec/test_ids")
     );
 }
-
-#[test]
-fn a_star_selects_only_the_checks_that_are_left() {
-    let text = "exercise = 'ex07'
-        criterion = [
-            { id = 'rest', title = 'Rest', points = 50, checks = ['*'] },
-            { id = 'second', title = 'Second', points = 25, checks = ['R2'] },
-            { id = 'cost', title = 'Cost', points = 25, checks = ['budget/*'] },
-        ]";
-
-    let rubric = read_rubric(text).unwrap();
-
-    let sizes = rubric.criteria().iter().map(|it| it.checks.len());
-    assert_eq!(sizes.collect::<Vec<_>>(), [1, 1, 2]);
-}

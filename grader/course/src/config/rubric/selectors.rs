@@ -186,3 +186,22 @@ pub(super) fn assign_weights(
     }
     weighted
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn star_selects_only_the_checks_that_are_left() {
+        let selectors = ["*", "R2", "budget/*"].map(String::from);
+        let best = |id: &str, requirement: &str| {
+            let requirements = vec![requirement.to_owned()];
+            let check = CheckInfo::new(id.parse().unwrap(), requirements, String::new());
+            best_matches(&check, selectors.iter().map(|it| (it, it.as_str())))
+        };
+
+        assert_eq!(best("hidden/new", "R1"), ["*"]);
+        assert_eq!(best("hidden/new", "R2"), ["R2"]);
+        assert_eq!(best("budget/new", "R2"), ["budget/*"]);
+    }
+}
