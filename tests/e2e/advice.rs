@@ -6,9 +6,11 @@
 use std::fmt::Display;
 use std::os::unix::fs::symlink;
 use std::process::Command;
+use std::sync::LazyLock;
 use std::{env, fs, iter};
 
-use clap::{CommandFactory, Parser};
+use clap::CommandFactory;
+use moulinette_cli::{Cli, Program};
 use moulinette_model::command_line::{CommandLine, Context};
 use proc_macro2::{TokenStream, TokenTree};
 use syn::visit::{self, Visit};
@@ -19,6 +21,18 @@ use crate::support::{Outcome, PROGRAM, cache, finish, repository, scratch};
 /// The commands that a message may spell out, since they need nothing of the current run. The
 /// crates that lie below `advise!` use them.
 const SELF_CONTAINED: [&str; 5] = ["--help", "doctor", "kit clean", "policy", "schema"];
+
+/// The program's parser of arguments.
+static PARSER: LazyLock<clap::Command> = LazyLock::new(|| {
+    let program = Program {
+        embedded: moulinette::embedded(),
+        engine_digest: "",
+        english_policy: "",
+        french_policy: "",
+    };
+    program.install();
+    Cli::command()
+});
 
 /// The texts of a source file, without its comments and its tests.
 #[derive(Default)]
@@ -113,7 +127,7 @@ fn texts_of_the_grader() -> Vec<(String, Texts)> {
 
 fn is_accepted(arguments: impl IntoIterator<Item = String>) -> bool {
     let line = iter::once("moulinette".to_owned()).chain(arguments);
-    match moulinette_cli::Cli::try_parse_from(line) {
+    match PARSER.clone().try_get_matches_from(line) {
         Ok(_) => true,
         Err(error) => error.kind() == clap::error::ErrorKind::DisplayHelp,
     }
@@ -170,7 +184,8 @@ fn spelled_out_commands(text: &str, subcommands: &[String]) -> Vec<String> {
             .split('`')
             .next()
             .unwrap_or_default();
-        let is_command = starts_with_subcommand(arguments) || text[..start].ends_with('`');
+        let is_command = starts_with_subcommand(arguments)
+            || (text[..start].ends_with('`') && !arguments.is_empty());
         let is_self_contained = SELF_CONTAINED.iter().any(|it| arguments.starts_with(it))
             && is_accepted(arguments.split(' ').map(str::to_owned));
         if is_command && !is_self_contained {
@@ -192,8 +207,7 @@ fn spelled_out_commands(text: &str, subcommands: &[String]) -> Vec<String> {
 }
 
 fn subcommands() -> Vec<String> {
-    let program = moulinette_cli::Cli::command();
-    program
+    PARSER
         .get_subcommands()
         .map(|it| it.get_name().to_owned())
         .collect()

@@ -6,6 +6,7 @@ use moulinette_course::{Course, portable_manifest, statement};
 use moulinette_model::advise;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
+use moulinette_model::dates;
 use moulinette_model::exercise::{Exercise, Module, Requirement};
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::{self, tr};
@@ -129,8 +130,8 @@ fn describe_assignments(course: &Course, catalog: &Catalog) -> String {
         ];
         for (label, date) in dates {
             if let Some(date) = date {
-                let local = date.to_zoned(rules.time_zone.clone());
-                text += &format!(", {}", tr!(label, date = local.strftime("%F %R %Z")));
+                let local = dates::show(date, &rules.time_zone);
+                text += &format!(", {}", tr!(label, date = local));
             }
         }
 

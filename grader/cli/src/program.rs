@@ -23,7 +23,7 @@ static CURRENT: OnceLock<Program> = OnceLock::new();
 
 impl Program {
     /// Makes this the program of the process. Only the first call has an effect.
-    pub(crate) fn install(self) {
+    pub fn install(self) {
         CURRENT.get_or_init(|| self);
     }
 

@@ -53,17 +53,21 @@ pub(super) fn describe(
 
     let mut details = String::new();
     if !changes.is_empty() {
-        details += &format!("Settings that differ:\n{}\n", list(changes));
+        details += &format!("Settings that differ:\n{}\n", list(changes, manifest));
     }
     details += &diff::explained_classes(&before, &after, &reasons);
     Description { summary, details }
 }
 
-/// Returns one indented line for each change.
-pub(super) fn list(changes: &[Change]) -> String {
+/// Returns one indented line for each change to `class`.
+pub(super) fn list(changes: &[Change], class: &Manifest) -> String {
+    let zone = class.time_zone();
     let mut lines = Vec::new();
     for change in changes {
-        lines.push(format!("  {}", escape::line(&change.to_string())));
+        lines.push(format!(
+            "  {}",
+            escape::line(&change.in_zone(&zone).to_string())
+        ));
     }
     lines.join("\n")
 }

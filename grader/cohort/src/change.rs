@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use super::Student;
 use super::layout::{ADJUSTMENTS, HAND_MARKS};
+use moulinette_model::dates;
 
 /// The source of the changes to a student's team, upload and dates.
 pub(super) const ROSTER: &str = "roster";
@@ -46,6 +48,19 @@ impl Change {
         let drops_decision = is_decision && self.new.is_none();
         let returns_to_earlier_value = superseded.contains(&(self.setting(), self.new.clone()));
         drops_decision || returns_to_earlier_value
+    }
+
+    /// Returns the change with the times of a roster, which are stored in UTC, shown in `zone`.
+    pub(crate) fn in_zone(&self, zone: &TimeZone) -> Self {
+        let mut change = self.clone();
+        for value in [&mut change.old, &mut change.new].into_iter().flatten() {
+            if self.source == ROSTER
+                && let Ok(time) = value.parse()
+            {
+                *value = dates::show_exactly(time, zone);
+            }
+        }
+        change
     }
 
     /// Returns whether this is a setting of `student` or of their team.

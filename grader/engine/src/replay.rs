@@ -216,7 +216,7 @@ impl Replay {
         let mut text = format!(
             "//! A counterexample to `{id}`.\n//!\n\
              //! Each step is commented with the call that it makes to your code. This is one case of\n\
-             //! the check; once it passes, run `moulinette grade` for the others.\n\n{root}"
+             //! the check; once it passes, grade the exercise again for the others.\n\n{root}"
         );
 
         // The driver imports the library by the course's name, which the student may have changed.

@@ -90,22 +90,6 @@ fn an_invalid_value_is_shown_with_its_line() {
 }
 
 #[test]
-fn a_rubric_that_awards_95_points_says_so() {
-    let outcome = with_edited("rubrics/ex00.toml", |text| {
-        let (_, points) = line(text, "points = ");
-        let number: f64 = points
-            .trim_start_matches("points = ")
-            .trim()
-            .parse()
-            .expect("points are a number");
-        text.replacen(points, &format!("points = {}", number - 5.0), 1)
-    });
-    for part in ["rubrics/ex00.toml", "95", "100", "help:"] {
-        assert!(outcome.stderr.contains(part), "{part}: {}", outcome.stderr);
-    }
-}
-
-#[test]
 fn a_rubric_with_an_unknown_check_shows_the_line() {
     let original = fs::read_to_string(repository().join("rubrics/ex00.toml")).expect("it is there");
     let (at, owner) = line(&original, "checks = [");

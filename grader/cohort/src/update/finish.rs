@@ -28,7 +28,7 @@ impl Update {
             text += &format!("\nNote: {}.", note.text);
         }
         if !self.undone.is_empty() {
-            let undone = announce::list(&self.undone);
+            let undone = announce::list(&self.undone, &self.class.manifest);
             text += &format!("\nThese undo applied changes, so they need `--confirm`:\n{undone}");
         }
         if !self.unconverted.is_empty() {

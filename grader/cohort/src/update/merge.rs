@@ -170,7 +170,7 @@ fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result
     Err(CohortError::Input(format!(
         "`{first_dir}` and `{other_dir}` have different rubrics:\n{}\nNothing was changed. Give the right ones \
          with `--rubrics`, or add `--confirm` to use those of `{first_dir}`.",
-        announce::list(&differences)
+        announce::list(&differences, &first.manifest)
     )))
 }
 

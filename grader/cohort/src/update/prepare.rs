@@ -208,7 +208,7 @@ impl Update {
                 "this would undo changes that were applied to the class:\n{}\nNothing was changed. To go ahead, add \
                  `--confirm`. Otherwise correct the file; the rubrics in force are in `{}`. \
                  Another assignment needs another `--output`.",
-                announce::list(&self.undone),
+                announce::list(&self.undone, &self.class.manifest),
                 self.class.dir.join(APPLIED_RUBRICS).display()
             ));
         }

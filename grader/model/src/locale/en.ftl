@@ -404,7 +404,7 @@ init-edited = the course has changed `{ $path }`, which you have edited; yours w
 init-differs = kept `{ $path }`, which differs from the course's `{ $copy }`; if you never edited it, delete it and run the same command again
 init-obsolete = the course no longer has `{ $path }`; delete it unless your work needs it
 init-unknown = the course has no `{ $path }`; delete it unless you wrote it
-init-later = { $exercise } already has the tests of `{ $assignment }`, so it was left as it is; to update it, run `init` for the latest assignment
+init-later = { $exercise } already has the tests of `{ $assignment }`, so it was left as it is; to update it, give this command the latest `--assignment`
 init-separate =
     { $count ->
         [one] `{ $first }` is a cargo workspace of its own; run `cargo test` in its folder

@@ -412,7 +412,7 @@ init-edited = le cours a changé `{ $path }`, que vous avez modifié ; votre ver
 init-differs = `{ $path }` est conservé, mais diffère de la version du cours, `{ $copy }` ; si vous ne l'avez jamais modifié, supprimez-le et relancez la même commande
 init-obsolete = `{ $path }` ne fait plus partie du cours ; supprimez-le, sauf si votre travail en a besoin
 init-unknown = `{ $path }` ne fait pas partie du cours ; supprimez-le, sauf si vous l'avez écrit
-init-later = { $exercise } contient déjà les tests de `{ $assignment }` et reste donc inchangé ; pour le mettre à jour, lancez `init` pour le dernier devoir
+init-later = { $exercise } contient déjà les tests de `{ $assignment }` et reste donc inchangé ; pour le mettre à jour, donnez à cette commande le dernier devoir avec `--assignment`
 init-separate =
     { $count ->
         [one] `{ $first }` est un workspace cargo à part ; lancez `cargo test` dans son dossier
