@@ -42,6 +42,7 @@ mod collect;
 mod dependencies;
 mod error;
 mod files;
+mod first_error;
 mod judge_build;
 mod prune;
 pub mod published;
@@ -236,6 +237,7 @@ impl Kit {
                 libraries: &libraries,
                 judges: &folder.with_extension("judge"),
                 generated: exercise.generated.then(|| folder.with_extension("out")),
+                course,
                 exercise: id,
                 config: &exercise.cargo,
                 toolchain,

@@ -1,11 +1,12 @@
 //! Supplies, in memory, the files that a course may leave out: the runtimes, the cargo manifests,
-//! and the judge of an exercise that has only budgets. The course's own files always win.
+//! the files that a `checks.rs` stands for, and the judge of an exercise that has only budgets. The
+//! course's own files always win.
 
 use toml::{Table, Value};
 
-use super::Tree;
 use super::embedded::Blob;
 use super::skeleton::fill;
+use super::{Tree, checks};
 use moulinette_model::ids::ExerciseId;
 
 const CHECKS_MANIFEST: &str = r#"[package]
@@ -98,6 +99,10 @@ pub(super) fn add_exercise_files(files: &mut Tree) {
         let manifest_path = format!("reference/{id}/Cargo.toml");
         add_if_missing(files, manifest_path, reference_manifest(&id, &settings));
 
+        for (name, text) in checks::generated_files(files, &id) {
+            add_if_missing(files, format!("exercises/{id}/{name}"), text);
+        }
+
         if needs_judge(files, &id) {
             add_judge_files(files, &id, &settings);
         }
@@ -116,7 +121,14 @@ fn exercise_of(path: &str) -> Option<ExerciseId> {
 /// Adds the missing files of the crate `exercises/ID`, which builds the judge.
 fn add_judge_files(files: &mut Tree, id: &ExerciseId, settings: &Table) {
     let folder = format!("exercises/{id}");
-    add_if_missing(files, format!("{folder}/main.rs"), MAIN.to_owned());
+
+    // The judge does not run workloads, but compiling them finds the mistakes in `checks.rs`.
+    let mut main = MAIN.to_owned();
+    if files.contains_key(&checks::path(id)) && files.contains_key(&format!("{folder}/workload.rs"))
+    {
+        main += "mod workload;\n";
+    }
+    add_if_missing(files, format!("{folder}/main.rs"), main);
 
     // With only some of the three, the catalog reports the others as missing.
     if !has_hidden_file(files, id) {

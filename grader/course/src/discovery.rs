@@ -64,7 +64,7 @@ impl Problem {
 }
 
 /// Parses a file. Function bodies are skipped for speed, as discovery does not need them.
-fn parse(file: &str, text: &str) -> Result<syn::File, Problem> {
+pub(crate) fn parse(file: &str, text: &str) -> Result<syn::File, Problem> {
     let tokens = text
         .parse::<TokenStream>()
         .map_err(|error| Problem::invalid_rust(file, error.span(), &error))?;

@@ -265,6 +265,10 @@ impl Course {
         &self.origin
     }
 
+    pub(crate) fn tree(&self) -> &Tree {
+        &self.files
+    }
+
     /// Returns the content of a file.
     pub fn bytes(&self, path: &str) -> Option<&[u8]> {
         self.files.get(path).map(AsRef::as_ref)

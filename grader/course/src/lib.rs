@@ -13,6 +13,7 @@
 //!
 //! The catalog is built by [`config`], which parses the TOML files, [`suite`], which finds the
 //! public checks from a [`listing`] and the [`cases`], and [`discovery`], which finds the hidden ones.
+//! [`checks`] expands an exercise's `checks.rs` into the files of a judge.
 //!
 //! The other modules produce text from a course: [`statement`], [`translation`] and
 //! [`portable_manifest`] for students, and [`samples`] and [`skeleton`] for its authors.
@@ -23,6 +24,7 @@ use std::collections::BTreeMap;
 pub mod cargo_config;
 pub mod cases;
 pub mod catalog;
+pub mod checks;
 pub mod config;
 mod defaults;
 pub mod diagnostic;

@@ -60,6 +60,7 @@
 //! ending with [`wire::Event::Done`]. Without that line the results are invalid and standard error
 //! gives the reason. Judges also measure budgets; see [`timing`].
 
+pub mod calls;
 mod checkers;
 mod counterexample;
 pub mod diagram;

@@ -1,9 +1,10 @@
 //! Property-based testing of scripts, with shrinking.
 //!
-//! A check takes its scripts from `generated`, `listed`, `explore` or `races`. `search` runs them,
-//! and `evaluate` decides whether a run has failed. `conclude` turns the first failure into a
-//! verdict, after the `shrinker` has shortened its script.
+//! A check takes its scripts from `generated`, `calls`, `listed`, `explore` or `races`. `search`
+//! runs them, and `evaluate` decides whether a run has failed. `conclude` turns the first failure
+//! into a verdict, after the `shrinker` has shortened its script.
 
+mod calls;
 mod case;
 mod conclude;
 mod derived_test;

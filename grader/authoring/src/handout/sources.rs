@@ -45,7 +45,7 @@ pub(super) fn write_exercise(
 ) -> Result<(), HandoutError> {
     let id = &package.exercise.id;
     let folder = format!("exercises/{id}");
-    write_settings(out, course, &format!("{folder}/exercise.toml"))?;
+    write_settings(out, course, package, &format!("{folder}/exercise.toml"))?;
     for tool in Tool::needed_by(package.lints()) {
         let path = format!("{folder}/{}", tool.settings_file());
         out.write_course_file(&path, lints::settings(course, id, tool))?;
@@ -75,10 +75,22 @@ fn is_public_source(path: &str) -> bool {
 
 /// Writes an exercise.toml without its comments, and without `tests.skip`, which may name secret
 /// tests. The statement names the others.
-fn write_settings(out: &mut Writer<'_>, course: &Course, path: &str) -> Result<(), HandoutError> {
+fn write_settings(
+    out: &mut Writer<'_>,
+    course: &Course,
+    package: &Package,
+    path: &str,
+) -> Result<(), HandoutError> {
     let mut table: toml::Table = course.text(path).unwrap_or_default().parse()?;
     if let Some(toml::Value::Table(tests)) = table.get_mut("tests") {
         tests.remove("skip");
+    }
+
+    // Students do not get `checks.rs`, so its budgets move here.
+    let budgets = &package.exercise.budgets;
+    if !budgets.is_empty() && !table.contains_key("budget") {
+        let budgets = toml::Value::try_from(budgets).expect("budgets are plain data");
+        table.insert("budget".to_owned(), budgets);
     }
     out.write_course_file(path, table.to_string())
 }

@@ -25,6 +25,7 @@ const REQUIRED_FOR_JUDGE: &[&str] = &[
 /// The other files and folders that an exercise may have.
 const OPTIONAL: &[&str] = &[
     "cases",
+    "checks.rs",
     "driver",
     "judge",
     "mutants.toml",

@@ -6,13 +6,15 @@ use std::path::{Path, PathBuf};
 use std::process::{ChildStdout, Command, Stdio};
 use std::{env, thread};
 
+use cargo_metadata::diagnostic::{Diagnostic, DiagnosticLevel};
 use cargo_metadata::{Artifact, BuildScript, Message, Metadata, PackageId};
 use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
 
-use super::{JudgeBuild, KitError, PROFILE, cargo, collect, judge_build};
+use super::{JudgeBuild, KitError, PROFILE, cargo, collect, first_error, judge_build};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
+use moulinette_course::Course;
 use moulinette_host::scheduler;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::cargo_config::CargoConfig;
@@ -33,6 +35,7 @@ pub(super) struct Build<'a> {
     pub judge_build: JudgeBuild,
     pub is_instrumented: bool,
     pub has_races: bool,
+    pub course: &'a Course,
     pub exercise: &'a ExerciseId,
     pub config: &'a CargoConfig,
     pub toolchain: &'a Toolchain,
@@ -111,10 +114,10 @@ impl Build<'_> {
         tracing::debug!("running `{command:?}`");
         let output = command.output().map_err(KitError::NoCargo)?;
         if !output.status.success() {
-            return Err(self.failed(&output.stderr));
+            return Err(self.failed(&output.stderr, None));
         }
         serde_json::from_slice(&output.stdout)
-            .map_err(|error| self.failed(error.to_string().as_bytes()))
+            .map_err(|error| self.failed(error.to_string().as_bytes(), None))
     }
 
     /// Runs `cargo build`, and stops it if the job is cancelled.
@@ -139,7 +142,7 @@ impl Build<'_> {
             let _ = stderr.read_to_end(&mut text);
             text
         });
-        let artifacts = self.read_messages(stdout, metadata, observer);
+        let (artifacts, first_error) = self.read_messages(stdout, metadata, observer);
 
         // Wait for cargo to exit, but reap it only after dropping `kill_on_cancel`. Otherwise its
         // process ID could be reused, and a cancellation could kill an unrelated process.
@@ -150,7 +153,7 @@ impl Build<'_> {
 
         let log = log_reader.join().unwrap_or_default();
         if !status.success() {
-            return Err(self.failed(&log));
+            return Err(self.failed(&log, first_error.as_ref()));
         }
         Ok(artifacts)
     }
@@ -160,7 +163,7 @@ impl Build<'_> {
     fn build_command(&self, metadata: &Metadata) -> Command {
         let mut command = self.cargo();
         command.args(["build", "--profile", PROFILE, "--lib", "--bins"]);
-        command.arg("--message-format=json-render-diagnostics");
+        command.arg("--message-format=json");
 
         let id = self.exercise;
         command.args(["-p", &format!("{id}-allowed")]);
@@ -194,14 +197,16 @@ impl Build<'_> {
         cargo::command(self.workspace, self.toolchain, &flags)
     }
 
-    /// Reads cargo's messages until it closes `stdout`, and reports each compiled package.
+    /// Reads cargo's messages until it closes `stdout`, and reports each compiled package. Returns
+    /// the artifacts and the compiler's first error.
     fn read_messages(
         &self,
         stdout: ChildStdout,
         metadata: &Metadata,
         observer: &dyn Observer,
-    ) -> Artifacts {
+    ) -> (Artifacts, Option<Diagnostic>) {
         let mut artifacts = Artifacts::default();
+        let mut first_error = None;
         // Progress is counted in packages, which may have several artifacts.
         let mut reported = BTreeSet::new();
 
@@ -225,16 +230,29 @@ impl Build<'_> {
                     }
                     artifacts.record(artifact);
                 }
+                Message::CompilerMessage(compiled)
+                    if compiled.message.level == DiagnosticLevel::Error =>
+                {
+                    first_error.get_or_insert(compiled.message);
+                }
                 _ => {}
             }
         }
-        artifacts
+        (artifacts, first_error)
     }
 
     /// Returns the error for a cargo that failed and printed `stderr`.
-    fn failed(&self, stderr: &[u8]) -> KitError {
+    fn failed(&self, stderr: &[u8], first_error: Option<&Diagnostic>) -> KitError {
         let exercise = self.exercise.clone();
-        let log = cargo::end_of_log(stderr);
+        let mut log = cargo::end_of_log(stderr);
+
+        // Of cargo's own output, only the line that names the crate adds to a compiler's error.
+        if let Some(error) = first_error {
+            let error = first_error::describe(error, self.course, self.exercise);
+            let summary = log.lines().find(|line| line.contains("could not compile"));
+            log = format!("{error}\n{}", summary.unwrap_or_default());
+        }
+
         if log.contains(&format!("could not compile `{exercise}")) {
             KitError::Exercise { exercise, log }
         } else {

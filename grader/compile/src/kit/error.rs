@@ -45,7 +45,7 @@ pub enum KitError {
     Exercise {
         /// The exercise being built.
         exercise: ExerciseId,
-        /// The end of cargo's output.
+        /// The compiler's first error.
         log: String,
     },
     /// Cargo failed.

@@ -10,7 +10,7 @@ use super::key::{exercise_key, lint_key, package_key, subset_key};
 use crate::diagnostic::Diagnostic;
 use crate::listing::Listing;
 use crate::suite::{Suite, Test};
-use crate::{Course, config, discovery, lints, skeleton};
+use crate::{Course, checks, config, discovery, lints, skeleton};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::exercise::{Exercise, Program};
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
@@ -244,7 +244,7 @@ impl Package {
     }
 }
 
-/// Reads exercise.toml, shims.rs and the starter.
+/// Reads exercise.toml, the budgets of checks.rs, shims.rs and the starter.
 fn read_settings(
     course: &Course,
     id: &ExerciseId,
@@ -253,6 +253,8 @@ fn read_settings(
     let settings_path = format!("exercises/{id}/exercise.toml");
     let settings = required_text(course, &settings_path)?;
     let mut exercise = config::exercise(&course.label(&settings_path), &settings, id, crates)?;
+
+    checks::add_budgets(course, &mut exercise).map_err(|problem| vec![problem])?;
 
     let shims_path = format!("exercises/{id}/shims.rs");
     if let Some(text) = course.text(&shims_path) {
@@ -335,22 +337,24 @@ fn list_checks(
     Ok(checks)
 }
 
-/// Returns the checks that judge.rs and its modules declare.
+/// Returns the hidden checks of checks.rs, or else those of judge.rs and its modules.
 fn read_hidden_checks(course: &Course, id: &ExerciseId) -> Result<Vec<CheckInfo>, Vec<Diagnostic>> {
-    let path = format!("exercises/{id}/judge.rs");
-    let text = required_text(course, &path)?;
-    let modules = course.texts(&format!("exercises/{id}/judge"));
-    let declared = discovery::hidden_checks(&path, &text, &modules)
-        .map_err(|problems| to_diagnostics(course, problems))?;
+    let expansion = checks::read(course, id).map_err(|problem| vec![problem])?;
+    let mut declared = expansion.map(|it| it.checks).unwrap_or_default();
+
+    if declared.is_empty() {
+        let path = format!("exercises/{id}/judge.rs");
+        let text = required_text(course, &path)?;
+        let modules = course.texts(&format!("exercises/{id}/judge"));
+        let found = discovery::hidden_checks(&path, &text, &modules)
+            .map_err(|problems| to_diagnostics(course, problems))?;
+        declared.extend(found.into_iter().map(|check| (check.name, check.header)));
+    }
 
     let mut checks = Vec::new();
-    for check in declared {
-        let id = CheckId::new(CheckKind::Hidden, check.name);
-        checks.push(CheckInfo::new(
-            id,
-            check.header.requirements,
-            check.header.summary,
-        ));
+    for (name, header) in declared {
+        let id = CheckId::new(CheckKind::Hidden, name);
+        checks.push(CheckInfo::new(id, header.requirements, header.summary));
     }
     Ok(checks)
 }

@@ -13,7 +13,7 @@ pub struct Header {
 
 /// The reason why a doc comment is not a header. The message is meant to follow the function's name.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum HeaderError {
+pub(crate) enum HeaderError {
     #[error("names no requirement: start its documentation with `/// R1: what it checks`")]
     NoRequirement,
     #[error(
@@ -39,7 +39,7 @@ impl Header {
     }
 
     /// Parses a function's doc comment.
-    pub(super) fn of(attributes: &[Attribute]) -> Result<Self, HeaderError> {
+    pub(crate) fn of(attributes: &[Attribute]) -> Result<Self, HeaderError> {
         Self::parse(&first_paragraph(attributes))
     }
 

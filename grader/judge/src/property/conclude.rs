@@ -23,20 +23,31 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         found_after: u32,
         property: Property<'_, L>,
     ) -> Verdict {
-        // Some faults, such as an error in the check itself, have no counterexample.
-        if let Some(verdict) = verdict_without_script(&failure.fault) {
-            return verdict;
-        }
-
         let mut is_shrunk = false;
         if self.shrinks
+            && failure.fault.has_script()
             && let Some(origin) = origin
         {
             failure = self.shrink_failure(failure, origin, property);
             is_shrunk = true;
         }
+        self.report(&failure, is_shrunk, found_after, property)
+    }
 
-        let mut counterexample = self.render(&failure, found_after, property);
+    /// Returns the verdict for a failure whose script will not change any more.
+    pub(super) fn report(
+        &mut self,
+        failure: &Failure<L>,
+        is_shrunk: bool,
+        found_after: u32,
+        property: Property<'_, L>,
+    ) -> Verdict {
+        // Some faults, such as an error in the check itself, have no counterexample.
+        if let Some(verdict) = verdict_without_script(&failure.fault) {
+            return verdict;
+        }
+
+        let mut counterexample = self.render(failure, found_after, property);
 
         // Store the script for a replay, which must know the search that found it. A check may run
         // several searches, and `self.parts` counts those that have begun, including this one.
@@ -50,7 +61,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
         let wants_test = is_shrunk || self.is_detailed_replay();
         if wants_test && counterexample.script.is_some() {
-            counterexample.test = self.derive_test(&failure, property, &counterexample.violation);
+            counterexample.test = self.derive_test(failure, property, &counterexample.violation);
         }
 
         match failure.fault.termination() {
@@ -163,6 +174,13 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             }
         }
         Vec::new()
+    }
+}
+
+impl Fault {
+    /// Returns whether the fault is reported with its script.
+    pub(super) fn has_script(&self) -> bool {
+        verdict_without_script(self).is_none()
     }
 }
 

@@ -16,7 +16,7 @@ pub(super) const BATCH: usize = 32;
 pub(super) const NOTHING_RAN: &str = "no script was run";
 
 /// The result of running a batch of scripts.
-enum BatchOutcome<L: Protocol> {
+pub(super) enum BatchOutcome<L: Protocol> {
     Passed,
     /// The script at `index` is the first of the batch that failed.
     Failed {
@@ -83,7 +83,11 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 
     /// Runs the scripts of a batch until one fails.
-    fn run_batch(&mut self, batch: &[Vec<L::Step>], property: Property<'_, L>) -> BatchOutcome<L> {
+    pub(super) fn run_batch(
+        &mut self,
+        batch: &[Vec<L::Step>],
+        property: Property<'_, L>,
+    ) -> BatchOutcome<L> {
         // The subject may run only a prefix of what it is given, so ask again for the rest.
         let mut index = 0;
         while index < batch.len() {

@@ -4,6 +4,7 @@
 //! counted in runs rather than time, which keeps the result deterministic.
 
 mod domain;
+mod trees;
 mod values;
 
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -16,6 +17,7 @@ use super::failure::Failure;
 use crate::subject::Termination;
 use crate::timeouts::Hang;
 use domain::ArgumentDomain;
+pub(super) use trees::{StepTree, shrink_trees};
 
 /// Upper bound on the runs per counterexample.
 const MAX_RUNS: u32 = 400;
@@ -64,6 +66,7 @@ pub(super) fn shrink<L: Protocol>(
         attempt,
         runs_left: allowed_runs(&failure, origin.cases),
         best: failure,
+        prefix_len: 0,
         suffix: origin.suffix,
         domain: ArgumentDomain::default(),
         tried: HashSet::new(),
@@ -103,6 +106,8 @@ struct Shrinker<'s, L: Protocol> {
     attempt: Attempt<'s, L>,
     /// The smallest failure so far.
     best: Failure<L>,
+    /// The number of first steps that are never removed.
+    prefix_len: usize,
     suffix: &'s [L::Step],
     domain: ArgumentDomain,
     runs_left: u32,
@@ -201,8 +206,8 @@ impl<L: Protocol> Shrinker<'_, L> {
     fn remove_chunks_of(&mut self, size: usize) -> bool {
         let mut removed_any = false;
         let mut end = self.body_len();
-        while end > 0 && self.runs_left > 0 {
-            let start = end.saturating_sub(size);
+        while end > self.prefix_len && self.runs_left > 0 {
+            let start = end.saturating_sub(size).max(self.prefix_len);
             let mut candidate = self.best.script.clone();
             candidate.drain(start..end);
             if !candidate.is_empty() && self.try_candidate(&candidate) {

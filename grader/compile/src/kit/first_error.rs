@@ -1,0 +1,72 @@
+//! Describes the first error in the sources of an exercise. Later errors often follow from it.
+
+use cargo_metadata::diagnostic::{Diagnostic, DiagnosticLevel, DiagnosticSpan};
+
+use moulinette_course::Course;
+use moulinette_course::checks::{CompilerError, Highlight};
+use moulinette_model::ids::ExerciseId;
+
+/// Returns the whole text of `error`. One in code that was generated from `checks.rs` is shown there.
+pub(super) fn describe(error: &Diagnostic, course: &Course, id: &ExerciseId) -> String {
+    let in_checks = convert(error).render_in_checks(course, id);
+    let text = in_checks.or_else(|| error.rendered.clone());
+    text.as_ref()
+        .unwrap_or(&error.message)
+        .trim_end()
+        .to_owned()
+}
+
+fn convert(error: &Diagnostic) -> CompilerError {
+    let mut converted = CompilerError {
+        message: error.message.clone(),
+        code: error.code.as_ref().map(|code| code.code.clone()),
+        highlights: error.spans.iter().map(highlight).collect(),
+        ..CompilerError::default()
+    };
+
+    for child in &error.children {
+        let text = describe_child(child);
+        if child.level == DiagnosticLevel::Help {
+            converted.help.push(text);
+        } else {
+            converted.notes.push(text);
+        }
+    }
+    converted
+}
+
+fn highlight(span: &DiagnosticSpan) -> Highlight {
+    // An error inside a macro of another crate is shown at the macro's call.
+    let mut place = span;
+    while !place.file_name.starts_with("exercises/")
+        && let Some(expansion) = &place.expansion
+    {
+        place = &expansion.span;
+    }
+
+    Highlight {
+        file: place.file_name.clone(),
+        bytes: place.byte_start as usize..place.byte_end as usize,
+        label: span.label.clone().unwrap_or_default(),
+        is_primary: span.is_primary,
+    }
+}
+
+/// Returns a note or a suggestion, with the code that it suggests or its place in the reference.
+fn describe_child(child: &Diagnostic) -> String {
+    let mut details = Vec::new();
+    for span in &child.spans {
+        match span.suggested_replacement.as_deref().map(str::trim) {
+            Some(code) if !code.is_empty() => details.push(format!("`{code}`")),
+            _ if span.is_primary && span.file_name.starts_with("reference/") => {
+                details.push(format!("{}:{}", span.file_name, span.line_start));
+            }
+            _ => {}
+        }
+    }
+
+    if details.is_empty() {
+        return child.message.clone();
+    }
+    format!("{}: {}", child.message, details.join(", "))
+}

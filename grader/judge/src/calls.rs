@@ -1,0 +1,86 @@
+//! Support for the judges that the grader generates from an exercise's `checks.rs`.
+//!
+//! Such a check makes one call, or calls a constructor and then random operations. See
+//! [`PropertyRunner::calls`](crate::PropertyRunner::calls).
+
+use std::any::type_name;
+use std::fmt::{Debug, Display};
+
+use proptest::strategy::{BoxedStrategy, Strategy};
+use runner::Protocol;
+
+use crate::violation::Violation;
+
+/// The generators that `checks.rs` can use without importing them.
+pub mod prelude {
+    pub use proptest::collection::*;
+    pub use proptest::option;
+    pub use proptest::prelude::*;
+    pub use proptest::sample::{select, subsequence};
+}
+
+/// Describes the scripts of a check.
+pub struct Calls<L: Protocol> {
+    /// Generates the first step: the only call, or that of the constructor.
+    pub first: BoxedStrategy<L::Step>,
+    /// Generate the steps that may follow it.
+    pub operations: Vec<BoxedStrategy<L::Step>>,
+    /// The most steps that follow it.
+    pub length: usize,
+    /// Returns whether a response says that the constructor made no object.
+    pub is_refusal: fn(&L::Response) -> bool,
+    /// Whether calls on which the reference panics are left out. Otherwise they are an error.
+    pub skips_panics: bool,
+}
+
+/// Applies `convert` to the values of `strategy`.
+pub fn generate<S: Strategy + 'static, T: Debug + 'static>(
+    strategy: S,
+    convert: impl Fn(S::Value) -> T + 'static,
+) -> BoxedStrategy<T> {
+    strategy.prop_map(convert).boxed()
+}
+
+/// Converts a generated integer to the type of its argument, so that ranges need no suffix.
+///
+/// # Panics
+///
+/// Panics if the value does not fit, which is a mistake in the check.
+pub fn integer<T: TryFrom<S>, S: Copy + Display>(value: &S) -> T {
+    match T::try_from(*value) {
+        Ok(converted) => converted,
+        Err(_) => panic!(
+            "a generator gave {value}, which is no `{}`",
+            type_name::<T>()
+        ),
+    }
+}
+
+/// The return type of an acceptance function.
+pub trait Acceptance {
+    /// Returns a description of the right answers, unless the answer is one of them.
+    fn objection(self) -> Option<String>;
+}
+
+impl Acceptance for bool {
+    fn objection(self) -> Option<String> {
+        (!self).then(|| "an answer that meets the requirement".to_owned())
+    }
+}
+
+impl<E: Display> Acceptance for Result<(), E> {
+    fn objection(self) -> Option<String> {
+        self.err().map(|expected| expected.to_string())
+    }
+}
+
+/// Returns the violation for the `response` to a script's only step, unless it was accepted.
+pub fn require_accepted<L: Protocol>(
+    acceptance: impl Acceptance,
+    response: &L::Response,
+) -> Result<(), Violation> {
+    match acceptance.objection() {
+        Some(expected) => Err(Violation::new(0, expected, L::show(response))),
+        None => Ok(()),
+    }
+}

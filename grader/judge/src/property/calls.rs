@@ -1,0 +1,190 @@
+//! Checks a property on a generated call, or on a constructor followed by random operations.
+//!
+//! Unlike `forall`, this keeps the value tree of each step. Shrinking therefore gives only
+//! arguments that the generators could have given, such as lists that are still sorted.
+
+use proptest::strategy::{BoxedStrategy, Strategy, ValueTree};
+use proptest::test_runner::TestRunner;
+use runner::Protocol;
+use runner::wire::Answer;
+
+use super::failure::Failure;
+use super::replaying::{Part, stale_verdict};
+use super::search::{BATCH, BatchOutcome, NOTHING_RAN};
+use super::shrinker::{self, StepTree};
+use super::{Case, Property, PropertyRunner, Verdict, Violation};
+use crate::calls::Calls;
+
+/// The number of scripts in a row that may be skipped because the reference panics.
+const MAX_SKIPPED: usize = 1000;
+
+/// Each script draws the weight of each operation from these. State builds up in a script that
+/// seldom or never calls the operations that remove it.
+const WEIGHTS: [usize; 4] = [0, 1, 1, 4];
+
+/// A mistake of the check's author, for which there is no verdict.
+#[derive(Debug, thiserror::Error)]
+enum AuthorError {
+    #[error(
+        "the reference panics in `{call}`: {message}; correct it, narrow the generators, or write `reference_panics = skip`"
+    )]
+    Panics { call: String, message: String },
+    #[error("the reference panics on nearly all inputs; narrow the generators")]
+    AlwaysPanics,
+    #[error("the reference's own answer to `{0}` is not accepted; correct it, or the check")]
+    NotAccepted(String),
+}
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Runs the scripts that `calls` describes until one violates the property, and shrinks that
+    /// one. [`Self::cases`] sets their number.
+    ///
+    /// A script counts against the submission only if the reference passes it.
+    pub fn calls(
+        &mut self,
+        calls: &Calls<L>,
+        property: &dyn Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        match self.begin_part() {
+            Part::Search => match self.search_calls(calls, property) {
+                Ok(verdict) => verdict,
+                Err(error) => Verdict::Error(error.to_string()),
+            },
+            Part::Replay(script) => self.replay(&script, property),
+            Part::Skip => Verdict::Passed,
+            Part::Stale => stale_verdict(),
+        }
+    }
+
+    fn search_calls(
+        &mut self,
+        calls: &Calls<L>,
+        property: Property<'_, L>,
+    ) -> Result<Verdict, AuthorError> {
+        let mut random = self.random();
+        let cases = self.cases as usize;
+
+        for passed in (0..cases).step_by(BATCH) {
+            let mut trees = Vec::new();
+            for _ in 0..BATCH.min(cases - passed) {
+                trees.push(self.draw_valid(calls, &mut random)?);
+            }
+
+            let batch: Vec<_> = trees.iter().map(|steps| script_of(steps)).collect();
+            match self.run_batch(&batch, property) {
+                BatchOutcome::Passed => {}
+                BatchOutcome::Failed { index, failure } => {
+                    let found_after = (passed + index + 1) as u32;
+                    let steps = trees.swap_remove(index);
+                    return self.conclude_calls(failure, steps, found_after, property);
+                }
+                BatchOutcome::NothingRan => return Ok(Verdict::Error(NOTHING_RAN.to_owned())),
+            }
+        }
+        Ok(Verdict::Passed)
+    }
+
+    /// Draws a script that the reference completes.
+    fn draw_valid(
+        &mut self,
+        calls: &Calls<L>,
+        random: &mut TestRunner,
+    ) -> Result<Vec<StepTree<L::Step>>, AuthorError> {
+        for _ in 0..MAX_SKIPPED {
+            let mut steps = draw(calls, random);
+            let valid_steps = self.count_valid_steps(calls, &script_of(&steps))?;
+            if valid_steps > 0 {
+                steps.truncate(valid_steps);
+                return Ok(steps);
+            }
+        }
+        Err(AuthorError::AlwaysPanics)
+    }
+
+    /// Returns how many steps of `script` the reference completes. None can follow a constructor
+    /// that makes no object.
+    fn count_valid_steps(
+        &mut self,
+        calls: &Calls<L>,
+        script: &[L::Step],
+    ) -> Result<usize, AuthorError> {
+        let answers = self.reference.run(script).answers;
+        for (index, answer) in answers.into_iter().enumerate() {
+            match answer {
+                Answer::Returned(response) if (calls.is_refusal)(&response) => return Ok(1),
+                Answer::Returned(_) => {}
+                _ if calls.skips_panics => return Ok(index),
+                Answer::Panicked(message) | Answer::Unavailable(message) => {
+                    let call = script[index].to_string();
+                    return Err(AuthorError::Panics { call, message });
+                }
+            }
+        }
+        Ok(script.len())
+    }
+
+    /// Returns the verdict for a failure of the script that was drawn as `steps`.
+    fn conclude_calls(
+        &mut self,
+        mut failure: Failure<L>,
+        steps: Vec<StepTree<L::Step>>,
+        found_after: u32,
+        property: Property<'_, L>,
+    ) -> Result<Verdict, AuthorError> {
+        if self.reference_fails(&failure.script, property) {
+            return Err(AuthorError::NotAccepted(failure.script[0].to_string()));
+        }
+
+        let is_shrunk = self.shrinks && failure.fault.has_script();
+        if is_shrunk {
+            let cases = self.cases;
+            self.subject.begin();
+            let mut attempt_if_valid = |script: &[L::Step]| {
+                if self.reference_fails(script, property) {
+                    return None;
+                }
+                self.attempt(script, property)
+            };
+            failure = shrinker::shrink_trees(&mut attempt_if_valid, failure, steps, cases);
+        }
+        Ok(self.report(&failure, is_shrunk, found_after, property))
+    }
+}
+
+/// Draws the first step, and then operations.
+fn draw<L: Protocol>(calls: &Calls<L>, random: &mut TestRunner) -> Vec<StepTree<L::Step>> {
+    let mut steps = vec![draw_step(&calls.first, random)];
+    if calls.operations.is_empty() {
+        return steps;
+    }
+
+    let mut weighted = Vec::new();
+    while weighted.is_empty() {
+        for operation in &calls.operations {
+            let weight = WEIGHTS[draw_below(WEIGHTS.len(), random)];
+            weighted.extend(std::iter::repeat_n(operation, weight));
+        }
+    }
+
+    for _ in 0..=draw_below(calls.length, random) {
+        let operation = weighted[draw_below(weighted.len(), random)];
+        steps.push(draw_step(operation, random));
+    }
+    steps
+}
+
+fn draw_step<S: std::fmt::Debug>(steps: &BoxedStrategy<S>, random: &mut TestRunner) -> StepTree<S> {
+    match steps.new_tree(random) {
+        Ok(tree) => tree,
+        Err(reason) => panic!("a generator's filter rejects too many values: {reason}"),
+    }
+}
+
+fn draw_below(end: usize, random: &mut TestRunner) -> usize {
+    let tree = (0..end).new_tree(random).expect("a range has no filter");
+    tree.current()
+}
+
+fn script_of<S: std::fmt::Debug>(steps: &[StepTree<S>]) -> Vec<S> {
+    steps.iter().map(ValueTree::current).collect()
+}
