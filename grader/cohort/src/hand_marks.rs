@@ -42,8 +42,8 @@ pub(super) struct HandSheet {
     stated_maxima: Vec<Option<Points>>,
     /// The state of the class that this copy of the sheet was written for, if its heading says so.
     pub state: Option<u32>,
-    /// The filled rows that are for nobody in the class.
-    pub strays: Vec<Problem>,
+    /// The filled rows that do not count: those for nobody in the class, and repeated ones.
+    strays: Vec<Line>,
     /// By student ID, or by `team NAME`.
     lines: BTreeMap<String, Line>,
     /// The filled columns that look like criteria, but are none that is marked by hand.
@@ -96,6 +96,11 @@ impl HandSheet {
     /// Returns whether any criterion is marked by hand.
     pub(crate) fn has_criteria(&self) -> bool {
         !self.criteria.is_empty()
+    }
+
+    /// Returns the problem of each filled row that is for nobody in the class.
+    pub(crate) fn unknown_owners(&self) -> impl Iterator<Item = &Problem> {
+        self.strays.iter().flat_map(|line| &line.mistakes)
     }
 
     /// Returns whether a row of the student or of their team has a mistake.

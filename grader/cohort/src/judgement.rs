@@ -126,13 +126,19 @@ impl<'a> Recorder<'a> {
         self.current.entry(name).or_insert(judgement)
     }
 
-    /// Records that the decision `name` calls the upload with this `key` attempt `number`.
+    /// Records that the decision `name` calls the upload with this `key` attempt `number`. Without
+    /// such an upload, the number stays open.
     pub fn record_number(&mut self, name: &str, author: &str, number: usize, key: &str) {
+        let name = numbered(name, number);
+        if key == NO_UPLOAD && self.earlier(&name).is_none() {
+            return;
+        }
+
         let judgement = Judgement {
             attempt: Some(number),
             ..Judgement::of(author, key)
         };
-        self.record(numbered(name, number), judgement);
+        self.record(name, judgement);
     }
 
     /// Returns the judgements to keep.

@@ -138,8 +138,8 @@ impl Reader<'_> {
     /// Parses each row of the sheet into a `Line`. Returns the lines by the key of their owner,
     /// the student or team that they are for: a student's ID, or `team NAME`.
     ///
-    /// Also returns a problem for each row that has points or comments for nobody in the class.
-    fn read_rows(&mut self, owners: &Owners) -> (BTreeMap<String, Line>, Vec<Problem>) {
+    /// Also returns the rows with points or comments that repeat an owner, or have none.
+    fn read_rows(&mut self, owners: &Owners) -> (BTreeMap<String, Line>, Vec<Line>) {
         let mut lines: BTreeMap<String, Line> = BTreeMap::new();
         let mut strays = Vec::new();
         for (index, cells) in self.sheet.lines.iter().enumerate() {
@@ -152,8 +152,14 @@ impl Reader<'_> {
             let is_filled = self.has_points_or_comments(row);
             let Some(owner) = owners.find(&key) else {
                 if is_filled {
+                    let unknown = Owner {
+                        key: &key,
+                        attempts: usize::MAX,
+                    };
+                    let mut stray = self.read_row(row, unknown, owners);
                     self.report(row.number, key_column, Mistake::UnknownOwner { key });
-                    strays.append(&mut self.problems);
+                    stray.mistakes = mem::take(&mut self.problems);
+                    strays.push(stray);
                 }
                 continue;
             };
@@ -168,6 +174,10 @@ impl Reader<'_> {
                     };
                     self.report(row.number, key_column, mistake);
                     earlier.mistakes.append(&mut self.problems);
+
+                    let mut stray = self.read_row(row, owner, owners);
+                    stray.mistakes.clear();
+                    strays.push(stray);
                 }
                 continue;
             }

@@ -24,7 +24,9 @@ impl HandSheet {
             .map(|criterion| criterion.seen_maximum(class, view))
             .collect();
 
-        for line in self.lines.values().filter(|line| line.is_filled()) {
+        // A row that does not count now may do so later, and must not pass for a new one then.
+        let lines = self.lines.values().chain(&self.strays);
+        for line in lines.filter(|line| line.is_filled()) {
             let key = line.seen_upload(view);
             for (index, criterion) in self.criteria.iter().enumerate() {
                 let cells = &line.cells[index];

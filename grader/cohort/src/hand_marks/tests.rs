@@ -39,8 +39,8 @@ fn parse(text: &str, criterion_ids: &[&str]) -> Result<HandSheet, Vec<String>> {
     let sheet = parse::parse(text, criteria, &Vec::from_iter(&students))
         .map_err(|problems| describe(&problems))?;
 
-    let mut mistakes = describe(&sheet.strays);
-    for line in sheet.lines.values() {
+    let mut mistakes = Vec::new();
+    for line in sheet.lines.values().chain(&sheet.strays) {
         mistakes.extend(describe(&line.mistakes));
     }
     if mistakes.is_empty() {

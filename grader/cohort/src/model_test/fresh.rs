@@ -24,6 +24,8 @@ use runs::{Directory, Plan};
 
 /// The most steps of a sequence after its first download.
 const STEPS: usize = 6;
+const LISTED: &str = "calm students who are listed";
+const AWAITED: &str = "calm totals that need hand marks for another attempt";
 
 /// The things that can happen in a step, apart from marking.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -292,9 +294,14 @@ impl Sequence {
 
             if self.is_calm {
                 self.count("calm students");
-                if is_listed || is_listed_in_term {
-                    self.count("calm students listed");
-                    eprintln!("{}: {student} is listed: {outcome:?}", self.log[0]);
+
+                // Free late days can make an attempt the best that nobody has marked by hand.
+                let awaits_other_attempt = self.plan.is_best && expected_total.is_none();
+                if is_listed || (is_listed_in_term && !awaits_other_attempt) {
+                    self.count(LISTED);
+                    eprintln!("{}: {student} is listed", self.log[0]);
+                } else if is_listed_in_term {
+                    self.count(AWAITED);
                 }
             }
         }
@@ -325,13 +332,14 @@ fn changed_classes_agree_with_new_ones() {
         }
     }
 
-    let listed = tally.remove("calm students listed").unwrap_or(0);
+    let listed = tally.remove(LISTED).unwrap_or(0);
+    tally.entry(AWAITED.to_owned()).or_default();
     let calm = tally.get("calm students").copied().unwrap_or(0);
     eprintln!("{tally:#?}");
     eprintln!("No mark differs unless it is listed. Listed in calm sequences: {listed} of {calm}.");
     assert!(100 * listed <= calm, "more than 1 % are listed");
     assert!(
-        seeds.count() < 200 || tally.len() == 25,
+        seeds.count() < 200 || tally.len() == 26,
         "a kind of step never ran"
     );
 }

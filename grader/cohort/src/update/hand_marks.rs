@@ -27,7 +27,7 @@ impl Update {
         }
 
         let sheet = HandSheet::of(&self.class, catalog)?;
-        for problem in &sheet.strays {
+        for problem in sheet.unknown_owners() {
             self.note(Concern::Ignored, format!("{HAND_MARKS}, {problem}"));
         }
         for heading in &sheet.unused {

@@ -1,0 +1,121 @@
+//! A class follows its assignment and Moodle's groups. All students here are invented examples.
+
+use std::fs;
+
+use super::{Example, MANIFEST, RUBRIC};
+
+const RIGHT: &str = "pub fn one() -> u8 { 1 }\n";
+const WRONG: &str = "pub fn one() -> u8 { 2 }\n";
+
+/// Returns a course with the exercises `lists` and `maps`, which have one test each.
+fn course() -> Example {
+    let test = "#[test]\nfn is_one() { assert_eq!(lists::one(), 1); }\n";
+    let example = Example::new("", &[("src/lib.rs", RIGHT), ("tests/one.rs", test)]);
+    for (path, text) in [
+        ("rubrics/maps.toml", RUBRIC),
+        (
+            "exercises/maps/exercise.toml",
+            "id = 'lists'\ntitle = 'Maps'\nsummary = 'An example'\nentry = 'src/lib.rs'\n",
+        ),
+        ("exercises/maps/statement.md", "# Maps\n\n{{points}}\n"),
+        ("reference/maps/Cargo.toml", MANIFEST),
+        ("reference/maps/src/lib.rs", RIGHT),
+        ("reference/maps/tests/one.rs", test),
+        ("templates/maps/Cargo.toml", MANIFEST),
+        ("templates/maps/src/lib.rs", ""),
+    ] {
+        example.write("course", &[(path, &text.replace("lists", "maps"))]);
+    }
+    example
+}
+
+fn assign(example: &Example, exercises: &str) {
+    let rules = format!(
+        "pass_mark = 50\ntime_zone = 'UTC'\nletter = [{{ letter = 'A', from = 0 }}]\n\
+         penalties = {{ warning = {{ each = 0, cap = 0 }}, missing_docs = {{ each = 0, cap = 0 }} }}\n\
+         assignment = [{{ name = 'hw', exercises = [{exercises}] }}]\n"
+    );
+    example.write("course", &[("rubrics/course.toml", &rules)]);
+}
+
+/// Returns the ID, the status, the mark and the number of attempts of each student.
+fn grades(example: &Example) -> Vec<String> {
+    let mut reader = csv::Reader::from_path(example.path().join("class/grades.csv")).unwrap();
+    let mut lines = Vec::new();
+    for row in reader.deserialize::<std::collections::BTreeMap<String, String>>() {
+        let row = row.unwrap();
+        let cells = ["id", "status", "mark", "attempts"].map(|column| row[column].as_str());
+        lines.push(cells.join("|"));
+    }
+    lines
+}
+
+#[test]
+fn exercises_are_added_to_a_graded_assignment_and_removed() {
+    let example = course();
+    for student in ["in/ada", "in/bob"] {
+        let files = [("lists/src/lib.rs", RIGHT), ("maps/src/lib.rs", WRONG)];
+        example.write(student, &files);
+    }
+    assign(&example, "'lists'");
+    example.run("cohort in -o class --assignment hw").expect(0);
+
+    assign(&example, "'lists', 'maps'");
+    let error = example.run("rescore class --apply").expect(2).stderr;
+    assert!(error.contains("maps is now part of"), "{error}");
+
+    fs::remove_dir_all(example.path().join("in/bob")).unwrap();
+    example.run("cohort in -o class").expect(70);
+    assert_eq!(grades(&example), ["ada|graded|50.00|1", "bob|pending||1"]);
+
+    assign(&example, "'lists'");
+    example.run("rescore class --apply").expect(2);
+    example.run("rescore class --apply --confirm").expect(0);
+    let only_lists = ["ada|graded|100.00|1", "bob|graded|100.00|1"];
+    assert_eq!(grades(&example), only_lists);
+
+    // Exercises that were named stay as they are.
+    assign(&example, "'lists', 'maps'");
+    example.run("cohort -o class -e lists --confirm").expect(0);
+    example.run("cohort in -o class").expect(0);
+    assert_eq!(grades(&example), only_lists);
+}
+
+#[test]
+fn newer_worksheet_moves_a_student_without_a_download() {
+    let example = course();
+    assign(&example, "'lists'");
+    example.write(
+        "in",
+        &[
+            ("Red_1_assignsubmission_file/lists/src/lib.rs", RIGHT),
+            ("Blue_2_assignsubmission_file/lists/src/lib.rs", WRONG),
+        ],
+    );
+    let write_worksheet = |group_of_bob: &str| {
+        let mut text = "Identifier,Full name,Email address,Status,Group,Grade,Maximum grade,\
+                        Last modified (grade)\n"
+            .to_owned();
+        for (number, name, group) in [(11, "ada", "Red"), (12, "bob", group_of_bob)] {
+            text += &format!(
+                "Participant {number},{name} Example,{name}@example.org,Submitted for grading,{group},,20,-\n"
+            );
+        }
+        example.write("", &[("sheet.csv", &text)]);
+    };
+
+    let roster = "id,email\nada,ada@example.org\nbob,bob@example.org\n";
+    example.write("", &[("roster.csv", roster)]);
+    write_worksheet("Red");
+    let first =
+        "cohort in -o class --assignment hw --roster roster.csv --moodle-worksheet sheet.csv";
+    example.run(first).expect(0);
+
+    write_worksheet("Blue");
+    let second = "rescore class --apply --confirm --moodle-worksheet sheet.csv";
+    example.run(second).expect(0);
+    assert_eq!(
+        grades(&example),
+        ["ada|graded|100.00|1", "bob|graded|0.00|1"]
+    );
+}
