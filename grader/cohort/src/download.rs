@@ -144,11 +144,11 @@ impl Manifest {
         roster: Option<Roster>,
         corrects_times: bool,
     ) {
-        let earlier_zone = self.roster.as_ref().and_then(Roster::time_zone);
+        let earlier_zone = self.roster_zone();
         if let Some(roster) = roster {
             self.add_roster(roster);
         }
-        let zone = self.roster.as_ref().and_then(Roster::time_zone);
+        let zone = self.roster_zone();
 
         // A roster can be Moodle's grading worksheet, which may be newer than the download. A later
         // time in it then belongs to an upload that the class lacks. `dated_by_lms` lists the
@@ -156,7 +156,9 @@ impl Manifest {
         //
         // It is empty if the instructor means to change times: by giving a roster alone, or by
         // giving it another time zone.
-        let are_times_meant_to_change = corrects_times || zone != earlier_zone;
+        let is_zone_given = self.roster.as_ref().and_then(Roster::time_zone).is_some();
+        let has_other_zone = zone != earlier_zone && (earlier_zone.is_some() || is_zone_given);
+        let are_times_meant_to_change = corrects_times || has_other_zone;
         let dated_by_lms = if are_times_meant_to_change {
             BTreeSet::new()
         } else {
@@ -180,6 +182,10 @@ impl Manifest {
         attempts::date(&mut students, &mut self.uploads, &arrival);
         self.replace_students(students);
         self.select_attempts();
+    }
+
+    fn roster_zone(&self) -> Option<String> {
+        self.roster.as_ref()?.zone_name().map(str::to_owned)
     }
 
     /// Returns the number for the uploads that arrive next.

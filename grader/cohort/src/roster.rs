@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
@@ -46,6 +47,12 @@ pub struct Roster {
     pub warnings: Vec<String>,
     /// The zone in which its times were read, if that is not the course's.
     time_zone: Option<String>,
+    /// The course's zone when it was read, if any of its times depend on that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    course_zone: Option<String>,
+    /// The latest of Moodle's due dates that was taken for the course's, and not as a personal one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    course_due: Option<Timestamp>,
     /// Whether its teams are the groups of a Moodle worksheet, and not a column of the instructor's.
     #[serde(default)]
     has_moodle_groups: bool,
@@ -113,6 +120,8 @@ impl Roster {
             lines,
             warnings,
             time_zone: None,
+            course_zone: None,
+            course_due: None,
             has_moodle_groups: sheet.column(&["team"]).is_none() && sheet.column(GROUP).is_some(),
             is_from_download: false,
         })

@@ -26,7 +26,7 @@ struct Subject<'a> {
 }
 
 impl HandSheet {
-    /// Returns the marks that apply to the student's upload with this `key`. A student's own cells
+    /// Returns the marks that apply to the student's upload with this `key`. A student's own points
     /// come before those of the team.
     pub fn select(
         &self,
@@ -116,7 +116,8 @@ impl HandSheet {
     }
 }
 
-/// Returns the comment on `criterion`, which is at `index`, or an empty one if none applies.
+/// Returns the comments on `criterion`, which is at `index`, that apply: the team's, then the
+/// student's own.
 fn select_comment(
     lines: &[&Line],
     index: usize,
@@ -124,31 +125,32 @@ fn select_comment(
     subject: Subject<'_>,
     selection: &mut Selection,
 ) -> Result<String, CohortError> {
-    let mut filled = lines
-        .iter()
-        .filter(|line| !line.cells[index].comment.is_empty());
-    let Some(line) = filled.next() else {
-        return Ok(String::new());
-    };
-    let comment = &line.cells[index].comment;
-    let row = line.row;
-
     let has_points = lines.iter().any(|line| line.cells[index].points.is_some());
-    if !has_points {
-        selection.report(format!(
-            "the comment on {criterion} in row {row} of {HAND_MARKS} is shown only with points; give some"
-        ));
-        return Ok(String::new());
-    }
 
-    if !line.applies_to(&line.name_comment(criterion, comment), criterion, subject)? {
+    let mut shown = Vec::new();
+    for line in lines.iter().rev() {
+        let comment = line.cells[index].comment.as_str();
+        if comment.is_empty() {
+            continue;
+        }
+
+        let name = line.name_comment(criterion, comment);
+        let problem = if !has_points {
+            "is shown only with points; give some"
+        } else if !line.applies_to(&name, criterion, subject)? {
+            "was written for other work, and is not shown; change it, or copy the `attempt` from grades.csv \
+             into that row"
+        } else {
+            shown.push(comment);
+            continue;
+        };
         selection.report(format!(
-            "the comment on {criterion} in row {row} of {HAND_MARKS} was written for other work, and is not \
-             shown; change it, or copy the `attempt` from grades.csv into that row"
+            "the comment on {criterion} in row {} of {HAND_MARKS} {problem}",
+            line.row
         ));
-        return Ok(String::new());
     }
-    Ok(comment.clone())
+    shown.dedup();
+    Ok(shown.join("\n\n"))
 }
 
 impl Selection {

@@ -188,6 +188,18 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
+    let rules = &marker.catalog.rules;
+    let exercises = marker.catalog.packages.keys();
+    if let Some(due) = exercises.filter_map(|id| student.due_date(rules, id)).max()
+        && let Some(roster) = &manifest.roster
+        && let Some(setting) = roster.outdated_by(rules, due)
+    {
+        let text = format!(
+            "the course's {setting} has changed since the roster or the worksheet was read; give it again"
+        );
+        return Some(Attention::new(Concern::Time, text));
+    }
+
     // Different work from an earlier download with the same time suggests an outdated roster.
     for other in counted.alternatives(manifest, student) {
         let arrived_earlier = other.upload.download < counted.upload.download;

@@ -13,7 +13,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
 /// Moodle's times lack their seconds, and `23:59` often stands for midnight.
-const TOLERANCE: SignedDuration = SignedDuration::from_mins(1);
+pub(super) const TOLERANCE: SignedDuration = SignedDuration::from_mins(1);
 /// No two time zones are further apart.
 const MAX_ZONE_DIFFERENCE: SignedDuration = SignedDuration::from_hours(26);
 
@@ -74,10 +74,14 @@ impl Roster {
             ));
         }
 
+        self.course_due = None;
         let grace = SignedDuration::from_mins(i64::from(rules.late.grace_minutes));
         for line in &mut self.lines {
             let section_dues = section_dues(line, rules, exercises);
-            forget_due_among(line, &course_dues);
+            let forgotten = forget_due_among(line, &course_dues);
+            self.course_due = self
+                .course_due
+                .max(forgotten.filter(|_| section_dues == course_dues));
             forget_due_among(line, &section_dues);
 
             let last_due = section_dues.into_iter().max().unwrap_or(last_course_due);
@@ -136,14 +140,12 @@ fn section_dues(line: &Line, rules: &CourseRules, exercises: &[ExerciseId]) -> V
         .collect()
 }
 
-/// Drops Moodle's due date from `line` if it is one of `dues`, and so is no personal override.
-fn forget_due_among(line: &mut Line, dues: &[Timestamp]) {
-    if let Some(status) = &mut line.moodle
-        && let Some(due) = status.due
-        && Interval::exactly(due).contains_any(dues)
-    {
-        status.due = None;
-    }
+/// Takes Moodle's due date from `line` if it is one of `dues`, and so is no personal override.
+fn forget_due_among(line: &mut Line, dues: &[Timestamp]) -> Option<Timestamp> {
+    let status = line.moodle.as_mut()?;
+    status
+        .due
+        .take_if(|due| Interval::exactly(*due).contains_any(dues))
 }
 
 /// Words the warning about two due dates. It ends with `zone_remedy` if a wrong time zone could

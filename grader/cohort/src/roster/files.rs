@@ -2,10 +2,12 @@
 
 use std::path::Path;
 
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
+use super::deadlines::TOLERANCE;
 use super::{Line, Roster};
-use crate::{Attention, CohortError, Concern, Platform, Student, matching};
+use crate::{Attention, CohortError, Concern, Platform, Student, StudentId, matching};
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
@@ -39,10 +41,17 @@ impl RosterFiles<'_> {
 
         // A time that is read in the wrong zone could change a late deduction. So if there is a due
         // date and no zone is configured, every time in the files must state its UTC offset.
-        let is_zone_unknown = zone_name.is_none() && rules.lacks_time_zone;
-        if is_zone_unknown && exercises.iter().any(|id| rules.due(id).is_some()) {
-            for path in [self.roster, self.worksheet].into_iter().flatten() {
-                require_offsets(path)?;
+        let needs_offsets =
+            rules.lacks_time_zone && exercises.iter().any(|id| rules.due(id).is_some());
+        let mut uses_course_zone = false;
+        for path in [self.roster, self.worksheet].into_iter().flatten() {
+            if zone_name.is_none()
+                && let Some(id) = find_local_time(path)?
+            {
+                if needs_offsets {
+                    return Err(lacks_offset(path, &id));
+                }
+                uses_course_zone = true;
             }
         }
 
@@ -58,6 +67,9 @@ impl RosterFiles<'_> {
         };
 
         roster.time_zone = zone_name.map(str::to_owned);
+        if uses_course_zone && roster.course_zone.is_none() {
+            roster.course_zone = Some(name_zone(&zone).to_owned());
+        }
         roster.check_deadlines(rules, exercises, &zone);
         Ok(Some(roster))
     }
@@ -99,22 +111,26 @@ fn combine(
     }
 }
 
-/// Fails if a time in the file depends on the zone in which it is read.
-fn require_offsets(path: &Path) -> Result<(), CohortError> {
+/// Returns a student for whom the file has a time that depends on the zone in which it is read.
+fn find_local_time(path: &Path) -> Result<Option<StudentId>, CohortError> {
     let in_utc = Roster::read(path, &TimeZone::UTC)?;
     let in_other_zone = Roster::read(path, &TimeZone::fixed(jiff::tz::offset(1)))?;
 
-    for (line, other_reading) in in_utc.lines.iter().zip(&in_other_zone.lines) {
-        if line != other_reading {
-            return Err(CohortError::Input(format!(
-                "`{}` has a time without a UTC offset for `{}`, and the course has no time zone; set `time_zone` at \
-                 the top of `rubrics/course.toml`, or give `--time-zone`, with a name such as `Europe/Paris`",
-                path.display(),
-                line.student.id
-            )));
-        }
-    }
-    Ok(())
+    let mut readings = in_utc.lines.into_iter().zip(in_other_zone.lines);
+    let local = readings.find(|(line, other_reading)| line != other_reading);
+    Ok(local.map(|(line, _)| line.student.id))
+}
+
+fn lacks_offset(path: &Path, id: &StudentId) -> CohortError {
+    CohortError::Input(format!(
+        "`{}` has a time without a UTC offset for `{id}`, and the course has no time zone; set `time_zone` at \
+         the top of `rubrics/course.toml`, or give `--time-zone`, with a name such as `Europe/Paris`",
+        path.display()
+    ))
+}
+
+fn name_zone(zone: &TimeZone) -> &str {
+    zone.iana_name().unwrap_or("UTC")
 }
 
 fn find_zone(name: &str) -> Result<TimeZone, CohortError> {
@@ -129,6 +145,26 @@ impl Roster {
     /// Returns the zone in which the times were read, if that is not the course's.
     pub fn time_zone(&self) -> Option<TimeZone> {
         find_zone(self.time_zone.as_deref()?).ok()
+    }
+
+    /// Returns the name of the zone in which the times were read, if they depend on one.
+    pub(crate) fn zone_name(&self) -> Option<&str> {
+        self.time_zone.as_deref().or(self.course_zone.as_deref())
+    }
+
+    /// Names a change of the course after which the files would be read differently for a student
+    /// whose work is `due` then.
+    pub(crate) fn outdated_by(&self, rules: &CourseRules, due: Timestamp) -> Option<&'static str> {
+        let course_zone = self.course_zone.as_deref();
+        if self.time_zone.is_none()
+            && course_zone.is_some_and(|it| it != name_zone(&rules.time_zone))
+        {
+            return Some("time zone");
+        }
+        let is_earlier = |course_due: Timestamp| course_due.duration_since(due) > TOLERANCE;
+        self.course_due
+            .is_some_and(is_earlier)
+            .then_some("due date")
     }
 
     /// Returns whether a Moodle worksheet has served as this roster, or has completed it.

@@ -141,6 +141,14 @@ fn comment_on_earlier_work_waits_although_the_points_are_new() {
 }
 
 #[test]
+fn own_comment_does_not_hide_that_of_the_team() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill("11,,,9,Your part.\n,red,,5,Clear types.");
+    scene.rescore().unwrap();
+    assert!(scene.first_card().contains(r"Clear types.\n\nYour part."));
+}
+
+#[test]
 fn comment_without_points_is_listed() {
     let mut scene = Scene::new(Source::Roster, &[0]);
     scene.fill("13,,,,Come and see me.");
