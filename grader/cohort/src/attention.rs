@@ -31,7 +31,7 @@ pub enum Concern {
     Signature,
     /// An upload contains no exercise.
     Empty,
-    /// A manual adjustment or a hand mark was made for another attempt.
+    /// An adjustment, a hand mark or a comment may have been made for other work.
     Adjustment,
     /// The work that counts may not be the one that the student meant.
     Attempts,
@@ -41,10 +41,8 @@ pub enum Concern {
     Roster,
     /// A report leaves out the hidden checks, because the work is not due yet.
     Withheld,
-    /// A part of the input had no effect.
+    /// A part of the input had no effect, or an edited output has a new place.
     Ignored,
-    /// A file of the instructor's was in the way, and has a new place.
-    Kept,
     /// A student has no upload.
     Absent,
 }

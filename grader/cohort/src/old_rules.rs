@@ -2,7 +2,8 @@
 //!
 //! That version tied points to the upload that counted when they were applied, and to no maximum.
 //! It carried the `points` of an adjustment over to any work, kept the authors that an upload first
-//! had, and never added an exercise. Such a class keeps those rules until `cohort` or `merge` runs.
+//! had, never added an exercise, and left the last second out of a due day. Such a class keeps those
+//! rules until `cohort` or `merge` runs.
 
 use std::collections::BTreeMap;
 use std::path::Path;

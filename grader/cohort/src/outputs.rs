@@ -68,7 +68,7 @@ pub(super) fn publish<'a>(
     // Tell the instructor about each file of theirs that was copied before being replaced.
     let mut all_notes = notes.to_vec();
     for (file, copy) in &writer.kept {
-        all_notes.push(Attention::new(Concern::Kept, describe_copy(file, copy)));
+        all_notes.push(Attention::new(Concern::Ignored, describe_copy(file, copy)));
     }
     let attention = review::list(&marker, &rows, &all_notes);
 

@@ -21,7 +21,7 @@ impl HandSheet {
         let seen_maxima: Vec<Points> = self
             .criteria
             .iter()
-            .map(|criterion| criterion.seen_maximum(class, view))
+            .map(|criterion| criterion.seen_maximum(view))
             .collect();
 
         // A row that does not count now may do so later, and must not pass for a new one then.
@@ -67,14 +67,10 @@ impl HandSheet {
 
 impl Manual {
     /// Returns the maximum in the rubric that the marker had.
-    fn seen_maximum(&self, class: &Class, view: View<'_>) -> Points {
-        let in_seen = view.seen.rubrics.points(&self.exercise, &self.id);
-        let seen = in_seen.or_else(|| view.now.rubrics.points(&self.exercise, &self.id));
-        let present = class.manifest.rubrics.points(&self.exercise, &self.id);
-        match seen {
-            Some(points) if seen != present => points,
-            _ => self.maximum,
-        }
+    fn seen_maximum(&self, view: View<'_>) -> Points {
+        let seen = view.seen.rubrics.points(&self.exercise, &self.id);
+        seen.or_else(|| view.now.rubrics.points(&self.exercise, &self.id))
+            .unwrap_or(self.maximum)
     }
 }
 

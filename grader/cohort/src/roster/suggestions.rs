@@ -51,7 +51,7 @@ pub fn write_suggestions(
     // If the instructor has edited the file that this replaces, `write_export` backs it up first,
     // and returns a note that says where.
     if let Some(note) = write_export(&class.dir, FILE, &sheet.render()?)? {
-        update.note(Concern::Kept, note);
+        update.note(Concern::Ignored, note);
     }
     Ok(Some(copy_path))
 }

@@ -64,7 +64,7 @@ impl Term {
         }
         let writer = Writer::begin(dir, planned, |_, _| false)?.without_sync();
         for (file, copy) in &writer.kept {
-            let note = Attention::new(Concern::Kept, describe_copy(file, copy));
+            let note = Attention::new(Concern::Ignored, describe_copy(file, copy));
             totals.attention.insert(note, Vec::new());
         }
 

@@ -85,7 +85,7 @@ impl Update {
     fn write_restored_sheet(&mut self, sheet: &HandSheet) -> Result<(), CohortError> {
         let extended = self.extended_sheet(sheet)?;
         if let Some(kept) = ledger::write_export(&self.class.dir, RESTORED, extended.as_bytes())? {
-            self.note(Concern::Kept, kept);
+            self.note(Concern::Ignored, kept);
         }
 
         let text = format!(

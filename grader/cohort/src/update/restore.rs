@@ -59,7 +59,7 @@ impl Update {
         let copy = storage::keep_copy(dir, ADJUSTMENTS)?;
         self.class.write(ADJUSTMENTS, restored)?;
         self.note(
-            Concern::Kept,
+            Concern::Ignored,
             format!("{ADJUSTMENTS} was restored; your file is now `{copy}`"),
         );
         Ok(())
