@@ -148,7 +148,10 @@ impl<'a> Package<'a> {
     pub fn files(&self) -> Result<Files> {
         let mut own = self.sources();
         if matches!(self.role, Role::Upload(_)) && self.change() == Change::OnlyOwnFiles {
-            own.retain(|path, _| *path == self.logic_file());
+            // Without a starter, the student has written every source file.
+            if self.combination.layout != Layout::NoStarter {
+                own.retain(|path, _| *path == self.logic_file());
+            }
             return Ok(nest(&self.folder(), own));
         }
 
