@@ -4,7 +4,8 @@
 //!    `ids` names the pairs.
 //! 2. Each pair becomes a [`Draft`]: the files of an exercise, in memory, with narrow `settings`.
 //! 3. `trial` grades the drafts in a temporary course, in rounds: a solution that fails for want of
-//!    a setting is tried again with it. `failures` finds that setting, or else skips the test.
+//!    a setting is tried again with it. `needs` finds that setting, or else `failures` skips the
+//!    test.
 //! 4. The drafts that pass become the course. The [`Summary`] says why the others were left out.
 //!    If the course exists, `existing` merges them with the exercises that it has.
 
@@ -32,6 +33,7 @@ mod failures;
 mod file_tree;
 mod helper_crates;
 mod ids;
+mod needs;
 mod pairing;
 mod partners;
 mod private_crates;

@@ -44,6 +44,9 @@ pub struct RunOptions {
     pub seed: u64,
     /// Whether to shrink counterexamples. This is slow and changes no verdict.
     pub shrink: bool,
+    /// Whether the submission is the reference. A test that hangs is then not run a second time to
+    /// learn how long the reference takes.
+    pub is_reference: bool,
     /// Environment variables for the submission's runner and bench.
     pub env: Vec<(OsString, OsString)>,
 }

@@ -137,6 +137,13 @@ fn an_adopted_exercise_allows_threads_and_names_its_limit() {
 
     grade(&example, library).assert_verdicts("work=passed");
 
+    // These threads pile up like short ones on a busy host, but each ends without the others.
+    let passing = "pub fn work() {
+        let pause = || std::thread::sleep(std::time::Duration::from_millis(300));
+        std::thread::scope(|scope| for _ in 0..1000 { scope.spawn(pause); });
+    }";
+    grade(&example, passing).assert_verdicts("work=passed");
+
     // Without a limit on tasks, the memory for their stacks runs out instead.
     let graded = grade(&example, &library.replace("200", "1000"));
     let detail = graded.detail("work");

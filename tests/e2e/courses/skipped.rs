@@ -50,6 +50,7 @@ fn adoption_skips_each_failing_test_with_its_reason() {
         "`spec/b_reads` is skipped: it passes only after other tests",
         "`spec/x_exits` is skipped: it passes under `cargo test`, but crashes",
         "`spec/seeded` is skipped: the solution passes it only in some runs",
+        "cargo cannot build a skipped test with the solution (error",
         "stops their own `cargo test`",
         "most tests are skipped",
         "network = \"loopback\": lab",
@@ -60,6 +61,46 @@ fn adoption_skips_each_failing_test_with_its_reason() {
         &run(root, "verify --course course").expect(0).stdout,
         &["6 skipped"],
     );
+    assert_eq!(marks(root, "done"), [("lab".into(), 100.0)]);
+}
+
+#[test]
+#[ignore = "takes several rounds, and runs cargo"]
+fn adoption_keeps_only_the_settings_of_graded_tests() {
+    let place = scratch();
+    let root = place.path();
+    write_crate(root, "start/lab", "lab", "pub fn double(_: u8) -> u8 { 0 }");
+    write_crate(
+        root,
+        "done/lab",
+        "lab",
+        "pub fn double(n: u8) -> u8 { n * 2 }",
+    );
+    // The first test reads its file only once it may listen. No limit helps the other two.
+    let tests = r#"
+        #[test] fn listens() {
+            std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+            assert_eq!(std::fs::read_to_string("four.txt").unwrap(), lab::double(2).to_string());
+        }
+        fn reserve(gib: usize) { std::hint::black_box(Vec::<u8>::with_capacity(gib << 30)); }
+        #[test] fn hoards() { reserve(64); }
+        #[test] fn hoards_and_fails() { reserve(2); panic!(); }"#;
+    write(
+        root,
+        &[("done/lab/tests/all.rs", tests), ("done/lab/four.txt", "4")],
+    );
+
+    let summary = adopt(root, "").expect(0).stdout;
+
+    let lines = [
+        "lab: 1 test (and 2 skipped)",
+        "`spec/hoards` is skipped: it exceeds a limit on resources",
+        "`spec/hoards_and_fails` is skipped: the solution fails it, also under",
+        "network = \"loopback\": lab",
+    ];
+    assert_has(&summary, &lines);
+    assert!(!summary.contains("limits."), "{summary}");
+    assert!(!summary.contains("std::process"), "{summary}");
     assert_eq!(marks(root, "done"), [("lab".into(), 100.0)]);
 }
 

@@ -1,15 +1,14 @@
 //! Finds out why a solution fails a test, and widens the settings or skips that test.
 //!
-//! Each round of the trial takes the first of these steps that applies:
+//! One round of the trial settles all failures that it has seen:
 //!
 //! 1. Skip the tests that the solution passes only in some runs. An inconclusive one first gets
 //!    another round.
-//! 2. Raise the limits that tests ran into.
-//! 3. Skip the tests that fail under cargo too.
-//! 4. Try the next permission.
-//! 5. Skip the remaining tests, which cannot run in the sandbox.
+//! 2. Skip the tests that fail under cargo too.
+//! 3. Search for the limits and permissions that each other test [needs](super::needs).
+//! 4. Skip the tests that none of them helps.
 //!
-//! Skipping a test takes back the limits and permissions, so none stays that only it needed.
+//! The settings are those that the graded tests need, so none stays for a skipped one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -17,8 +16,10 @@ use std::sync::Arc;
 use toml::Value;
 
 use super::AdoptError;
-use super::settings::{Permissions, Settings};
+use super::needs::{Found, Search};
+use super::settings::{Needs, RAISED_CPU_MS, Settings};
 use moulinette_compile::kit::CargoVerdict;
+use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{Build, Grader};
 use moulinette_engine::run::{RunError, RunOptions};
@@ -33,6 +34,8 @@ const REPETITIONS: u64 = 2;
 /// A test that takes more CPU time, in milliseconds, is run only once.
 const MAX_REPEATED_CPU_MS: f64 = 1000.0;
 
+const FLAKY: &str = "the solution passes it only in some runs";
+
 /// The findings about the tests that one solution has failed so far.
 #[derive(Debug, Default)]
 pub(super) struct Failures {
@@ -41,10 +44,10 @@ pub(super) struct Failures {
     under_cargo: BTreeMap<CheckId, CargoVerdict>,
     /// The tests that have had an inconclusive verdict.
     inconclusive: BTreeSet<CheckId>,
-    /// The settings before a failure widened them.
-    narrow_settings: Option<Settings>,
-    /// The number of [`Permissions::TO_TRY`] that were tried.
-    tried_permissions: usize,
+    /// The tests that have passed in some round, and were then run with further seeds.
+    repeated: BTreeSet<CheckId>,
+    /// The settings without which a graded test fails.
+    needs: BTreeMap<CheckId, Needs>,
 }
 
 /// The cause of leaving a test out.
@@ -59,7 +62,9 @@ pub(super) struct Skip {
 /// A solution that was built, and the results of its first run.
 pub(super) struct Solution<'a> {
     pub grader: &'a Grader,
+    pub course: &'a Course,
     pub package: &'a Package,
+    pub options: RunOptions,
     pub build: &'a Build,
     pub checks: &'a [CheckRecord],
 }
@@ -74,50 +79,75 @@ impl Failures {
     ) -> Result<bool, AdoptError> {
         self.require_skips_applied(solution.checks)?;
 
-        let flaky = find_flaky(solution).await?;
-        for failure in &flaky {
-            if !self.earns_another_round(&failure.id, failure.verdict) {
-                let reason = "the solution passes it only in some runs";
-                self.skip(failure, reason, settings);
-            }
-        }
-        if !flaky.is_empty() {
-            return Ok(false);
-        }
-
-        let failed = failed_checks(solution.checks);
-        if failed.is_empty() {
+        let mut failed = failed_checks(solution.checks);
+        let flaky = self.find_flaky(solution).await?;
+        if failed.is_empty() && flaky.is_empty() {
             return Ok(true);
         }
 
-        let narrow = self
-            .narrow_settings
-            .get_or_insert_with(|| settings.clone())
-            .clone();
-        if settings.raise_limits(&failed) {
-            return Ok(false);
-        }
-
-        self.ask_cargo(solution, &failed).await?;
-        if self.skip_failures_under_cargo(&failed, settings) {
-            return Ok(false);
-        }
-
-        let may_lack_permission = failed.iter().any(|check| may_lack_permission(check));
-        while may_lack_permission
-            && let Some(permissions) = Permissions::TO_TRY.get(self.tried_permissions)
-        {
-            self.tried_permissions += 1;
-            if settings.try_permissions(*permissions, &narrow) {
-                return Ok(false);
+        for failure in &flaky {
+            failed.retain(|check| check.id != failure.id);
+            if !self.earns_another_round(&failure.id, failure.verdict) {
+                self.skip(failure, FLAKY);
             }
         }
 
-        for failure in failed {
-            let reason = sandbox_reason(failure, self.under_cargo.get(&failure.id));
-            self.skip(failure, &reason, settings);
+        let tried = settings.clone();
+        for failure in &failed {
+            if failure.verdict == Verdict::NotCompiled {
+                settings.raise_compiler_limits(&failure.detail);
+            }
         }
+        if *settings == tried {
+            self.settle(solution, settings, failed).await?;
+        }
+
+        settings.needs = self.needs.values().flatten().copied().collect();
         Ok(false)
+    }
+
+    /// Skips each test that has `failed` with `settings`, or records what it needs.
+    async fn settle(
+        &mut self,
+        solution: &Solution<'_>,
+        settings: &Settings,
+        mut failed: Vec<&CheckRecord>,
+    ) -> Result<(), AdoptError> {
+        // Cargo has no limits, so it is asked about a test that reached one only as a last resort.
+        let mut within_limits = failed.clone();
+        within_limits.retain(|check| settings.next_limit(check, &Needs::new()).is_none());
+        self.ask_cargo(solution, &within_limits).await?;
+        for failure in within_limits {
+            if failure.verdict == Verdict::NotCompiled || self.fails_under_cargo(&failure.id) {
+                self.skip_failure(failure);
+            }
+        }
+
+        failed.retain(|check| !self.skipped.contains_key(&check.id));
+        if failed.is_empty() {
+            return Ok(());
+        }
+
+        let search = Search::new(solution, settings, &failed).await?;
+        for failure in failed {
+            match search.find(failure).await? {
+                Found::Needs(needs) if needs.is_empty() => self.skip(failure, FLAKY),
+                Found::Needs(needs) => {
+                    let known = self.needs.entry(failure.id.clone()).or_default();
+                    known.extend(needs);
+                }
+                Found::Failure(last) => {
+                    self.ask_cargo(solution, &[&last]).await?;
+                    // Another host may be able to run the test, and a skip would be permanent.
+                    let passes = self.under_cargo.get(&last.id) == Some(&CargoVerdict::Passed);
+                    if passes && let Some(reason) = &search.unsupported {
+                        return Err(AdoptError::Host(reason.text.clone()));
+                    }
+                    self.skip_failure(&last);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Returns whether `verdict` is the first inconclusive one of a test. The host may have caused
@@ -148,8 +178,8 @@ impl Failures {
     ) -> Result<(), RunError> {
         let mut ids = Vec::new();
         for check in failed {
-            // Outside the sandbox, such a test could use up the memory or the disk of the host.
-            let is_harmful = check.verdict == Verdict::Exhausted;
+            // Outside the sandbox, such a test could use up the resources of the host.
+            let is_harmful = check.verdict == Verdict::Exhausted || has_spent_cpu(check);
             if !is_harmful && !self.under_cargo.contains_key(&check.id) {
                 ids.push(check.id.clone());
             }
@@ -158,11 +188,18 @@ impl Failures {
             return Ok(());
         }
 
+        let mut avoided = Vec::new();
+        for check in solution.checks {
+            if matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted) {
+                avoided.push(check.id.clone());
+            }
+        }
+
         let env = Arc::clone(&solution.grader.env);
         let package = solution.package.clone();
         let job = move || {
             env.kit
-                .cargo_verdicts(&env.course, &package, &env.toolchain, &ids)
+                .cargo_verdicts(&env.course, &package, &env.toolchain, &ids, &avoided)
         };
         let queue = solution.grader.env.scheduler.queue();
         self.under_cargo
@@ -170,43 +207,28 @@ impl Failures {
         Ok(())
     }
 
-    /// Skips the `failed` tests that no setting can repair. Returns whether there are any.
-    fn skip_failures_under_cargo(
-        &mut self,
-        failed: &[&CheckRecord],
-        settings: &mut Settings,
-    ) -> bool {
-        let skipped_before = self.skipped.len();
-        for failure in failed {
-            let reason = match self.under_cargo.get(&failure.id) {
-                Some(CargoVerdict::Failed) => "the solution fails it, also under `cargo test`",
-                Some(CargoVerdict::TimedOut) => {
-                    "the solution does not finish it, also under `cargo test`"
-                }
-                Some(CargoVerdict::NotCompiled) if failure.verdict == Verdict::NotCompiled => {
-                    "it does not compile with the solution, also under `cargo test`"
-                }
-                Some(CargoVerdict::PassedWithOthers) => {
-                    "it passes only after other tests, and the grader runs each test on its own"
-                }
-                _ => continue,
-            };
-            self.skip(failure, reason, settings);
-        }
-        self.skipped.len() > skipped_before
+    fn fails_under_cargo(&self, id: &CheckId) -> bool {
+        use CargoVerdict::{Failed, PassedWithOthers, TimedOut};
+
+        matches!(
+            self.under_cargo.get(id),
+            Some(Failed | TimedOut | PassedWithOthers)
+        )
     }
 
-    fn skip(&mut self, failure: &CheckRecord, reason: &str, settings: &mut Settings) {
+    /// Skips a test that no setting repairs.
+    fn skip_failure(&mut self, failure: &CheckRecord) {
+        let reason = explain(failure, self.under_cargo.get(&failure.id));
+        self.skip(failure, &reason);
+    }
+
+    fn skip(&mut self, failure: &CheckRecord, reason: &str) {
         let skip = Skip {
             reason: reason.to_owned(),
             detail: failure.detail.lines().next().unwrap_or_default().to_owned(),
         };
         self.skipped.insert(failure.id.clone(), skip);
-
-        if let Some(narrow) = self.narrow_settings.take() {
-            settings.narrow_to(&narrow);
-        }
-        self.tried_permissions = 0;
+        self.needs.remove(&failure.id);
     }
 
     /// Returns the table `[tests.skip]` of exercise.toml, or nothing.
@@ -229,54 +251,65 @@ impl Failures {
             lines.push(format!("`{id}` is skipped: {reason} ({detail})"));
         }
 
-        let is_broken = |id| self.under_cargo.get(id) == Some(&CargoVerdict::NotCompiled);
-        if self.skipped.keys().any(is_broken) {
-            let warning = "students get the skipped tests too, and one that does not compile \
-                           stops their own `cargo test`; correct or remove it";
-            lines.push(warning.to_owned());
+        let mut errors = BTreeSet::new();
+        for id in self.skipped.keys() {
+            if let Some(CargoVerdict::NotCompiled(error)) = self.under_cargo.get(id) {
+                errors.insert(error);
+            }
+        }
+        for error in errors {
+            lines.push(format!(
+                "cargo cannot build a skipped test with the solution ({error}); students get the \
+                 skipped tests too, so correct that if it stops their own `cargo test`"
+            ));
         }
         lines
     }
-}
 
-/// Runs the quick tests again with other seeds. Returns a failure of each test whose verdict varies
-/// or is inconclusive.
-async fn find_flaky(solution: &Solution<'_>) -> Result<Vec<CheckRecord>, RunError> {
-    let mut first_run = BTreeMap::new();
-    for check in solution.checks {
-        let has_finished = matches!(check.verdict, Verdict::Passed | Verdict::Failed);
-        if has_finished && check.cpu_ms.max(check.wall_ms / 10.0) < MAX_REPEATED_CPU_MS {
-            first_run.insert(check.id.clone(), check);
-        }
-    }
-
-    let mut flaky = solution.checks.to_vec();
-    flaky.retain(|check| check.verdict == Verdict::Inconclusive);
-    for repetition in 1..=REPETITIONS {
-        let options = RunOptions {
-            seed: solution.grader.options.seed.wrapping_add(repetition),
-            ..solution.grader.options.clone()
-        };
-        let scope = Scope::Only(first_run.keys().cloned().collect());
-        let RunResults::Graded { checks, .. } = solution.build.run_checks(&scope, &options).await?
-        else {
-            continue;
-        };
-
-        for check in checks {
-            let first = first_run[&check.id];
-            if check.verdict.earns() == first.verdict.earns() || check.verdict == Verdict::NotRun {
-                continue;
+    /// Runs the quick tests again with other seeds, unless an earlier round has done so with a pass.
+    /// Returns a failure of each test whose verdict varies or is inconclusive.
+    async fn find_flaky(&mut self, solution: &Solution<'_>) -> Result<Vec<CheckRecord>, RunError> {
+        let mut first_run = BTreeMap::new();
+        for check in solution.checks {
+            let has_finished = matches!(check.verdict, Verdict::Passed | Verdict::Failed);
+            let is_quick = check.cpu_ms.max(check.wall_ms / 10.0) < MAX_REPEATED_CPU_MS;
+            let is_known = check.verdict.earns() && !self.repeated.insert(check.id.clone());
+            if has_finished && is_quick && !is_known {
+                first_run.insert(check.id.clone(), check);
             }
-            first_run.remove(&check.id);
-            flaky.push(if check.verdict.earns() {
-                first.clone()
-            } else {
-                check
-            });
         }
+
+        let mut flaky = solution.checks.to_vec();
+        flaky.retain(|check| check.verdict == Verdict::Inconclusive);
+        for repetition in 1..=REPETITIONS {
+            let options = RunOptions {
+                seed: solution.options.seed.wrapping_add(repetition),
+                ..solution.options.clone()
+            };
+            let scope = Scope::Only(first_run.keys().cloned().collect());
+            let RunResults::Graded { checks, .. } =
+                solution.build.run_checks(&scope, &options).await?
+            else {
+                continue;
+            };
+
+            for check in checks {
+                let first = first_run[&check.id];
+                if check.verdict.earns() == first.verdict.earns()
+                    || check.verdict == Verdict::NotRun
+                {
+                    continue;
+                }
+                first_run.remove(&check.id);
+                flaky.push(if check.verdict.earns() {
+                    first.clone()
+                } else {
+                    check
+                });
+            }
+        }
+        Ok(flaky)
     }
-    Ok(flaky)
 }
 
 /// Returns the checks that did not pass. Those that were not run wait until the others are settled.
@@ -288,12 +321,13 @@ fn failed_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
     if failed.is_empty() { not_run } else { failed }
 }
 
-fn may_lack_permission(failure: &CheckRecord) -> bool {
-    !matches!(failure.verdict, Verdict::NotCompiled | Verdict::Exhausted)
+/// Returns whether a test has timed out after computing for most of the highest limit.
+fn has_spent_cpu(check: &CheckRecord) -> bool {
+    check.verdict == Verdict::TimedOut && check.cpu_ms > RAISED_CPU_MS as f64 / 2.0
 }
 
-/// Returns the reason for skipping a test that fails with the widest settings.
-fn sandbox_reason(failure: &CheckRecord, under_cargo: Option<&CargoVerdict>) -> String {
+/// Returns the reason for skipping a test that no setting repairs.
+fn explain(failure: &CheckRecord, under_cargo: Option<&CargoVerdict>) -> String {
     let outcome = match failure.verdict {
         Verdict::TimedOut => "exceeds the time limit",
         Verdict::Exhausted => "exceeds a limit on resources",
@@ -306,8 +340,14 @@ fn sandbox_reason(failure: &CheckRecord, under_cargo: Option<&CargoVerdict>) -> 
         Some(CargoVerdict::Passed) => {
             format!("it passes under `cargo test`, but {outcome} in the grader's sandbox")
         }
-        Some(_) => format!("it {outcome} with the solution, and cargo cannot compile its file"),
-        None => format!("it {outcome} with the solution"),
+        Some(CargoVerdict::Failed) => "the solution fails it, also under `cargo test`".to_owned(),
+        Some(CargoVerdict::TimedOut) => {
+            "the solution does not finish it, also under `cargo test`".to_owned()
+        }
+        Some(CargoVerdict::PassedWithOthers) => {
+            "it passes only after other tests, and the grader runs each test on its own".to_owned()
+        }
+        Some(CargoVerdict::NotCompiled(_)) | None => format!("it {outcome} with the solution"),
     }
 }
 

@@ -11,7 +11,8 @@ use toml::{Table, Value};
 use super::crates::Crate;
 use moulinette_engine::run::public::THREAD_REFUSED;
 use moulinette_model::cargo_config::CargoConfig;
-use moulinette_model::exercise::{Module, ProcessLimits};
+use moulinette_model::exercise::{Exercise, Module, Network, ProcessLimits};
+use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 use moulinette_submission::policy::rules;
@@ -19,7 +20,7 @@ use moulinette_submission::policy::rules;
 /// The usual limit on the CPU time of a test, in milliseconds.
 const USUAL_CPU_MS: u64 = 10_000;
 /// The limit for a solution that is too slow for the usual one.
-const RAISED_CPU_MS: u64 = 60_000;
+pub(super) const RAISED_CPU_MS: u64 = 60_000;
 /// The usual limit is kept if a solution this many times slower would meet it.
 const CPU_MARGIN: f64 = 10.0;
 /// The usual limit on threads and processes. Students may start some even if the solution does not.
@@ -27,6 +28,8 @@ const CPU_MARGIN: f64 = 10.0;
 const USUAL_THREADS: u64 = 256;
 /// The limit for a solution that exceeds the usual one.
 const RAISED_THREADS: u64 = 2048;
+/// The usual limit on memory, in MiB. The stacks of [`USUAL_THREADS`] threads take half of it.
+const USUAL_MEMORY_MIB: u64 = 1024;
 /// The limit for a solution that runs out of memory, in MiB.
 const RAISED_MEMORY_MIB: u64 = 4096;
 /// The limit for a solution that prints too much, in KiB.
@@ -39,29 +42,35 @@ const MAX_DISK_MIB: u64 = 4096;
 /// The trial divides the limits on the disk and the compiler by this, to leave students a margin.
 const TRIAL_DIVISOR: u64 = 4;
 
-/// Permissions that tests may need. Each weakens the sandbox.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Permissions {
-    processes: bool,
-    network: bool,
+/// A permission or a higher limit, without which the solution fails a test.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Need {
+    Processes,
+    Network,
+    Cpu,
+    Memory,
+    Output,
+    Threads,
+    /// The limit on the disk, in MiB.
+    Disk(u64),
 }
 
-impl Permissions {
-    /// The combinations, in the order in which they are tried.
-    pub const TO_TRY: [Self; 3] = [
-        Self {
-            processes: true,
-            network: false,
-        },
-        Self {
-            processes: false,
-            network: true,
-        },
-        Self {
-            processes: true,
-            network: true,
-        },
-    ];
+/// All that one or several tests need.
+pub(super) type Needs = BTreeSet<Need>;
+
+impl Need {
+    /// Raises the limit that it concerns, if any.
+    fn raise(self, limits: &mut ProcessLimits) {
+        let (limit, raised) = match self {
+            Self::Processes | Self::Network => return,
+            Self::Cpu => (&mut limits.cpu_ms, RAISED_CPU_MS),
+            Self::Memory => (&mut limits.memory_mib, RAISED_MEMORY_MIB),
+            Self::Output => (&mut limits.output_kib, RAISED_OUTPUT_KIB),
+            Self::Threads => (&mut limits.threads, RAISED_THREADS),
+            Self::Disk(mib) => (&mut limits.disk_mib, mib),
+        };
+        *limit = raised.max(*limit);
+    }
 }
 
 /// The keys of exercise.toml that are off by default.
@@ -73,6 +82,8 @@ pub(super) struct Settings {
     pub kinds: Vec<&'static str>,
     /// The settings that were taken from `.cargo/config.toml`.
     pub cargo: CargoConfig,
+    /// The needs of the graded tests. They add to `allows`, `network` and `limits`.
+    pub needs: Needs,
     /// Whether tests with `#[ignore]` are graded.
     ignored: bool,
     allows: BTreeSet<&'static str>,
@@ -114,6 +125,7 @@ impl Settings {
         };
 
         settings.limits.cpu_ms = USUAL_CPU_MS;
+        settings.limits.memory_mib = USUAL_MEMORY_MIB;
         settings.limits.threads = USUAL_THREADS;
         settings.limits.compile_cpu_ms = USUAL_COMPILE_CPU_MS;
         settings
@@ -161,21 +173,6 @@ impl Settings {
         }
     }
 
-    /// Raises the limits that the `failures` ran into. Returns whether any has changed.
-    pub(crate) fn raise_limits(&mut self, failures: &[&CheckRecord]) -> bool {
-        let tried = self.limits;
-        for failure in failures {
-            self.raise_limit(failure, &tried);
-        }
-
-        let uncompiled = failures
-            .iter()
-            .filter(|it| it.verdict == Verdict::NotCompiled);
-        let errors: Vec<&str> = uncompiled.map(|it| it.detail.as_str()).collect();
-        self.raise_compiler_limits(&errors.join("\n"));
-        self.limits != tried
-    }
-
     /// Raises the limit that has ended the compiler, if its `errors` name one.
     pub(crate) fn raise_compiler_limits(&mut self, errors: &str) {
         let names = |termination: Termination| errors.contains(&termination.to_string());
@@ -183,70 +180,85 @@ impl Settings {
             self.limits.compile_cpu_ms = ProcessLimits::default().compile_cpu_ms;
         }
         if names(Termination::Exhausted(Resource::Disk)) {
-            self.limits.disk_mib = more_disk(&self.limits);
+            self.limits.disk_mib = more_disk(&self.limits_with(&Needs::new()));
         }
     }
 
-    /// Grants `permissions` and those of `narrow`, and no others. Returns whether that is new.
-    pub(crate) fn try_permissions(&mut self, permissions: Permissions, narrow: &Self) -> bool {
-        let mut widened = Self {
-            allows: narrow.allows.clone(),
-            network: narrow.network || permissions.network,
-            ..self.clone()
-        };
-        if permissions.processes {
-            widened.allow("std::process");
+    /// Returns whether these settings already meet a `need`.
+    pub(crate) fn grants(&self, need: Need) -> bool {
+        match need {
+            Need::Processes => self.all_allows().contains("std::process"),
+            Need::Network => self.network || self.needs.contains(&need),
+            _ => self.limits_with(&[need].into()) == self.limits_with(&Needs::new()),
         }
-
-        let is_like =
-            |other: &Self| widened.allows == other.allows && widened.network == other.network;
-        if is_like(narrow) || is_like(self) {
-            return false;
-        }
-        *self = widened;
-        true
     }
 
-    /// Takes back the limits and permissions that were added to `narrow`.
-    pub(crate) fn narrow_to(&mut self, narrow: &Self) {
-        self.allows.clone_from(&narrow.allows);
-        self.network = narrow.network;
-        self.limits = narrow.limits;
-    }
-
-    /// Raises the limit that a `failure` ran into, if any. The test ran with the limits `tried`.
-    fn raise_limit(&mut self, failure: &CheckRecord, tried: &ProcessLimits) {
+    /// Returns the higher limit to try after a `failure`, if there is one. The test ran with these
+    /// settings and with the needs that were `tried`.
+    pub(crate) fn next_limit(&self, failure: &CheckRecord, tried: &Needs) -> Option<Need> {
         // A process that cannot be started gives `EAGAIN`.
         let signs = [THREAD_REFUSED, "os error 11", "code: 11,"];
         let could_not_spawn = signs.iter().any(|sign| failure.detail.contains(sign));
 
-        match failure.resource {
-            Some(Resource::Memory) => self.limits.memory_mib = RAISED_MEMORY_MIB,
-            Some(Resource::Output) => self.limits.output_kib = RAISED_OUTPUT_KIB,
-            Some(Resource::Disk) => self.limits.disk_mib = more_disk(tried),
-            Some(Resource::Processes) => self.limits.threads = RAISED_THREADS,
-            _ if could_not_spawn => self.limits.threads = RAISED_THREADS,
-            _ if failure.verdict == Verdict::TimedOut => self.limits.cpu_ms = RAISED_CPU_MS,
-            _ => {}
+        let need = match failure.resource {
+            Some(Resource::Memory) => Need::Memory,
+            Some(Resource::Output) => Need::Output,
+            Some(Resource::Disk) => Need::Disk(more_disk(&self.limits_with(tried))),
+            Some(Resource::Processes) => Need::Threads,
+            _ if could_not_spawn => Need::Threads,
+            _ if failure.verdict == Verdict::TimedOut => Need::Cpu,
+            _ => return None,
+        };
+        let is_new = !self.grants(need) && !tried.contains(&need);
+        is_new.then_some(need)
+    }
+
+    /// Grants `needs` to an `exercise` that is on trial.
+    pub(crate) fn widen(exercise: &mut Exercise, needs: &Needs) {
+        for need in needs {
+            match *need {
+                Need::Processes => exercise.allows.push(Module::StdProcess),
+                Need::Network => exercise.network = Network::Loopback,
+                Need::Disk(mib) => Need::Disk(mib / TRIAL_DIVISOR).raise(&mut exercise.limits),
+                limit => limit.raise(&mut exercise.limits),
+            }
         }
     }
 
+    /// Returns the limits with the needs of the tests, and with `more`.
+    fn limits_with(&self, more: &Needs) -> ProcessLimits {
+        let mut limits = self.limits;
+        for need in self.needs.union(more) {
+            need.raise(&mut limits);
+        }
+        limits
+    }
+
+    /// Returns the modules that the solution, the starter or a test needs.
+    fn all_allows(&self) -> BTreeSet<&'static str> {
+        let mut allows = self.allows.clone();
+        if self.needs.contains(&Need::Processes) {
+            allows.insert("std::process");
+        }
+        allows
+    }
+
     /// Ends the trial, and leaves room for solutions that need more than the one that passed
-    /// `checks`.
-    pub(crate) fn add_margin(&mut self, checks: &[CheckRecord]) {
+    /// `checks`. Returns the slowest test, if the limit on CPU time is raised for it.
+    pub(crate) fn add_margin(&mut self, checks: &[CheckRecord]) -> Option<CheckId> {
         self.is_final = true;
 
-        let is_near_limit = checks
-            .iter()
-            .any(|check| check.cpu_ms * CPU_MARGIN > USUAL_CPU_MS as f64);
-        if is_near_limit {
-            self.limits.cpu_ms = RAISED_CPU_MS;
+        let slowest = checks.iter().max_by(|a, b| a.cpu_ms.total_cmp(&b.cpu_ms))?;
+        if slowest.cpu_ms * CPU_MARGIN <= USUAL_CPU_MS as f64 {
+            return None;
         }
+        self.limits.cpu_ms = RAISED_CPU_MS;
+        Some(slowest.id.clone())
     }
 
     /// Returns the limits for exercise.toml, which are tighter during the trial.
     fn written_limits(&self) -> ProcessLimits {
-        let mut limits = self.limits;
+        let mut limits = self.limits_with(&Needs::new());
         if !self.is_final {
             limits.disk_mib /= TRIAL_DIVISOR;
             if limits.compile_cpu_ms == USUAL_COMPILE_CPU_MS {
@@ -260,10 +272,11 @@ impl Settings {
     /// has a table, a name and a value. The table `""` is the top level of the file.
     fn keys(&self) -> Vec<Key> {
         let mut keys = Vec::new();
-        if !self.allows.is_empty() {
-            keys.push(Key::new("", "allows", Vec::from_iter(self.allows.clone())));
+        let allows = self.all_allows();
+        if !allows.is_empty() {
+            keys.push(Key::new("", "allows", Vec::from_iter(allows)));
         }
-        if self.network {
+        if self.grants(Need::Network) {
             keys.push(Key::new("", "network", "loopback"));
         }
         if self.generated {
@@ -321,18 +334,20 @@ impl Settings {
             lines.push("no `policy` penalty".to_owned());
         }
 
+        let limits = self.written_limits();
         for Key { table, name, value } in self.keys() {
             match name.as_str() {
-                "cpu_ms" if self.limits.cpu_ms == USUAL_CPU_MS => {}
+                "cpu_ms" if limits.cpu_ms == USUAL_CPU_MS => {}
+                "memory_mib" if limits.memory_mib == USUAL_MEMORY_MIB => {}
                 // This key is written only with its usual value.
                 "compile_cpu_ms" => {}
-                "threads" if self.limits.threads == USUAL_THREADS => {}
+                "threads" if limits.threads == USUAL_THREADS => {}
                 // These follow from the options of the command.
                 "ignored" | "kinds" => {}
                 // The summary groups exercises by line, so each permission gets its own.
                 "allows" => {
-                    for allowed in &self.allows {
-                        lines.push(format!("allows = [{}]", Value::from(*allowed)));
+                    for allowed in self.all_allows() {
+                        lines.push(format!("allows = [{}]", Value::from(allowed)));
                     }
                 }
                 _ if table.is_empty() => lines.push(format!("{name} = {value}")),

@@ -61,6 +61,11 @@ impl Summary {
         let id = &draft.name.id;
         let mut lines = vec![headline(draft, &counts)];
         lines.extend(warnings(draft, &counts));
+        if let Some(test) = &counts.slowest {
+            lines.push(format!(
+                "tests get more CPU time, because the solution is slow in `{test}`"
+            ));
+        }
         lines.extend(counts.files);
         self.adopted.insert(id.clone(), lines.join(NEXT_LINE));
 

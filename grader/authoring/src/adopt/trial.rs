@@ -12,7 +12,8 @@ use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Invalid, Package};
 use moulinette_course::listing::{Listing, TargetKind};
 use moulinette_engine::grade::{self, BuildMode, BuildStage, Grader, listing};
-use moulinette_engine::run::RunError;
+use moulinette_engine::run::{RunError, RunOptions};
+use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 
@@ -70,6 +71,8 @@ pub(super) struct Counts {
     pub files: Vec<String>,
     /// The files and modules by which assignments could divide the tests.
     pub groups: Vec<String>,
+    /// The test for which the limit on CPU time is raised.
+    pub slowest: Option<CheckId>,
 }
 
 /// Tries `draft`, which must be in the course of `grader`, and updates its settings. A failure is
@@ -114,7 +117,7 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Trial, AdoptEr
     let starter_results = grader.check(package, starter_sources, &Scope::All).await?;
     let starter_passes = judge_starter(finished(starter_results)?, draft)?;
 
-    let counts = count_tests(&course, package, draft, starter_passes);
+    let mut counts = count_tests(&course, package, draft, starter_passes);
     if starter_passes == Some(checks.len()) {
         let cause = cause_of_full_marks(&counts, draft);
         let mut lines = vec![format!("the starter would get full marks: {cause}")];
@@ -123,7 +126,7 @@ async fn grade_both(grader: &Grader, draft: &mut Draft) -> Result<Trial, AdoptEr
     }
 
     // Raise the CPU limit if the solution came close to it, since students' code may be slower.
-    draft.settings.add_margin(&checks);
+    counts.slowest = draft.settings.add_margin(&checks);
     Ok(Trial::Passed(counts))
 }
 
@@ -152,14 +155,18 @@ async fn judge_solution(
     let stage = BuildStage::new(grader, package);
     let build = match stage.build(sources, BuildMode::Clean(&Scope::All)).await? {
         Ok(build) => build,
-        Err(rejected) => return Err(reject_solution(finished(rejected)?, draft)),
+        Err(rejected) => return Err(reject_solution(rejected, draft)),
     };
 
-    let results = build.run_checks(&Scope::All, &grader.options).await?;
+    let options = RunOptions {
+        is_reference: true,
+        ..grader.options.clone()
+    };
+    let results = build.run_checks(&Scope::All, &options).await?;
     let tried_settings = draft.settings.clone();
     draft.settings.allow_findings(&results);
     let RunResults::Graded { checks, .. } = results else {
-        return Err(reject_solution(finished(results)?, draft));
+        return Err(reject_solution(results, draft));
     };
 
     // A test may have failed for want of what the policy has just allowed.
@@ -169,7 +176,9 @@ async fn judge_solution(
 
     let solution = Solution {
         grader,
+        course,
         package,
+        options,
         build: &build,
         checks: &checks,
     };
@@ -196,6 +205,14 @@ async fn judge_solution(
 /// what the policy objected to.
 fn reject_solution(results: RunResults, draft: &mut Draft) -> AdoptError {
     draft.settings.allow_findings(&results);
+    describe_rejection(results)
+}
+
+/// Returns the error for a solution whose tests were not run.
+pub(super) fn describe_rejection(results: RunResults) -> AdoptError {
+    if let RunResults::Unfinished { reason } = results {
+        return AdoptError::Host(reason.text);
+    }
     let problems = grade::reference_problems(results).join("\n");
     AdoptError::Input(format!("the solution fails:\n{problems}"))
 }
@@ -261,6 +278,7 @@ fn count_tests(
         groups: suite.groups().into_iter().collect(),
         unlisted: suite.describe_unlisted(course, &draft.name.id),
         files: leaks::describe_files(course, package),
+        slowest: None,
     }
 }
 
@@ -288,7 +306,7 @@ fn finished(results: RunResults) -> Result<RunResults, AdoptError> {
 }
 
 /// Turns the problems of an invalid exercise into a reason for leaving it out.
-fn invalid(Invalid(problems): Invalid) -> AdoptError {
+pub(super) fn invalid(Invalid(problems): Invalid) -> AdoptError {
     let lines: Vec<String> = problems
         .iter()
         .map(|problem| format!("{}; {}", problem.message, problem.remedy))

@@ -168,17 +168,28 @@ impl CargoTest<'_> {
         let mut uncompiled = Vec::new();
         for (index, listed) in suite.listing.programs.iter().enumerate() {
             let has_skipped_test = suite.skipped.iter().any(|test| test.program == Some(index));
-            if has_skipped_test && !self.compiles(listed)? {
+            if has_skipped_test && self.build_error(listed)?.is_some() {
                 uncompiled.push(index);
             }
         }
         Ok(uncompiled)
     }
 
-    /// Returns whether cargo can build a test program and list its tests.
-    pub fn compiles(&self, listed: &Listed) -> Result<bool, KitError> {
+    /// Returns cargo's first error, if it cannot build a test program and list its tests.
+    pub fn build_error(&self, listed: &Listed) -> Result<Option<String>, KitError> {
         let selection = [select_program(listed.kind, &listed.target)];
-        Ok(self.run(&selection, &["--list"])?.status.success())
+        let output = self.run(&selection, &["--list"])?;
+        if output.status.success() {
+            return Ok(None);
+        }
+
+        let log = String::from_utf8_lossy(&output.stderr);
+        let mut lines = log.lines().skip_while(|line| !line.starts_with("error"));
+        let mut error = lines.next().unwrap_or("it printed no error").to_owned();
+        if let Some((_, place)) = lines.next().and_then(|line| line.split_once("--> ")) {
+            error += &format!(" at {place}");
+        }
+        Ok(Some(error))
     }
 
     /// Returns the tests that cargo's flags `selection` select. If there are any, runs them with

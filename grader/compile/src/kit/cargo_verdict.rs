@@ -14,7 +14,7 @@ use moulinette_host::toolchain::Toolchain;
 use moulinette_model::ids::CheckId;
 
 /// The outcome of one test under `cargo test`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CargoVerdict {
     /// It passes on its own.
     Passed,
@@ -24,8 +24,8 @@ pub enum CargoVerdict {
     Failed,
     /// It was stopped after [`Self::TIMEOUT`].
     TimedOut,
-    /// Its program does not compile, perhaps because of another test.
-    NotCompiled,
+    /// Its program does not compile, perhaps because of another test. This is cargo's first error.
+    NotCompiled(String),
 }
 
 impl CargoVerdict {
@@ -35,13 +35,15 @@ impl CargoVerdict {
 
 impl Kit {
     /// Runs the tests `ids` of an exercise's reference with cargo, outside the sandbox. A check that
-    /// is not a test gets no verdict.
+    /// is not a test gets no verdict. Other tests may run too, but never the `avoided` or the skipped
+    /// ones.
     pub fn cargo_verdicts(
         &self,
         course: &Course,
         package: &Package,
         toolchain: &Toolchain,
         ids: &[CheckId],
+        avoided: &[CheckId],
     ) -> Result<BTreeMap<CheckId, CargoVerdict>, KitError> {
         let suite = &package.suite;
         self.with_cargo(course, package, toolchain, |cargo| {
@@ -51,7 +53,7 @@ impl Kit {
                     |test: &&Test| test.program == Some(index) && ids.contains(&test.id);
                 let tests: Vec<&Test> = suite.tests.iter().filter(is_wanted).collect();
                 if !tests.is_empty() {
-                    verdicts.extend(judge_program(cargo, suite, listed, &tests)?);
+                    verdicts.extend(judge_program(cargo, suite, listed, &tests, avoided)?);
                 }
             }
             Ok(verdicts)
@@ -65,15 +67,15 @@ fn judge_program(
     suite: &Suite,
     listed: &Listed,
     tests: &[&Test],
+    avoided: &[CheckId],
 ) -> Result<BTreeMap<CheckId, CargoVerdict>, KitError> {
-    let compiles = cargo.compiles(listed)?;
+    let error = cargo.build_error(listed)?;
 
     let mut verdicts = BTreeMap::new();
     for test in tests {
-        let verdict = if compiles {
-            judge_alone(cargo, suite, listed, test)?
-        } else {
-            CargoVerdict::NotCompiled
+        let verdict = match &error {
+            Some(error) => CargoVerdict::NotCompiled(error.clone()),
+            None => judge_alone(cargo, suite, listed, test)?,
         };
         verdicts.insert(test.id.clone(), verdict);
     }
@@ -87,7 +89,13 @@ fn judge_program(
         return Ok(verdicts);
     }
 
-    let output = run_with_timeout(cargo, listed, &["--test-threads=1"])?;
+    let mut arguments = vec!["--test-threads=1", "--exact"];
+    let avoided_tests = suite.tests.iter().filter(|test| avoided.contains(&test.id));
+    for test in avoided_tests.chain(&suite.skipped) {
+        arguments.extend(["--skip", &test.name]);
+    }
+
+    let output = run_with_timeout(cargo, listed, &arguments)?;
     let passed = names_between(&output, "test ", " ... ok");
     for test in tests {
         if verdicts[&test.id] == CargoVerdict::Failed && passed.contains(&test.name) {

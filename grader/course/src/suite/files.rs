@@ -178,6 +178,9 @@ impl<'a> Crates<'a> {
         if needs_trial {
             let question = format!("{:?} {:?}", suite.undecided, suite.secret);
             hash_file(&mut hasher, "", question.as_bytes());
+            for skipped in self.exercise.tests.skip.keys() {
+                hash_file(&mut hasher, "", skipped.to_string().as_bytes());
+            }
         }
         // The starter's code decides which generated files are published.
         if suite.has_build_script {

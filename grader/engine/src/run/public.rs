@@ -307,6 +307,9 @@ impl Testing<'_> {
 
     /// Returns the cost of a test on the reference, if it can be run and passes.
     fn reference_cost(&self, test: &Test, limits: Timeouts) -> Result<Option<Cost>, RunError> {
+        if self.options.is_reference {
+            return Ok(None);
+        }
         if let Some(case) = self.context.package.suite.cases.get(&test.id) {
             return self.reference_cost_of_case(case, limits);
         }

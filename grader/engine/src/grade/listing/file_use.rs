@@ -172,10 +172,13 @@ impl<'a> Trial<'a> {
         texts
     }
 
+    /// Returns the secret tests, or else the public ones. A skipped test may never end.
     fn tests(&self, is_secret: bool) -> Vec<CheckId> {
+        let skipped = &self.context.package.exercise.tests.skip;
         let tests = self.suite.tests.iter();
         let chosen = tests.filter(|test| test.is_secret == is_secret && test.program.is_some());
-        chosen.map(|test| test.id.clone()).collect()
+        let ids = chosen.map(|test| test.id.clone());
+        ids.filter(|id| !skipped.contains_key(id)).collect()
     }
 
     /// Adds the outputs of the build script that the starter or the public tests are compiled with.
