@@ -64,7 +64,8 @@ impl Kit {
         workspace::write_reference(root.path(), course, package, profile)?;
 
         let cargo = CargoTest {
-            directory: root.path().join(format!("reference/{}", exercise.id)),
+            workspace: root.path().to_owned(),
+            manifest: format!("reference/{}/Cargo.toml", exercise.id),
             target: self.directory.join("target"),
             profile,
             flags: exercise.cargo.flags(),
@@ -120,8 +121,11 @@ pub(super) fn doctest_filter(example: &Example) -> &str {
 
 /// The settings of `cargo test` for one reference.
 pub(super) struct CargoTest<'a> {
-    /// The reference's folder in its temporary workspace.
-    directory: PathBuf,
+    /// The root of the temporary workspace. Cargo starts there, because in the reference's folder
+    /// rustup would follow its `rust-toolchain.toml`.
+    workspace: PathBuf,
+    /// The path of the reference's manifest, relative to the workspace.
+    manifest: String,
     /// Cargo's target directory.
     target: PathBuf,
     profile: &'a str,
@@ -221,8 +225,9 @@ impl CargoTest<'_> {
     /// Runs `cargo test` with the flags `selection`, and passes `arguments` to the test programs.
     pub fn run(&self, selection: &[String], arguments: &[&str]) -> Result<Output, KitError> {
         let rustdoc = self.toolchain.trusted_rustc().with_file_name("rustdoc");
-        let mut command = cargo::command(&self.directory, self.toolchain, &self.flags);
+        let mut command = cargo::command(&self.workspace, self.toolchain, &self.flags);
         command.args(["test", "--no-fail-fast", "--profile", self.profile]);
+        command.args(["--manifest-path", &self.manifest]);
         cargo::set_target_directory(&mut command, &self.target);
         command
             .args(["--target", self.toolchain.host()])
