@@ -40,6 +40,31 @@ pub(super) fn adopt(root: &Path, options: &str) -> Outcome {
     )
 }
 
+#[test]
+fn verify_ignores_the_toolchain_file_of_a_solution() {
+    let place = scratch();
+    let root = place.path();
+    write_crate(root, "start/lab", "lab", UNSOLVED);
+    write_crate(root, "done/lab", "lab", SOLVED);
+    let toolchain = "[toolchain]\npath = '/no/such/toolchain'\n";
+    write(
+        root,
+        &[
+            ("done/lab/tests/all.rs", TESTS),
+            ("done/lab/rust-toolchain.toml", toolchain),
+        ],
+    );
+    adopt(root, "").expect(0);
+
+    // `cargo test` sets both variables, and each of them keeps rustup from reading the file.
+    let mut verify = command();
+    verify.env_remove("CARGO").env_remove("RUSTUP_TOOLCHAIN");
+    verify
+        .args(["verify", "--course", "course"])
+        .current_dir(root);
+    finish(verify).expect(0);
+}
+
 /// Returns the folder and the percentage of each exercise.
 pub(super) fn marks(root: &Path, submission: &str) -> Vec<(String, f64)> {
     let card = run(
