@@ -17,6 +17,7 @@ mod corrections;
 mod crates;
 mod disk;
 mod doctests;
+mod drafts;
 mod handouts;
 mod integration;
 mod interface;

@@ -1,4 +1,4 @@
-//! `moulinette new`: starts a course, or adds an exercise to one.
+//! `moulinette new`: starts a course, or adds an exercise or drafts of checks to one.
 
 use std::path::{Path, PathBuf};
 
@@ -9,6 +9,8 @@ use moulinette_authoring::adopt::{self, Adoption, Files, Inputs};
 use moulinette_course::skeleton;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
+
+mod checks;
 
 /// The subcommands of `moulinette new`.
 #[derive(Debug, Subcommand)]
@@ -33,6 +35,11 @@ pub enum NewAction {
     /// Add an example exercise to --course, or to the course around the current directory
     Exercise {
         /// The exercise ID, such as vector-clock
+        id: ExerciseId,
+    },
+    /// Draft hidden checks from a starter's signatures, and show their inputs with the reference's answers
+    Checks {
+        /// The exercise
         id: ExerciseId,
     },
 }
@@ -81,6 +88,7 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
             write_example(dir, exercise, settings)
         }
         NewAction::Exercise { id } => write_example(&find_course(common)?, id, Files::new()),
+        NewAction::Checks { id } => checks::run(id, &find_course(common)?, common),
     }
 }
 

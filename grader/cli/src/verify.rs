@@ -11,6 +11,7 @@ use moulinette_course::listing::Listing;
 use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
+use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use sandbox::SandboxMode;
 
@@ -151,6 +152,9 @@ fn verify_exercises(
         if let Some(unlisted) = package.suite.describe_unlisted(&grader.env.course, id) {
             output::print(&format!("  note: {unlisted}"))?;
         }
+        if let Some(drafts) = describe_drafts(&grader.env.course, id) {
+            output::print(&format!("  note: {drafts}"))?;
+        }
         // The instructor has chosen all other files, so only a trial's decisions are news.
         if package.suite.needs_trial() {
             for line in leaks::describe_files(&grader.env.course, package) {
@@ -185,6 +189,18 @@ fn verify_exercises(
         ))?;
     }
     Ok(is_valid)
+}
+
+/// Names the drafts of an exercise, since their author may have meant them to count.
+fn describe_drafts(course: &Course, id: &ExerciseId) -> Option<String> {
+    let drafts = match course.draft_names(id)? {
+        [] => "a draft in checks.rs has a syntax error".to_owned(),
+        names => format!("drafts without a requirement: {}", names.join(", ")),
+    };
+    let command = advise!("new checks {}", id);
+    Some(format!(
+        "{drafts}; drafts have no points, and `{command}` tries them"
+    ))
 }
 
 /// Verifies the part of `package` that the assignment `name` counts, and prints the results with

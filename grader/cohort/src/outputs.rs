@@ -65,6 +65,8 @@ pub(super) fn publish<'a>(
         rows[index].attention.sort();
     }
 
+    class_page.drafts = super::drafts::list(class, catalog, &rows);
+
     // Tell the instructor about each file of theirs that was copied before being replaced.
     let mut all_notes = notes.to_vec();
     for (file, copy) in &writer.kept {

@@ -32,6 +32,7 @@ mod code;
 mod compiler_error;
 mod convert;
 mod declarations;
+pub mod drafting;
 mod driver;
 mod function;
 mod helpers;

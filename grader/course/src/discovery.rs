@@ -15,6 +15,7 @@ mod shims;
 
 pub use functions::{Documented, functions};
 pub use header::Header;
+pub(crate) use header::starts_with_requirement;
 pub use hidden::hidden_checks;
 pub use listed::protocol_steps;
 pub use shims::shims;

@@ -8,6 +8,7 @@ use std::sync::{Arc, OnceLock};
 
 use walkdir::WalkDir;
 
+use super::drafts::{self, Drafts};
 use super::embedded::{Blob, Embedded};
 use super::handout::{Damaged, Handout};
 use super::parts::{PARTS, is_ignored};
@@ -28,6 +29,8 @@ const REQUIRED_PARTS: [&str; 3] = ["exercises", "reference", "rubrics"];
 pub struct Course {
     files: Tree,
     origin: Origin,
+    /// The drafts that were taken out of `files`.
+    pub(super) drafts: BTreeMap<ExerciseId, Drafts>,
     /// The files of `rubrics/` that were replaced, by path.
     replaced: BTreeMap<String, Replacement>,
     path_crates: BTreeSet<String>,
@@ -92,6 +95,7 @@ impl Course {
             manifest: Arc::default(),
             files,
             origin,
+            drafts: BTreeMap::new(),
             replaced: BTreeMap::new(),
         }
     }
@@ -103,8 +107,7 @@ impl Course {
             files.insert(path.to_owned(), Cow::Borrowed(bytes));
         }
 
-        defaults::add_exercise_files(&mut files);
-        Self::new(files, Origin::Embedded)
+        Self::without_drafts(files, Origin::Embedded)
     }
 
     /// Reads a course from a directory, and supplies the optional files that it leaves out.
@@ -130,9 +133,31 @@ impl Course {
         if !root.join("grader/runner").exists() {
             defaults::add_runtimes(&mut files, runtimes);
         }
-        defaults::add_exercise_files(&mut files);
 
-        Ok(Self::new(files, Origin::Directory(root.to_owned())))
+        Ok(Self::without_drafts(
+            files,
+            Origin::Directory(root.to_owned()),
+        ))
+    }
+
+    /// Sets the drafts in the author's `files` aside, and supplies the optional files.
+    fn without_drafts(mut files: Tree, origin: Origin) -> Self {
+        let drafts = drafts::take(&mut files);
+        defaults::add_exercise_files(&mut files);
+        Self {
+            drafts,
+            ..Self::new(files, origin)
+        }
+    }
+
+    /// Returns a course whose hidden checks are the [drafts] of this one. It must never be used
+    /// for marks.
+    #[must_use]
+    pub fn with_drafts(&self) -> Self {
+        let mut course = self.clone();
+        drafts::put_back(&mut course.files, &self.drafts);
+        defaults::add_exercise_files(&mut course.files);
+        course
     }
 
     /// Reads the public part of a course from a handout.

@@ -29,6 +29,7 @@ pub mod config;
 mod defaults;
 pub mod diagnostic;
 pub mod discovery;
+pub mod drafts;
 pub mod embedded;
 pub mod extracted;
 pub mod file_use;

@@ -5,6 +5,7 @@
 //! checks ([`run`]) and scoring ([`moulinette_score`]). [`watch`] repeats them on every save, and
 //! [`replay`] repeats one counterexample.
 
+pub mod drafts;
 pub mod grade;
 pub mod replay;
 pub mod run;

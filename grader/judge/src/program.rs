@@ -19,6 +19,7 @@ use crate::wire::{Budget, Event, Request, Status};
 
 mod check_result;
 mod error;
+mod sampling;
 mod streams;
 
 use check_result::CheckResult;
@@ -91,6 +92,11 @@ fn answer_request<L: Protocol>(
         } => {
             judge.replay(launcher, reference_launcher, cases, timeouts, detailed)?;
         }
+        Request::Sample { check, seed } => {
+            for calls in sampling::sample(judge.find(&check)?, reference, seed)? {
+                judge.events.emit(&Event::Calls(calls))?;
+            }
+        }
         Request::Measure {
             candidate,
             baseline,
@@ -137,7 +143,12 @@ struct Judge<'a, L: Protocol> {
     events: Events,
 }
 
-impl<L: Protocol> Judge<'_, L> {
+impl<'a, L: Protocol> Judge<'a, L> {
+    fn find(&self, name: &str) -> Result<&'a Check<L>, JudgeError> {
+        let check = self.checks.iter().find(|check| check.name == name);
+        check.ok_or_else(|| JudgeError::UnknownCheck(name.to_owned()))
+    }
+
     /// Runs each stored script in `cases` under the check that it names, and emits the results.
     ///
     /// `launcher` is the command that starts the submission in the sandbox. If `detailed` is set,
@@ -196,9 +207,7 @@ impl<L: Protocol> Judge<'_, L> {
         submission: &mut Remote<L>,
         reference: &mut dyn Subject<L>,
     ) -> Result<(), JudgeError> {
-        let Some(check) = self.checks.iter().find(|check| check.name == name) else {
-            return Err(JudgeError::UnknownCheck(name.to_owned()));
-        };
+        let check = self.find(name)?;
 
         // The counters of CPU time and process starts include earlier checks, so note their values.
         let started = Instant::now();

@@ -8,6 +8,9 @@ use crate::process::launcher::Launcher;
 use crate::replay::{ReplayedCall, StoredScript};
 use crate::timeouts::{Hangs, Timeouts};
 
+/// During a [`Request::Sample`], each script is announced on standard error after this text.
+pub const SAMPLE_MARKER: &str = "script: ";
+
 /// The request that a judge reads from standard input.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -40,6 +43,13 @@ pub enum Request {
         timeouts: Timeouts,
         /// Whether to send [`Event::Calls`], repeat passing scripts and derive tests.
         detailed: bool,
+    },
+    /// Run a check on the reference alone. Each script is answered by an [`Event::Calls`].
+    Sample {
+        /// The name of the check.
+        check: String,
+        /// The seed of generated scripts.
+        seed: u64,
     },
     /// Measure budgets.
     Measure {

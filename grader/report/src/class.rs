@@ -12,6 +12,7 @@ use moulinette_model::scorecard::{Scorecard, State};
 
 mod checks;
 mod distribution;
+pub mod drafts;
 mod heat_map;
 pub mod layout;
 mod sections;
@@ -73,6 +74,8 @@ pub struct ClassPage {
     pub attention: Vec<Attention>,
     /// The name of the assignment, or the IDs of its exercises.
     pub assignment: String,
+    /// The drafts that were run on the class.
+    pub drafts: Vec<drafts::Draft>,
     scale: Scale,
     pass_mark: Points,
     rows: Vec<Row>,

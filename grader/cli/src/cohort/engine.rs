@@ -76,6 +76,10 @@ impl EngineArgs {
         Ok(())
     }
 
+    pub(super) fn is_local(&self) -> bool {
+        self.engine == Engine::Local
+    }
+
     pub fn grader(&self, course: Course, seed: u64, common: &Common) -> Result<Grader, CliError> {
         // A login node runs no submissions, so it need not meet `strict`.
         let sandbox = match (self.engine, self.host.sandbox) {

@@ -98,6 +98,21 @@ impl Package {
         package
     }
 
+    /// Returns a copy whose only checks are the exercise's drafts. `course` comes from
+    /// [`Course::with_drafts`]. The rubric does not apply to the copy.
+    pub fn drafts(&self, course: &Course) -> Result<Self, Invalid> {
+        let id = &self.exercise.id;
+        let mut package = Self {
+            checks: read_hidden_checks(course, id).map_err(Invalid)?,
+            driver: read_driver(course, id).map_err(Invalid)?,
+            workload: None,
+            key: exercise_key(course, id),
+            ..self.clone()
+        };
+        package.exercise.budgets.clear();
+        Ok(package)
+    }
+
     /// Reads an exercise, and stops at the first file with problems. `crates` are the dependencies
     /// of the course's workspace, from which the exercise may pick those that submissions can use.
     pub(super) fn read(

@@ -68,7 +68,7 @@ impl Header {
 }
 
 /// Returns whether a doc comment is meant as a header: it starts with `R` and a digit.
-pub(super) fn starts_with_requirement(text: &str) -> bool {
+pub(crate) fn starts_with_requirement(text: &str) -> bool {
     let rest = text.trim_start().strip_prefix('R');
     rest.is_some_and(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
 }

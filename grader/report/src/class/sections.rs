@@ -6,7 +6,7 @@ use maud::{Markup, html};
 
 use super::checks::{ExerciseStats, Group};
 use super::layout::{self, column, share, text};
-use super::{ClassPage, Ratio, distribution, heat_map, uploads};
+use super::{ClassPage, Ratio, distribution, drafts, heat_map, uploads};
 use crate::html::prose;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::scorecard::State;
@@ -18,7 +18,7 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
     let similarity = html! {
         p { a href=(similarity) { "Ranked pairs with matching passages" } ". Similarity never changes a mark." }
     };
-    let sections = [
+    let mut sections = vec![
         ("attention", "Needs attention", uploads::attention(page)),
         ("marks", "Marks", distribution::render(page)),
         ("students", "Students", heat_map::render(page)),
@@ -26,8 +26,11 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
         ("suspects", "Checks to review", suspects(page)),
         ("concepts", "Concept mastery", concepts(page)),
         ("failures", "Common failures", failures(page)),
-        ("similarity", "Similarity", similarity),
     ];
+    if !page.drafts.is_empty() {
+        sections.push(("drafts", "Drafts", drafts::render(&page.drafts)));
+    }
+    sections.push(("similarity", "Similarity", similarity));
     layout::sections(&sections)
 }
 
