@@ -146,15 +146,20 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         thread::sleep(Duration::from_millis(2));
 
         let started = Instant::now();
+        let mut always_fails = true;
         for run in 0..MAX_CONFIRMATIONS {
             if run >= min_runs && started.elapsed() >= CONFIRMATION_TIME {
                 break;
             }
             let rerun = self.subject.run(&failure.script);
             if !fails(&rerun) {
-                return false;
+                always_fails = false;
+                break;
             }
         }
-        true
+
+        // The number of runs depends on the host's load, so they must not affect later checks.
+        self.subject.restart();
+        always_fails
     }
 }
