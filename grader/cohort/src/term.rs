@@ -131,6 +131,10 @@ impl Term {
                     weights.push(format!("{} {}", part.name, part.weight.number()));
                 }
             }
+            if weights.is_empty() {
+                weights.push("no marks yet".to_owned());
+            }
+
             let title = match category.name.as_str() {
                 "" => "Weights".to_owned(),
                 name => format!("{name} (weight {})", category.weight.number()),

@@ -20,6 +20,7 @@ pub struct History {
 
 /// A student's grade as a downloaded sheet shows it.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
 pub(super) struct Shown {
     /// The LMS's number of the student in this assignment.
     #[serde(skip)]
@@ -29,6 +30,10 @@ pub(super) struct Shown {
     /// The last changes to the grade and to the work. Only Moodle gives them.
     pub graded_at: Option<Timestamp>,
     pub submitted_at: Option<Timestamp>,
+    /// Whether the last change to the work was that Moodle opened a new attempt.
+    pub is_reopened: bool,
+    /// The group whose work it is, or empty.
+    pub group: String,
 }
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -74,7 +79,14 @@ impl Shown {
 
     /// Returns whether `other` comes from a later download. A new attempt has no grade yet.
     fn is_older_than(&self, other: &Self) -> bool {
-        self.graded_at < other.graded_at && self.submitted_at <= other.submitted_at
+        let precedes_grade =
+            self.graded_at < other.graded_at && self.submitted_at <= other.submitted_at;
+
+        // A student who changes groups gets the time of the new group's work, which may be earlier.
+        let precedes_reopening = other.is_reopened
+            && self.group == other.group
+            && self.submitted_at < other.submitted_at;
+        precedes_grade || precedes_reopening
     }
 }
 

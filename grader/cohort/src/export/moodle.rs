@@ -11,7 +11,7 @@ use super::{Filled, Withheld};
 use crate::matching::spellings;
 use crate::moodle::{
     EDITABLE, EMAIL, GRADE, GRADED_AT, GROUP, IDENTIFIER, MAXIMUM, NAME, STATUS, SUBMITTED_AT,
-    Stage, WORKFLOW,
+    WORKFLOW,
 };
 use crate::roster::{Line, RosterError};
 use crate::sheet::{self, Sheet, SheetError};
@@ -239,14 +239,10 @@ impl Worksheet {
     /// would count it as failed, and open the next. A group's attempt is that of all its members.
     fn refuse_reopened_lines(&self, recipients: &mut Recipients<'_>) {
         let mut reopened_groups = BTreeSet::new();
-        for (index, line) in self.table.lines.iter().enumerate() {
-            if line
-                .moodle
-                .as_ref()
-                .is_some_and(|status| status.stage == Stage::Reopened)
-            {
-                recipients.rows[index] = Err(Refusal::Reopened);
-                reopened_groups.insert(self.cell(index, GROUP));
+        for (line, shown) in self.table.shown.iter().enumerate() {
+            if shown.is_reopened {
+                recipients.rows[line] = Err(Refusal::Reopened);
+                reopened_groups.insert(shown.group.as_str());
             }
         }
 

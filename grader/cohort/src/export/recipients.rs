@@ -8,7 +8,7 @@ use jiff::tz::TimeZone;
 use super::history::{History, Shown, Standing};
 use super::{Filled, Withheld};
 use crate::matching::{self, NoCertainLine};
-use crate::moodle::{GRADED_AT, Stage};
+use crate::moodle::{GRADED_AT, GROUP, SUBMITTED_AT, Stage};
 use crate::roster::{self, Line, RosterError};
 use crate::sheet::{self, Sheet};
 use crate::{
@@ -103,11 +103,15 @@ impl Table {
         let mut shown = Vec::new();
         for (&position, line) in positions.iter().zip(&lines) {
             let cells = &sheet.lines[position];
+            let time = |titles| time::parse(sheet.cell(cells, titles), &TimeZone::UTC);
+            let stage = line.moodle.as_ref().map(|status| status.stage);
             shown.push(Shown {
                 key: line.student.lms_id.clone(),
                 grade: cells[grade_column].trim().to_owned(),
-                graded_at: time::parse(sheet.cell(cells, GRADED_AT), &TimeZone::UTC),
-                submitted_at: line.moodle.as_ref().and_then(|status| status.submitted_at),
+                graded_at: time(GRADED_AT),
+                submitted_at: time(SUBMITTED_AT),
+                is_reopened: stage == Some(Stage::Reopened),
+                group: sheet.cell(cells, GROUP).to_owned(),
             });
         }
         Ok(Self {

@@ -33,14 +33,42 @@ pub enum LineError {
 
 /// Returns the students of `sheet`, each with the index of their line.
 ///
-/// Fails at the first line that is invalid, or whose ID is in use without regard to case.
+/// Fails if a line is invalid, or if its ID is in use without regard to case.
 pub(crate) fn parse_lines(
+    sheet: &Sheet,
+    zone: &TimeZone,
+) -> Result<Vec<(usize, Line)>, RosterError> {
+    let platform = Columns::of(sheet)?.platform;
+    let mut lines = Vec::new();
+    let mut used_ids = BTreeSet::new();
+
+    for (index, line) in parse_lines_with_repeats(sheet, zone)? {
+        let is_new_id = used_ids.insert(line.student.id.as_str().to_lowercase());
+        if is_new_id {
+            lines.push((index, line));
+            continue;
+        }
+
+        // Classroom 50's scores.csv repeats a student for each submission.
+        let is_expected_repeat =
+            platform == Platform::Classroom50 && lines.iter().any(|(_, earlier)| *earlier == line);
+        if !is_expected_repeat {
+            return Err(RosterError::Line {
+                number: sheet.line_numbers[index],
+                problem: LineError::RepeatedId(line.student.id),
+            });
+        }
+    }
+    Ok(lines)
+}
+
+/// Like [`parse_lines`], but several lines may have the same ID.
+pub(crate) fn parse_lines_with_repeats(
     sheet: &Sheet,
     zone: &TimeZone,
 ) -> Result<Vec<(usize, Line)>, RosterError> {
     let columns = Columns::of(sheet)?;
     let mut lines = Vec::new();
-    let mut used_ids = BTreeSet::new();
 
     for (index, values) in sheet.lines.iter().enumerate() {
         let cells = Cells {
@@ -51,24 +79,12 @@ pub(crate) fn parse_lines(
         if !cells.describe_a_student() {
             continue;
         }
-        let invalid = |problem| RosterError::Line {
+
+        let line = cells.parse().map_err(|problem| RosterError::Line {
             number: sheet.line_numbers[index],
             problem,
-        };
-        let line = cells.parse().map_err(invalid)?;
-
-        let is_new_id = used_ids.insert(line.student.id.as_str().to_lowercase());
-        if is_new_id {
-            lines.push((index, line));
-            continue;
-        }
-
-        // Classroom 50's scores.csv repeats a student for each submission.
-        let is_expected_repeat = columns.platform == Platform::Classroom50
-            && lines.iter().any(|(_, earlier)| *earlier == line);
-        if !is_expected_repeat {
-            return Err(invalid(LineError::RepeatedId(line.student.id)));
-        }
+        })?;
+        lines.push((index, line));
     }
     Ok(lines)
 }

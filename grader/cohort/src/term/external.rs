@@ -26,7 +26,7 @@ pub(super) struct ExternalMarks {
 enum NoMark {
     #[error("has no row for this student; add one, with a mark, `absent` or `excused`")]
     NoRow,
-    #[error("has no row that is certainly this student's; give it their `id`")]
+    #[error("has no row that is certainly this student's; leave one, with their `id`")]
     DoubtfulRow,
     #[error("has an empty cell for this student; write a mark, `absent` or `excused`")]
     Empty,
@@ -126,7 +126,8 @@ impl<'a> MarkFile<'a> {
             CohortError::Input(format!("invalid marks in `{}`: {error}", path.display()))
         };
         let sheet = Sheet::parse(&bytes).map_err(|error| invalid(error.into()))?;
-        let numbered_lines = roster::parse_lines(&sheet, &TimeZone::UTC).map_err(invalid)?;
+        let numbered_lines =
+            roster::parse_lines_with_repeats(&sheet, &TimeZone::UTC).map_err(invalid)?;
         let (sheet_indices, lines): (Vec<usize>, Vec<Line>) = numbered_lines.into_iter().unzip();
 
         let owners = match_people(people, &lines);

@@ -159,8 +159,14 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules) -> Option<Attent
         return Some(graded.note(Concern::Ignored, &problem));
     }
 
-    let cohort = advise!("cohort --output {}", graded.class.dir.display());
-    let text = format!("{problem}; run `{cohort}`");
+    // A class stores only the exercises that it grades, so it cannot add one by itself.
+    let dir = graded.class.dir.display();
+    let remedy = if expected.iter().all(|id| marked.contains(id)) {
+        format!("run `{}`", advise!("rescore {} --apply", dir))
+    } else {
+        format!("give the whole download to `cohort` again, with `{dir}` as its `--output`")
+    };
+    let text = format!("{problem}; {remedy}");
     Some(graded.note(Concern::Pending, &text))
 }
 

@@ -122,6 +122,31 @@ fn reopened_attempt_gets_no_grade_and_no_file() {
 }
 
 #[test]
+fn old_worksheet_does_not_hide_a_reopened_attempt() {
+    let dir = tempfile::tempdir().unwrap();
+    let time = |day: u32| format!("\"Friday, {day} March 2027, 9:00 AM\"");
+    let first = format!("Submitted for grading,,{},-", time(1));
+    let graded = format!("Submitted for grading,40.00,{},{}", time(1), time(2));
+    let reopened = format!("Reopened,,{},-", time(3));
+    let second = format!("Submitted for grading,,{},-", time(4));
+
+    for (cells, mark, expected) in [
+        (&first, 40.0, "40.00"),
+        (&graded, 40.0, ""),
+        (&reopened, 45.0, ""),
+        (&graded, 45.0, "listed"),
+        (&first, 45.0, "listed"),
+        (&second, 70.0, "70.00"),
+    ] {
+        let sheet = format!(
+            "Identifier,Full name,Maximum grade,Status,Grade,Last modified (submission),\
+             Last modified (grade)\nParticipant 1,Ada,100,{cells}\n"
+        );
+        assert_eq!(export(&dir, &sheet, mark, &[]), expected, "{cells}");
+    }
+}
+
+#[test]
 fn canvas_keeps_the_grade_of_a_teacher() {
     let dir = tempfile::tempdir().unwrap();
     let students = students(&moodle(&["Ada_1"]), None);

@@ -76,6 +76,7 @@ fn unusable_external_mark_is_pending_for_that_student() {
         "ada,1.2.3",
         "ada,ill",
         "eve,30",
+        "ada,30\nada,40",
     ] {
         let term = with_marks(&classes, &format!("id,mark\nbob,30\n{row}")).unwrap();
         assert_eq!(
@@ -84,9 +85,7 @@ fn unusable_external_mark_is_pending_for_that_student() {
             "{row}"
         );
     }
-    for text in ["id,points\nada,30", "id,final\nada,30\nada,40"] {
-        assert!(with_marks(&classes, text).is_err(), "{text}");
-    }
+    assert!(with_marks(&classes, "id,points\nada,30").is_err());
 }
 
 #[test]
