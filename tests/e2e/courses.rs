@@ -12,6 +12,7 @@ use crate::support::{Outcome, command, finish, scratch};
 mod adoption;
 mod advice;
 mod cargo_config;
+mod checks;
 mod classes;
 mod corrections;
 mod crates;

@@ -1,0 +1,219 @@
+//! Hidden checks and budgets in `checks.rs`.
+
+use std::fs;
+
+use super::handouts::{cargo_test, search, student};
+use super::{Example, Graded, MANIFEST};
+
+const CHECKS: &str = include_str!("checks/checks.rs.in");
+const REFERENCE: &str = include_str!("checks/reference.rs.in");
+const STARTER: &str = include_str!("checks/starter.rs.in");
+
+const REQUIREMENTS: &str = "[[requirement]]\nid = 'R1'\ntext = 'It is right.'\n\
+    [[requirement]]\nid = 'R2'\ntext = 'It is frugal.'\n";
+const TEST: &str = "#[test]\nfn shares() { assert_eq!(lists::share(4, 2), 2); }\n";
+
+/// Edits of the reference that each fail one check.
+const MISTAKES: [(&str, &str); 6] = [
+    ("seen.insert(*value)", "seen.insert(Box::new(*value % 4))"),
+    (
+        "position(|value| value == largest)",
+        "position(|value| value <= largest)",
+    ),
+    ("or_default() +=", "or_default() ="),
+    ("total / people", "total.div_ceil(people)"),
+    ("self.values.clear()", "self.values.pop_back()"),
+    ("ok_or(Error::Empty)", "ok_or(Error::Full(0))"),
+];
+
+fn course() -> Example {
+    let example = Example::new(
+        REQUIREMENTS,
+        &[("src/lib.rs", REFERENCE), ("tests/share.rs", TEST)],
+    );
+    example.write("course/templates/lists", &[("src/lib.rs", STARTER)]);
+    write_checks(&example, CHECKS);
+    example
+}
+
+fn write_checks(example: &Example, text: &str) {
+    example.write("course/exercises/lists", &[("checks.rs", text)]);
+}
+
+fn edit(text: &str, edits: &[(&str, &str)]) -> String {
+    let mut text = text.to_owned();
+    for (old, new) in edits {
+        assert_contains(&text, old);
+        text = text.replace(old, new);
+    }
+    text
+}
+
+/// Returns the IDs of the checks that did not pass.
+fn lost(graded: &Graded) -> Vec<&str> {
+    let mut checks = graded.checks();
+    checks.retain(|_, (verdict, _)| *verdict != "passed");
+    checks.into_keys().collect()
+}
+
+#[track_caller]
+fn assert_contains(text: &str, part: &str) {
+    assert!(text.contains(part), "no `{part}` in:\n{text}");
+}
+
+#[test]
+#[ignore = "builds a judge"]
+fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
+    let example = course();
+    let other_design = [
+        (".position(", ".rposition("),
+        ("Error::Full(self.capacity)", "Error::Full(0)"),
+        (
+            "f64::from(item.weight) / grams",
+            "f64::from(item.weight) * (1.0 / grams)",
+        ),
+        ("#[derive(Debug)]", ""),
+    ];
+    let graded = example.grade(&[("src/lib.rs", &edit(REFERENCE, &other_design))]);
+    assert_eq!(graded.checks().len(), 9);
+    assert_eq!(lost(&graded), [""; 0]);
+
+    let missing = [("fn peek", "fn look"), ("fn weigh", "fn add_up")];
+    let graded = example.grade(&[("src/lib.rs", &edit(REFERENCE, &missing))]);
+    assert_eq!(
+        lost(&graded),
+        ["hidden/next_value_is_seen", "hidden/weights_are_added"]
+    );
+}
+
+#[test]
+#[ignore = "builds a judge"]
+fn failure_is_shrunk_replayed_and_written_as_a_test() {
+    let example = course();
+    let graded = example.grade(&[("src/lib.rs", &edit(REFERENCE, &MISTAKES))]);
+    let expected = [
+        "budget/unique_seldom_allocates",
+        "hidden/each_value_appears_once",
+        "hidden/errors_name_their_cause",
+        "hidden/largest_is_found",
+        "hidden/shares_are_equal",
+        "hidden/values_leave_in_order",
+        "hidden/weights_are_added",
+    ];
+    assert_eq!(lost(&graded), expected);
+
+    example.write("", &[("card.json", &graded.0.to_string())]);
+    let replay = |check: &str| example.run(&format!("replay card.json student --check {check}"));
+    assert_contains(
+        &replay("shares_are_equal").expect(1).stdout,
+        "lists::share(1, ",
+    );
+    assert_contains(
+        &replay("errors_name_their_cause").expect(1).stdout,
+        "expected: Err(Empty)",
+    );
+
+    replay("weights_are_added --write-test").expect(0);
+    replay("values_leave_in_order --write-test").expect(0);
+    let folder = example.path().join("student/lists");
+    assert_contains(
+        &cargo_test(&folder).stdout,
+        "values_leave_in_order ... FAILED",
+    );
+    assert_eq!(search(&example, "student/lists/tests", "private_"), "");
+
+    example.write("student/lists", &[("src/lib.rs", REFERENCE)]);
+    replay("values_leave_in_order").expect(0);
+    cargo_test(&folder).expect(0);
+}
+
+#[test]
+#[ignore = "builds an optimised judge"]
+fn handout_grades_like_the_class_without_the_source_of_generators() {
+    let example = course();
+    example.run("verify").expect(0);
+
+    let wrong = edit(REFERENCE, &MISTAKES);
+    example.write(
+        "uploads/ada/lists",
+        &[("Cargo.toml", MANIFEST), ("src/lib.rs", &wrong)],
+    );
+    example.run("cohort uploads --output class").expect(0);
+    let card = fs::read_to_string(example.path().join("class/scorecards/ada.json")).unwrap();
+    let in_class = Graded(serde_json::from_str(&card).unwrap());
+
+    example.run("handout handout").expect(0);
+    let at_home = Graded(
+        student(&example, "grade uploads/ada --format json")
+            .expect(0)
+            .json(),
+    );
+    assert_eq!(lost(&at_home).len(), 7);
+    assert_eq!(lost(&at_home), lost(&in_class));
+
+    student(&example, "init work").expect(0);
+    assert_ne!(search(&example, "handout", "index_of_largest(values)"), "");
+    for private in ["fn private_", "vec(0..5, 0..12)", "values.iter().max()"] {
+        assert_eq!(search(&example, "handout", private), "");
+        assert_eq!(search(&example, "work", private), "");
+    }
+}
+
+#[test]
+#[ignore = "builds several judges"]
+fn compiler_error_is_shown_at_the_line_of_the_author() {
+    let example = course();
+    example.write(
+        "student/lists",
+        &[("Cargo.toml", MANIFEST), ("src/lib.rs", REFERENCE)],
+    );
+
+    let mistakes = [
+        ("lists::share(total, people)", "lists::share(total)"),
+        ("total = 0..20", "total = \"[a-z]\""),
+        ("fn peek(&self)", "fn top(&self)"),
+        ("unique(values).len()", "unique(values).size()"),
+    ];
+    for (right, wrong) in mistakes {
+        let mut text = edit(CHECKS, &[(right, wrong)]);
+        if !text.contains("fn peek") {
+            text = text.replace("peek", "top");
+        }
+        write_checks(&example, &text);
+
+        let line = text.lines().position(|line| line.contains(wrong)).unwrap() + 1;
+        let printed = example.run("grade student").expect(3).stderr;
+        assert_contains(&printed, &format!("checks.rs:{line}:"));
+        assert_contains(&printed, wrong);
+    }
+}
+
+#[test]
+#[ignore = "builds a judge"]
+fn mistake_of_the_author_is_no_verdict() {
+    let example = course();
+    let mistakes = [
+        (", reference_panics = skip", ""),
+        ("values.iter().max()", "values.iter().min()"),
+        ("vec(0..5, 0..12)", "vec(-5..5, 0..12)"),
+    ];
+    write_checks(&example, &edit(CHECKS, &mistakes));
+    example.write(
+        "student/lists",
+        &[("Cargo.toml", MANIFEST), ("src/lib.rs", REFERENCE)],
+    );
+
+    let graded = Graded(example.run("grade student --format json").json());
+    for (check, reason) in [
+        (
+            "hidden/shares_are_equal",
+            "the reference panics in `lists::share(",
+        ),
+        ("hidden/largest_is_found", "is not accepted"),
+        ("hidden/each_value_appears_once", "which is no `u32`"),
+    ] {
+        let (verdict, detail) = graded.checks()[check];
+        assert_eq!(verdict, "error");
+        assert_contains(detail, reason);
+    }
+}
