@@ -195,7 +195,6 @@ fn mistake_of_the_author_is_no_verdict() {
     let mistakes = [
         (", reference_panics = skip", ""),
         ("values.iter().max()", "values.iter().min()"),
-        ("vec(0..5, 0..12)", "vec(-5..5, 0..12)"),
     ];
     write_checks(&example, &edit(CHECKS, &mistakes));
     example.write(
@@ -210,10 +209,15 @@ fn mistake_of_the_author_is_no_verdict() {
             "the reference panics in `lists::share(",
         ),
         ("hidden/largest_is_found", "is not accepted"),
-        ("hidden/each_value_appears_once", "which is no `u32`"),
     ] {
         let (verdict, detail) = graded.checks()[check];
         assert_eq!(verdict, "error");
         assert_contains(detail, reason);
     }
+
+    write_checks(&example, &edit(CHECKS, &[("vec(0..5, ", "vec(-5..5, ")]));
+    assert_contains(
+        &example.run("grade student").expect(3).stderr,
+        "which is no `u32`",
+    );
 }

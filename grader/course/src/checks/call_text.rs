@@ -30,8 +30,11 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
             }
 
             for (argument, value) in step.arguments.iter().zip(values) {
-                if !substitute(&mut words, &argument.name.to_string(), &value) {
-                    text += &format!("let {} = {value}; ", argument.name);
+                let name = argument.name.to_string();
+                if argument.is_mutable {
+                    text += &format!("let mut {name} = {value}; ");
+                } else if !substitute(&mut words, &name, &value) {
+                    text += &format!("let {name} = {value}; ");
                 }
             }
 

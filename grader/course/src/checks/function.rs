@@ -20,6 +20,7 @@ pub(super) struct Function {
 #[derive(Clone)]
 pub(super) struct Argument {
     pub name: Ident,
+    pub is_mutable: bool,
     pub ty: Type,
 }
 
@@ -51,6 +52,7 @@ impl Function {
             };
             arguments.push(Argument {
                 name: binding.ident.clone(),
+                is_mutable: binding.mutability.is_some(),
                 ty: (*input.ty).clone(),
             });
         }
