@@ -253,6 +253,10 @@ impl Build<'_> {
             log = format!("{error}\n{}", summary.unwrap_or_default());
         }
 
+        // The protocol is compiled from a copy of the author's files.
+        let copy = format!("{}/", judge_build::protocol_folder(&exercise));
+        let log = log.replace(&copy, &format!("exercises/{exercise}/"));
+
         if log.contains(&format!("could not compile `{exercise}")) {
             KitError::Exercise { exercise, log }
         } else {

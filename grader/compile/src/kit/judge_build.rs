@@ -53,11 +53,7 @@ pub(super) fn split(id: &ExerciseId, checks: Table) -> Manifests {
     let mut protocol = checks.clone();
     protocol.remove("bin");
     table_at(&mut protocol, &["package"]).insert("name".to_owned(), package.clone().into());
-
-    let library = table_at(&mut protocol, &["lib"]);
-    let source = library.get("path").and_then(toml::Value::as_str);
-    let source = format!("../../exercises/{id}/{}", source.unwrap_or("src/lib.rs"));
-    library.insert("path".to_owned(), source.into());
+    table_at(&mut protocol, &["package"]).insert("autobins".to_owned(), false.into());
 
     let reference = format!("../../reference/{id}");
     table_at(&mut protocol, &["dependencies"]).retain(|name, entry| {
@@ -117,8 +113,8 @@ mod tests {
         let Manifests { judge, protocol } = split(&id, checks);
 
         let expected = toml::toml! {
-            package = { name = "lab-protocol" }
-            lib = { name = "lab_protocol", path = "../../exercises/lab/protocol.rs" }
+            package = { name = "lab-protocol", autobins = false }
+            lib = { name = "lab_protocol", path = "protocol.rs" }
             dependencies = { runner = { workspace = true } }
         };
         assert_eq!(protocol, expected);

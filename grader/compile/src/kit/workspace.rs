@@ -81,14 +81,20 @@ pub(super) fn write_exercise(
 /// Moves the protocol of exercise `id` out of the package of its checks; see [`judge_build`].
 fn separate_protocol(root: &Path, course: &Course, id: &ExerciseId) -> Result<(), KitError> {
     let checks = format!("exercises/{id}");
+    let protocol = judge_build::protocol_folder(id);
+
+    // Cargo remembers a source outside its package by the absolute path. It would then look for
+    // changes in the workspace of an earlier version, and reuse that version's protocol.
+    for (path, bytes) in course.below(&checks) {
+        let copy = path.replacen(&checks, &protocol, 1);
+        overwrite(&root.join(copy), bytes)?;
+    }
+
     let mut manifest = dependencies::read(course, &checks);
     manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
     let manifests = judge_build::split(id, manifest);
 
-    for (folder, manifest) in [
-        (checks, manifests.judge),
-        (judge_build::protocol_folder(id), manifests.protocol),
-    ] {
+    for (folder, manifest) in [(checks, manifests.judge), (protocol, manifests.protocol)] {
         let path = root.join(folder).join("Cargo.toml");
         overwrite(&path, manifest.to_string().as_bytes())?;
     }
