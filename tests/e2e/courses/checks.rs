@@ -189,35 +189,28 @@ fn compiler_error_is_shown_at_the_line_of_the_author() {
 }
 
 #[test]
-#[ignore = "builds a judge"]
-fn mistake_of_the_author_is_no_verdict() {
+#[ignore = "builds several judges"]
+fn mistake_of_the_author_gives_no_mark() {
     let example = course();
-    let mistakes = [
-        (", reference_panics = skip", ""),
-        ("values.iter().max()", "values.iter().min()"),
-    ];
-    write_checks(&example, &edit(CHECKS, &mistakes));
     example.write(
         "student/lists",
         &[("Cargo.toml", MANIFEST), ("src/lib.rs", REFERENCE)],
     );
 
-    let graded = Graded(example.run("grade student --format json").json());
-    for (check, reason) in [
+    for (right, wrong, reason) in [
         (
-            "hidden/shares_are_equal",
+            ", reference_panics = skip",
+            "",
             "the reference panics in `lists::share(",
         ),
-        ("hidden/largest_is_found", "is not accepted"),
+        (
+            "values.iter().max()",
+            "values.iter().min()",
+            "is not accepted",
+        ),
+        ("vec(0..5, ", "vec(-5..5, ", "which is no `u32`"),
     ] {
-        let (verdict, detail) = graded.checks()[check];
-        assert_eq!(verdict, "error");
-        assert_contains(detail, reason);
+        write_checks(&example, &edit(CHECKS, &[(right, wrong)]));
+        assert_contains(&example.run("grade student").expect(3).stderr, reason);
     }
-
-    write_checks(&example, &edit(CHECKS, &[("vec(0..5, ", "vec(-5..5, ")]));
-    assert_contains(
-        &example.run("grade student").expect(3).stderr,
-        "which is no `u32`",
-    );
 }
