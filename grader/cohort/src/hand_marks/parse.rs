@@ -297,18 +297,19 @@ impl Reader<'_> {
         None
     }
 
-    /// Returns the attempt that `row` names, or `None` if the cell is empty or is reported as
-    /// invalid.
+    /// Returns the attempt that `row` names, or `None` if the cell has no such number.
+    ///
+    /// A number that the owner lacks is reported, but returned. It may be that of an upload which
+    /// they had before changing teams, and must not pass to a later one.
     fn read_attempt(&mut self, row: Row<'_>, owner: Owner<'_>) -> Option<usize> {
         let column = self.sheet.column(&["attempt"])?;
         let text = row.cells[column].trim();
         if text.is_empty() {
             return None;
         }
-        if let Ok(number) = text.parse()
-            && (1..=owner.attempts).contains(&number)
-        {
-            return Some(number);
+        let number = text.parse().ok().filter(|&number: &usize| number > 0);
+        if number.is_some_and(|number| number <= owner.attempts) {
+            return number;
         }
 
         let mistake = Mistake::UnknownAttempt {
@@ -316,7 +317,7 @@ impl Reader<'_> {
             owner: owner.key.to_owned(),
         };
         self.report(row.number, column, mistake);
-        None
+        number
     }
 
     fn report(&mut self, row: usize, column: usize, mistake: Mistake) {

@@ -27,12 +27,16 @@ impl HandSheet {
         // A row that does not count now may do so later, and must not pass for a new one then.
         let lines = self.lines.values().chain(&self.strays);
         for line in lines.filter(|line| line.is_filled()) {
-            let key = line.seen_upload(view);
+            let named = line.seen_upload(view, line.attempt);
+            let key = match named {
+                NO_UPLOAD => line.seen_upload(view, None),
+                key => key,
+            };
             for (index, criterion) in self.criteria.iter().enumerate() {
                 let cells = &line.cells[index];
                 if !cells.comment.is_empty() {
                     let name = line.name_comment(criterion, &cells.comment);
-                    line.record(name, Judgement::of(HAND_MARKS, key), key, recorder);
+                    line.record(name, Judgement::of(HAND_MARKS, key), named, recorder);
                 }
                 let Some(points) = cells.points else {
                     continue;
@@ -57,7 +61,7 @@ impl HandSheet {
                     new.uploads.clear();
                 }
 
-                let judgement = line.record(name, new, key, recorder);
+                let judgement = line.record(name, new, named, recorder);
                 judgement.maximum = stated_maximum.or(judgement.maximum);
             }
         }
@@ -75,9 +79,9 @@ impl Manual {
 }
 
 impl Line {
-    /// Returns the key of the upload that the marker meant: the one that this row names, or else
-    /// the one that counted. For a team, that is the upload of the first member who had one.
-    fn seen_upload<'a>(&self, view: View<'a>) -> &'a str {
+    /// Returns the key of the upload that the marker meant: the one with the number `attempt`, or
+    /// else the one that counted. For a team, it is that of the first member who had one.
+    fn seen_upload<'a>(&self, view: View<'a>, attempt: Option<usize>) -> &'a str {
         let students: Vec<&Student> = match self.owner.strip_prefix(TEAM_PREFIX) {
             Some(team) => view.members(team),
             None => {
@@ -89,7 +93,7 @@ impl Line {
         let mut keys = students.into_iter().map(|student| {
             // The members of a team come from the earlier state, whose attempts may have moved.
             let present = view.now.everyone().find(|other| other.id == student.id);
-            match (present, self.attempt) {
+            match (present, attempt) {
                 (Some(student), Some(number)) => view.numbered(student, number),
                 (Some(student), None) => Some(view.counted(student)),
                 (None, _) => None,

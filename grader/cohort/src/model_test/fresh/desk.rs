@@ -55,6 +55,8 @@ struct Adjustment {
 pub struct Desk {
     current: Copy,
     kept: Option<Copy>,
+    /// The cells of the last run.
+    applied: BTreeMap<(usize, String), Cell>,
     adjustments: Vec<Adjustment>,
     /// Makes all points differ.
     counter: u32,
@@ -75,6 +77,7 @@ impl Desk {
         let manifest = &class.manifest;
         self.current.text = class.fixture.read(SHEET);
         self.current.maximum = maximum;
+        self.applied.clone_from(&self.current.cells);
 
         for student in &manifest.students {
             let uploads = student.attempts.iter().map(|it| manifest.upload_of(it));
@@ -138,7 +141,7 @@ impl Desk {
         if !is_careful && dice.below(6) == 0 {
             hundredths = 0;
         }
-        let cell = Cell {
+        let mut cell = Cell {
             hundredths,
             maximum,
             work: shown.counted_work(),
@@ -154,6 +157,14 @@ impl Desk {
         row[POINTS] = show(hundredths);
         if !row[ATTEMPT].is_empty() || dice.below(6) == 0 {
             row[ATTEMPT] = shown.counted.map(|it| it.to_string()).unwrap_or_default();
+        }
+
+        // A stale copy that repeats the applied points leaves that decision as it is.
+        if let Some(applied) = self.applied.get(&owner)
+            && applied.hundredths == hundredths
+            && row[ATTEMPT].is_empty()
+        {
+            cell.work = applied.work;
         }
         let description = format!("{row:?}: {cell:?}");
 

@@ -176,6 +176,29 @@ fn numbered_decisions_do_not_follow_a_student_to_another_team() {
 }
 
 #[test]
+fn number_that_the_new_team_lacks_does_not_pass_to_its_next_upload() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.upload(&[0]);
+    scene.fill("11,,2,5,");
+
+    scene.lms.move_student(0);
+    scene.upload(&[]);
+    scene.upload(&[1]);
+    assert_eq!(scene.summary()[0], "awaiting adjustment");
+}
+
+#[test]
+fn points_apply_once_a_mistyped_attempt_is_taken_out() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill("11,,7,5,");
+    scene.rescore().unwrap();
+
+    scene.fill("11,,,5,");
+    scene.class.run(PLAN, &Delivery::default(), false).unwrap();
+    assert_eq!(scene.summary()[0], "graded");
+}
+
+#[test]
 fn joint_authors_keep_their_row_when_they_resubmit() {
     let mut scene = Scene::new(Source::Gradescope, &[0, 1]);
     scene.upload(&[0]);
