@@ -211,6 +211,6 @@ fn mistake_of_the_author_gives_no_mark() {
         ("vec(0..5, ", "vec(-5..5, ", "which is no `u32`"),
     ] {
         write_checks(&example, &edit(CHECKS, &[(right, wrong)]));
-        assert_contains(&example.run("grade student").expect(3).stderr, reason);
+        assert_contains(&example.run("grade student").expect(70).stderr, reason);
     }
 }
