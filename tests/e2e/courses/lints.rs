@@ -144,12 +144,12 @@ fn only_the_students_own_code_earns_or_costs_points() {
 }
 
 pub fn count(_values: &Vec<u8>) -> usize {
-    unimplemented!()
+    panic!()
 }
 
 #[allow(clippy::needless_return)]
 pub fn smallest(values: &[u8]) -> Option<u8> {
-    unimplemented!()
+    panic!()
 }
 ";
     course.write("course/templates/lists", &[("src/lib.rs", starter)]);
@@ -175,11 +175,11 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
     let solved = starter
         .replace("_values", "list")
         .replacen(
-            "unimplemented!()",
+            "panic!()",
             "let mut values = list.to_vec();\n    values.sort();\n    return values.len();",
             1,
         )
-        .replace("unimplemented!()", "return values.iter().copied().min();");
+        .replace("panic!()", "return values.iter().copied().min();");
     let graded = course.grade(&[("src/lib.rs", &solved)]);
     assert_eq!(
         findings(&graded, "lint/clippy"),
@@ -220,7 +220,8 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
     let expected = ["lib.rs:4 forbid", "lib.rs:6 forbid", "lib.rs:12 forbid"];
     assert_eq!(findings(&graded, "lint/own"), expected);
 
-    let elsewhere = "pub fn allowed() { let _ = 1; }\npub fn smallest(_: &[u8]) -> Option<u8> { unimplemented!() }";
+    let elsewhere =
+        "pub fn allowed() { let _ = 1; }\npub fn smallest(_: &[u8]) -> Option<u8> { panic!() }";
     let graded = course.grade(&[("src/lib.rs", elsewhere)]);
     graded.assert_verdicts("smallest=failed lint/own=not_run");
 }
