@@ -33,6 +33,7 @@ mod failures;
 mod file_tree;
 mod helper_crates;
 mod ids;
+mod lint_settings;
 mod needs;
 mod pairing;
 mod partners;

@@ -15,10 +15,13 @@ use moulinette_model::lint::{Lint, LintFinding};
 use moulinette_model::locale::msg;
 use moulinette_model::text::plain;
 use moulinette_model::verdict::Verdict;
+use moulinette_submission::outline::OtherBuild;
 use moulinette_submission::policy::Admitted;
 
+mod calls;
 mod clippy;
 mod code;
+mod copy;
 mod names;
 mod rustfmt;
 mod scope;
@@ -105,9 +108,22 @@ impl Linter<'_> {
         }
         let compiled = &report.checked.files;
 
+        let mut calls = Ok(Vec::new());
+        if lints.iter().any(|lint| !lint.functions.is_empty()) {
+            calls = self.find_calls()?;
+        }
+
         let mut results = Vec::new();
         for lint in lints {
-            let scope = Scope::of(lint, &self.code, compiled);
+            if let Err(failure) = &calls
+                && !lint.functions.is_empty()
+            {
+                results.push(unchecked(lint, failure));
+                continue;
+            }
+
+            let calls = calls.as_deref().unwrap_or_default();
+            let scope = Scope::of(lint, &self.code, compiled, calls);
             if !scope.has_work() {
                 results.push(self.untouched(lint));
                 continue;
@@ -129,23 +145,35 @@ impl Linter<'_> {
         Ok(results)
     }
 
-    /// Returns the result of a lint without findings. Like `cargo clippy`, it has not seen the code
-    /// under `cfg(test)`, where a forbidden call would still earn the points of unit tests.
+    /// Returns the result of a lint without findings. Like `cargo clippy`, it has seen the code of
+    /// one build. A forbidden call in another would still earn the points of that build's checks.
     fn pass_unless_hidden(&self, lint: &Lint, scope: &Scope<'_>) -> Linted {
         let mut programs = self.builder.suite.listing.programs.iter();
         let has_unit_tests = programs.any(|program| {
             !matches!(program.kind, TargetKind::Test | TargetKind::Doc) && !program.tests.is_empty()
         });
+        let has_budgets = !self.context.package.exercise.budgets.is_empty();
 
-        match scope.find_test_switch() {
-            Some((path, line)) if has_unit_tests && !lint.forbid.is_empty() => Linted {
-                detail: format!(
-                    "{path}:{line}: the unit tests run other code than was checked; remove this `cfg`"
-                ),
-                ..Linted::new(lint, Verdict::Inconclusive)
-            },
-            _ => Linted::new(lint, Verdict::Passed),
+        let builds = [
+            (OtherBuild::UnitTests, has_unit_tests, "unit tests"),
+            (OtherBuild::Budgets, has_budgets, "budgets"),
+        ];
+        for (build, is_graded, checks) in builds {
+            if is_graded
+                && !lint.forbid.is_empty()
+                && let Some((path, line)) = scope.find_switch(build)
+            {
+                let detail = format!(
+                    "{path}:{line}: the {checks} run other code than was checked; remove this `cfg`"
+                );
+                let undecided = Linted::new(lint, Verdict::Inconclusive);
+                return Linted {
+                    detail,
+                    ..undecided
+                };
+            }
         }
+        Linted::new(lint, Verdict::Passed)
     }
 
     /// Returns the result of a lint that has no code of the student's to check.

@@ -73,8 +73,9 @@ pub fn settings_path(course: &Course, id: &ExerciseId, tool: Tool) -> Option<Str
     let candidates = [
         format!("exercises/{id}/{name}"),
         format!("templates/{id}/{name}"),
-        name.to_owned(),
+        format!("reference/{id}/{name}"),
         format!(".{name}"),
+        name.to_owned(),
     ];
     candidates
         .into_iter()

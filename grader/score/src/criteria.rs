@@ -29,7 +29,9 @@ pub(crate) type FindingCounts = BTreeMap<CheckId, u32>;
 pub(crate) fn count_findings(checks: &[CheckScore]) -> FindingCounts {
     let mut counts = FindingCounts::new();
     for check in checks {
-        if check.verdict == Verdict::Failed && !check.findings.is_empty() {
+        // A lint with too many findings has kept the first ones.
+        let was_run = matches!(check.verdict, Verdict::Failed | Verdict::Exhausted);
+        if was_run && !check.findings.is_empty() {
             counts.insert(check.id.clone(), count(check.findings.iter()));
         }
     }
@@ -93,7 +95,10 @@ fn deduct_findings(
     verdict_of: impl Fn(&CheckId) -> Verdict,
     findings: &FindingCounts,
 ) -> Marked {
-    let was_checked = |id: &CheckId| verdict_of(id).earns() || findings.contains_key(id);
+    let was_checked = |id: &CheckId| match verdict_of(id) {
+        Verdict::Failed => findings.contains_key(id),
+        verdict => verdict.earns(),
+    };
     let price = criterion.factor.times(&each.into());
     let cost_of = |id: &CheckId| price.times(&findings.get(id).copied().unwrap_or(0).into());
 

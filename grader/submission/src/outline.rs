@@ -25,10 +25,37 @@ pub struct Outline {
     pub fragments: Vec<Fragment>,
     /// The keyword of each loop.
     pub loops: Vec<Range<usize>>,
-    /// The `cfg` attributes that can give a function another body in unit tests.
-    pub test_switches: Vec<Range<usize>>,
-    /// Whether it has an `include!` or a `#[path]`, which can turn any file into code.
-    pub includes_code: bool,
+    /// The conditions that can give a function another body in other builds.
+    pub switches: Vec<Switch>,
+    /// Each `include!` and `#[path]`, which can turn any file into code.
+    pub inclusions: Vec<Inclusion>,
+}
+
+/// A `cfg` or a `cfg_select!` that can add code to some builds.
+#[derive(Debug)]
+pub struct Switch {
+    /// Those builds.
+    pub build: OtherBuild,
+    /// Its text in the file.
+    pub bytes: Range<usize>,
+}
+
+/// A build with other options for `cfg` than those of `cargo clippy`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OtherBuild {
+    /// Has `test`.
+    UnitTests,
+    /// Lacks `debug_assertions`.
+    Budgets,
+}
+
+/// The file that an `include!` or a `#[path]` reads.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Inclusion {
+    /// A file with this name, in any folder.
+    Named(String),
+    /// Any file, since the path is not a plain literal.
+    Computed,
 }
 
 impl Outline {
@@ -49,30 +76,42 @@ impl Outline {
                 if is_loop(&tokens, at) {
                     outline.loops.push(tokens.bytes(at));
                 }
-                outline.includes_code |= includes_code(&tokens, at);
+                outline.inclusions.extend(read_inclusion(&tokens, at));
             }
 
-            outline.test_switches = outline.find_test_switches(&all_tokens);
+            outline.switches = outline.find_switches(&all_tokens);
             outline
         })
     }
 
-    /// Finds each `cfg(not(test))`, and each `cfg(test)` inside a definition. The `tokens` still have
-    /// the code that is configured out.
-    fn find_test_switches(&self, tokens: &Tokens) -> Vec<Range<usize>> {
+    /// Finds the switches in `tokens`, which still have the code that is configured out.
+    fn find_switches(&self, tokens: &Tokens) -> Vec<Switch> {
         let mut switches = Vec::new();
         let mut at = 0;
         while at < tokens.len() {
-            let Some((name, end)) = tokens.attribute(at) else {
-                at += 1;
-                continue;
+            let is_select = tokens.word(at) == Some("cfg_select") && tokens.punct(at + 1, '!');
+            let end = match tokens.attribute(at) {
+                Some((_, end)) => end,
+                None if is_select && tokens.group(at + 2).is_some() => tokens.after(at + 2),
+                None => {
+                    at += 1;
+                    continue;
+                }
             };
 
-            let has_word = |word| (name..end).any(|at| tokens.word(at) == Some(word));
+            let has_word = |word| (at..end).any(|at| tokens.word(at) == Some(word));
             let bytes = tokens.bytes(at).start..tokens.bytes(end - 1).end;
-            let changes_code = has_word("not") || self.definition_at(&bytes).is_some();
-            if has_word("cfg") && has_word("test") && changes_code {
-                switches.push(bytes);
+            let has_alternative = is_select || (has_word("cfg") && has_word("not"));
+            let is_in_definition = has_word("cfg") && self.definition_at(&bytes).is_some();
+
+            if has_word("test") && (has_alternative || is_in_definition) {
+                let build = OtherBuild::UnitTests;
+                let bytes = bytes.clone();
+                switches.push(Switch { build, bytes });
+            }
+            if has_word("debug_assertions") && has_alternative {
+                let build = OtherBuild::Budgets;
+                switches.push(Switch { build, bytes });
             }
             at = end;
         }
@@ -82,6 +121,18 @@ impl Outline {
     /// Returns the definition that contains the last byte of `bytes`, if one does.
     pub fn definition_at(&self, bytes: &Range<usize>) -> Option<&Definition> {
         definitions::find(&self.definitions, bytes.end.saturating_sub(1))
+    }
+}
+
+impl Inclusion {
+    /// Returns whether it may read the file at `path`.
+    pub fn may_read(&self, path: &str) -> bool {
+        match self {
+            // The included file may declare further modules.
+            Self::Named(_) if path.ends_with(".rs") => true,
+            Self::Named(name) => path.rsplit('/').next() == Some(name.as_str()),
+            Self::Computed => true,
+        }
     }
 }
 
@@ -112,15 +163,33 @@ fn is_for_loop(tokens: &Tokens, at: usize) -> bool {
     false
 }
 
-fn includes_code(tokens: &Tokens, at: usize) -> bool {
-    match tokens.word(at) {
-        Some("include") => tokens.punct(at + 1, '!') || tokens.keyword(at + 1) == Some("as"),
-        Some("path") => {
-            let has_value = matches!(tokens.kind(at + 2), Some(Kind::Literal(_) | Kind::Var));
-            tokens.punct(at + 1, '=') && has_value
-        }
-        _ => false,
+/// Returns the inclusion that starts at `at`, if one does.
+fn read_inclusion(tokens: &Tokens, at: usize) -> Option<Inclusion> {
+    // A macro can make `#[path]` of any attribute that it builds.
+    if let Some((name, _)) = tokens.attribute(at) {
+        return tokens.word(name).is_none().then_some(Inclusion::Computed);
     }
+
+    let is_variable = || at > 0 && matches!(tokens.keyword(at - 1), Some("let" | "mut"));
+    let argument = match tokens.word(at)? {
+        "include" if tokens.punct(at + 1, '!') => at + 3,
+        // It may be renamed, or passed to a macro.
+        "include" => return Some(Inclusion::Computed),
+        "path" if tokens.punct(at + 1, '=') && !is_variable() => {
+            let has_value = matches!(tokens.kind(at + 2), Some(Kind::Literal(_) | Kind::Var));
+            has_value.then_some(at + 2)?
+        }
+        _ => return None,
+    };
+
+    if let Some(Kind::Literal(literal)) = tokens.kind(argument)
+        && literal.starts_with('"')
+        && !literal.contains('\\')
+        && let Some(name) = literal.trim_matches('"').rsplit('/').next()
+    {
+        return Some(Inclusion::Named(name.to_owned()));
+    }
+    Some(Inclusion::Computed)
 }
 
 #[cfg(test)]
@@ -145,6 +214,33 @@ mod tests {
 
         let keywords: Vec<&str> = loops.map(|bytes| &text[bytes]).collect();
         assert_eq!(keywords, ["for", "loop", "while", "loop"]);
+    }
+
+    #[test]
+    fn only_code_is_an_inclusion() {
+        let outline = read(
+            r#"include!("a/b.txt"); include!(concat!("c")); #[path = "d"] mod m;
+            fn f() { let path = "e"; include_str!("e"); }"#,
+        );
+
+        let named = |name: &str| Inclusion::Named(name.to_owned());
+        let expected = [named("b.txt"), Inclusion::Computed, named("d")];
+        assert_eq!(outline.inclusions, expected);
+    }
+
+    #[test]
+    fn only_conditions_that_add_code_are_switches() {
+        let outline = read(
+            "#[cfg(test)] mod tests {}
+            fn f() { #[cfg(debug_assertions)] a(); #[cfg(test)] b(); }
+            #[cfg(not(debug_assertions))] fn g() {}
+            cfg_select! { test => { fn h() {} } _ => {} }",
+        );
+
+        let builds = Vec::from_iter(outline.switches.iter().map(|switch| switch.build));
+
+        use OtherBuild::{Budgets, UnitTests};
+        assert_eq!(builds, [UnitTests, Budgets, UnitTests]);
     }
 
     #[test]

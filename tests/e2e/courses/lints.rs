@@ -1,10 +1,13 @@
 //! Lints give points for clippy, rustfmt and forbidden items.
 
+use std::fs;
+
 use sandbox::testing::lacks;
 use serde_json::Value;
 
+use super::adoption::{adopt, write, write_crate};
 use super::{Example, Graded};
-use crate::support::cache;
+use crate::support::{cache, scratch};
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::lint::Tool;
 
@@ -133,6 +136,10 @@ pub fn  compare(a: u8) {
         "    a.unwrap();\n".repeat(9)
     );
     assert_eq!(course.grade(&[("src/lib.rs", &many)]).0["mark"], 80.0);
+
+    // More findings than a scorecard keeps must not cost less.
+    let too_many = many.replace("    a.unwrap();\n", &"    a.unwrap();\n".repeat(56));
+    assert_eq!(course.grade(&[("src/lib.rs", &too_many)]).0["mark"], 80.0);
 }
 
 #[test]
@@ -158,7 +165,8 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
         .replace("failed", "not_run")
         .replace("not_run", "not_compiled");
 
-    let commented = format!("// Mine.\n{}", starter.replace("fn  ", "fn "));
+    let formatted = starter.replace("fn  ", "fn ");
+    let commented = format!("// Mine.\nuse std::{{fmt, io}};\n\n{formatted}");
     for (library, verdicts) in [
         (starter, untouched),
         (&commented, untouched),
@@ -220,10 +228,49 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
     let expected = ["lib.rs:4 forbid", "lib.rs:6 forbid", "lib.rs:12 forbid"];
     assert_eq!(findings(&graded, "lint/own"), expected);
 
+    // Only the compiler can tell that `depth` is called, and that `count` is not.
+    let library = "pub struct Node;
+impl Node { fn depth(&self) -> u8 { for _ in 0..1 {} 0 } }
+pub fn count() { for _ in 0..1 {} }
+struct Items;
+impl Iterator for Items { type Item = Node; fn next(&mut self) -> Option<Node> { for _ in 0..1 {} None } }
+fn inner() { [1].sort(); }
+#[allow(deprecated)]
+pub fn smallest(values: &[u8]) -> Option<u8> {
+    let count = Items.map(|node| node.depth()).count();
+    include!(\"body.txt\");
+    values.iter().copied().skip(count).min()
+}";
+    let body = "{ for _ in 0..1 { inner(); } }";
+    let graded = course.grade(&[("src/lib.rs", library), ("src/body.txt", body)]);
+    let places = ["body.txt:1", "lib.rs:2", "lib.rs:5", "lib.rs:6"];
+    let expected = places.map(|place| format!("{place} forbid"));
+    assert_eq!(findings(&graded, "lint/own"), expected);
+
     let elsewhere =
         "pub fn allowed() { let _ = 1; }\npub fn smallest(_: &[u8]) -> Option<u8> { panic!() }";
     let graded = course.grade(&[("src/lib.rs", elsewhere)]);
     graded.assert_verdicts("smallest=failed lint/own=not_run");
+}
+
+#[test]
+fn adoption_keeps_the_settings_of_both_tools() {
+    let root = scratch();
+    let root = root.path();
+    write_crate(root, "start/lists", "lists", "");
+    write_crate(root, "done/lists", "lists", SOLUTION);
+    let files = [
+        ("done/lists/tests/a.rs", TEST),
+        ("done/lists/.clippy.toml", "msrv = '1.70'"),
+        ("start/rustfmt.toml", "tab_spaces = 2"),
+    ];
+    write(root, &files);
+
+    adopt(root, "").expect(0);
+
+    let read = |name| fs::read_to_string(root.join("course/exercises/lists").join(name)).unwrap();
+    assert_eq!(read("clippy.toml"), "msrv = '1.70'");
+    assert_eq!(read("rustfmt.toml"), "tab_spaces = 2");
 }
 
 #[test]

@@ -17,8 +17,8 @@ use super::standalone_manifest::Manifest;
 use super::starter_tests::StarterTests;
 use super::trial::NOT_BUILT;
 use super::{
-    AdoptError, Files, Inputs, cargo_config, cases, empty_starter, rename, tests_crate,
-    tests_folder,
+    AdoptError, Files, Inputs, cargo_config, cases, empty_starter, lint_settings, rename,
+    tests_crate, tests_folder,
 };
 use moulinette_course::skeleton;
 
@@ -162,6 +162,9 @@ impl Draft {
         let cases_folder = moulinette_course::cases::folder(&id);
         for (path, bytes) in case_files {
             draft.copies.insert(format!("{cases_folder}/{path}"), bytes);
+        }
+        for (name, bytes) in lint_settings::read(pair, &template.files)? {
+            draft.copies.insert(format!("exercises/{id}/{name}"), bytes);
         }
         draft.add_crate(&format!("templates/{id}"), template, helpers)?;
         draft.add_crate(&format!("reference/{id}"), reference, helpers)?;

@@ -8,11 +8,10 @@ use super::names::Names;
 use super::scope::Scope;
 use super::{Linter, suggestion};
 use crate::diagnostics::{self, Message, Span};
-use crate::rustc::{BuildError, CRATE, Checked, ClippyOptions, write};
+use crate::rustc::{BuildError, CRATE, Checked, ClippyOptions};
 use moulinette_course::lints::{self, DISALLOWING_LINTS};
 use moulinette_model::lint::{Lint, LintFinding, Tool};
 use moulinette_model::locale::msg;
-use moulinette_submission::suppressions;
 
 /// The lints that judge the body of a function, but point to its signature.
 const LINTS_OF_BODIES: [&str; 4] = [
@@ -32,15 +31,6 @@ pub(super) struct Report {
     disabled: BTreeMap<String, Vec<Range<usize>>>,
 }
 
-/// The copy of a submission that clippy gets.
-#[derive(Default)]
-struct Copy {
-    /// The bytes of the attributes that were disabled, by file.
-    disabled: BTreeMap<String, Vec<Range<usize>>>,
-    /// Whether it may have suppressions that could not be disabled.
-    may_suppress: bool,
-}
-
 /// A range of a submitted file.
 struct Place<'a> {
     path: &'a str,
@@ -55,7 +45,8 @@ impl Linter<'_> {
         lints: &[Lint],
         may_suppress: bool,
     ) -> Result<Report, BuildError> {
-        let copy = self.write_copy(may_suppress)?;
+        let copy = self.prepare_copy(may_suppress);
+        self.write_files(&copy.texts)?;
         let forbidden = self.forbidden_paths(lints);
 
         let mut names = Names::default();
@@ -75,7 +66,7 @@ impl Linter<'_> {
             }
 
             // Forcing is the last resort, since it also overrides the macros of other crates.
-            let level = if copy.may_suppress {
+            let level = if copy.has_suppressions {
                 "force-warn"
             } else {
                 "warn"
@@ -111,34 +102,6 @@ impl Linter<'_> {
             .map(|path| lints::absolute_path(path, crate_name))
             .collect();
         paths.into_iter().collect()
-    }
-
-    /// Writes the submission. Unless the student `may_suppress` findings, only the starter's
-    /// attributes stay in force.
-    fn write_copy(&self, may_suppress: bool) -> Result<Copy, BuildError> {
-        let root = self.builder.directory.join(CRATE);
-        for (path, bytes) in &self.admitted.sources().assets {
-            write(&root.join(path), bytes)?;
-        }
-
-        let mut files = self.code.files.values();
-        let has_macros = !may_suppress && files.any(|file| suppressions::has_macros(&file.text));
-
-        let mut copy = Copy::default();
-        for (path, file) in &self.code.files {
-            let is_permitted = |bytes: &Range<usize>| may_suppress || file.is_supplied(bytes);
-            let rewritten = suppressions::for_clippy(&file.text, has_macros, &is_permitted);
-            write(&root.join(path), rewritten.text)?;
-
-            copy.disabled.insert(path.clone(), rewritten.attributes);
-            copy.may_suppress |= rewritten.may_suppress && !may_suppress;
-        }
-        Ok(copy)
-    }
-
-    /// Writes the submission for a run whose findings do not count.
-    pub(super) fn write_unchanged(&self) -> Result<(), BuildError> {
-        self.write_copy(true).map(drop)
     }
 
     /// Returns the lints that the submission's `[lints.clippy]` allows.
@@ -207,7 +170,7 @@ impl Linter<'_> {
     }
 
     /// Returns the submitted file that the compiler calls `name`, with its path.
-    fn own_file(&self, name: &str) -> Option<(&str, &File)> {
+    pub(super) fn own_file(&self, name: &str) -> Option<(&str, &File)> {
         let path = diagnostics::own_file(name, &self.builder.directory.join(CRATE))?;
         let (path, file) = self.code.files.get_key_value(&path)?;
         Some((path, file))

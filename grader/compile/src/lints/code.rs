@@ -10,6 +10,7 @@ use moulinette_model::message::Message;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::outline::{FragmentKind, Outline};
 use moulinette_submission::policy::Admitted;
+use moulinette_submission::sources::Sources;
 
 /// The code of a submission.
 pub(super) struct Code {
@@ -22,8 +23,6 @@ pub(super) struct Code {
 pub(super) struct File {
     pub text: String,
     pub outline: Outline,
-    /// Whether the text is only known to be included as data.
-    pub is_data: bool,
     /// For each fragment of the outline, whether the starter supplied it.
     is_supplied: Vec<bool>,
     /// The offset at which each line starts.
@@ -33,32 +32,13 @@ pub(super) struct File {
 impl Code {
     /// Reads a submission, as a build with `cfg` has it, and compares it with the starter.
     pub fn read(context: &Context, admitted: &Admitted, cfg: &Cfg) -> Self {
-        let sources = admitted.sources();
         let starter = Starter::read(context, cfg);
 
         // A statement that the starter has once excuses only one copy of it.
         let mut unmatched = starter.counts.clone();
         let mut files = BTreeMap::new();
-        for (path, text) in &sources.files {
-            files.insert(path.clone(), File::read(text, cfg, &mut unmatched));
-        }
-
-        if files.values().any(|file| file.outline.includes_code) {
-            for (path, bytes) in &sources.assets {
-                if let Ok(text) = str::from_utf8(bytes) {
-                    files.insert(path.clone(), File::read(text, cfg, &mut unmatched));
-                }
-            }
-        }
-
-        let lines = sources.files.values().flat_map(|text| text.lines());
-        let data_inclusions: Vec<&str> = lines
-            .filter(|line| line.contains("include_str!") || line.contains("include_bytes!"))
-            .collect();
-        for (path, file) in &mut files {
-            let name = path.rsplit('/').next().unwrap_or(path);
-            let is_named = data_inclusions.iter().any(|line| line.contains(name));
-            file.is_data = is_named && !sources.files.contains_key(path);
+        for (path, (text, outline)) in outline_files(admitted.sources(), cfg) {
+            files.insert(path.to_owned(), File::new(text, outline, &mut unmatched));
         }
         Self { files, starter }
     }
@@ -91,10 +71,8 @@ impl Code {
 }
 
 impl File {
-    /// Reads a file. Its fragments use up those of the starter that are still `unmatched`.
-    fn read(text: &str, cfg: &Cfg, unmatched: &mut BTreeMap<String, usize>) -> Self {
-        let outline = Outline::read(text, cfg);
-
+    /// Returns a file whose fragments use up those of the starter that are still `unmatched`.
+    fn new(text: &str, outline: Outline, unmatched: &mut BTreeMap<String, usize>) -> Self {
         let mut is_supplied = Vec::new();
         for fragment in &outline.fragments {
             let count = unmatched.get_mut(&fragment.key).filter(|count| **count > 0);
@@ -109,7 +87,6 @@ impl File {
         Self {
             text: text.to_owned(),
             outline,
-            is_data: false,
             is_supplied,
             line_starts,
         }
@@ -154,4 +131,29 @@ impl File {
         let end = self.line_starts.get(number.max(1)).map(|next| next - 1);
         start.copied().unwrap_or(length)..end.unwrap_or(length)
     }
+}
+
+/// Returns the text and the outline of each Rust file, and of each other file that one includes as
+/// code, by path.
+pub(super) fn outline_files<'s>(
+    sources: &'s Sources,
+    cfg: &Cfg,
+) -> BTreeMap<&'s str, (&'s str, Outline)> {
+    let mut others = Vec::new();
+    for (path, bytes) in &sources.assets {
+        if let Ok(text) = str::from_utf8(bytes) {
+            others.push((path, text));
+        }
+    }
+
+    let mut files = BTreeMap::new();
+    let mut pending = Vec::from_iter(sources.files.iter().map(|(path, text)| (path, &**text)));
+    while let Some((path, text)) = pending.pop() {
+        let outline = Outline::read(text, cfg);
+        for inclusion in &outline.inclusions {
+            pending.extend(others.extract_if(.., |(other, _)| inclusion.may_read(other)));
+        }
+        files.insert(path.as_str(), (text, outline));
+    }
+    files
 }

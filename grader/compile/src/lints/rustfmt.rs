@@ -44,7 +44,7 @@ impl Linter<'_> {
         let root = self.builder.directory.join(CRATE);
         let mut paths = BTreeSet::new();
         for (path, file) in &self.code.files {
-            if modules.contains(path) || (compiled.contains(path) && !file.is_data) {
+            if modules.contains(path) || compiled.contains(path) {
                 let is_permitted =
                     |bytes: &Range<usize>| lint.may_suppress || file.is_supplied(bytes);
                 write(

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use super::calls::Call;
 use super::code::{Code, File};
 use moulinette_model::lint::{Lint, LintFinding};
 use moulinette_model::locale::msg;
-use moulinette_submission::outline::Definition;
+use moulinette_submission::outline::{Definition, OtherBuild};
 
 /// The longest chain of helpers that is followed.
 const MAX_HELPER_DEPTH: usize = 64;
@@ -16,16 +17,31 @@ pub(super) struct Scope<'a> {
     code: &'a Code,
     /// The compiled files, by path.
     files: Vec<(&'a str, &'a File)>,
-    /// The paths of the definitions that it is limited to, if it is.
-    definitions: Option<BTreeSet<String>>,
+    /// The code that it is limited to, if it is.
+    covered: Option<Covered>,
+}
+
+/// Some functions and their helpers.
+#[derive(Default)]
+struct Covered {
+    /// The paths of their definitions.
+    paths: BTreeSet<String>,
+    /// Whether one of them has an `include!`, whose code is outside all definitions.
+    has_included_code: bool,
 }
 
 impl<'a> Scope<'a> {
-    /// Returns the scope of `lint`. `compiled` are the files that the compiler read.
-    pub fn of(lint: &Lint, code: &'a Code, compiled: &BTreeSet<String>) -> Self {
+    /// Returns the scope of `lint`. `compiled` are the files that the compiler read. Only a lint
+    /// with `functions` needs the `calls`.
+    pub fn of(
+        lint: &Lint,
+        code: &'a Code,
+        compiled: &BTreeSet<String>,
+        calls: &[Call<'_>],
+    ) -> Self {
         let mut files = Vec::new();
         for (path, file) in &code.files {
-            if compiled.contains(path) && !file.is_data {
+            if compiled.contains(path) {
                 files.push((path.as_str(), file));
             }
         }
@@ -33,19 +49,20 @@ impl<'a> Scope<'a> {
         let mut scope = Self {
             code,
             files,
-            definitions: None,
+            covered: None,
         };
         if !lint.functions.is_empty() {
-            scope.definitions = Some(scope.with_helpers(&lint.functions));
+            scope.covered = Some(scope.with_helpers(&lint.functions, calls));
         }
         scope
     }
 
-    /// Returns the paths of the `functions`, and of the definitions that they use and that the
-    /// student has added. Otherwise, moving a call into a helper would get around the lint.
-    fn with_helpers(&self, functions: &[String]) -> BTreeSet<String> {
+    /// Returns the `functions`, and the definitions that they use and that the student has added.
+    /// Otherwise, moving a call into a helper would get around the lint.
+    fn with_helpers(&self, functions: &[String], calls: &[Call<'_>]) -> Covered {
         let mut added = Vec::new();
         let mut helpers = Vec::new();
+        let mut own_traits = BTreeSet::new();
         for (_, file) in &self.files {
             for definition in &file.outline.definitions {
                 if functions.iter().any(|name| is_named(definition, name)) {
@@ -54,38 +71,38 @@ impl<'a> Scope<'a> {
                     helpers.push(definition);
                 }
             }
-        }
-
-        let mut own_traits = BTreeSet::new();
-        for (_, file) in &self.files {
             own_traits.extend(file.outline.traits.iter().map(String::as_str));
         }
         own_traits.retain(|name| !self.code.starter.declares(name));
 
-        let mut paths = BTreeSet::new();
+        let mut covered = Covered::default();
         let mut mentions = BTreeSet::new();
         for _ in 0..MAX_HELPER_DEPTH {
             for definition in &added {
-                paths.insert(definition.path());
+                covered.paths.insert(definition.path());
                 mentions.extend(definition.mentions.iter().map(String::as_str));
             }
+            covered.has_included_code = mentions.contains("include");
 
-            let is_used = |helper: &mut &Definition| is_used(helper, &mentions, &own_traits);
+            let covered_calls = calls.iter().filter(|call| covered.contains(call.caller));
+            let called = BTreeSet::from_iter(covered_calls.map(|call| call.callee.path()));
+            let is_used = |helper: &mut &Definition| match helper.body {
+                Some(_) => called.contains(&helper.path()),
+                None => is_mentioned(helper, &mentions, &own_traits),
+            };
+
             added = helpers.extract_if(.., is_used).collect();
             if added.is_empty() {
                 break;
             }
         }
-        paths
+        covered
     }
 
     /// Returns whether the lint applies to these `bytes` of `file`.
     pub fn contains(&self, file: &File, bytes: &Range<usize>) -> bool {
-        let Some(paths) = &self.definitions else {
-            return true;
-        };
-        let definition = file.outline.definition_at(bytes);
-        definition.is_some_and(|definition| paths.contains(&definition.path()))
+        let covered = self.covered.as_ref();
+        covered.is_none_or(|covered| covered.contains(file.outline.definition_at(bytes)))
     }
 
     /// Returns whether the student has written any of this code.
@@ -97,16 +114,13 @@ impl<'a> Scope<'a> {
         })
     }
 
-    /// Returns the file and the line of a `cfg` by which the student gives unit tests other code.
-    pub fn find_test_switch(&self) -> Option<(&str, u32)> {
+    /// Returns the file and the line of a `cfg` by which the student gives `build` other code.
+    pub fn find_switch(&self, build: OtherBuild) -> Option<(&str, u32)> {
         for (path, file) in &self.files {
-            for bytes in &file.outline.test_switches {
-                let (line, _) = file.position(bytes.start);
-                let is_supplied = self
-                    .code
-                    .starter
-                    .has_line(&file.text[file.line(line as usize)]);
-                if !is_supplied {
+            for switch in &file.outline.switches {
+                let (line, _) = file.position(switch.bytes.start);
+                let text = &file.text[file.line(line as usize)];
+                if switch.build == build && !self.code.starter.has_line(text) {
                     return Some((path, line));
                 }
             }
@@ -131,6 +145,16 @@ impl<'a> Scope<'a> {
     }
 }
 
+impl Covered {
+    /// Returns whether it has the code of `definition`, or the code outside all definitions.
+    fn contains(&self, definition: Option<&Definition>) -> bool {
+        match definition {
+            Some(definition) => self.paths.contains(&definition.path()),
+            None => self.has_included_code,
+        }
+    }
+}
+
 /// Returns whether `name`, an entry of `functions`, names `definition`.
 pub(super) fn is_named(definition: &Definition, name: &str) -> bool {
     let of_trait = definition.trait_name.as_ref();
@@ -139,11 +163,15 @@ pub(super) fn is_named(definition: &Definition, name: &str) -> bool {
         || of_trait.is_some_and(|owner| format!("{owner}::{}", definition.name) == name)
 }
 
-/// Returns whether code with these `mentions` uses `helper`.
+/// Returns whether code with these `mentions` names `helper`, whose uses the compiler cannot report.
 ///
-/// Types are unknown here, and the standard library has methods with most of the usual names. A
-/// method therefore counts only if its type is named too, or if its trait is among `own_traits`.
-fn is_used(helper: &Definition, mentions: &BTreeSet<&str>, own_traits: &BTreeSet<&str>) -> bool {
+/// The standard library has methods with most of the usual names. The method of a trait therefore
+/// counts only if its type is named too, or if its trait is among `own_traits`.
+fn is_mentioned(
+    helper: &Definition,
+    mentions: &BTreeSet<&str>,
+    own_traits: &BTreeSet<&str>,
+) -> bool {
     if mentions.contains(helper.path().as_str()) {
         return true;
     }
@@ -153,7 +181,11 @@ fn is_used(helper: &Definition, mentions: &BTreeSet<&str>, own_traits: &BTreeSet
 
     let as_method = format!(".{}", helper.name);
     let has_name = mentions.contains(helper.name.as_str()) || mentions.contains(as_method.as_str());
-    let trait_name = helper.trait_name.as_deref();
-    let is_of_own_trait = trait_name.is_some_and(|name| own_traits.contains(name));
-    has_name && (mentions.contains(owner.as_str()) || is_of_own_trait)
+    let has_type = mentions.contains(owner.as_str());
+    match helper.trait_name.as_deref() {
+        Some(name) if own_traits.contains(name) => has_name,
+        // Every use of an iterator calls `next`.
+        Some("Iterator") => has_type,
+        _ => has_name && has_type,
+    }
 }

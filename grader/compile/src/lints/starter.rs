@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::code::outline_files;
 use crate::context::Context;
 use crate::reference;
 use moulinette_course::translation::Translation;
@@ -36,7 +37,11 @@ impl Starter {
                 starter.rust_version = value;
             }
         }
-        starter.add_version(sources.files.values().cloned().collect(), cfg);
+        let mut files = BTreeMap::new();
+        for (path, (text, _)) in outline_files(&sources, cfg) {
+            files.insert(path, text);
+        }
+        starter.add_version(files.values().map(ToString::to_string).collect(), cfg);
 
         for language in Language::ALL {
             // `verify` reports an invalid translation.
@@ -44,8 +49,9 @@ impl Starter {
             if let Ok(translation) = Translation::read(course, id, language)
                 && translation.entries().next().is_some()
             {
-                let files = sources.files.iter();
-                let texts = files.map(|(path, text)| translation.apply(path, text));
+                let texts = files
+                    .iter()
+                    .map(|(path, text)| translation.apply(path, text));
                 starter.add_version(texts.collect(), cfg);
             }
         }
@@ -77,12 +83,12 @@ impl Starter {
         self.names.contains(name)
     }
 
-    /// Returns whether a fragment of a submission is work on the exercise. Comments, attributes and
-    /// new functions without a body are none.
+    /// Returns whether a fragment of a submission is work on the exercise. Comments, attributes,
+    /// imports and new functions without a body are none.
     pub fn is_work(&self, fragment: &Fragment) -> bool {
         let is_new = !self.exact.contains(&fragment.exact);
         match fragment.kind {
-            FragmentKind::Attribute | FragmentKind::Placeholder => false,
+            FragmentKind::Attribute | FragmentKind::Import | FragmentKind::Placeholder => false,
             FragmentKind::Signature => is_new && self.declares(&fragment.scope),
             FragmentKind::Code => is_new,
         }

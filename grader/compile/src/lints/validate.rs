@@ -184,7 +184,7 @@ impl Linter<'_> {
         };
 
         if root == self.builder.suite.crate_name {
-            self.write_unchanged()?;
+            self.write_files(&self.prepare_copy(true).texts)?;
             return Ok(self
                 .builder
                 .check_crates(self.admitted, Some(&options))?

@@ -51,7 +51,7 @@ impl Builder<'_> {
     }
 
     /// Type-checks the sources in [`CRATE`] with clippy, or with the compiler if there are no
-    /// `options`.
+    /// `options`. The compiler reports every use of a deprecated item.
     pub(crate) fn check_crates(
         &self,
         admitted: &Admitted,
@@ -68,8 +68,9 @@ impl Builder<'_> {
             // The build has reported the compiler's own lints.
             job.args
                 .extend(["--cap-lints=warn", "--allow=unused"].map(OsString::from));
-            if let Some(options) = options {
-                self.use_clippy(&mut job, options)?;
+            match options {
+                Some(options) => self.use_clippy(&mut job, options)?,
+                None => job.args.push("--force-warn=deprecated".into()),
             }
 
             let mut outcome = self.run(&job, &self.output(unit))?;
@@ -183,9 +184,12 @@ impl Builder<'_> {
         job.reads = vec![root, self.directory.join(SETTINGS)];
         job.reads.extend(self.toolchain.readable());
 
-        // With status 1 and no complaint, it has only found differences.
+        // With status 1 and no complaint, it has only found differences. It warns about settings
+        // that need a nightly release.
         let is_final = |outcome: &Outcome| {
-            let has_only_differences = !outcome.stdout.is_empty() && outcome.stderr.is_empty();
+            let printed = String::from_utf8_lossy(&outcome.stderr);
+            let has_complaint = printed.lines().any(|line| !line.starts_with("Warning"));
+            let has_only_differences = !outcome.stdout.is_empty() && !has_complaint;
             match outcome.termination {
                 Termination::Exited(1) => has_only_differences,
                 termination => termination.success(),

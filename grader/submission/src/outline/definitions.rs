@@ -18,6 +18,8 @@ pub struct Definition {
     pub trait_name: Option<String>,
     /// Its text, from its keyword on.
     pub bytes: Range<usize>,
+    /// For a function outside traits, the offset after the brace that opens its body.
+    pub body: Option<usize>,
     /// Its words. One after a dot is written `.word`, and one after `self.` or `Self::` is written
     /// `Owner::word`.
     pub mentions: BTreeSet<String>,
@@ -180,10 +182,20 @@ fn describe(tokens: &Tokens, name: &str, code: Range<usize>, block: Option<&Bloc
         });
     }
 
+    let trait_name = block.and_then(|block| block.trait_name.clone());
+    let mut body = None;
+    if tokens.keyword(code.start) == Some("fn") && trait_name.is_none() {
+        let open = last_part(tokens, code.start, true);
+        if matches!(tokens.group(open), Some((Delimiter::Brace, _))) {
+            body = Some(tokens.bytes(open).end);
+        }
+    }
+
     Definition {
         name: name.to_owned(),
         owner,
-        trait_name: block.and_then(|block| block.trait_name.clone()),
+        trait_name,
+        body,
         bytes: tokens.bytes(code.start).start..tokens.bytes(code.end - 1).end,
         mentions,
     }

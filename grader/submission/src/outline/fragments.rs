@@ -36,6 +36,8 @@ pub enum FragmentKind {
     Attribute,
     /// The start of an item, up to its body.
     Signature,
+    /// A part of a `use` declaration.
+    Import,
     /// A call of `todo!` or a similar macro.
     Placeholder,
     /// Any other code.
@@ -48,6 +50,8 @@ struct Splitter<'a> {
     fragments: Vec<Fragment>,
     /// The indices in `fragments` of the attributes that apply to the next code.
     pending_attributes: Vec<usize>,
+    /// The index of the `;` of the latest `use` declaration.
+    import_end: usize,
 }
 
 /// Returns the fragments of a file with these `definitions`.
@@ -57,6 +61,7 @@ pub(super) fn split(tokens: &Tokens, definitions: &[Definition]) -> Vec<Fragment
         definitions,
         fragments: Vec::new(),
         pending_attributes: Vec::new(),
+        import_end: 0,
     };
 
     let mut enclosing = Vec::new();
@@ -127,7 +132,15 @@ impl Splitter<'_> {
         let is_cut = tokens.punct(code.end, ',');
         let first_word = tokens.word(code.start).unwrap_or_default();
 
-        let kind = if PLACEHOLDERS.contains(&first_word) && tokens.punct(code.start + 1, '!') {
+        // In `pub use`, the declaration may be all that an exercise asks for.
+        if tokens.keyword(code.start) == Some("use") {
+            let mut rest = tokens.siblings(code.start);
+            self.import_end = rest.find(|at| tokens.punct(*at, ';')).unwrap_or(code.end);
+        }
+
+        let kind = if code.start < self.import_end {
+            FragmentKind::Import
+        } else if PLACEHOLDERS.contains(&first_word) && tokens.punct(code.start + 1, '!') {
             FragmentKind::Placeholder
         } else if (has_body || is_cut) && code.clone().any(is_keyword) {
             FragmentKind::Signature

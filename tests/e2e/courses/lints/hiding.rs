@@ -113,9 +113,13 @@ fn attributes_built_by_macros_hide_nothing_from_clippy() {
             "macro_rules! m { ($c:ident $i:item) => { #[cfg(not($c))] $i } } m!(clippy CODE);",
         ),
         ("select", "cfg_select! { clippy => {} _ => { CODE } }"),
+        (
+            "moved",
+            "macro_rules! m { ($a:ident) => { #[$a = \"moved.txt\"] pub mod m; } } m!(path);",
+        ),
     ];
 
-    let graded = grade(&course, "", &ways, NEEDLESS, &[]);
+    let graded = grade(&course, "", &ways, NEEDLESS, &[("src/moved.txt", NEEDLESS)]);
 
     assert_eq!(
         successful(&graded, "lint/clippy", "needless_return", &ways),
@@ -219,6 +223,11 @@ fn other_names_hide_no_forbidden_item() {
         ),
         ("alias", "use std::dbg as show; pub fn f() { show!(); }"),
         ("keyword", "#[rustfmt::test] pub fn f() { loop {} }"),
+        ("qualified", "pub fn f() { <[u8]>::sort(&mut [1]) }"),
+        (
+            "twice",
+            "include!(\"twice.txt\"); pub const A: &str = include_str!(\"twice.txt\");",
+        ),
     ];
     let innocent = [
         (
@@ -227,14 +236,19 @@ fn other_names_hide_no_forbidden_item() {
         ),
         ("text", "// loop\npub const A: &str = \"[1].sort() loop\";"),
         ("tests", "#[test] fn f() { [1].sort(); loop {} }"),
+        ("data", "pub const A: &str = include_str!(\"data.txt\");"),
+    ];
+    let others = [
+        ("src/twice.txt", "pub fn f() { loop {} }"),
+        ("src/data.txt", "A loop of rope"),
     ];
     let all = [&ways[..], &innocent].concat();
 
-    let graded = grade(&course, "", &all, "", &[]);
+    let graded = grade(&course, "", &all, "", &others);
 
     assert_eq!(
         successful(&graded, "lint/own-sort", "forbid", &all),
-        ["own", "text", "tests"]
+        ["own", "text", "tests", "data"]
     );
     assert!(
         !findings(&graded, "lint/clippy")

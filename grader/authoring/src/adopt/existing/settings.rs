@@ -117,10 +117,10 @@ fn set(table: &mut dyn TableLike, key: &str, value: Option<&Value>) -> Result<()
     Ok(())
 }
 
-/// Removes the settings that name hidden checks or need a judge.
+/// Removes the settings that name hidden checks, need a judge or declare lints.
 pub(super) fn without_hidden_checks(bytes: &[u8]) -> Result<Vec<u8>, AdoptError> {
     let mut table = parse(bytes)?;
-    for key in ["budget", "invariant", "core"] {
+    for key in ["budget", "invariant", "core", "lint"] {
         table.remove(key);
     }
     Ok(table.to_string().into_bytes())
