@@ -64,7 +64,7 @@ fn draft_changes_no_mark_until_it_is_accepted() {
             .expect(0)
     };
     let for_students = || {
-        let statement = example.run("statement lists").expect(0).stdout;
+        let statement = example.run("show lists").expect(0).stdout;
         let files = ["grades.csv", "scorecards/ben.json", "reports/ben.html"];
         (
             statement,
