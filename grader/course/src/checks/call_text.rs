@@ -61,7 +61,10 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
 fn variable_for(object: &Type) -> String {
     let name =
         last_segment(object).map_or("Object".to_owned(), |segment| segment.ident.to_string());
+    snake_case(&name)
+}
 
+pub(super) fn snake_case(name: &str) -> String {
     let mut variable = String::new();
     for letter in name.chars() {
         if letter.is_uppercase() && !variable.is_empty() {

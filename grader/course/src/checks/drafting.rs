@@ -6,7 +6,9 @@
 
 use std::collections::BTreeSet;
 
+use super::call_text::snake_case;
 use super::declarations::Declarations;
+use super::shape::INTEGERS;
 use crate::Course;
 use crate::catalog::Package;
 use api::{Api, Function, Struct};
@@ -79,6 +81,14 @@ pub enum Skip {
     /// The reference has no function of this name.
     #[error("the reference does not have it")]
     NotInReference,
+    /// The starter and the reference return different types of integer.
+    #[error("it returns `{starter}` in the starter, but `{reference}` in the reference")]
+    OtherResult {
+        /// The type in the starter.
+        starter: String,
+        /// The type in the reference.
+        reference: String,
+    },
     /// A file of the starter is missing or cannot be parsed.
     #[error("its signatures are not valid Rust")]
     InvalidRust,
@@ -254,7 +264,19 @@ impl Drafter<'_> {
         if self.reference.lacks(function) {
             return Err(Skip::NotInReference);
         }
-        Signature::read(function, self.declarations)
+        let signature = Signature::read(function, self.declarations)?;
+
+        // Tests with plain literals accept any type of integer, so this mistake often goes unnoticed.
+        let solved = self.reference.find(function);
+        let solved = solved.and_then(|it| Signature::read(it, self.declarations).ok());
+        let is_integer = |name: &String| INTEGERS.contains(&name.as_str());
+        if let Some(starter) = signature.result.clone().filter(is_integer)
+            && let Some(reference) = solved.and_then(|it| it.result).filter(is_integer)
+            && starter != reference
+        {
+            return Err(Skip::OtherResult { starter, reference });
+        }
+        Ok(signature)
     }
 
     /// Returns a setting such as `n = 0..=9` for each argument that needs one.
@@ -282,7 +304,7 @@ impl Drafter<'_> {
     /// Returns a name such as `stack_new_is_right` that no check has yet.
     fn unused_name(&self, function: &Function) -> String {
         let stem = function.label().replace("::", "_").replace("r#", "");
-        let stem = stem.to_lowercase() + "_is_right";
+        let stem = snake_case(&stem) + "_is_right";
 
         let mut name = stem.clone();
         let mut number = 1;

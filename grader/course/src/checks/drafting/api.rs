@@ -132,10 +132,14 @@ impl Api {
     pub fn lacks(&self, function: &Function) -> bool {
         let has_traits = self.skipped.iter().any(|(_, it)| matches!(it, Skip::Trait));
         let is_read = !self.functions.is_empty() || !self.structs.is_empty();
+        is_read && !has_traits && self.find(function).is_none()
+    }
 
+    /// Returns the counterpart of a `function` of another library.
+    pub fn find(&self, function: &Function) -> Option<&Function> {
         let methods = self.structs.iter().flat_map(|it| &it.functions);
         let mut all = self.functions.iter().chain(methods);
-        is_read && !has_traits && !all.any(|own| own.label() == function.label())
+        all.find(|own| own.label() == function.label())
     }
 
     /// Returns the items of the first of the files `paths` that exists.

@@ -8,6 +8,10 @@ const SETTINGS: &str = "id = 'lab'\ntitle = 'Lab'\nsummary = 'A lab'\nentry = 's
 
 /// Drafts the checks for a starter with this `code`, whose reference has the same and `tests`.
 fn draft_for(code: &str, tests: &str) -> Drafted {
+    draft_with_reference(code, code, tests)
+}
+
+fn draft_with_reference(starter: &str, reference: &str, tests: &str) -> Drafted {
     let mut course = Course::embedded(Embedded {
         runtimes: Blob::default(),
         course: Blob::default(),
@@ -16,10 +20,10 @@ fn draft_for(code: &str, tests: &str) -> Drafted {
         ("Cargo.toml", "[workspace.dependencies]\n"),
         ("exercises/lab/exercise.toml", SETTINGS),
         ("reference/lab/Cargo.toml", MANIFEST),
-        ("reference/lab/src/lib.rs", code),
+        ("reference/lab/src/lib.rs", reference),
         ("reference/lab/tests/lab.rs", tests),
         ("templates/lab/Cargo.toml", MANIFEST),
-        ("templates/lab/src/lib.rs", code),
+        ("templates/lab/src/lib.rs", starter),
     ] {
         course.insert(path.to_owned(), text.to_owned());
     }
@@ -83,4 +87,17 @@ fn every_public_item_is_drafted_or_named() {
         Vec::from_iter(drafted.names),
         ["exported_is_right", "sum_new_is_right"]
     );
+}
+
+#[test]
+fn function_that_the_reference_declares_otherwise_is_skipped() {
+    let starter = "pub fn count() -> u32 {} pub fn extra() -> u8 {} pub fn same() -> u8 {}";
+    let reference = "pub fn count() -> usize {} pub fn same() -> u8 {}";
+    let drafted = draft_with_reference(starter, reference, "");
+
+    assert!(matches!(
+        drafted.skipped[..],
+        [(_, Skip::OtherResult { .. }), (_, Skip::NotInReference)]
+    ));
+    assert_eq!(Vec::from_iter(drafted.names), ["same_is_right"]);
 }
