@@ -120,6 +120,12 @@ impl<'a> Recorder<'a> {
         self.earlier.get(name)
     }
 
+    /// Returns the key of the upload that the decision `name` called attempt `number` before this run.
+    pub fn earlier_upload(&self, name: &str, number: usize) -> Option<&'a str> {
+        let judgement = self.earlier(&numbered(name, number))?;
+        judgement.uploads.first().map(String::as_str)
+    }
+
     /// Records the decision `name`. It gets the judgement `new`, unless it has one already.
     pub fn record(&mut self, name: String, new: Judgement) -> &mut Judgement {
         let judgement = self.earlier(&name).cloned().unwrap_or(new);

@@ -50,15 +50,18 @@ impl HandSheet {
                 };
 
                 // Converting points to another maximum is not a judgement of newer work.
-                let replaced = applied_values
-                    .get(&format!("{} {criterion}", line.owner))
-                    .and_then(|points| recorder.earlier(&line.name_points(criterion, points)));
-                if recorder.earlier(&name).is_none()
-                    && let Some(replaced) = replaced
+                let mut named = named;
+                let applied = applied_values.get(&format!("{} {criterion}", line.owner));
+                if let Some(old_name) = applied.map(|points| line.name_points(criterion, points))
+                    && let Some(replaced) = recorder.earlier(&old_name)
                     && replaced.maximum != new.maximum
-                    && !replaced.covers(class, Some(&criterion.exercise), key)?
                 {
-                    new.uploads.clear();
+                    if !replaced.covers(class, Some(&criterion.exercise), key)? {
+                        new.uploads.clear();
+                    }
+                    if let Some(number) = line.attempt {
+                        named = recorder.earlier_upload(&old_name, number).unwrap_or(named);
+                    }
                 }
 
                 let judgement = line.record(name, new, named, recorder);

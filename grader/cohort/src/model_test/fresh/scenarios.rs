@@ -188,6 +188,23 @@ fn number_that_the_new_team_lacks_does_not_pass_to_its_next_upload() {
 }
 
 #[test]
+fn converting_points_does_not_pass_their_number_to_other_work() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill("11,,1,5,");
+    scene.lms.move_student(0);
+    scene.upload(&[]);
+
+    let plan = Plan {
+        maximum: 40,
+        ..PLAN
+    };
+    let converted = "id,attempt,alpha/design (max 40)\n11,1,10";
+    scene.class.fixture.write("class/hand-marks.csv", converted);
+    scene.class.run(plan, &Delivery::default(), false).unwrap();
+    assert_eq!(scene.summary()[0], "awaiting adjustment");
+}
+
+#[test]
 fn points_apply_once_a_mistyped_attempt_is_taken_out() {
     let mut scene = Scene::new(Source::Roster, &[0, 1]);
     scene.fill("11,,7,5,");
