@@ -6,13 +6,13 @@ use super::{Example, MANIFEST};
 
 const CHECKS: &str = "course/exercises/lists/checks.rs";
 
-const STARTER: &str = "pub fn half(_n: u32) -> u32 { unimplemented!() }
+const STARTER: &str = "pub fn half(_n: u32) -> u32 { panic!() }
 pub fn apply(_f: impl Fn()) {}
 pub struct Stack<T>(Vec<T>);
 impl<T> Stack<T> {
-    pub fn new() -> Self { unimplemented!() }
-    pub fn push(&mut self, _value: T) { unimplemented!() }
-    pub fn peek(&self) -> Option<&T> { unimplemented!() }
+    pub fn new() -> Self { panic!() }
+    pub fn push(&mut self, _value: T) { panic!() }
+    pub fn peek(&self) -> Option<&T> { panic!() }
 }";
 
 const REFERENCE: &str = "pub fn half(n: u32) -> u32 { assert!(n != 3); n / 2 }
