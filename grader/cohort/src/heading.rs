@@ -29,7 +29,10 @@ impl Class {
         students: &[&Student],
         rules: &CourseRules,
     ) -> String {
+        let upload = students.first().and_then(|first| first.upload.as_ref());
+        let sources = upload.and_then(|upload| self.sources(upload));
         let options = Options {
+            sources: sources.unwrap_or_default(),
             heading: Some(heading(card, students, rules)),
             ..Options::default()
         };

@@ -6,21 +6,25 @@ use moulinette_model::scorecard::{CriterionScore, Scorecard};
 
 use super::view;
 
-/// Gives the points and the comment of each such criterion, or says that they are still awaited.
-pub(super) fn lines(card: &Scorecard) -> Vec<String> {
-    let mut lines = Vec::new();
+/// Returns each such criterion, with the ID of its exercise.
+pub(super) fn criteria(card: &Scorecard) -> Vec<(&ExerciseId, &CriterionScore)> {
+    let mut criteria = Vec::new();
     for exercise in &card.exercises {
         for criterion in &exercise.criteria {
             if criterion.manual {
-                lines.push(describe(&exercise.id, criterion));
+                criteria.push((&exercise.id, criterion));
             }
         }
     }
+    criteria
+}
 
-    if card.automatic_only {
-        lines.push(tr!("hand-notice"));
-    }
-    lines
+/// Gives the points and the comment of each such criterion, or says that they are still awaited.
+pub(super) fn lines(card: &Scorecard) -> Vec<String> {
+    criteria(card)
+        .into_iter()
+        .map(|(id, criterion)| describe(id, criterion))
+        .collect()
 }
 
 /// Describes one criterion of the exercise `id`, with the marker's comment on the same line.

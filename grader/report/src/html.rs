@@ -10,10 +10,11 @@ use moulinette_model::locale::{self, tr};
 use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
 use super::failures::{self, Failure};
-use super::{Heading, escape, gates, overall, view};
+use super::{Heading, Options, escape, gates, markup, overall, view};
 
 mod failure;
 mod lanes;
+mod listing;
 mod plot;
 mod rows;
 mod space_time;
@@ -33,8 +34,8 @@ const MIN_ROWS: usize = 20;
 type Section<'c> = (&'c ExerciseScore, Vec<Failure<'c>>);
 
 /// Renders the scorecard as an HTML document: the mark, gates and notices, a table of the
-/// exercises, the details of each, and the concepts to review.
-pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
+/// exercises, the hand marks, the details of each exercise, the code, and the concepts to review.
+pub fn render(card: &Scorecard, options: &Options) -> String {
     let headline = escape::line(&overall::headline(card));
     let sections: Vec<Section<'_>> = view::submitted(card)
         .map(|exercise| (exercise, failures::by_priority(exercise)))
@@ -61,11 +62,13 @@ pub fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
             }
             body {
                 h1 { (headline) }
-                @if let Some(heading) = heading { (subject(heading)) }
+                @if let Some(heading) = &options.heading { (subject(heading)) }
                 @for (outcome, line) in gates::lines(card) { p.(gate_class(outcome)) { (prose(&line)) } }
-                @for notice in overall::notices(card) { p.warning { (prose(&notice)) } }
+                @for notice in overall::general_notices(card) { p.warning { (prose(&notice)) } }
                 (overview(card, &sections))
+                (hand_marks(card))
                 @for section in &sections { (details(card, section, max_rows)) }
+                (code(card, options))
                 (concepts(card))
                 // All diagrams share these SVG arrowheads.
                 (lanes::definitions())
@@ -204,6 +207,38 @@ fn details(card: &Scorecard, (exercise, failures): &Section<'_>, max_rows: usize
                 }
             }
             (list(&findings))
+        }
+    }
+}
+
+/// Renders each criterion that is marked by hand, with its points and its comment.
+fn hand_marks(card: &Scorecard) -> Markup {
+    let criteria = super::hand_marks::criteria(card);
+    html! {
+        @if !criteria.is_empty() { h2 { (tr!("html-hand-marks")) } }
+        @for (id, criterion) in criteria {
+            @let total = view::points(criterion.points.possible);
+            section.hand-mark {
+                header {
+                    span { (id) " " (prose(&criterion.title)) }
+                    @if criterion.awaiting {
+                        span.faint { (tr!("html-hand-awaited", points = total)) }
+                    } @else {
+                        span { (tr!("part-of", part = criterion.points.earned, total = total)) }
+                    }
+                }
+                (markup::comment(&criterion.comment))
+            }
+        }
+    }
+}
+
+/// Lists the student's files of each exercise, if `options` has any.
+fn code(card: &Scorecard, options: &Options) -> Markup {
+    html! {
+        @if !options.sources.is_empty() { h2 { (tr!("html-code")) } }
+        @for exercise in &card.exercises {
+            @if let Some(files) = options.sources.get(&exercise.id) { (listing::render(exercise, files)) }
         }
     }
 }

@@ -7,11 +7,15 @@
 //! The other public items serve one command each: [`explain()`], [`replay`], [`watch`], [`diff`],
 //! the pages for the course staff in [`class`], and a student's [`statement`] for a term.
 //!
-//! Reports show only facts that are in the scorecard. [`Scorecard::for_audience`] removes
+//! Apart from a student's own code, reports show only facts that are in the scorecard.
+//! [`Scorecard::for_audience`] removes
 //! instructor-only data beforehand, so no format can leak it.
+
+use std::collections::BTreeMap;
 
 use moulinette_model::command_line;
 use moulinette_model::gate::GateOutcome;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::Scorecard;
@@ -32,6 +36,7 @@ mod json;
 mod junit;
 mod lints;
 mod markdown;
+pub mod markup;
 mod overall;
 mod page;
 pub mod replay;
@@ -84,6 +89,8 @@ pub struct Options {
     pub card_file: Option<String>,
     /// The subject of an HTML report, if it is one of a class.
     pub heading: Option<Heading>,
+    /// The student's files that an HTML report lists: text by path, for each exercise.
+    pub sources: BTreeMap<ExerciseId, BTreeMap<String, String>>,
 }
 
 /// The facts that let a student check that a report is about their work.
@@ -109,6 +116,7 @@ impl Default for Options {
             submission: classroom50::Submission::new(|_| None),
             card_file: None,
             heading: None,
+            sources: BTreeMap::new(),
         }
     }
 }
@@ -136,7 +144,7 @@ fn render_format(card: &Scorecard, format: Format, options: &Options) -> String 
         Format::Terminal => terminal::render(card, options),
         Format::Json => json::render(card),
         Format::Markdown => escape::disarm(&markdown::render(card)),
-        Format::Html => escape::disarm(&html::render(card, options.heading.as_ref())),
+        Format::Html => escape::disarm(&html::render(card, options)),
         Format::Junit => escape::disarm(&junit::render(card, &options.directory)),
         Format::Github => github::render(card, &options.directory),
         Format::Gradescope => gradescope::render(card, max_score),

@@ -113,6 +113,15 @@ pub(crate) fn ungraded(card: &Scorecard) -> Vec<String> {
 
 /// Returns the messages about the grading as a whole, which every format must show.
 pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
+    list_notices(card, hand_marks::lines(card))
+}
+
+/// Returns the [`notices`] without the hand marks, for a format that has a section for those.
+pub(crate) fn general_notices(card: &Scorecard) -> Vec<String> {
+    list_notices(card, Vec::new())
+}
+
+fn list_notices(card: &Scorecard, hand_marks: Vec<String>) -> Vec<String> {
     let mut lines = ungraded(card);
     if let Some(warning) = &card.sandbox.warning {
         lines.push(tr!("warning", text = translate_stored(warning)));
@@ -136,7 +145,10 @@ pub(crate) fn notices(card: &Scorecard) -> Vec<String> {
             ));
         }
     }
-    lines.extend(hand_marks::lines(card));
+    lines.extend(hand_marks);
+    if card.automatic_only {
+        lines.push(tr!("hand-notice"));
+    }
     lines.extend(adjustments(card));
 
     if let Some(time) = &card.withheld_until {

@@ -56,7 +56,7 @@ fn grade_and_its_gate_use_the_rescaled_automatic_part() {
         "{report}"
     );
     assert!(
-        report.contains("To be marked by hand: ex26 Design (20 points)"),
+        report.contains("not marked yet (20 points)"),
         "{report}"
     );
 

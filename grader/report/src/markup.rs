@@ -1,0 +1,128 @@
+//! Turns untrusted comments and source files into HTML that can neither run nor load anything.
+
+use maud::{Markup, PreEscaped, html};
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use rustc_lexer::{FrontmatterAllowed, LiteralKind, TokenKind};
+
+use super::escape;
+
+/// The beginnings of the addresses that a comment may link to.
+const SAFE_SCHEMES: [&str; 3] = ["https://", "http://", "mailto:"];
+
+const KEYWORDS: &str = "as async await break const continue crate dyn else enum extern false fn for \
+    if impl in let loop match mod move mut pub ref return self static struct super trait true type \
+    unsafe use where while";
+
+/// Renders a comment in Markdown. A line break stays one, and HTML is shown as text. Images, and
+/// links to anything but the web or an email address, are replaced by their text.
+pub fn comment(markdown: &str) -> Markup {
+    let markdown = Vec::from_iter(escape::lines(markdown)).join("\n");
+    let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
+
+    let mut events = Vec::new();
+    // For each link that is open, whether it is kept.
+    let mut open_links = Vec::new();
+    for event in Parser::new_ext(&markdown, options) {
+        match event {
+            Event::Html(text) | Event::InlineHtml(text) => events.push(Event::Text(text)),
+            Event::Start(Tag::HtmlBlock) => events.push(Event::Html("<pre>".into())),
+            Event::End(TagEnd::HtmlBlock) => events.push(Event::Html("</pre>".into())),
+            Event::Start(Tag::Image { .. }) | Event::End(TagEnd::Image) => {}
+            Event::SoftBreak => events.push(Event::HardBreak),
+            Event::Start(Tag::Link { ref dest_url, .. }) => {
+                let is_safe = SAFE_SCHEMES.iter().any(|it| dest_url.starts_with(it));
+                open_links.push(is_safe);
+                events.extend(is_safe.then_some(event));
+            }
+            Event::End(TagEnd::Link) => {
+                let is_kept = open_links.pop() == Some(true);
+                events.extend(is_kept.then_some(event));
+            }
+            other => events.push(other),
+        }
+    }
+
+    let mut rendered = String::new();
+    pulldown_cmark::html::push_html(&mut rendered, events.into_iter());
+    PreEscaped(rendered)
+}
+
+/// Renders each line of the file `path`. In a Rust file, tokens are in `span` elements with the
+/// classes `keyword`, `type`, `string`, `numeral`, `lifetime` and `remark`.
+pub fn highlight(path: &str, source: &str) -> Vec<Markup> {
+    let source = Vec::from_iter(escape::lines(source)).join("\n");
+    if !path.ends_with(".rs") {
+        return source.split('\n').map(|line| html! { (line) }).collect();
+    }
+
+    let mut lines = Vec::new();
+    let mut line = String::new();
+    let mut rest = source.as_str();
+    for token in rustc_lexer::tokenize(&source, FrontmatterAllowed::No) {
+        let (text, after) = rest.split_at(token.len as usize);
+        rest = after;
+
+        let class = classify(token.kind, text);
+        for (index, part) in text.split('\n').enumerate() {
+            if index > 0 {
+                lines.push(PreEscaped(std::mem::take(&mut line)));
+            }
+            let markup = html! {
+                @if let Some(class) = class { span class=(class) { (part) } } @else { (part) }
+            };
+            line.push_str(&markup.into_string());
+        }
+    }
+    lines.push(PreEscaped(line));
+    lines
+}
+
+fn classify(kind: TokenKind, text: &str) -> Option<&'static str> {
+    match kind {
+        TokenKind::LineComment { .. } | TokenKind::BlockComment { .. } => Some("remark"),
+        TokenKind::Literal {
+            kind: LiteralKind::Int { .. } | LiteralKind::Float { .. },
+            ..
+        } => Some("numeral"),
+        TokenKind::Literal { .. } => Some("string"),
+        TokenKind::Lifetime { .. } => Some("lifetime"),
+        TokenKind::Ident if KEYWORDS.split(' ').any(|word| word == text) => Some("keyword"),
+        TokenKind::Ident if text.starts_with(char::is_uppercase) => Some("type"),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn comment_keeps_its_lines_and_lists() {
+        assert_eq!(
+            comment("One\ntwo\n\n- `a<b`").into_string(),
+            "<p>One<br />\ntwo</p>\n<ul>\n<li><code>a&lt;b</code></li>\n</ul>\n"
+        );
+    }
+
+    #[test]
+    fn html_images_and_unsafe_links_become_text() {
+        let text = "<div>a</div>\n\n<b>b</b> [c](file:///c) ![d](https://example.org/d) [e](https://example.org)";
+        assert_eq!(
+            comment(text).into_string(),
+            "<pre>&lt;div&gt;a&lt;/div&gt;\n</pre>\n\
+             <p>&lt;b&gt;b&lt;/b&gt; c d <a href=\"https://example.org\">e</a></p>\n"
+        );
+    }
+
+    #[test]
+    fn token_over_several_lines_is_closed_on_each() {
+        let lines = highlight("lib.rs", "fn /* <é>\nb */ \"open\n");
+        assert_eq!(
+            Vec::from_iter(lines.into_iter().map(Markup::into_string)),
+            [
+                r#"<span class="keyword">fn</span> <span class="remark">/* &lt;é&gt;</span>"#,
+                r#"<span class="remark">b */</span> <span class="string">&quot;open</span>"#
+            ]
+        );
+    }
+}
