@@ -141,12 +141,9 @@ class Pages(unittest.TestCase):
         self.page.click("#attention tr:has-text('absent') a")
         self.assertIn(MARKUP_NAME, self.page.inner_text(":target"))
 
-    def test_uploads_show_teams_lateness_adjustments_and_sources(self):
+    def test_uploads_show_teams_lateness_and_adjustments(self):
         self.assertEqual(self.texts("#student-s030 td")[1], "red")
         self.assertEqual(self.texts("#student-s020 td")[3:], ["2", "40 → 45 <i>Oral</i>"])
-        self.follow("#student-copier .counted a")
-        self.screenshot("sources")
-        self.assertIn("/// <i>Mine</i>.", "".join(self.texts("pre")))
 
     def test_the_same_mistake_forms_a_group(self):
         group = self.page.locator("details.check", has_text="40 students")

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::change::Change;
+use super::change::{Change, DEDUCTIONS};
 use super::{Manifest, Outcome, Status, Student, StudentId};
 use moulinette_report::diff::{self, Marks};
 use moulinette_report::{count, escape};
@@ -190,7 +190,8 @@ fn may_have_moved_mark(change: &Change, student: &Student, old: &Outcome, new: &
 
     // The rubric of an exercise matters only if the mark of that exercise moved.
     let mut moved_exercises = old.marks.changed_exercises(&new.marks);
-    change.key == "assignment" || moved_exercises.any(|id| change.source == format!("{id}.toml"))
+    let concerns_all = change.key == "assignment" || change.source == DEDUCTIONS;
+    concerns_all || moved_exercises.any(|id| change.source == format!("{id}.toml"))
 }
 
 /// Names `change` as the cause of a new mark, such as `ex00.toml changed`.

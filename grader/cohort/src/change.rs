@@ -7,13 +7,15 @@ use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use super::Student;
-use super::layout::{ADJUSTMENTS, HAND_MARKS};
+use super::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
 use moulinette_model::dates;
 
 /// The source of the changes to a student's team, upload and dates.
 pub(super) const ROSTER: &str = "roster";
 /// The source of the changes that concern the class as a whole.
 pub(super) const CLASS: &str = "class";
+/// The source of the changes to the deductions that markers share.
+pub(super) const DEDUCTIONS: &str = "deductions";
 
 /// A setting that has a new value.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,6 +41,11 @@ impl Change {
         if self.source == CLASS && self.key != "assignment" {
             let drops_exercise = self.new.is_none();
             return drops_exercise;
+        }
+
+        // Markers' files only grow, so nothing but a loss of entries suggests an old copy.
+        if matches!(self.source.as_str(), MARKS | DEDUCTIONS) {
+            return self.source == MARKS && self.new.is_none();
         }
 
         let is_decision = self.is_personal()
@@ -72,7 +79,10 @@ impl Change {
 
     /// Returns whether this is a setting of one student or team.
     pub(crate) fn is_personal(&self) -> bool {
-        matches!(self.source.as_str(), ROSTER | ADJUSTMENTS | HAND_MARKS)
+        matches!(
+            self.source.as_str(),
+            ROSTER | ADJUSTMENTS | HAND_MARKS | MARKS
+        )
     }
 
     /// Returns whether this changes the points of a criterion, or who has which upload.

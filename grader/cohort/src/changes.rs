@@ -40,6 +40,7 @@ pub(super) fn between(old: &Manifest, new: &Manifest) -> Vec<Change> {
         changes.extend(compare(HAND_MARKS, &before, &after));
     }
 
+    changes.extend(new.marks_files.changes_since(&old.marks_files));
     changes.extend(in_students(old, new));
     changes
 }

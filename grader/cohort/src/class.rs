@@ -22,7 +22,7 @@ use moulinette_host::signals;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::run_results::RunResults;
-use moulinette_submission::load::{LoadOutcome, Submission};
+use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
 const LOCK: &str = ".moulinette-class.lock";
 /// The folder of raw results, which are named by [`Class::results_key`].
@@ -182,8 +182,22 @@ impl Class {
     }
 
     pub(super) fn store_submission_as(&self, key: &str, submission: &Submission) -> io::Result<()> {
+        self.store_copy(key, submission)
+    }
+
+    /// Stores the files of an upload that are not graded, and returns their key.
+    pub(super) fn store_other_files(&self, files: &OtherFiles) -> io::Result<String> {
+        if *files == OtherFiles::default() {
+            return Ok(String::new());
+        }
+        let key = storage::digest(&serde_json::to_vec(files)?);
+        self.store_copy(&key, files)?;
+        Ok(key)
+    }
+
+    fn store_copy(&self, key: &str, contents: impl Serialize) -> io::Result<()> {
         let file = file_of(SUBMISSIONS, key);
-        let bytes = encode(key, submission)?;
+        let bytes = encode(key, contents)?;
         match storage::read(&self.dir.join(&file))? {
             Some(stored) if stored == bytes => Ok(()),
             _ => self.write(file, &bytes),
@@ -192,6 +206,18 @@ impl Class {
 
     /// Reads the stored copy of the upload that has this key.
     pub fn submission(&self, key: &str) -> Result<Submission, CohortError> {
+        self.read_copy(key)
+    }
+
+    /// Reads the files that [`Self::store_other_files`] stored under this key.
+    pub(super) fn other_files(&self, key: &str) -> Result<OtherFiles, CohortError> {
+        if key.is_empty() {
+            return Ok(OtherFiles::default());
+        }
+        self.read_copy(key)
+    }
+
+    fn read_copy<T: DeserializeOwned>(&self, key: &str) -> Result<T, CohortError> {
         let remedy = "grade a download that has this upload into the class";
         self.read(SUBMISSIONS, key, remedy)?.ok_or_else(|| {
             let path = self.dir.join(file_of(SUBMISSIONS, key));

@@ -74,6 +74,7 @@ impl Class {
     pub(super) fn store_upload(&self, found: Found, submission: &Submission) -> io::Result<Upload> {
         Ok(Upload {
             key: self.store_submission(submission)?,
+            other_files: self.store_other_files(&submission.other_files)?,
             work: work::of(submission, &self.exercises()),
             ..describe_upload(found)
         })
@@ -282,6 +283,7 @@ impl Upload {
         }
         self.name = newest.name;
         self.key = newest.key;
+        self.other_files = newest.other_files;
         self.work = newest.work;
         self.found = newest.found;
         self.is_current = true;

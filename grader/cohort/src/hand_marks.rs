@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use super::layout::HAND_MARKS;
+use super::marking::ManualCriterion;
 use super::{Class, CohortError, Student, storage};
 use moulinette_course::catalog::Catalog;
-use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
 
 mod columns;
@@ -25,19 +25,10 @@ pub(super) use extend::extend;
 pub(super) use parse::values;
 pub(super) use problem::Problem;
 
-/// A criterion that is marked by hand.
-#[derive(Debug, derive_more::Display)]
-#[display("{exercise}/{id}")]
-struct Manual {
-    exercise: ExerciseId,
-    id: CriterionId,
-    maximum: Points,
-}
-
 /// The validated contents of the sheet.
 #[derive(Debug, Default)]
 pub(super) struct HandSheet {
-    criteria: Vec<Manual>,
+    criteria: Vec<ManualCriterion>,
     /// For each criterion, the maximum in its heading.
     stated_maxima: Vec<Option<Points>>,
     /// The state of the class that this copy of the sheet was written for, if its heading says so.
@@ -75,19 +66,7 @@ struct Cells {
 impl HandSheet {
     /// Parses and validates the sheet that the manifest holds.
     pub fn of(class: &Class, catalog: &Catalog) -> Result<Self, CohortError> {
-        let mut criteria = Vec::new();
-        for (exercise, package) in &catalog.packages {
-            for criterion in package.rubric.criteria() {
-                if criterion.manual {
-                    criteria.push(Manual {
-                        exercise: exercise.clone(),
-                        id: criterion.id.clone(),
-                        maximum: criterion.points,
-                    });
-                }
-            }
-        }
-
+        let criteria = ManualCriterion::list(catalog);
         let students: Vec<&Student> = class.manifest.everyone().collect();
         parse::parse(&class.manifest.hand_marks, criteria, &students)
             .map_err(|problems| invalid(class, &problems))
@@ -132,12 +111,12 @@ impl Line {
     }
 
     /// Names the decision to give these points.
-    fn name_points(&self, criterion: &Manual, points: impl Display) -> String {
+    fn name_points(&self, criterion: &ManualCriterion, points: impl Display) -> String {
         format!("{} {criterion} {points}", self.owner)
     }
 
     /// Names the decision to write this comment.
-    fn name_comment(&self, criterion: &Manual, comment: &str) -> String {
+    fn name_comment(&self, criterion: &ManualCriterion, comment: &str) -> String {
         let digest = storage::digest(comment.as_bytes());
         format!("{} {criterion} comment {digest}", self.owner)
     }

@@ -1,8 +1,11 @@
-//! The lines at the top of a report that say whose work it is about.
+//! Renders a student's report, with their code and a heading that says whose work it is about.
 
+use std::collections::BTreeMap;
 use std::io;
 
+use super::files::{self, Texts};
 use super::{Class, Student};
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scorecard::{Audience, Scorecard};
@@ -29,17 +32,39 @@ impl Class {
         students: &[&Student],
         rules: &CourseRules,
     ) -> String {
-        let upload = students.first().and_then(|first| first.upload.as_ref());
-        let sources = upload.and_then(|upload| self.sources(upload));
+        let redacted = card.clone().for_audience(Audience::Student);
         let options = Options {
-            sources: sources.unwrap_or_default(),
             heading: Some(heading(card, students, rules)),
+            sources: self.listed_files(&redacted, students.first().copied()),
             ..Options::default()
         };
-        let redacted = card.clone().for_audience(Audience::Student);
         locale::with(self.manifest.language, || {
             report::render(&redacted, Format::Html, &options)
         })
+    }
+
+    /// Returns the files that the report on `card` lists: the graded ones, and those with comments.
+    /// There are none if the stored copy of the upload is lost.
+    fn listed_files(
+        &self,
+        card: &Scorecard,
+        student: Option<&Student>,
+    ) -> BTreeMap<ExerciseId, Texts> {
+        let version = files::version(student.and_then(|student| student.upload.as_ref()));
+        let mut stored = self.files(&version).unwrap_or_default();
+
+        let mut listed = BTreeMap::new();
+        for exercise in &card.exercises {
+            let Some(mut files) = stored.remove(&exercise.id) else {
+                continue;
+            };
+            files.texts.retain(|path, _| {
+                let mut places = exercise.comments.iter().filter_map(|it| it.place.as_ref());
+                files.graded.contains(path) || places.any(|place| place.file == *path)
+            });
+            listed.insert(exercise.id.clone(), files.texts);
+        }
+        listed
     }
 }
 

@@ -9,5 +9,7 @@ pub(super) const HISTORY: &str = "history";
 pub(super) const ADJUSTMENTS: &str = "adjustments.toml";
 /// The instructor's points for the criteria that are marked by hand.
 pub(super) const HAND_MARKS: &str = "hand-marks.csv";
+/// The folder in which each marker has a folder of points and comments.
+pub(super) const MARKS: &str = "marks";
 /// The folder with a copy of the rubrics, which the instructor may edit.
 pub(super) const APPLIED_RUBRICS: &str = "applied-rubrics";

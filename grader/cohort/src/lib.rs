@@ -14,7 +14,7 @@
 //! |---|---|---|
 //! | Read the download and the roster | [`Input`], [`Roster`] | `input`, `roster` |
 //! | Decide whose uploads are whose | [`Manifest::take_in`] | `download`, `matching`, `attempts` |
-//! | Take over the instructor's files | [`Update::prepare`] | `rubrics`, `adjustments`, `hand_marks`, `judgement`, `changes` |
+//! | Take over the instructor's files | [`Update::prepare`] | `rubrics`, `adjustments`, `hand_marks`, [`marking`], `judgement`, `changes` |
 //! | Grade the new uploads | [`Class::grade`], [`Slurm`] | `local`, `slurm` |
 //! | Score the class and record its marks | [`Update::finish`] | `entry`, `announce`, [`history`] |
 //! | Write the outputs | [`Published`] | `outputs`, `grades`, `page`, `review` |
@@ -38,6 +38,7 @@ mod enrolment;
 mod entry;
 mod exercises;
 pub mod export;
+mod files;
 mod found;
 mod grades;
 mod hand_marks;
@@ -48,6 +49,7 @@ mod judgement;
 mod layout;
 mod ledger;
 mod local;
+pub mod marking;
 mod matching;
 mod moodle;
 mod old_rules;

@@ -117,7 +117,7 @@ fn begin_writing(class: &Class) -> io::Result<Writer> {
     Writer::begin(&class.dir, planned, is_applied_rubric)
 }
 
-/// Scores `student`, and writes the pages of their sources, their scorecard and their report.
+/// Scores `student`, and writes their scorecard and their report.
 fn write_student<'a>(
     marker: &Marker<'_>,
     writer: &Writer,
@@ -130,7 +130,6 @@ fn write_student<'a>(
         entry.row.automatic_part = entry.card.as_ref().and_then(|card| card.mark);
     }
 
-    page::write_sources(class, student)?;
     if let Some(card) = &entry.card {
         let json = serde_json::to_vec(card).map_err(io::Error::from)?;
         writer.write(&student.scorecard_path(), &json)?;

@@ -1,14 +1,13 @@
-//! Fills in the class page, and writes the pages that it links to.
+//! Fills in the class page.
 
 use std::io;
 
 use maud::html;
 
 use super::entry::{Entry, Marker};
-use super::{Attempt, AttentionList, Class, CohortError, Manifest, Student, Upload};
+use super::{Attempt, AttentionList, Class, Manifest};
 use moulinette_model::{advise, command_line, dates};
-use moulinette_report::class::{self, ClassPage, layout, sources};
-use moulinette_submission::load::{LoadOutcome, Submission};
+use moulinette_report::class::{self, ClassPage, layout};
 
 /// The folder of the similarity report, relative to the class directory.
 pub const SIMILARITY_FOLDER: &str = "similarity";
@@ -45,7 +44,6 @@ fn list_attempt(marker: &Marker<'_>, attempt: &Attempt) -> class::Attempt {
     class::Attempt {
         upload: upload.label(),
         time,
-        sources: sources_path(upload),
     }
 }
 
@@ -104,40 +102,4 @@ pub(super) fn list_attention(attention: &AttentionList<'_>) -> Vec<class::Attent
         });
     }
     items
-}
-
-/// Writes a page with the sources of each attempt. Such a page never changes.
-pub(super) fn write_sources(class: &Class, student: &Student) -> Result<(), CohortError> {
-    for attempt in &student.attempts {
-        let upload = class.manifest.upload_of(attempt);
-        let path = sources_path(upload);
-        if class.dir.join(&path).exists() {
-            continue;
-        }
-
-        let files = list_files(class.submission(&upload.key)?);
-        class.write(path, sources::render(&files).as_bytes())?;
-    }
-    Ok(())
-}
-
-/// Returns the path, such as `ex00/src/lib.rs`, and the text of each stored file of `submission`.
-fn list_files(submission: Submission) -> Vec<(String, String)> {
-    let mut files = Vec::new();
-    for (id, outcome) in submission.exercises {
-        let LoadOutcome::Received(sources) = outcome else {
-            continue;
-        };
-        for (path, text) in sources.files {
-            files.push((format!("{id}/{path}"), text));
-        }
-        if let Some(text) = sources.manifest {
-            files.push((format!("{id}/Cargo.toml"), text));
-        }
-    }
-    files
-}
-
-fn sources_path(upload: &Upload) -> String {
-    format!("sources/{}.html", upload.key.replace('/', "_"))
 }

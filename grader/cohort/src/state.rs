@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::change::Change;
 use super::judgement::Judgements;
+use super::marking::Logs;
 use super::rubrics::Rubrics;
 use super::storage::Format;
 use super::{Attempt, Concern, Platform, Roster, Status, Student, StudentId, Upload};
@@ -61,6 +62,9 @@ pub struct Manifest {
     /// The text of `hand-marks.csv`.
     #[serde(default)]
     pub(super) hand_marks: String,
+    /// The texts of the files in `marks/`.
+    #[serde(default, skip_serializing_if = "Logs::is_empty")]
+    pub(super) marks_files: Logs,
     /// The work that each human decision was made for.
     #[serde(default)]
     pub(super) judgements: Judgements,

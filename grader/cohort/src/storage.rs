@@ -152,7 +152,7 @@ pub(super) fn digest(bytes: &[u8]) -> String {
 
 /// Creates `folder` and its missing ancestors, one at a time, so that each new name is made
 /// durable.
-fn create_folder(folder: &Path) -> io::Result<()> {
+pub(super) fn create_folder(folder: &Path) -> io::Result<()> {
     if folder.is_dir() {
         return Ok(());
     }

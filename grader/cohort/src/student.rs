@@ -169,6 +169,9 @@ pub struct Upload {
     pub found: Found,
     /// A digest of its contents, which names the stored copy. Empty if there is an `error`.
     pub key: String,
+    /// The key of the stored copy of its files that are not graded. Empty if there is none.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub other_files: String,
     /// The keys that it had when it was read for other exercises, or by another version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier_keys: Vec<String>,

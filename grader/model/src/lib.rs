@@ -12,6 +12,7 @@ pub mod attempts;
 pub mod cargo_config;
 pub mod check;
 pub mod command_line;
+pub mod comment;
 pub mod concepts;
 pub mod dates;
 pub mod exact;

@@ -10,6 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::adjustment::AppliedAdjustment;
+use super::comment::Comment;
 use super::exact::Exact;
 use super::exercise::{Network, ProcessLimits};
 use super::gate::{GateOutcome, GateResult};
@@ -196,6 +197,9 @@ pub struct ExerciseScore {
     pub errors: Vec<CompileError>,
     /// Warnings and notes, sorted by file and line.
     pub findings: Vec<Finding>,
+    /// The markers' comments and deductions: the general ones, then the others by file and line.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub comments: Vec<Comment>,
     /// The resource limits per process.
     pub limits: ProcessLimits,
     /// The network access that the checks had.

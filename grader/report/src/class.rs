@@ -16,7 +16,6 @@ pub mod drafts;
 mod heat_map;
 pub mod layout;
 mod sections;
-pub mod sources;
 pub mod term;
 mod uploads;
 
@@ -52,8 +51,6 @@ pub struct Attempt {
     pub upload: String,
     /// The submission time as it is shown, or empty.
     pub time: String,
-    /// The URL of its sources, relative to the page.
-    pub sources: String,
 }
 
 /// An entry of the list of what needs attention.

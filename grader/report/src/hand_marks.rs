@@ -1,30 +1,27 @@
-//! Wording about criteria that are marked by hand. Callers escape the text.
+//! Wording about criteria that are marked by hand, and about comments. Callers escape the text.
 
+use moulinette_model::comment::{Comment, Place};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{CriterionScore, Scorecard};
+use moulinette_model::scorecard::{CriterionScore, ExerciseScore, Scorecard};
 
 use super::view;
 
-/// Returns each such criterion, with the ID of its exercise.
-pub(super) fn criteria(card: &Scorecard) -> Vec<(&ExerciseId, &CriterionScore)> {
-    let mut criteria = Vec::new();
+/// Gives the points of each such criterion, or says that they are still awaited. Then gives each
+/// comment with its place.
+pub(super) fn lines(card: &Scorecard) -> Vec<String> {
+    let mut lines = Vec::new();
     for exercise in &card.exercises {
         for criterion in &exercise.criteria {
             if criterion.manual {
-                criteria.push((&exercise.id, criterion));
+                lines.push(describe(&exercise.id, criterion));
             }
         }
+        for comment in &exercise.comments {
+            lines.push(describe_comment(exercise, comment));
+        }
     }
-    criteria
-}
-
-/// Gives the points and the comment of each such criterion, or says that they are still awaited.
-pub(super) fn lines(card: &Scorecard) -> Vec<String> {
-    criteria(card)
-        .into_iter()
-        .map(|(id, criterion)| describe(id, criterion))
-        .collect()
+    lines
 }
 
 /// Describes one criterion of the exercise `id`, with the marker's comment on the same line.
@@ -43,5 +40,45 @@ fn describe(id: &ExerciseId, criterion: &CriterionScore) -> String {
         line
     } else {
         format!("{line}. {comment}")
+    }
+}
+
+fn describe_comment(exercise: &ExerciseScore, comment: &Comment) -> String {
+    let place = match &comment.place {
+        Some(place) => location(&exercise.id, place),
+        None => exercise.id.to_string(),
+    };
+    let text = view::on_one_line(&comment.text);
+
+    let line = tr!("hand-comment", place = place, text = text);
+    match cost(exercise, comment) {
+        Some(cost) => format!("{line} ({cost})"),
+        None => line,
+    }
+}
+
+/// Names the criterion and the points of a deduction.
+pub(super) fn cost(exercise: &ExerciseScore, comment: &Comment) -> Option<String> {
+    let points = view::points(comment.deducted?);
+    let id = comment.criterion.as_ref()?;
+    let criterion = exercise.criteria.iter().find(|it| it.id == *id)?;
+    Some(tr!("hand-cost", title = criterion.title, points = points))
+}
+
+/// Returns `ex00/src/lib.rs:3`, or `ex00/src/lib.rs:3-5` for several lines.
+pub(super) fn location(id: &ExerciseId, place: &Place) -> String {
+    let file = file_name(id, &place.file);
+    if place.end_line > place.line {
+        format!("{file}:{}-{}", place.line, place.end_line)
+    } else {
+        format!("{file}:{}", place.line)
+    }
+}
+
+/// Returns `path` with the exercise before it, unless the file belongs to none.
+pub(super) fn file_name(id: &ExerciseId, path: &str) -> String {
+    match path.strip_prefix("../") {
+        Some(outside) => outside.to_owned(),
+        None => format!("{id}/{path}"),
     }
 }

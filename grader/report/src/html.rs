@@ -10,11 +10,12 @@ use moulinette_model::locale::{self, tr};
 use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
 use super::failures::{self, Failure};
-use super::{Heading, Options, escape, gates, markup, overall, view};
+use super::{Heading, Options, escape, gates, overall, view};
 
 mod failure;
 mod lanes;
 mod listing;
+mod marked;
 mod plot;
 mod rows;
 mod space_time;
@@ -66,9 +67,9 @@ pub fn render(card: &Scorecard, options: &Options) -> String {
                 @for (outcome, line) in gates::lines(card) { p.(gate_class(outcome)) { (prose(&line)) } }
                 @for notice in overall::general_notices(card) { p.warning { (prose(&notice)) } }
                 (overview(card, &sections))
-                (hand_marks(card))
+                (marked::render(card, options))
                 @for section in &sections { (details(card, section, max_rows)) }
-                (code(card, options))
+                (listing::render(card, options))
                 (concepts(card))
                 // All diagrams share these SVG arrowheads.
                 (lanes::definitions())
@@ -207,38 +208,6 @@ fn details(card: &Scorecard, (exercise, failures): &Section<'_>, max_rows: usize
                 }
             }
             (list(&findings))
-        }
-    }
-}
-
-/// Renders each criterion that is marked by hand, with its points and its comment.
-fn hand_marks(card: &Scorecard) -> Markup {
-    let criteria = super::hand_marks::criteria(card);
-    html! {
-        @if !criteria.is_empty() { h2 { (tr!("html-hand-marks")) } }
-        @for (id, criterion) in criteria {
-            @let total = view::points(criterion.points.possible);
-            section.hand-mark {
-                header {
-                    span { (id) " " (prose(&criterion.title)) }
-                    @if criterion.awaiting {
-                        span.faint { (tr!("html-hand-awaited", points = total)) }
-                    } @else {
-                        span { (tr!("part-of", part = criterion.points.earned, total = total)) }
-                    }
-                }
-                (markup::comment(&criterion.comment))
-            }
-        }
-    }
-}
-
-/// Lists the student's files of each exercise, if `options` has any.
-fn code(card: &Scorecard, options: &Options) -> Markup {
-    html! {
-        @if !options.sources.is_empty() { h2 { (tr!("html-code")) } }
-        @for exercise in &card.exercises {
-            @if let Some(files) = options.sources.get(&exercise.id) { (listing::render(exercise, files)) }
         }
     }
 }

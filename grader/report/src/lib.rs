@@ -6,6 +6,7 @@
 //!
 //! The other public items serve one command each: [`explain()`], [`replay`], [`watch`], [`diff`],
 //! the pages for the course staff in [`class`], and a student's [`statement`] for a term.
+//! [`markup`] and [`notes`] serve both the HTML report and the page for markers.
 //!
 //! Apart from a student's own code, reports show only facts that are in the scorecard.
 //! [`Scorecard::for_audience`] removes
@@ -37,6 +38,7 @@ mod junit;
 mod lints;
 mod markdown;
 pub mod markup;
+pub mod notes;
 mod overall;
 mod page;
 pub mod replay;

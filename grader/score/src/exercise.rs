@@ -105,6 +105,7 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         requirements: requirements::count_by_requirement(result.exercise, &checks),
         checks,
         missing_checks: Vec::new(),
+        comments: Vec::new(),
         voided,
         errors: match &result.results {
             RunResults::BuildFailed { errors, .. } => errors.clone(),

@@ -15,12 +15,14 @@ use moulinette_model::verdict::Finding;
 
 mod file;
 mod misplaced;
+mod other_files;
 mod partial;
 mod read;
 mod versions;
 
 pub use super::locate::LoadError;
 pub use super::sources::Sources;
+pub use other_files::{FileSet, OtherFiles};
 pub use read::{LoadLimits, LoadOutcome};
 pub use versions::{Version, Versions, read_versions};
 
@@ -42,6 +44,9 @@ pub struct Submission {
     /// Known exercises that were found but not read.
     #[serde(skip)]
     pub others: BTreeSet<ExerciseId>,
+    /// The files that are not graded. Only [`read_versions`] reads them.
+    #[serde(skip)]
+    pub other_files: OtherFiles,
 }
 
 impl Submission {
@@ -140,6 +145,7 @@ fn read_layout(
         folders,
         ignored: layout.ignored.clone(),
         others: layout.others.clone(),
+        other_files: OtherFiles::default(),
         notes,
         is_empty: layout.is_empty,
         is_single_exercise: layout.is_single_exercise,

@@ -56,7 +56,7 @@ fn grade_and_its_gate_use_the_rescaled_automatic_part() {
         "{report}"
     );
     assert!(
-        report.contains("not marked yet (20 points)"),
+        report.contains("To be marked by hand: ex26 Design (20 points)"),
         "{report}"
     );
 
@@ -113,7 +113,8 @@ fn marks_are_awaited_then_applied_and_exported() {
     );
     let report = site.read("class/reports/ada.html");
     assert!(
-        report.contains("Design: 17.5 of 20 points. Clear &lt;types&gt;")
+        report.contains("17.5 of 20 points")
+            && report.contains("<p>Clear &lt;types&gt;</p>")
             && !report.contains("Automatic")
     );
 

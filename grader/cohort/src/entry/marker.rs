@@ -4,6 +4,7 @@ use jiff::Timestamp;
 
 use super::Entry;
 use crate::hand_marks::HandSheet;
+use crate::marking::Rules;
 use crate::{Class, CohortError, Record, Status, Student, adjustments, attempts};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::Grading;
@@ -20,6 +21,7 @@ pub(crate) struct Marker<'a> {
     pub catalog: &'a Catalog,
     decisions: Decisions,
     sheet: HandSheet,
+    marking: Rules,
 }
 
 impl<'a> Marker<'a> {
@@ -30,6 +32,7 @@ impl<'a> Marker<'a> {
             catalog,
             decisions: adjustments::parse(class, catalog.rules.scale)?,
             sheet: HandSheet::of(class, catalog)?,
+            marking: Rules::new(catalog, &class.manifest.marks_files),
         })
     }
 

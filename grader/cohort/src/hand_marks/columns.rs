@@ -1,6 +1,6 @@
 //! Finds the columns of `hand-marks.csv` that belong to a criterion, and reads points.
 
-use super::Manual;
+use super::ManualCriterion;
 use crate::sheet::{Sheet, normalize};
 use moulinette_model::points::Points;
 
@@ -61,7 +61,7 @@ pub(super) struct Columns {
 
 impl Columns {
     /// Finds the first column of each kind for `criterion`.
-    pub fn find(sheet: &Sheet, criterion: &Manual) -> Self {
+    pub fn find(sheet: &Sheet, criterion: &ManualCriterion) -> Self {
         let name = criterion.to_string();
 
         let mut columns = Self::default();

@@ -5,7 +5,7 @@ use std::io;
 
 use super::columns::{Columns, find_names, is_filled};
 use super::owners::has_team;
-use super::{HandSheet, Manual};
+use super::{HandSheet, ManualCriterion};
 use crate::sheet::Sheet;
 use crate::{Student, safe_cell};
 
@@ -51,7 +51,7 @@ pub(crate) fn extend(
 }
 
 /// Adds the columns that `criterion` lacks. An empty column of points gets the current maximum.
-fn add_columns(sheet: &mut Sheet, criterion: &Manual) {
+fn add_columns(sheet: &mut Sheet, criterion: &ManualCriterion) {
     let columns = Columns::find(sheet, criterion);
     let heading = format!("{criterion} (max {})", criterion.maximum);
     match columns.points {

@@ -8,7 +8,7 @@ use super::columns::{
 };
 use super::owners::{Owner, Owners, row_key};
 use super::problem::{Mistake, Problem};
-use super::{Cells, HandSheet, Line, Manual};
+use super::{Cells, HandSheet, Line, ManualCriterion};
 use crate::Student;
 use crate::sheet::{Sheet, normalize};
 use moulinette_model::points::Points;
@@ -22,7 +22,7 @@ const HEADER_ROW: usize = 1;
 /// `criteria` are those that are marked by hand.
 pub(super) fn parse(
     text: &str,
-    criteria: Vec<Manual>,
+    criteria: Vec<ManualCriterion>,
     students: &[&Student],
 ) -> Result<HandSheet, Vec<Problem>> {
     if text.is_empty() {
@@ -70,7 +70,7 @@ pub(super) fn parse(
 /// Reads the cells of a sheet, and collects their problems.
 struct Reader<'a> {
     sheet: &'a Sheet,
-    criteria: &'a [Manual],
+    criteria: &'a [ManualCriterion],
     /// The columns of each of the `criteria`.
     columns: Vec<Columns>,
     /// The maximum in the heading of each of the `criteria`.

@@ -1,7 +1,7 @@
 //! Records the work and the maximum that each cell of `hand-marks.csv` was written for.
 
 use super::owners::TEAM_PREFIX;
-use super::{HandSheet, Line, Manual, values};
+use super::{HandSheet, Line, ManualCriterion, values};
 use crate::judgement::{Judgement, NO_UPLOAD, Recorder, View};
 use crate::layout::HAND_MARKS;
 use crate::{Class, CohortError, Student};
@@ -72,7 +72,7 @@ impl HandSheet {
     }
 }
 
-impl Manual {
+impl ManualCriterion {
     /// Returns the maximum in the rubric that the marker had.
     fn seen_maximum(&self, view: View<'_>) -> Points {
         let seen = view.seen.rubrics.points(&self.exercise, &self.id);

@@ -1,6 +1,6 @@
 //! Selects the points and comments that apply to a student's work, and reports those that wait.
 
-use super::{HandSheet, Line, Manual};
+use super::{HandSheet, Line, ManualCriterion};
 use crate::judgement::Judgement;
 use crate::layout::HAND_MARKS;
 use crate::{Attention, Class, CohortError, Concern, Student, work};
@@ -27,12 +27,13 @@ struct Subject<'a> {
 
 impl HandSheet {
     /// Returns the marks that apply to the student's upload with this `key`. A student's own points
-    /// come before those of the team.
+    /// come before those of the team, and the sheet's before those in `from_markers`.
     pub fn select(
         &self,
         class: &Class,
         student: &Student,
         key: &str,
+        from_markers: &HandMarks,
     ) -> Result<Selection, CohortError> {
         let lines = self.lines_of(student);
         let mut selection = Selection::default();
@@ -50,9 +51,22 @@ impl HandSheet {
             key,
         };
         for (index, criterion) in self.criteria.iter().enumerate() {
+            let other_points = from_markers
+                .get(&criterion.exercise)
+                .and_then(|marks| Some(marks.get(&criterion.id)?.points));
+            let has_points = other_points.is_some()
+                || lines.iter().any(|line| line.cells[index].points.is_some());
+
             let points = self.select_points(&lines, index, subject, &mut selection)?;
-            let comment = select_comment(&lines, index, criterion, subject, &mut selection)?;
-            if let Some(points) = points {
+            let comment = select_comment(
+                &lines,
+                index,
+                criterion,
+                has_points,
+                subject,
+                &mut selection,
+            )?;
+            if let Some(points) = points.or(other_points) {
                 let marks = selection.marks.entry(criterion.exercise.clone());
                 let mark = HandMark { points, comment };
                 marks.or_default().insert(criterion.id.clone(), mark);
@@ -121,12 +135,11 @@ impl HandSheet {
 fn select_comment(
     lines: &[&Line],
     index: usize,
-    criterion: &Manual,
+    criterion: &ManualCriterion,
+    has_points: bool,
     subject: Subject<'_>,
     selection: &mut Selection,
 ) -> Result<String, CohortError> {
-    let has_points = lines.iter().any(|line| line.cells[index].points.is_some());
-
     let mut shown = Vec::new();
     for line in lines.iter().rev() {
         let comment = line.cells[index].comment.as_str();
@@ -165,7 +178,7 @@ impl Line {
     fn applies_to(
         &self,
         name: &str,
-        criterion: &Manual,
+        criterion: &ManualCriterion,
         subject: Subject<'_>,
     ) -> Result<bool, CohortError> {
         let class = subject.class;
@@ -188,7 +201,7 @@ impl Line {
 /// `subject`. Classes do not keep other files, such as a written answer.
 fn may_be_for_similar_attempt(
     judgement: &Judgement,
-    criterion: &Manual,
+    criterion: &ManualCriterion,
     subject: Subject<'_>,
 ) -> Result<bool, CohortError> {
     let class = subject.class;

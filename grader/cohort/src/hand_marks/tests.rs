@@ -27,9 +27,12 @@ fn students() -> Vec<Student> {
 fn parse(text: &str, criterion_ids: &[&str]) -> Result<HandSheet, Vec<String>> {
     let mut criteria = Vec::new();
     for id in criterion_ids {
-        criteria.push(Manual {
+        criteria.push(ManualCriterion {
+            name: format!("ex00/{id}"),
             exercise: "ex00".parse().unwrap(),
             id: id.parse().unwrap(),
+            title: String::new(),
+            is_hidden: false,
             maximum: Points::from_hundredths(2000),
         });
     }

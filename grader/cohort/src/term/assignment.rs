@@ -8,7 +8,8 @@ use jiff::Timestamp;
 
 use crate::adjustments;
 use crate::judgement::NO_UPLOAD;
-use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS};
+use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS, MARKS};
+use crate::marking::Logs;
 use crate::{Attention, Class, CohortError, Concern, Status, Student, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, read_rules};
@@ -118,6 +119,9 @@ impl Graded {
         let sheet = storage::read(&self.class.dir.join(HAND_MARKS))?;
         if sheet.is_some_and(|sheet| sheet != self.class.manifest.hand_marks.as_bytes()) {
             files.push(HAND_MARKS.to_owned());
+        }
+        if Logs::read(&self.class.dir)? != self.class.manifest.marks_files {
+            files.push(format!("{MARKS}/"));
         }
         Ok(files)
     }

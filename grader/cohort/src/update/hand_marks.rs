@@ -1,12 +1,13 @@
-//! Reads `hand-marks.csv` at the start of an update, and extends it at the end.
+//! Reads `marks/` and `hand-marks.csv` at the start of an update, and extends the sheet at the end.
 
 use std::io;
 
 use super::Update;
 use crate::hand_marks::{self, HandSheet, Problem};
-use crate::layout::HAND_MARKS;
+use crate::layout::{HAND_MARKS, MARKS};
+use crate::marking::Logs;
 use crate::sheet::SheetError;
-use crate::{CohortError, Concern, ledger, storage};
+use crate::{Class, CohortError, Concern, ledger, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 
@@ -14,6 +15,35 @@ use moulinette_model::advise;
 const RESTORED: &str = "restored-hand-marks.csv";
 
 impl Update {
+    /// Reads the markers' files into the manifest. A restored state keeps its own.
+    pub(super) fn read_marks_files(&mut self) -> io::Result<()> {
+        let on_disk = Logs::read(&self.class.dir)?;
+        if self.is_restoring() {
+            if on_disk != self.class.manifest.marks_files {
+                let text = format!("the next run applies the files in {MARKS}/ again");
+                self.note(Concern::Ignored, text);
+            }
+            return Ok(());
+        }
+
+        for text in on_disk.describe_unused(&self.class)? {
+            self.note(Concern::Ignored, text);
+        }
+        self.class.manifest.marks_files = on_disk;
+        Ok(())
+    }
+
+    /// Returns `class` with the sheet that is on disk, as the next run would read it.
+    pub(crate) fn preview_sheet(
+        class: Class,
+        catalog: &Catalog,
+    ) -> Result<(Class, HandSheet), CohortError> {
+        let mut update = Self::begin_preview(class);
+        let sheet = update.read_hand_marks(catalog)?;
+        update.record_judgements(&sheet, catalog)?;
+        Ok((update.class, sheet))
+    }
+
     /// Reads the sheet into the manifest. If the file is gone, the class keeps the applied one.
     pub(super) fn read_hand_marks(&mut self, catalog: &Catalog) -> Result<HandSheet, CohortError> {
         if !self.is_restoring()

@@ -5,7 +5,8 @@
 use std::io;
 
 use super::Update;
-use crate::layout::{ADJUSTMENTS, HAND_MARKS};
+use crate::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
+use crate::marking::Logs;
 use crate::{Class, CohortError, Concern, Download, Manifest, Upload};
 use crate::{announce, changes, hand_marks, storage};
 use moulinette_course::Course;
@@ -100,6 +101,14 @@ impl Update {
             let text = format!(
                 "`{}` is not used; move its entries to the {ADJUSTMENTS} of the merged class",
                 adjustments_path.display()
+            );
+            self.note(Concern::Ignored, text);
+        }
+
+        if Logs::read(&self.class.dir)?.lacks_entries_of(&Logs::read(&part.dir)?) {
+            let text = format!(
+                "`{}` is not used; copy its folders to that of the merged class",
+                part.dir.join(MARKS).display()
             );
             self.note(Concern::Ignored, text);
         }
@@ -215,6 +224,7 @@ fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
             continue;
         }
         merged.store_submission_as(&upload.key, &part.submission(&upload.key)?)?;
+        merged.store_other_files(&part.other_files(&upload.other_files)?)?;
 
         let is_same_grading = part.results_key(upload) == merged.results_key(upload);
         if is_same_grading && let Some(record) = part.record(upload)? {

@@ -33,6 +33,7 @@ impl Update {
         if !self.is_restoring() {
             self.read_adjustments()?;
         }
+        self.read_marks_files()?;
         let sheet = self.read_hand_marks(catalog)?;
         self.record_judgements(&sheet, catalog)?;
         if self.class.manifest.has_old_rules {

@@ -45,6 +45,8 @@ withheld-watch = hidden checks are left out until their due date
 provisional-notice = Provisional: the lower mark counts inconclusive checks as failed, the upper as passed; grade again to settle them
 hand-marked = Marked by hand: { $exercise } { $title }: { $points }
 hand-awaited = To be marked by hand: { $exercise } { $title } ({ $points })
+hand-comment = { $place }: { $text }
+hand-cost = { $title }: −{ $points }
 hand-notice = Marks here count only the automatic part, rescaled to the maximum. The final mark includes the hand marks.
 adjusted-mark = Adjusted the mark from { $before } to { $after }: { $reason }
 adjusted-exercise = Adjusted { $exercise } from { $before } to { $after }: { $reason }
@@ -240,6 +242,12 @@ html-submitted = Submitted
 html-time-unknown = time unknown, counted as on time
 html-hand-marks = Marked by hand
 html-hand-awaited = not marked yet ({ $points })
+html-comments = Comments on { $exercise }
+note-panic = { $count ->
+        [0] `{ $check }`
+        [one] `{ $check }` and 1 other check
+       *[other] `{ $check }` and { $count } other checks
+    }: { $text }
 html-code = Your code
 html-more-lines = Lines that are not shown: { $count }
 html-fix-first = Fix first

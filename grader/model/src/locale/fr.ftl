@@ -49,6 +49,8 @@ withheld-watch = les vérifications cachées sont omises jusqu'à leur date limi
 provisional-notice = Note provisoire : la borne basse compte les vérifications indécises comme échouées, la borne haute comme réussies ; relancez la correction pour trancher
 hand-marked = Corrigé à la main : { $exercise } { $title } : { $points }
 hand-awaited = À corriger à la main : { $exercise } { $title } ({ $points })
+hand-comment = { $place } : { $text }
+hand-cost = { $title } : −{ $points }
 hand-notice = Ces notes ne comptent que la partie automatique, ramenée au maximum. La note finale inclut la correction manuelle.
 adjusted-mark = Note ajustée de { $before } à { $after } : { $reason }
 adjusted-exercise = Exercice { $exercise } ajusté de { $before } à { $after } : { $reason }
@@ -248,6 +250,12 @@ html-submitted = Remis le
 html-time-unknown = date inconnue, compté comme remis à temps
 html-hand-marks = Corrigé à la main
 html-hand-awaited = pas encore corrigé ({ $points })
+html-comments = Commentaires sur { $exercise }
+note-panic = { $count ->
+        [0] `{ $check }`
+        [one] `{ $check }` et 1 autre vérification
+       *[other] `{ $check }` et { $count } autres vérifications
+    } : { $text }
 html-code = Votre code
 html-more-lines = Lignes non affichées : { $count }
 html-fix-first = À corriger d'abord

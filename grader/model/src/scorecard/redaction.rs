@@ -33,6 +33,10 @@ impl ExerciseScore {
         self.trust = None;
         self.criteria
             .retain(|criterion| criterion.visibility == Visibility::Public);
+        self.comments.retain(|comment| match &comment.criterion {
+            Some(id) => self.criteria.iter().any(|criterion| criterion.id == *id),
+            None => true,
+        });
 
         for check in &mut self.checks {
             let has_public_criterion = self

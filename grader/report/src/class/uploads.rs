@@ -47,7 +47,7 @@ pub(super) fn attention(page: &ClassPage) -> Markup {
 
 pub(super) fn table(page: &ClassPage) -> Markup {
     html! {
-        p.faint { "Each attempt links to its sources as they were graded. The one that counts is in bold." }
+        p.faint { "The attempt that counts is in bold." }
         input type="search" data-filter="upload-list" placeholder="Filter uploads" aria-label="Filter uploads";
         div.scroll { table id="upload-list" {
             thead { tr {
@@ -74,7 +74,7 @@ fn line(row: &Row) -> Markup {
                 @for (number, attempt) in (1..).zip(&student.attempts) {
                     // Highlight the upload that counts for the mark.
                     div.counted[student.counted == Some(number)] {
-                        (number) ". " a href=(attempt.sources) { (text(&attempt.upload)) } " "
+                        (number) ". " (text(&attempt.upload)) " "
                         span.faint { (attempt.time) }
                     }
                 }

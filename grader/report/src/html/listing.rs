@@ -1,83 +1,77 @@
-//! Lists a student's code, with compiler errors, findings and panics at their lines.
-//!
-//! The notes come from the scorecard, so the listing shows nothing that redaction has removed.
+//! Lists a student's code, with comments and automatic results at their lines.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use moulinette_model::locale::{tr, translate_stored};
-use moulinette_model::scorecard::{CheckScore, ExerciseScore};
+use moulinette_model::comment::Comment;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::locale::tr;
+use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
 use super::prose;
-use crate::{escape, lints, markup};
+use crate::notes::{self, NoteKind};
+use crate::{Options, escape, hand_marks, markup};
 
 /// The lines of a file that are listed, which bounds the size of the page.
-const MAX_LINES: usize = 5000;
+const MAX_LINES: u32 = 5000;
 
-/// The notes on one file, by line.
-type Notes = BTreeMap<usize, BTreeSet<String>>;
-
-/// Renders the `files` of `exercise`, which are texts by path. Those with notes are unfolded.
-pub(super) fn render(exercise: &ExerciseScore, files: &BTreeMap<String, String>) -> Markup {
+/// Renders the files in `options`, if it has any.
+pub(super) fn render(card: &Scorecard, options: &Options) -> Markup {
+    let no_files = BTreeMap::new();
     html! {
-        @for (path, source) in files {
-            @let notes = find_notes(exercise, path);
-            @let lines = markup::highlight(path, source);
-            details.listing open[!notes.is_empty()] {
-                summary { code { (exercise.id) "/" (escape::line(path)) } }
-                @for (number, line) in (1..=MAX_LINES).zip(&lines) {
-                    div.line data-number=(number) { code { (line) } }
-                    @for note in notes.get(&number).into_iter().flatten() { p.note { (prose(note)) } }
-                }
-                @if lines.len() > MAX_LINES {
-                    p.faint { (tr!("html-more-lines", count = lines.len() - MAX_LINES)) }
-                }
+        @if options.sources.values().any(|files| !files.is_empty()) { h2 { (tr!("html-code")) } }
+        @for exercise in &card.exercises {
+            @for (path, source) in options.sources.get(&exercise.id).unwrap_or(&no_files) {
+                (file(exercise, path, source))
             }
         }
     }
 }
 
-fn find_notes(exercise: &ExerciseScore, path: &str) -> Notes {
-    let mut notes = Notes::new();
-    let mut add = |file: &str, line: u32, text: String| {
-        if file == path && line > 0 {
-            notes.entry(line as usize).or_default().insert(text);
-        }
-    };
-
-    for error in &exercise.errors {
-        add(&error.file, error.line, error.message.clone());
-    }
-    for finding in &exercise.findings {
-        add(
-            &finding.file,
-            finding.line,
-            translate_stored(&finding.message),
-        );
-    }
-    for check in exercise.open() {
-        for finding in &check.findings {
-            add(&finding.file, finding.line, lints::problem(finding));
-        }
-        if let Some(line) = find_panic(check, path) {
-            add(path, line, format!("`{}`: {}", check.id, check.detail));
-        }
-    }
-    notes
+/// Returns the ID of the element that shows a line.
+pub(super) fn anchor(exercise: &ExerciseId, path: &str, line: u32) -> String {
+    format!("{exercise}/{path}:{line}")
 }
 
-/// Returns the line of the file `path` at which `check` panicked, if it did.
-fn find_panic(check: &CheckScore, path: &str) -> Option<u32> {
-    // The tests that ran are the course's, even if the student has a file of the same name.
-    if path.starts_with("tests/") {
-        return None;
+/// Renders one file, which is unfolded if anything is said about its lines.
+fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
+    let lines = markup::highlight(path, source);
+    let notes = notes::find(exercise, path);
+    let omitted = lines.len().saturating_sub(MAX_LINES as usize);
+
+    let mut comments = Vec::new();
+    for comment in &exercise.comments {
+        if let Some(place) = comment.place.as_ref().filter(|place| place.file == path) {
+            comments.push((place.line..=place.end_line, comment));
+        }
     }
 
-    let (_, place) = check.detail.split_once(&format!(" at {path}:"))?;
-    place
-        .split(|c: char| !c.is_ascii_digit())
-        .next()?
-        .parse()
-        .ok()
+    html! {
+        details.listing open[!notes.is_empty() || !comments.is_empty()] {
+            summary { code { (escape::line(&hand_marks::file_name(&exercise.id, path))) } }
+            @for (number, line) in (1..=MAX_LINES).zip(&lines) {
+                @let is_commented = comments.iter().any(|(range, _)| range.contains(&number));
+                @let id = is_commented.then(|| escape::line(&anchor(&exercise.id, path, number)));
+                div.line.commented[is_commented] id=[id] data-number=(number) { code { (line) } }
+
+                @for note in notes.iter().filter(|note| note.line == number) {
+                    p.note.severe[note.kind <= NoteKind::Panic] { (prose(&note.text)) }
+                }
+                @for (_, comment) in comments.iter().filter(|(range, _)| *range.end() == number) {
+                    (inline(exercise, comment))
+                }
+            }
+            @if omitted > 0 { p.faint { (tr!("html-more-lines", count = omitted)) } }
+        }
+    }
+}
+
+fn inline(exercise: &ExerciseScore, comment: &Comment) -> Markup {
+    html! {
+        aside.comment {
+            @if let Some(cost) = hand_marks::cost(exercise, comment) { b.bad { (prose(&cost)) } }
+            div.markdown { (markup::comment(&comment.text)) }
+        }
+    }
 }

@@ -178,8 +178,12 @@ fn every_format_labels_the_automatic_part_and_shows_comments() {
         .filter(|format| *format != Format::Json)
     {
         let text = render(&card, format);
+        let comment = match format {
+            Format::Html => "Well<br />\nargued",
+            _ => "Well argued",
+        };
         assert!(
-            text.contains("Automatic part") && text.contains("Well argued"),
+            text.contains("Automatic part") && text.contains(comment),
             "{text}"
         );
         assert!(

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::{
-    LoadError, LoadLimits, LoadOutcome, Submission, misplaced, partial, read, read_layout,
+    LoadError, LoadLimits, LoadOutcome, Submission, misplaced, other_files, partial, read,
+    read_layout,
 };
 use crate::locate::{self, Folder};
 use moulinette_model::exercise::Exercise;
@@ -92,7 +93,9 @@ pub fn read_versions(
     let mut versions = Vec::new();
     // Age 0 is the latest version, so the oldest comes first.
     for age in (0..version_count).rev() {
-        versions.push(assemble(&ordinary, &histories, age, course, &misplaced));
+        let mut version = assemble(&ordinary, &histories, age, course, &misplaced);
+        version.submission.other_files = other_files::read(&layout, &version.submission);
+        versions.push(version);
     }
 
     Ok(Versions {

@@ -3,11 +3,12 @@
 use std::path::Path;
 
 use super::Marker;
-use crate::adjustments;
 use crate::entry::Entry;
 use crate::judgement::NO_UPLOAD;
 use crate::layout::HAND_MARKS;
+use crate::marking::Standing;
 use crate::{Attention, CohortError, Concern, Record, Row, Status, Student};
+use crate::{adjustments, files};
 use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, HandMarks};
 use moulinette_model::advise;
@@ -16,7 +17,7 @@ use moulinette_model::scorecard::Scorecard;
 
 impl Marker<'_> {
     /// Completes `automatic`, the entry that the checks alone give, with the points that the
-    /// instructor entered in `hand-marks.csv`.
+    /// instructor entered in `hand-marks.csv`, and the points and comments in `marks/`.
     ///
     /// If some are still missing, the entry has no mark and says which. A student without an upload
     /// gets a mark only if there are hand marks or adjustments for them.
@@ -28,22 +29,26 @@ impl Marker<'_> {
         let student = automatic.row.student;
         let attempt = automatic.row.attempt;
         let is_absent = automatic.row.status == Status::Absent;
-        let needs_hand_marks = automatic.card.is_some() && self.sheet.has_criteria();
+        let history = self.class.manifest.marks_files.history(student);
+        let is_marked_by_hand = self.sheet.has_criteria() || !history.is_empty();
+        let needs_hand_marks = automatic.card.is_some() && is_marked_by_hand;
         if !is_absent && !needs_hand_marks {
             return Ok(automatic);
         }
 
         // Select the hand marks and adjustments that were given for the upload that counts.
         // Each selection also returns remarks for the instructor on entries that are in doubt.
-        let upload_key = match attempt {
-            Some(number) => &self.class.manifest.upload_of(student.attempt(number)).key,
-            None => NO_UPLOAD,
-        };
-        let selection = self.sheet.select(self.class, student, upload_key)?;
+        let upload = attempt.map(|number| self.class.manifest.upload_of(student.attempt(number)));
+        let upload_key = upload.map_or(NO_UPLOAD, |upload| &upload.key);
+        let standing = Standing::new(self.class, &self.marking, &history, &files::version(upload));
+        let selection = self
+            .sheet
+            .select(self.class, student, upload_key, &standing.points())?;
         let marks = selection.marks;
         let (applied, mut attention) =
             adjustments::select(self.class, &self.decisions, student, upload_key)?;
         attention.extend(selection.attention);
+        attention.extend(standing.review(&marks));
 
         // List the criteria that still lack hand marks.
         let awaited = match &automatic.card {
@@ -54,6 +59,9 @@ impl Marker<'_> {
         let mut entry = if !selection.mistakes.is_empty() {
             let mistakes = selection.mistakes.join("; ");
             withhold_mark(automatic, format!("{HAND_MARKS}, {mistakes}"))
+        } else if standing.is_disputed(&marks, &applied) {
+            let reason = "awaiting hand marks: those that were given leave the points open";
+            withhold_mark(automatic, reason.to_owned())
         } else if !awaited.is_empty() {
             withhold_mark(automatic, describe_awaited(&awaited, &self.class.dir))
         } else if !is_absent {
@@ -70,6 +78,18 @@ impl Marker<'_> {
             attention.push(Attention::new(Concern::Absent, text));
             self.mark_absentee(student, rules, marks, &applied)
         };
+
+        // Comments reach the student together with the points that they explain.
+        match &mut entry.card {
+            _ if entry.row.status == Status::Awaiting => {}
+            Some(card) => standing.add_comments(card),
+            None if standing.has_comments() => {
+                let text =
+                    "there is no upload and no mark, so the markers' comments are in no report";
+                attention.push(Attention::new(Concern::Adjustment, text));
+            }
+            None => {}
+        }
 
         entry.row.attempt = attempt;
         entry.row.attention = attention;

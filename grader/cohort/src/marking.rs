@@ -1,0 +1,202 @@
+//! The points and comments that markers keep in the folder `marks/` of a class.
+//!
+//! Each marker adds entries to files of their own, and nobody else writes to those. An entry names
+//! the upload that its marker saw, and counts only for the same files. [`Marking`] reads and saves
+//! the entries at once. They reach grades and reports with the next [`Update`](crate::Update).
+//!
+//! | Step | Modules |
+//! |---|---|
+//! | Read and extend the files | `entry`, `logs`, `edit` |
+//! | Keep the entries on the work that counts | `standing` |
+//! | Work out each marker's points | `tally`, `deductions` |
+//! | Compare them, and fill in the scorecard | `standing`, `scoring` |
+//! | Show the files, and what a resubmission changed | `work`, `earlier`, `lines` |
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::SystemTime;
+
+use super::hand_marks::HandSheet;
+use super::judgement::NO_UPLOAD;
+use super::layout::{HAND_MARKS, MANIFEST};
+use super::matching::spellings::is_placeholder;
+use super::{Class, CohortError, Student, Update, files};
+use moulinette_course::Course;
+use moulinette_course::catalog::Catalog;
+use moulinette_model::adjustment::HandMarks;
+use moulinette_model::ids::ExerciseId;
+
+mod deductions;
+mod earlier;
+mod edit;
+mod entry;
+mod lines;
+mod logs;
+mod scoring;
+mod standing;
+mod tally;
+mod views;
+mod work;
+
+pub use edit::{DeductionEdit, Edit};
+pub use entry::{InvalidName, MarkerName};
+pub(super) use logs::Logs;
+pub use moulinette_model::comment::Place;
+pub use moulinette_report::notes::{Note, NoteKind};
+pub(super) use standing::Standing;
+pub(super) use tally::Rules;
+pub use views::{
+    Comment, CriterionMarks, Deduction, Earlier, Effect, FileChange, Given, ManualCriterion, Marks,
+    Progress, Stage,
+};
+pub use work::{ExerciseFiles, File, LeftOut, Work};
+
+/// A class that is open for marking. It holds no lock, so the class can be graded meanwhile.
+///
+/// The cost of the methods that take a student does not depend on the size of the class.
+pub struct Marking {
+    class: Class,
+    catalog: Catalog,
+    criteria: Vec<ManualCriterion>,
+    sheet: HandSheet,
+    starters: BTreeMap<ExerciseId, work::Starter>,
+    modified: [Option<SystemTime>; 2],
+}
+
+impl Marking {
+    /// Opens `class`, whose exercises and rubrics are those of `catalog`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `hand-marks.csv` is not a sheet, or a translation of a starter is invalid.
+    pub fn open(class: Class, course: &Course, catalog: Catalog) -> Result<Self, CohortError> {
+        let modified = find_modification_times(&class.dir);
+        let (class, sheet) = Update::preview_sheet(class, &catalog)?;
+
+        let mut starters = BTreeMap::new();
+        for id in class.exercises() {
+            let starter = work::read_starter(course, &id)?;
+            starters.insert(id, starter);
+        }
+
+        Ok(Self {
+            criteria: ManualCriterion::list(&catalog),
+            class,
+            catalog,
+            sheet,
+            starters,
+            modified,
+        })
+    }
+
+    /// Returns whether the class or its sheet has changed, so that it must be opened again.
+    pub fn is_outdated(&self) -> bool {
+        find_modification_times(&self.class.dir) != self.modified
+    }
+
+    /// Returns the class.
+    pub fn class(&self) -> &Class {
+        &self.class
+    }
+
+    /// Returns the criteria that are marked by hand.
+    pub fn criteria(&self) -> &[ManualCriterion] {
+        &self.criteria
+    }
+
+    /// Reads the deductions, and returns them in the order of their creation.
+    pub fn deductions(&self) -> Result<Vec<Deduction>, CohortError> {
+        Ok(Logs::read_for(&self.class.dir, None)?.deductions().list)
+    }
+
+    /// Reads the marks of the whole class, and returns each student's progress, sorted by ID.
+    pub fn overview(&self) -> Result<Vec<Progress>, CohortError> {
+        let logs = Logs::read(&self.class.dir)?;
+        let rules = Rules::new(&self.catalog, &logs);
+
+        let mut overview = Vec::new();
+        for student in &self.class.manifest.students {
+            let history = logs.history(student);
+            let version = files::version(student.upload.as_ref());
+            let standing = Standing::new(&self.class, &rules, &history, &version);
+            let sheet = self.sheet_marks(student)?;
+
+            let mut criteria = BTreeMap::new();
+            for criterion in &self.criteria {
+                let stage = standing.judge(criterion, &sheet).stage;
+                criteria.insert(criterion.name.clone(), stage);
+            }
+            let mut earlier = standing.earlier.iter();
+            overview.push(Progress {
+                student: student.id.clone(),
+                name: student.name_or_id().to_owned(),
+                team: team_of(student),
+                has_upload: version != NO_UPLOAD,
+                criteria,
+                has_earlier: earlier.any(|group| standing.is_open(group, &sheet)),
+            });
+        }
+        Ok(overview)
+    }
+
+    /// Reads all markers' points and comments for the student with this ID.
+    pub fn marks(&self, student: &str) -> Result<Marks, CohortError> {
+        let student = self.student(student)?;
+        let logs = Logs::read_for(&self.class.dir, Some(student))?;
+        let rules = Rules::new(&self.catalog, &logs);
+        let history = logs.history(student);
+        let version = files::version(student.upload.as_ref());
+        let standing = Standing::new(&self.class, &rules, &history, &version);
+        let sheet = self.sheet_marks(student)?;
+
+        let mut criteria = BTreeMap::new();
+        for criterion in &self.criteria {
+            criteria.insert(criterion.name.clone(), standing.judge(criterion, &sheet));
+        }
+        let comments = standing.current.values().flat_map(|tally| tally.comments());
+        Ok(Marks {
+            criteria,
+            comments: comments
+                .map(|(entry, remark)| Comment::new(entry, remark))
+                .collect(),
+            earlier: standing.describe_earlier(&self.class, &version, &sheet),
+            problems: history.problems.clone(),
+        })
+    }
+
+    fn student(&self, id: &str) -> Result<&Student, CohortError> {
+        let students = &self.class.manifest.students;
+        match students.binary_search_by(|student| student.id.as_str().cmp(id)) {
+            Ok(index) => Ok(&students[index]),
+            Err(_) => Err(CohortError::Input(format!(
+                "the class has no student `{id}`"
+            ))),
+        }
+    }
+
+    fn criterion(&self, name: &str) -> Result<&ManualCriterion, CohortError> {
+        let found = self.criteria.iter().find(|it| it.name == name);
+        found.ok_or_else(|| CohortError::Input(format!("`{name}` is not marked by hand")))
+    }
+
+    /// Returns the points in `hand-marks.csv` that apply to the student's work.
+    fn sheet_marks(&self, student: &Student) -> Result<HandMarks, CohortError> {
+        let version = files::version(student.upload.as_ref());
+        let (key, _) = files::keys(&version);
+        let selection = self
+            .sheet
+            .select(&self.class, student, key, &HandMarks::new())?;
+        Ok(selection.marks)
+    }
+}
+
+fn team_of(student: &Student) -> String {
+    if is_placeholder(&student.team) {
+        return String::new();
+    }
+    student.team.clone()
+}
+
+fn find_modification_times(dir: &Path) -> [Option<SystemTime>; 2] {
+    [MANIFEST, HAND_MARKS].map(|name| dir.join(name).metadata().ok()?.modified().ok())
+}

@@ -1,0 +1,35 @@
+//! The comments of markers on a student's work.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::ids::CriterionId;
+use super::points::Points;
+
+/// A marker's comment on an exercise, or on some of its lines.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Comment {
+    /// The criterion that it is about, if any. Students see it only if they see that criterion.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub criterion: Option<CriterionId>,
+    /// The lines that it is about. Absent for a general comment.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub place: Option<Place>,
+    /// The text, in Markdown.
+    pub text: String,
+    /// The points that it takes from the criterion, if it is a deduction.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deducted: Option<Points>,
+}
+
+/// A range of lines in a student's file.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+pub struct Place {
+    /// The file, relative to the exercise's folder. One from elsewhere in the upload has `../`
+    /// before its path there.
+    pub file: String,
+    /// The first line, from 1.
+    pub line: u32,
+    /// The last line, from 1.
+    pub end_line: u32,
+}

@@ -1,0 +1,96 @@
+//! Finds the compiler errors, findings and panics at the lines of a student's file.
+//!
+//! They come from the scorecard, so they show nothing that redaction has removed.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+
+use moulinette_model::ids::CheckId;
+use moulinette_model::locale::{tr, translate_stored};
+use moulinette_model::scorecard::{CheckScore, ExerciseScore};
+use moulinette_model::verdict::Verdict;
+
+use super::lints;
+
+/// An automatic result that belongs to one line.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Note {
+    /// The line, from 1.
+    pub line: u32,
+    /// Its origin.
+    pub kind: NoteKind,
+    /// One line of unescaped text, in which backticks mark code.
+    pub text: String,
+}
+
+/// The origin of a [`Note`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NoteKind {
+    /// An error of the compiler.
+    Error,
+    /// A check panicked here.
+    Panic,
+    /// A finding of a lint.
+    Lint,
+    /// Any other finding.
+    Warning,
+}
+
+/// Returns the notes on the graded file `path` of `exercise`, by line and in the current language.
+pub fn find(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
+    let mut notes = Vec::new();
+    let mut add = |kind: NoteKind, file: &str, line: u32, text: String| {
+        if file == path && line > 0 {
+            notes.push(Note { line, kind, text });
+        }
+    };
+
+    for error in &exercise.errors {
+        let text = error.message.clone();
+        add(NoteKind::Error, &error.file, error.line, text);
+    }
+    for finding in &exercise.findings {
+        let text = translate_stored(&finding.message);
+        add(NoteKind::Warning, &finding.file, finding.line, text);
+    }
+
+    // A `todo!()` makes many checks panic at the same line, which needs only one note.
+    let mut panics: BTreeMap<u32, (&CheckId, &str, usize)> = BTreeMap::new();
+    for check in exercise.open() {
+        for finding in &check.findings {
+            let text = lints::problem(finding);
+            add(NoteKind::Lint, &finding.file, finding.line, text);
+        }
+        if let Some(line) = find_panic(check, path) {
+            panics
+                .entry(line)
+                .and_modify(|(_, _, others)| *others += 1)
+                .or_insert((&check.id, &check.detail, 0));
+        }
+    }
+    for (line, (id, detail, others)) in panics {
+        let text = tr!("note-panic", check = id, count = others, text = detail);
+        add(NoteKind::Panic, path, line, text);
+    }
+
+    notes.sort();
+    notes.dedup();
+    notes
+}
+
+/// Returns the line of the file `path` at which `check` panicked, if it did.
+fn find_panic(check: &CheckScore, path: &str) -> Option<u32> {
+    // The tests that ran are the course's, even if the student has a file of the same name.
+    if check.verdict != Verdict::Failed || path.starts_with("tests/") {
+        return None;
+    }
+
+    let (_, place) = check
+        .detail
+        .rsplit_once(&format!("({path}:"))
+        .or_else(|| check.detail.rsplit_once(&format!(" at {path}:")))?;
+    let digits = place.split(|c: char| !c.is_ascii_digit()).next()?;
+    digits.parse().ok()
+}

@@ -1,0 +1,142 @@
+//! Reads the files of an upload that are not graded, so that markers can see them.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use walkdir::{DirEntry, WalkDir};
+
+use super::file::{normalize_text, read_inside};
+use super::{LoadOutcome, Submission};
+use crate::locate::Layout;
+use moulinette_model::ids::ExerciseId;
+
+/// The size of one file, in bytes.
+const MAX_FILE_BYTES: u64 = 256 << 10;
+/// The size of all texts of a [`FileSet`], in bytes.
+const MAX_TOTAL_BYTES: usize = 2 << 20;
+/// The files that a [`FileSet`] holds or names.
+const MAX_FILES: usize = 300;
+/// The files and folders that tools create.
+const GENERATED: [&str; 4] = ["target", "Cargo.lock", "__MACOSX", "node_modules"];
+
+/// The files of an upload besides its graded Rust sources. They affect no verdict.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OtherFiles {
+    /// Those in the folder of each exercise, such as the student's own tests.
+    pub exercises: BTreeMap<ExerciseId, FileSet>,
+    /// Those that belong to no exercise, by their path in the upload.
+    pub outside: FileSet,
+}
+
+/// Text files, and the names of the files that were not read.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileSet {
+    /// The texts by path, with `\n` line endings.
+    pub texts: BTreeMap<String, String>,
+    /// The reason for each other path. That of a folder ends with `/`.
+    pub left_out: BTreeMap<String, String>,
+}
+
+/// Reads the files in `layout` that `submission` lacks. One that cannot be read is left out.
+pub(super) fn read(layout: &Layout, submission: &Submission) -> OtherFiles {
+    let exercise_folders = layout.copies.values().chain(layout.exercises.values());
+    let exercise_folders: Vec<_> = exercise_folders.flatten().collect();
+
+    let mut other = OtherFiles::default();
+    for (id, name) in &submission.folders {
+        let Some(folder) = exercise_folders.iter().find(|it| it.name == *name) else {
+            continue;
+        };
+        let mut files = FileSet::default();
+        files.add_folder(&folder.path, "", usize::MAX);
+
+        if let Some(LoadOutcome::Received(sources)) = submission.exercises.get(id) {
+            // A partial upload has its files under other names than they are graded.
+            let is_partial = !sources.uploaded_as.is_empty();
+            files.texts.retain(|path, text| {
+                let is_renamed = is_partial && sources.files.values().any(|it| it == text);
+                !is_renamed && !sources.files.contains_key(path)
+            });
+            let is_graded = |path: &String| sources.files.contains_key(path);
+            files.left_out.retain(|path, _| !is_graded(path));
+        }
+        other.exercises.insert(id.clone(), files);
+    }
+
+    for folder in &layout.unassigned {
+        other.outside.add_folder(&folder.path, &folder.name, 1);
+    }
+    // An archive that was extracted is not left out.
+    for folder in layout.unassigned.iter().chain(exercise_folders) {
+        other.outside.left_out.remove(&folder.name);
+    }
+    other
+}
+
+impl FileSet {
+    /// Adds the files down to `depth` levels below `folder`, with `prefix` before their paths.
+    fn add_folder(&mut self, folder: &Path, prefix: &str, depth: usize) {
+        let Ok(real_folder) = folder.canonicalize() else {
+            return;
+        };
+        if folder.is_symlink() {
+            return;
+        }
+
+        let walk = WalkDir::new(&real_folder).min_depth(1).max_depth(depth);
+        let mut entries = walk.sort_by_file_name().into_iter();
+        while let Some(entry) = entries.next() {
+            if self.texts.len() + self.left_out.len() >= MAX_FILES {
+                let reason = format!("only {MAX_FILES} files are listed");
+                self.left_out.insert("...".to_owned(), reason);
+                return;
+            }
+
+            let found = match &entry {
+                Ok(entry) => entry.path(),
+                Err(error) => error.path().unwrap_or(&real_folder),
+            };
+            let relative = found.strip_prefix(&real_folder).unwrap_or(found);
+            let mut path = Path::new(prefix).join(relative).display().to_string();
+
+            let text = match &entry {
+                Err(_) => Err("it cannot be read".to_owned()),
+                Ok(entry) if is_generated(entry) => {
+                    if entry.file_type().is_dir() {
+                        entries.skip_current_dir();
+                        path.push('/');
+                    }
+                    Err("it is hidden, or made by a tool".to_owned())
+                }
+                Ok(entry) if entry.file_type().is_dir() => continue,
+                Ok(_) => self.read_text(&real_folder, &relative.to_string_lossy()),
+            };
+            match text {
+                Ok(text) => self.texts.insert(path, text),
+                Err(reason) => self.left_out.insert(path, reason),
+            };
+        }
+    }
+
+    /// Returns the text of a file, or the reason to show in its place.
+    fn read_text(&self, folder: &Path, path: &str) -> Result<String, String> {
+        let bytes = read_inside(folder, path, MAX_FILE_BYTES).map_err(|it| it.to_string())?;
+        let text = match str::from_utf8(&bytes) {
+            Ok(text) if !text.contains('\0') => text,
+            _ => return Err("it is not text in UTF-8".to_owned()),
+        };
+
+        let total: usize = self.texts.values().map(String::len).sum();
+        if total + text.len() > MAX_TOTAL_BYTES {
+            let limit = MAX_TOTAL_BYTES >> 20;
+            return Err(format!("only {limit} MiB of text are kept"));
+        }
+        Ok(normalize_text(text))
+    }
+}
+
+fn is_generated(entry: &DirEntry) -> bool {
+    let name = entry.file_name().to_string_lossy();
+    name.starts_with('.') || GENERATED.contains(&&*name)
+}
