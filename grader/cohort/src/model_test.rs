@@ -11,6 +11,7 @@ use super::CohortError;
 
 mod fixture;
 mod fresh;
+mod marking;
 mod model;
 mod scenarios;
 mod term;

@@ -198,7 +198,7 @@ impl Line {
 }
 
 /// Returns whether the judgement may be about another attempt with the same sources as that of
-/// `subject`. Classes do not keep other files, such as a written answer.
+/// `subject`. A row does not name the other files, such as a written answer.
 fn may_be_for_similar_attempt(
     judgement: &Judgement,
     criterion: &ManualCriterion,
