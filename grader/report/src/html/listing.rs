@@ -56,7 +56,7 @@ fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
                 div.line.commented[is_commented] id=[id] data-number=(number) { code { (line) } }
 
                 @for note in notes.iter().filter(|note| note.line == number) {
-                    p.note.severe[note.kind <= NoteKind::Panic] { (prose(&note.text)) }
+                    p.finding.severe[note.kind <= NoteKind::Panic] { (prose(&note.text)) }
                 }
                 @for (_, comment) in comments.iter().filter(|(range, _)| *range.end() == number) {
                     (inline(exercise, comment))

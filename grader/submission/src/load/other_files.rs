@@ -140,3 +140,33 @@ fn is_generated(entry: &DirEntry) -> bool {
     let name = entry.file_name().to_string_lossy();
     name.starts_with('.') || GENERATED.contains(&&*name)
 }
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn text_is_kept_and_everything_else_is_named() {
+        let dir = tempfile::tempdir().unwrap();
+        let folder = dir.path().join("ex");
+        fs::create_dir_all(folder.join("tests")).unwrap();
+        fs::create_dir_all(folder.join("target/debug")).unwrap();
+        fs::write(folder.join("tests/mine.rs"), "one\r\n").unwrap();
+        fs::write(folder.join("target/debug/log"), "text").unwrap();
+        fs::write(folder.join("plot.png"), [0, 1]).unwrap();
+        fs::write(folder.join("long.txt"), "a".repeat(300 << 10)).unwrap();
+        fs::write(dir.path().join("private"), "text").unwrap();
+        std::os::unix::fs::symlink("../private", folder.join("link")).unwrap();
+
+        let mut files = FileSet::default();
+        files.add_folder(&folder, "", usize::MAX);
+        let kept = ("tests/mine.rs".to_owned(), "one\n".to_owned());
+        assert_eq!(Vec::from_iter(files.texts), [kept]);
+        assert_eq!(
+            Vec::from_iter(files.left_out.keys()),
+            ["link", "long.txt", "plot.png", "target/"]
+        );
+    }
+}
