@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::{CommandFactory, Parser, Subcommand};
 
 use crate::{
-    Common, cohort, explain, grade, handout, help, history, init, kit, new, output, replay, report,
-    rescore, rubric, sample, schema, selection, session, similarity, term, verify, watch,
+    Common, cohort, explain, grade, handout, help, history, init, kit, mark, new, output, replay,
+    report, rescore, rubric, sample, schema, selection, session, similarity, term, verify, watch,
 };
 
 /// Help is wrapped at this width on a wider terminal.
@@ -53,6 +53,8 @@ pub(crate) enum Command {
     /// Show an exercise: statement, requirements, checks
     #[command(mut_arg("positional", |arg| arg.help("The exercises, such as ex07")))]
     Show(selection::Named),
+    /// Read, comment on and mark the code of a graded class in a browser
+    Mark(mark::MarkArgs),
     /// Recompute the marks of a class after editing rubrics or adjustments, without compiling
     Rescore(rescore::RescoreArgs),
     /// List the changes to the marks of a class, or return to an earlier state
@@ -114,6 +116,7 @@ impl Command {
             Self::Cohort(_)
                 | Self::CohortTask(_)
                 | Self::Merge(_)
+                | Self::Mark(_)
                 | Self::Rescore(_)
                 | Self::History(_)
                 | Self::Term(_)

@@ -9,8 +9,8 @@ use clap::{ArgMatches, FromArgMatches, ValueEnum};
 use crate::args::{self, Cli, Command};
 use crate::{
     CliError, Common, Exit, Program, SandboxArg, catalog, cohort, doctor, explain, grade, handout,
-    history, init, kit, new, output, replay, report, rescore, rubric, sample, schema, similarity,
-    term, verify, watch,
+    history, init, kit, mark, new, output, replay, report, rescore, rubric, sample, schema,
+    similarity, term, verify, watch,
 };
 use moulinette_host::{advice, cache, signals, waiting};
 use moulinette_model::command_line::{self, Context};
@@ -108,6 +108,7 @@ fn run(command: Command, common: &Common) -> Result<Exit, CliError> {
         Command::List => catalog::list(common),
         Command::Show(named) => catalog::show(&named.ids(), common),
         Command::History(args) => history::run(&args, common),
+        Command::Mark(args) => mark::run(&args, common),
         Command::Rescore(args) => rescore::run(&args, common),
         Command::Term(args) => term::run(&args, common),
         Command::Diff { old, new } => rescore::compare(&old, &new, common),

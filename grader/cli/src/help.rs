@@ -26,6 +26,7 @@ pub const ROLES: [(&str, &[&str]); 3] = [
             "handout",
             "cohort",
             "merge",
+            "mark",
             "rescore",
             "history",
             "term",

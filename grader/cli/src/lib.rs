@@ -27,6 +27,7 @@ mod history;
 mod init;
 mod kit;
 mod last_card;
+mod mark;
 mod new;
 mod options;
 mod output;

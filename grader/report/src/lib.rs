@@ -42,6 +42,7 @@ pub mod notes;
 mod overall;
 mod page;
 pub mod replay;
+pub mod results;
 pub mod statement;
 mod terminal;
 mod view;

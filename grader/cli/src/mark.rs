@@ -1,0 +1,84 @@
+//! `moulinette mark`: serves a graded class to a marker's browser.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+
+use super::{CliError, Common, Exit, class_course, output, update};
+use moulinette_cohort::marking::{MarkerName, Marking};
+use moulinette_cohort::{Class, CohortError, Update};
+use moulinette_host::{scheduler, signals};
+use moulinette_mark::{Options, Server, Session};
+use moulinette_model::advise;
+
+#[derive(Debug, Args)]
+pub(super) struct MarkArgs {
+    /// The class directory that `cohort` wrote
+    dir: PathBuf,
+    /// The port on 127.0.0.1 to listen on [default: a free one]
+    #[arg(long, value_name = "N")]
+    port: Option<u16>,
+    /// Your name among the markers, which no other may use [default: your login]
+    #[arg(long, value_name = "NAME")]
+    marker: Option<MarkerName>,
+    /// Never send the students' names to the page
+    #[arg(long)]
+    hide_names: bool,
+}
+
+/// Prints the address of the page, and serves it until a signal arrives.
+pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
+    let class = Class::open(&args.dir)?;
+    let common = class_course::recall(&[&args.dir], common)?;
+    let marking = open(class, &common)?;
+
+    let marker = args.marker.clone().map_or_else(login, Ok)?;
+    let options = Options {
+        marker: marker.clone(),
+        hides_names: args.hide_names,
+    };
+    let dir = args.dir.clone();
+    let session = Session::new(marking, move || reopen(&dir, &common), options)?;
+
+    let server = Server::bind(args.port.unwrap_or(0)).map_err(|error| {
+        CliError::Usage(format!(
+            "cannot listen on 127.0.0.1: {error}; give another `--port`"
+        ))
+    })?;
+    let url = server.url();
+    let port = server.port();
+    output::print(&format!(
+        "Marking as {marker}. Open this address, and keep it to yourself:\n\n  {url}\n\n\
+        From another machine, first run: ssh -N -L {port}:127.0.0.1:{port} THIS-HOST\n\
+        Press Ctrl-C to stop."
+    ))?;
+
+    let stop = signals::token();
+    let served = scheduler::block_on(stop.run_until_cancelled(session.serve(server)));
+    served.transpose().map_err(CliError::failed)?;
+
+    let command = advise!("rescore {}", args.dir.display());
+    output::print(&format!(
+        "\nStopped. To bring the marks into the grades, run `{command}`"
+    ))?;
+    Ok(Exit::Done)
+}
+
+fn open(class: Class, common: &Common) -> Result<Marking, CliError> {
+    let assignment = class.manifest.assignment.clone();
+    let preview = Update::begin_preview(class);
+    let (course, catalog) = update::catalog(&preview, &[], assignment, common)?;
+    Ok(Marking::open(preview.into_class(), &course, catalog)?)
+}
+
+fn reopen(dir: &Path, common: &Common) -> Result<Marking, CohortError> {
+    let marking = open(Class::open(dir)?, common);
+    marking.map_err(|error| CohortError::Input(error.message().to_owned()))
+}
+
+fn login() -> Result<MarkerName, CliError> {
+    let name = std::env::var("USER")
+        .ok()
+        .and_then(|name| name.parse().ok());
+    name.ok_or_else(|| CliError::usage("cannot tell who is marking; give `--marker NAME`"))
+}

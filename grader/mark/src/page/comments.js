@@ -1,0 +1,84 @@
+// Shows the comments of all markers, at their lines or above the files.
+
+import { byId, formatTime, h, keepingFocus, markup } from "./dom.js";
+import { containerOf, describePlace, editComment, editedComment } from "./editor.js";
+import { comments, keyOf, remove } from "./edits.js";
+import { findLine, unfold } from "./listing.js";
+import { findCriterion, findDeduction, isMine, on, state } from "./state.js";
+
+/** The card of each comment, with the data that it was drawn from. */
+let cards = new Map();
+
+/** Returns the card of a comment. `actions` are its buttons, if any. */
+export function renderCard(comment, actions = []) {
+  const deduction = findDeduction(comment.deduction);
+  const criterion = findCriterion(comment.criterion);
+  const { place } = comment;
+
+  const isAtLine = actions.length > 0 && place && findLine(comment.exercise, place.file, place.end_line);
+  const where = place && (isAtLine ? describePlace(place) : `${place.file}, ${describePlace(place)}`);
+  const when = comment.isPending ? "not saved yet" : formatTime(comment.time);
+  const facts = [criterion?.title, criterion?.is_hidden && "hidden from students", where, when];
+
+  const text = comment.isPending ? h("p.plain", {}, comment.text) : markup("div.prose", state.review.html[comment.text]);
+  return h(isMine(comment) ? "article.card.comment.mine" : "article.card.comment", {},
+    h("header", {}, h("strong", {}, comment.marker), h("span.faint", {}, facts.filter(Boolean).join(" · ")), actions),
+    deduction && h("div.deducted", {},
+      h("strong.cost", {}, `−${deduction.points ?? "?"}`),
+      markup("div.prose", state.review.html[deduction.text])),
+    comment.text && text);
+}
+
+function renderActions(comment) {
+  if (!isMine(comment)) return [h("span")];
+  return [
+    h("button.quiet", { "onclick": () => editComment(comment), "data-focus": `edit ${comment.id}` }, "Edit"),
+    h("button.quiet", { "onclick": () => remove([comment]), "data-focus": `remove ${comment.id}` }, "Remove"),
+  ];
+}
+
+function markLines({ exercise, place }) {
+  for (let number = place.line; number <= place.end_line; number++) {
+    const line = findLine(exercise, place.file, number);
+    if (!line) return;
+    unfold(line);
+    line.element.classList.add("commented");
+  }
+}
+
+/** Draws only the cards that changed, so that nothing moves under the reader. */
+function render() {
+  for (const element of byId("listing").querySelectorAll(".commented")) element.classList.remove("commented");
+
+  const earlier = cards;
+  cards = new Map();
+  for (const comment of comments()) {
+    if (comment.place) markLines(comment);
+
+    // A bare deduction shows in the panel of its criterion.
+    const isBare = comment.deduction && !comment.place && !comment.text;
+    const key = keyOf(comment);
+    const isEdited = editedComment() && key === keyOf(editedComment());
+    if (isBare || isEdited) continue;
+
+    const data = JSON.stringify([comment, findDeduction(comment.deduction)]);
+    const old = earlier.get(key);
+    earlier.delete(key);
+    if (old?.data === data) {
+      cards.set(key, old);
+      continue;
+    }
+
+    const element = renderCard(comment, renderActions(comment));
+    cards.set(key, { data, element });
+    if (old) {
+      old.element.replaceWith(element);
+    } else {
+      containerOf(comment)?.append(element);
+    }
+  }
+  for (const { element } of earlier.values()) element.remove();
+}
+
+on("listing", () => cards.clear());
+on("marks", () => keepingFocus(render));

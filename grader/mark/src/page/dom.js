@@ -1,0 +1,65 @@
+// Builds elements. Text is always added as text; only `markup` parses HTML.
+
+export const byId = (id) => document.getElementById(id);
+
+/** Returns an element such as `h("p.faint", { title }, "text")`. Skips children that are falsy. */
+export function h(selector, attributes = {}, ...children) {
+  const [tag, ...classes] = selector.split(".");
+  const element = document.createElement(tag);
+  element.classList.add(...classes);
+
+  for (const [name, value] of Object.entries(attributes)) {
+    if (name.startsWith("on")) {
+      element.addEventListener(name.slice(2), value);
+    } else if (value !== false && value != null) {
+      element.setAttribute(name, value === true ? "" : value);
+    }
+  }
+  element.append(...children.flat().filter(Boolean));
+  return element;
+}
+
+/** Returns an element with HTML that the server has rendered and escaped. */
+export function markup(selector, html) {
+  const element = h(selector);
+  element.innerHTML = html;
+  return element;
+}
+
+export const kbd = (key) => h("kbd", {}, key);
+
+/** Runs `render`, and returns the focus to the new element that has the same `data-focus`. */
+export function keepingFocus(render) {
+  const key = document.activeElement?.dataset.focus;
+  render();
+  if (key && document.activeElement === document.body) {
+    const successor = document.querySelector(`[data-focus="${CSS.escape(key)}"]`);
+    (successor ?? byId("listing")).focus({ preventScroll: true });
+  }
+}
+
+const TOAST_MS = 6000;
+let toastTimer;
+
+/** Shows a message for a few seconds. */
+export function toast(...children) {
+  byId("toast").replaceChildren(h("p", {}, ...children));
+  clearTimeout(toastTimer);
+  toastTimer = setTimeout(() => byId("toast").replaceChildren(), TOAST_MS);
+}
+
+export const count = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
+
+export function formatTime(time) {
+  return new Date(time).toLocaleString([], { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
+}
+
+/** Reads the points in a field, with a decimal point or comma. If they are invalid, says so and returns null. */
+export function readPoints(field, maximum) {
+  const text = field.value.trim().replace(",", ".");
+  const isValid = /^(\d+(\.\d{1,2})?|\.\d{1,2})$/.test(text) && Number(text) <= maximum;
+
+  field.setCustomValidity(isValid ? "" : `Write a number from 0 to ${maximum}, with at most two decimals.`);
+  field.addEventListener("input", () => field.setCustomValidity(""), { once: true });
+  return field.reportValidity() ? Number(text) : null;
+}

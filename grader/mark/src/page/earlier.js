@@ -1,0 +1,60 @@
+// Shows what a resubmission changed, and offers to carry the earlier marks over.
+
+import { renderCard } from "./comments.js";
+import { count, h, kbd, keepingFocus } from "./dom.js";
+import { pendingEdits, save } from "./edits.js";
+import { summaryOf } from "./listing.js";
+import { findCriterion, on, state } from "./state.js";
+
+const DIFF_CLASSES = { "+": "div.added", "-": "div.removed", "@": "div.hunk" };
+
+let notices = [];
+let shown = "";
+
+/** Returns the earlier marks on which the marker has not decided. */
+function undecided() {
+  const decisions = pendingEdits().filter((edit) => ["carry_over", "dismiss"].includes(edit.kind));
+  return state.review.marks.earlier.filter(({ exercise }) => !decisions.some((edit) => edit.exercise === exercise));
+}
+
+/** Carries over the marks of the first exercise that has some. */
+export function carryOver() {
+  const [first] = undecided();
+  if (first) save({ kind: "carry_over", exercise: first.exercise });
+}
+
+function renderChange({ path, diff }) {
+  const rows = diff.split("\n").map((text) => h(DIFF_CLASSES[text[0]] ?? "div", {}, text));
+  return h("details.diff", { open: true }, h("summary", {}, h("code", {}, path)), h("pre", {}, rows));
+}
+
+function renderNotice({ exercise, points, comments, changes }, at) {
+  const given = Object.entries(points).map(([name, value]) => {
+    const criterion = findCriterion(name);
+    return criterion ? `${criterion.title} ${value} / ${criterion.maximum}` : `${name} ${value}`;
+  });
+  if (comments.length > 0) given.push(count(comments.length, "comment"));
+
+  const decide = (kind) => ({ "onclick": () => save({ kind, exercise }), "data-focus": `${kind} ${exercise}` });
+  return h("section.earlier", {},
+    h("header", {},
+      h("div", {}, h("h3", {}, "Resubmitted since it was marked"), h("p", {}, `Earlier: ${given.join(", ")}`)),
+      h("button", decide("dismiss"), "Mark afresh"),
+      h("button.primary", decide("carry_over"), "Carry over ", at === 0 && kbd("r"))),
+    changes.map(renderChange),
+    comments.length > 0 && h("details", {}, h("summary", {}, "Earlier comments"), comments.map((one) => renderCard(one))));
+}
+
+function render() {
+  const earlier = undecided();
+  const data = JSON.stringify(earlier);
+  if (data === shown) return;
+  shown = data;
+
+  for (const notice of notices) notice.remove();
+  notices = earlier.map(renderNotice);
+  earlier.forEach(({ exercise }, at) => summaryOf(exercise)?.prepend(notices[at]));
+}
+
+on("listing", () => (shown = ""));
+on("marks", () => keepingFocus(render));

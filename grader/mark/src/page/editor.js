@@ -1,0 +1,160 @@
+// The field in which a comment is written. It saves after each pause in typing, and when it closes.
+
+import { createDeduction } from "./deductions.js";
+import { byId, h, kbd } from "./dom.js";
+import { remove, saveComment, toggleDeduction } from "./edits.js";
+import { findLine, summaryOf, threadOf } from "./listing.js";
+import { newId } from "./outbox.js";
+import { clearSelection, selection } from "./selection.js";
+import { activeCriterion, deductionsOf, emit, findCriterion, findDeduction, on, state, takenCriteria } from "./state.js";
+
+const PAUSE_MS = 1000;
+
+/** The open editor: `{ comment, work, element, field, isSaved, timer }`. `comment` is as last saved. */
+let editor = null;
+
+export const editedComment = () => editor?.comment;
+
+/** Returns the element that shows a comment: below its last line, or else above the files. */
+export function containerOf({ exercise, place }) {
+  const line = place && findLine(exercise, place.file, place.end_line);
+  return line ? threadOf(line) : summaryOf(exercise);
+}
+
+export function describePlace({ line, end_line }) {
+  return line === end_line ? `line ${line}` : `lines ${line}–${end_line}`;
+}
+
+/** Starts a comment on the selected lines, or on the whole exercise if there are none. */
+export function startComment() {
+  const exercise = activeCriterion()?.exercise ?? state.work.exercises[0]?.id;
+  const subject = selection() ?? { exercise };
+
+  const taken = findCriterion(state.settings.criterion);
+  const criterion = taken?.exercise === subject.exercise ? taken.name : null;
+  open({ id: newId(), ...subject, criterion, text: "" }, false);
+}
+
+export function startCriterionComment(criterion) {
+  clearSelection();
+  open({ id: newId(), exercise: criterion.exercise, criterion: criterion.name, text: "" }, false);
+}
+
+export function editComment(comment) {
+  clearSelection();
+  open(comment, true);
+}
+
+function open(comment, isSaved) {
+  finish();
+  const container = containerOf(comment);
+  if (!container) return;
+
+  const subject = comment.place ? describePlace(comment.place) : (findCriterion(comment.criterion)?.title ?? "the whole work");
+  const label = comment.deduction ? `Add to “${findDeduction(comment.deduction)?.text}”` : `Comment on ${subject}`;
+  const field = h("textarea", { "rows": 2, "aria-label": label, "placeholder": `${label}, in Markdown`, oninput, onkeydown });
+  field.value = comment.text;
+
+  const canDeduct = !comment.deduction && criteriaOf(comment).length > 0;
+  const element = h("div.card.editor", {},
+    field,
+    canDeduct && !isSaved && renderChips(comment),
+    h("footer", {},
+      canDeduct && h("button.quiet", { onclick: keepAsDeduction }, "Keep as a deduction"),
+      h("span.faint", {}, "Saved as you type"),
+      h("button", { onclick: closeEditor }, "Done ", kbd("Esc"))));
+
+  editor = { comment, work: state.work, element, field, isSaved };
+  container.append(element);
+  emit("marks");
+  fitField();
+  field.focus({ preventScroll: true });
+  element.scrollIntoView({ block: "nearest" });
+}
+
+const criteriaOf = (comment) => takenCriteria().filter((criterion) => criterion.exercise === comment.exercise);
+
+/** Offers the existing deductions, so that the mouse need not leave the line. */
+function renderChips(comment) {
+  const chips = criteriaOf(comment).flatMap(deductionsOf).map((deduction) => {
+    const onclick = () => {
+      closeEditor();
+      toggleDeduction(deduction, comment);
+    };
+    return h("button", { onclick, title: deduction.text }, h("strong", {}, `−${deduction.points ?? "?"} `), deduction.text);
+  });
+  return chips.length > 0 && h("div.chips", {}, chips);
+}
+
+function fitField() {
+  editor.field.style.height = "auto";
+  editor.field.style.height = `${editor.field.scrollHeight}px`;
+}
+
+function oninput() {
+  fitField();
+  clearTimeout(editor.timer);
+  editor.timer = setTimeout(saveText, PAUSE_MS);
+}
+
+function onkeydown(event) {
+  if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) {
+    event.preventDefault();
+    closeEditor();
+  }
+}
+
+const isBlank = () => editor.field.value.trim() === "" && !editor.comment.deduction;
+
+function saveText() {
+  clearTimeout(editor.timer);
+  const text = editor.field.value;
+  if (text === editor.comment.text || isBlank()) return;
+
+  editor.comment = { ...editor.comment, text };
+  editor.isSaved = true;
+  saveComment(editor.comment, editor.work);
+}
+
+/** Saves the text and removes the editor. A comment whose text was deleted goes too. */
+function finish() {
+  if (!editor) return;
+  saveText();
+
+  const { comment, work, element, isSaved } = editor;
+  const isDeleted = isSaved && isBlank();
+  editor = null;
+  element.remove();
+  if (isDeleted) remove([comment], work);
+}
+
+export function closeEditor() {
+  finish();
+  clearSelection();
+  emit("marks");
+  byId("listing").focus({ preventScroll: true });
+}
+
+function keepAsDeduction() {
+  saveText();
+  const comment = { ...editor.comment, text: editor.field.value };
+  const criteria = criteriaOf(comment);
+  closeEditor();
+  createDeduction(criteria, comment);
+}
+
+/** Moves the editor into a listing that was drawn again, or closes it if that shows other work. */
+on("listing", () => {
+  if (!editor) return;
+  if (editor.work.student !== state.work.student || editor.work.upload !== state.work.upload) {
+    finish();
+    return;
+  }
+  containerOf(editor.comment).append(editor.element);
+  editor.field.focus();
+});
+
+on("comment", startComment);
+
+// This listener must precede the one of the outbox, which warns of edits that are not sent.
+addEventListener("beforeunload", () => editor && saveText(), { capture: true });

@@ -1,0 +1,182 @@
+// The student's files: their lines, the findings at those lines, and the folds of starter code.
+
+import { byId, count, h, markup } from "./dom.js";
+import { state } from "./state.js";
+
+/** The starter lines that stay visible around the student's own. */
+const CONTEXT = 3;
+/** Fewer lines than this are not worth a fold. */
+const MIN_FOLD = 4;
+const NOTE_LABELS = { error: "Error", warning: "Warning", lint: "Lint", panic: "Panic" };
+
+/** All lines in order, each `{ index, exercise, file, number, element, fold }`. */
+export let lines = [];
+/** The lines of each file, by exercise and path. */
+let linesByFile = new Map();
+/** The element above the files of each exercise, for whatever has no line. */
+let summaries = new Map();
+
+const fileKey = (exercise, path) => `${exercise}/${path}`;
+
+export function findLine(exercise, path, number) {
+  return linesByFile.get(fileKey(exercise, path))?.[number - 1];
+}
+
+export const summaryOf = (exercise) => summaries.get(exercise);
+
+/** Returns the line that a node is part of, unless it is in a comment or a finding. */
+export function lineAt(node) {
+  const element = node instanceof Element ? node : node?.parentElement;
+  return lines[element?.closest(".line")?.dataset.index];
+}
+
+/** Returns the element below a line that holds its findings and comments. */
+export function threadOf(line) {
+  unfold(line);
+  if (!line.thread) {
+    line.thread = h("div.thread");
+    line.element.after(line.thread);
+  }
+  return line.thread;
+}
+
+export function unfold({ fold }) {
+  if (!fold) return;
+  fold.button.remove();
+  for (const line of fold.lines) {
+    line.element.hidden = false;
+    line.fold = null;
+  }
+}
+
+export function renderListing() {
+  lines = [];
+  linesByFile = new Map();
+  summaries = new Map();
+  byId("tabs").replaceChildren();
+
+  const sections = state.work.exercises.map(renderExercise);
+  const nothing = h("p.empty", {}, "This student has no upload that could be read.");
+  byId("listing").replaceChildren(...(sections.length > 0 ? sections : [nothing]));
+  showCurrentTab();
+}
+
+function renderExercise(exercise) {
+  const isAlone = state.work.exercises.length === 1;
+  const summary = h("div.summary");
+  summaries.set(exercise.id, summary);
+
+  const files = exercise.files.map((file) => {
+    const section = renderFile(exercise, file);
+    addTab(isAlone ? file.label : `${exercise.id}/${file.label}`, section);
+    return section;
+  });
+
+  const leftOut = exercise.left_out.length > 0 && renderLeftOut(exercise.left_out);
+  if (leftOut) addTab(`${exercise.left_out.length} not shown`, leftOut);
+
+  const nothing = files.length === 0 && h("p.empty", {}, "No files were handed in.");
+  return h("section.exercise", {}, !isAlone && h("h2", {}, exercise.title), summary, nothing, files, leftOut);
+}
+
+function renderLeftOut(files) {
+  const items = files.map((file) => h("li", {}, h("code", {}, file.path), " ", h("span.faint", {}, file.reason)));
+  return h("section.file.left-out", {}, h("h3", {}, "Not shown"), h("ul", {}, items));
+}
+
+function renderFile(exercise, file) {
+  const own = file.lines.map((html, at) => {
+    const index = lines.length + at;
+    const selector = file.is_starter[at] ? "div.line.starter" : "div.line";
+    const element = h(selector, { "data-index": index }, h("span.number", {}, `${at + 1}`), markup("code", html));
+    return { index, exercise: exercise.id, file: file.path, number: at + 1, element };
+  });
+  lines = lines.concat(own);
+  linesByFile.set(fileKey(exercise.id, file.path), own);
+
+  const body = h("div.lines");
+  for (const line of own) body.append(line.element);
+
+  for (const note of file.notes) {
+    // An error about the end of a file may lie beyond its last line.
+    const line = own[note.line - 1] ?? own.at(-1);
+    const label = h("strong", {}, NOTE_LABELS[note.kind]);
+    line.element.classList.add(`has-${note.kind}`);
+    threadOf(line).append(h(`div.note.${note.kind}`, {}, label, h("span", {}, note.text)));
+  }
+  if (!state.settings.showStarter) foldStarter(exercise, file, own);
+
+  return h("section.file", {}, h("h3", {}, h("code", {}, file.label), h("span.faint", {}, describe(file))), body);
+}
+
+function describe(file) {
+  const changed = file.is_starter.filter((isStarter) => !isStarter).length;
+  let size = count(file.lines.length, "line");
+  if (changed === 0) {
+    size = file.is_starter.length > 0 ? "same as the starter" : "empty";
+  } else if (changed < file.lines.length) {
+    size = `${changed} of ${size} by the student`;
+  }
+  return file.is_graded ? size : `${size}, not graded`;
+}
+
+/** Folds each run of starter lines that is far from the student's lines and from any remark. */
+function foldStarter(exercise, file, own) {
+  const isKept = own.map((line, at) => !file.is_starter[at] || Boolean(line.thread));
+  for (const { exercise: id, place } of state.review.marks.comments) {
+    if (id === exercise.id && place?.file === file.path) isKept.fill(true, place.line - 1, place.end_line);
+  }
+
+  let run = [];
+  for (const [at, line] of own.entries()) {
+    if (isKept.slice(Math.max(0, at - CONTEXT), at + CONTEXT + 1).includes(true)) {
+      addFold(run);
+      run = [];
+    } else {
+      run.push(line);
+    }
+  }
+  addFold(run);
+}
+
+function addFold(run) {
+  if (run.length < MIN_FOLD) return;
+
+  const button = h("button.fold", { onclick: () => unfold(run[0]) }, `${run.length} lines of the starter`);
+  const fold = { button, lines: run };
+  run[0].element.before(button);
+  for (const line of run) {
+    line.element.hidden = true;
+    line.fold = fold;
+  }
+}
+
+const sectionsByTab = new WeakMap();
+
+function addTab(label, section) {
+  const onclick = () => {
+    section.scrollIntoView();
+    selectTab(tab);
+  };
+  const tab = h("button", { tabindex: -1, onclick }, label);
+  sectionsByTab.set(tab, section);
+  byId("tabs").append(tab);
+}
+
+function selectTab(tab) {
+  byId("tabs").querySelector("[aria-current]")?.removeAttribute("aria-current");
+  tab?.setAttribute("aria-current", "true");
+  tab?.scrollIntoView({ block: "nearest", inline: "nearest" });
+}
+
+/** Highlights the tab of the file at the top of the view, unless the chosen one is still in view. */
+function showCurrentTab() {
+  const view = byId("listing").getBoundingClientRect();
+  const bounds = (tab) => sectionsByTab.get(tab).getBoundingClientRect();
+
+  const chosen = byId("tabs").querySelector("[aria-current]");
+  if (chosen && bounds(chosen).top >= view.top && bounds(chosen).bottom <= view.bottom) return;
+  selectTab([...byId("tabs").children].find((tab) => bounds(tab).bottom > view.top + 40));
+}
+
+byId("listing").addEventListener("scroll", showCurrentTab, { passive: true });

@@ -1,0 +1,85 @@
+// Sends edits in order, and keeps each until the server has it on disk.
+//
+// The queue survives a reload. Each edit has an ID, so sending it twice does no harm.
+
+import { call } from "./api.js";
+import { emit, state } from "./state.js";
+
+const RETRY_MS = 2000;
+/** The statuses with which the server refuses an edit for good. */
+const REFUSALS = [400, 413];
+
+const stored = JSON.parse(sessionStorage.getItem("outbox"));
+
+/** Event: "outbox". */
+export const outbox = {
+  /** The requests that are not saved yet. */
+  pending: stored?.pending ?? [],
+  /** The requests that the server refused, each with the `reason`. */
+  refused: stored?.refused ?? [],
+  /** The error that holds up `pending`, if any. */
+  error: null,
+};
+
+let isSending = false;
+let retryTimer;
+
+export const newId = () => crypto.randomUUID();
+
+/** Queues a request that writes. */
+export function send(request) {
+  outbox.pending.push({ ...request, id: newId(), owner: state.class.owner });
+  store();
+  flush();
+}
+
+/** Sends the queue, unless that is under way. */
+export async function flush() {
+  if (isSending) return;
+  isSending = true;
+  clearTimeout(retryTimer);
+
+  while (outbox.pending.length > 0) {
+    if (!(await sendFirst())) {
+      retryTimer = setTimeout(flush, RETRY_MS);
+      break;
+    }
+  }
+  isSending = false;
+}
+
+/** Returns whether the first request has left the queue. */
+async function sendFirst() {
+  const [request] = outbox.pending;
+  let reply;
+  try {
+    reply = await call(request);
+  } catch (error) {
+    if (!REFUSALS.includes(error.status)) {
+      outbox.error = error;
+      emit("outbox");
+      return false;
+    }
+    outbox.refused.push({ request, reason: error.message });
+  }
+
+  outbox.pending.shift();
+  outbox.error = null;
+  if (reply) emit("reply", reply);
+  store();
+  return true;
+}
+
+export function forgetRefusal(refusal) {
+  outbox.refused = outbox.refused.filter((other) => other !== refusal);
+  store();
+}
+
+function store() {
+  emit("outbox");
+  sessionStorage.setItem("outbox", JSON.stringify({ pending: outbox.pending, refused: outbox.refused }));
+}
+
+addEventListener("beforeunload", (event) => {
+  if (outbox.pending.length > 0) event.preventDefault();
+});

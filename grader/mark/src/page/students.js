@@ -1,0 +1,178 @@
+// The list of students: the marker's part of the class, the progress, and whom to open next.
+
+import { byId, h } from "./dom.js";
+import { changeSettings, emit, nameOf, on, state, takenCriteria, titleOf } from "./state.js";
+
+const STATUS_LABELS = {
+  unmarked: "Not marked",
+  started: "Partly marked",
+  marked: "Marked",
+  disputed: "Markers disagree",
+  outdated: "Changed since it was marked",
+  absent: "Nothing to mark",
+};
+
+/** The students of the marker's share, in the order of the list. */
+let listed = [];
+/** The button of each of them, by key. */
+let buttons = new Map();
+
+export const listedStudents = () => listed;
+
+export function findStudent(key) {
+  return state.class.students.find((student) => student.key === key);
+}
+
+/** Sums up the stages of the criteria that the marker has taken. */
+function statusOf(student, criteria = takenCriteria()) {
+  const stages = criteria.map((criterion) => student.criteria[criterion.name]).filter(Boolean);
+  if (stages.includes("disputed")) return "disputed";
+  if (stages.includes("outdated") || student.has_earlier) return "outdated";
+  if (stages.length > 0 && stages.every((stage) => stage === "marked")) return "marked";
+  if (!student.has_upload || stages.length === 0) return "absent";
+  return stages.includes("marked") ? "started" : "unmarked";
+}
+
+export function needsMarking(student) {
+  return !["marked", "absent"].includes(statusOf(student));
+}
+
+/** Returns the other students of the list, from the one after the open student, around its end. */
+export function following() {
+  const at = listed.findIndex((student) => student.key === state.work?.student);
+  return [...listed.slice(at + 1), ...listed.slice(0, Math.max(at, 0))];
+}
+
+/** Returns the marker's share. The order of keys is the same for all markers, and hides the names. */
+function selectShare() {
+  const { share, shares, hideNames } = state.settings;
+  const all = state.class.students;
+  const boundary = (number) => Math.round((all.length * number) / shares);
+  const students = all.slice(boundary(share - 1), boundary(share));
+
+  const collator = new Intl.Collator([], { numeric: true });
+  return hideNames ? students : students.sort((a, b) => collator.compare(a.name ?? "", b.name ?? ""));
+}
+
+function renderList() {
+  const students = selectShare();
+  const isSame = (student, at) => student.key === listed[at].key && buttons.get(student.key).textContent === nameOf(student);
+  const isUnchanged = students.length === listed.length && students.every(isSame);
+  listed = students;
+
+  if (!isUnchanged) {
+    buttons = new Map(listed.map((student) => [student.key, createButton(student)]));
+    byId("students").replaceChildren(...[...buttons.values()].map((button) => h("li", {}, button)));
+    filter();
+    showOpenStudent();
+  }
+  listed.forEach(showStatus);
+  renderProgress();
+}
+
+// The list is no stop for the Tab key, which would have to pass the whole class.
+function createButton(student) {
+  return h("button", { tabindex: -1, onclick: () => emit("open", student.key) }, nameOf(student));
+}
+
+function showStatus(student) {
+  const button = buttons.get(student.key);
+  const status = statusOf(student);
+  if (button && button.dataset.status !== status) {
+    button.dataset.status = status;
+    button.title = STATUS_LABELS[status];
+  }
+}
+
+function renderProgress() {
+  const criteria = takenCriteria();
+  const statuses = listed.map((student) => statusOf(student, criteria));
+  const number = (wanted) => statuses.filter((status) => status === wanted).length;
+  const total = listed.length - number("absent");
+
+  const disputed = number("disputed") > 0 ? `, ${number("disputed")} disputed` : "";
+  const text = `${number("marked")} of ${total} marked${disputed}`;
+  byId("progress-text").textContent = criteria.length > 0 ? text : "Comments only";
+  byId("progress").value = total > 0 ? number("marked") / total : 0;
+}
+
+function showOpenStudent() {
+  byId("students").querySelector("[aria-current]")?.removeAttribute("aria-current");
+  const button = buttons.get(state.work?.student);
+  button?.setAttribute("aria-current", "true");
+  button?.scrollIntoView({ block: "nearest" });
+}
+
+/** Takes over the stages of a student from the marks that the server has just sent. */
+export function updateProgress(key, marks) {
+  const student = findStudent(key);
+  if (!student) return;
+
+  for (const name of Object.keys(student.criteria)) {
+    student.criteria[name] = marks.criteria[name]?.stage;
+  }
+  student.has_earlier = marks.earlier.length > 0;
+  showStatus(student);
+  renderProgress();
+}
+
+const withoutAccents = (text) => text.normalize("NFD").replace(/\p{Mark}/gu, "").toLowerCase();
+
+/** Hides the students who do not match the search. Returns the first who does. */
+function filter() {
+  const wanted = withoutAccents(byId("search").value.trim());
+  let first = null;
+  for (const student of listed) {
+    const isMatch = withoutAccents(nameOf(student)).includes(wanted);
+    buttons.get(student.key).parentElement.hidden = !isMatch;
+    if (isMatch) first ??= student;
+  }
+  return first;
+}
+
+function renderSettings() {
+  const { criterion, share, shares, hideNames, showStarter } = state.settings;
+  const options = state.class.criteria.map((criterion) => new Option(titleOf(criterion), criterion.name));
+  byId("only-criterion").replaceChildren(new Option("All", ""), ...options);
+  byId("only-criterion").value = criterion;
+  byId("share").value = share;
+  byId("shares").value = shares;
+  byId("hide-names").checked = hideNames || state.class.hides_names;
+  byId("hide-names").disabled = state.class.hides_names;
+  byId("show-starter").checked = showStarter;
+
+  const criteria = byId("only-criterion").value ? titleOf(takenCriteria()[0]) : "All criteria";
+  byId("part-summary").textContent = `${criteria}, ${shares > 1 ? `share ${share} of ${shares}` : "everyone"}`;
+}
+
+function readPart() {
+  const read = (id) => Math.max(1, Math.trunc(byId(id).valueAsNumber) || 1);
+  const share = read("share");
+  const shares = Math.max(share, read("shares"));
+  changeSettings({ criterion: byId("only-criterion").value, share, shares });
+}
+
+byId("part").addEventListener("change", readPart);
+byId("hide-names").addEventListener("change", (event) => changeSettings({ hideNames: event.target.checked }));
+byId("show-starter").addEventListener("change", (event) => changeSettings({ showStarter: event.target.checked }));
+byId("search").addEventListener("input", filter);
+byId("search").addEventListener("keydown", (event) => {
+  const first = event.key === "Enter" && filter();
+  if (!first) return;
+  event.preventDefault();
+  event.target.value = "";
+  filter();
+  emit("open", first.key);
+});
+
+on("class", () => {
+  byId("assignment").textContent = state.class.assignment;
+  byId("marker").textContent = state.class.marker;
+  if (!byId("part").contains(document.activeElement)) renderSettings();
+  renderList();
+});
+on("settings", () => {
+  renderSettings();
+  renderList();
+});
+on("work", showOpenStudent);

@@ -1,0 +1,99 @@
+//! The students as the page knows them: by a key that shows no name, and with one entry per team.
+
+use std::collections::{BTreeMap, HashMap};
+
+use serde::Serialize;
+
+use moulinette_cohort::CohortError;
+use moulinette_cohort::marking::{Progress, Stage};
+use moulinette_report::escape;
+
+/// The hexadecimal digits of a key.
+const KEY_DIGITS: usize = 16;
+/// The digits of its key that are shown in place of a name.
+const ALIAS_DIGITS: usize = 6;
+
+/// Translates between student IDs and keys. Every marker's server gives a student the same key.
+pub(crate) struct Keys {
+    keys_by_id: HashMap<String, String>,
+    ids_by_key: HashMap<String, String>,
+}
+
+/// A student or a team in the page's list.
+#[derive(Serialize)]
+pub(crate) struct Entry {
+    key: String,
+    alias: String,
+    /// Absent if names are hidden.
+    name: Option<String>,
+    has_upload: bool,
+    has_earlier: bool,
+    criteria: BTreeMap<String, Stage>,
+}
+
+impl Keys {
+    pub(crate) fn new(overview: &[Progress]) -> Self {
+        let mut keys_by_id = HashMap::new();
+        let mut ids_by_key = HashMap::new();
+        for progress in overview {
+            let id = progress.student.to_string();
+            let key = key_of(progress);
+
+            // The members of a team share their marks, so the first stands for all.
+            ids_by_key.entry(key.clone()).or_insert_with(|| id.clone());
+            keys_by_id.insert(id, key);
+        }
+        Self {
+            keys_by_id,
+            ids_by_key,
+        }
+    }
+
+    pub(crate) fn id(&self, key: &str) -> Result<&str, CohortError> {
+        let id = self.ids_by_key.get(key).map(String::as_str);
+        id.ok_or_else(|| CohortError::Input("the class has no such student".to_owned()))
+    }
+
+    /// Returns the key of a student, unless another member stands for their team.
+    pub(crate) fn key(&self, id: &str) -> Option<&str> {
+        let key = self.keys_by_id.get(id)?;
+        (self.ids_by_key[key] == id).then_some(key.as_str())
+    }
+}
+
+fn key_of(progress: &Progress) -> String {
+    let identity = match progress.team.as_str() {
+        "" => format!("student {}", progress.student),
+        team => format!("team {team}"),
+    };
+    blake3::hash(identity.as_bytes()).to_hex()[..KEY_DIGITS].to_owned()
+}
+
+/// Lists the students and teams in the order of their keys.
+pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
+    let mut members_by_key: BTreeMap<String, Vec<Progress>> = BTreeMap::new();
+    for progress in overview {
+        let members = members_by_key.entry(key_of(&progress)).or_default();
+        members.push(progress);
+    }
+
+    let mut entries = Vec::new();
+    for (key, members) in members_by_key {
+        let first = &members[0];
+        let names = Vec::from_iter(members.iter().map(|member| member.name.as_str())).join(", ");
+        let (kind, name) = match first.team.as_str() {
+            "" => ("Student", names),
+            team => ("Team", format!("{team}: {names}")),
+        };
+
+        entries.push(Entry {
+            alias: format!("{kind} {}", key[..ALIAS_DIGITS].to_uppercase()),
+            key,
+            name: (!hides_names).then(|| escape::line(&name)),
+            has_upload: first.has_upload,
+            has_earlier: first.has_earlier,
+            criteria: first.criteria.clone(),
+        });
+    }
+    entries
+}

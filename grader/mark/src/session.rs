@@ -1,0 +1,215 @@
+//! Answers the calls of the page, for one marker and one class.
+
+use std::io;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use hyper::StatusCode;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::http::{Server, describe_failure};
+use crate::roster::{self, Keys};
+use crate::views;
+use moulinette_cohort::CohortError;
+use moulinette_cohort::marking::{DeductionEdit, Edit, MarkerName, Marking};
+
+/// The settings of a [`Session`].
+pub struct Options {
+    /// The author of all entries.
+    pub marker: MarkerName,
+    /// Whether the page is never sent the names of students.
+    pub hides_names: bool,
+}
+
+type Open = dyn Fn() -> Result<Marking, CohortError> + Send + Sync;
+
+/// One marker's view of a class. It follows the class when that is graded or scored again.
+pub struct Session {
+    options: Options,
+    /// Names the class and the marker. A tab that outlived another server must not write here.
+    owner: String,
+    open: Box<Open>,
+    current: Mutex<Arc<OpenClass>>,
+}
+
+/// The class as it was last read.
+struct OpenClass {
+    marking: Marking,
+    keys: Keys,
+    /// Counts the readings, so that the page can tell when to load everything again.
+    version: u64,
+}
+
+/// The body of a request. `student` is a key, and `id` makes a repeated edit harmless.
+#[derive(Deserialize)]
+#[serde(tag = "call", rename_all = "snake_case")]
+enum Call {
+    Class,
+    Student {
+        student: String,
+    },
+    Review {
+        student: String,
+    },
+    Save {
+        owner: String,
+        id: String,
+        student: String,
+        upload: String,
+        edit: Edit,
+    },
+    SaveDeduction {
+        owner: String,
+        id: String,
+        student: String,
+        edit: DeductionEdit,
+    },
+    PreviewDeduction {
+        edit: DeductionEdit,
+    },
+}
+
+/// A failed call. The page gives up an edit only if it is invalid, and otherwise tries again.
+#[derive(Debug, thiserror::Error)]
+enum CallError {
+    #[error("the request is invalid: {0}")]
+    Malformed(#[from] serde_json::Error),
+    #[error("this server is for another class or marker than the one that this tab was opened for")]
+    OtherOwner,
+    #[error("{0}")]
+    Reopening(CohortError),
+    #[error("{0}")]
+    Class(#[from] CohortError),
+}
+
+impl CallError {
+    fn status(&self) -> StatusCode {
+        match self {
+            Self::Malformed(_) | Self::Class(CohortError::Input(_)) => StatusCode::BAD_REQUEST,
+            Self::OtherOwner => StatusCode::CONFLICT,
+            Self::Reopening(_) | Self::Class(_) => StatusCode::INTERNAL_SERVER_ERROR,
+        }
+    }
+}
+
+impl Session {
+    /// Starts with `marking`, and calls `open` for a new one whenever the class has changed.
+    pub fn new(
+        marking: Marking,
+        open: impl Fn() -> Result<Marking, CohortError> + Send + Sync + 'static,
+        options: Options,
+    ) -> Result<Self, CohortError> {
+        let dir = fs_err::canonicalize(&marking.class().dir)?;
+        let identity = format!("{} {}", options.marker, dir.display());
+
+        Ok(Self {
+            options,
+            owner: blake3::hash(identity.as_bytes()).to_string(),
+            open: Box::new(open),
+            current: Mutex::new(Arc::new(OpenClass::new(marking, 0)?)),
+        })
+    }
+
+    /// Serves the page until the future is dropped. Needs a tokio runtime.
+    pub async fn serve(self, server: Server) -> io::Result<()> {
+        let handler = move |body: &[u8]| match self.answer(body) {
+            Ok(reply) => (StatusCode::OK, reply.to_string()),
+            Err(error) => (error.status(), describe_failure(error)),
+        };
+        server.accept(Box::new(handler)).await
+    }
+
+    fn answer(&self, body: &[u8]) -> Result<Value, CallError> {
+        let call = serde_json::from_slice(body)?;
+        if let Call::Save { owner, .. } | Call::SaveDeduction { owner, .. } = &call
+            && *owner != self.owner
+        {
+            return Err(CallError::OtherOwner);
+        }
+
+        let class = self.refresh().map_err(CallError::Reopening)?;
+        let OpenClass { marking, keys, .. } = &*class;
+        let marker = &self.options.marker;
+
+        let reply = match call {
+            Call::Class => self.describe(&class)?,
+            Call::Student { student } => {
+                let work = marking.work(keys.id(&student)?)?;
+                json!({ "work": views::work(&student, &work), "review": class.review(&student)? })
+            }
+            Call::Review { student } => class.review(&student)?,
+            Call::Save {
+                id,
+                student,
+                upload,
+                edit,
+                ..
+            } => {
+                marking.save(marker, &id, keys.id(&student)?, &upload, edit)?;
+                class.review(&student)?
+            }
+            Call::SaveDeduction {
+                id, student, edit, ..
+            } => {
+                marking.save_deduction(marker, &id, edit)?;
+                class.review(&student)?
+            }
+            Call::PreviewDeduction { edit } => class.preview(&edit)?,
+        };
+        Ok(reply)
+    }
+
+    /// Returns the class, after reading it again if it has changed.
+    fn refresh(&self) -> Result<Arc<OpenClass>, CohortError> {
+        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        if current.marking.is_outdated() {
+            *current = Arc::new(OpenClass::new((self.open)()?, current.version + 1)?);
+        }
+        Ok(Arc::clone(&current))
+    }
+
+    fn describe(&self, class: &OpenClass) -> Result<Value, CohortError> {
+        let marking = &class.marking;
+        let exercises = Vec::from_iter(marking.class().exercises().iter().map(ToString::to_string));
+        let assignment = marking.class().manifest.assignment.clone();
+        let hides_names = self.options.hides_names;
+
+        Ok(json!({
+            "assignment": assignment.unwrap_or_else(|| exercises.join(", ")),
+            "version": class.version,
+            "owner": self.owner,
+            "marker": self.options.marker,
+            "hides_names": hides_names,
+            "criteria": marking.criteria(),
+            "students": roster::list(marking.overview()?, hides_names),
+        }))
+    }
+}
+
+impl OpenClass {
+    fn new(marking: Marking, version: u64) -> Result<Self, CohortError> {
+        Ok(Self {
+            keys: Keys::new(&marking.overview()?),
+            marking,
+            version,
+        })
+    }
+
+    fn review(&self, key: &str) -> Result<Value, CohortError> {
+        let marks = self.marking.marks(self.keys.id(key)?)?;
+        let deductions = self.marking.deductions()?;
+        Ok(views::review(key, self.version, marks, &deductions))
+    }
+
+    fn preview(&self, edit: &DeductionEdit) -> Result<Value, CohortError> {
+        let mut effects = Vec::new();
+        for effect in self.marking.preview_deduction(edit)? {
+            if let Some(key) = self.keys.key(effect.student.as_str()) {
+                effects.push(
+                    json!({ "student": key, "before": effect.before, "after": effect.after }),
+                );
+            }
+        }
+        Ok(effects.into())
+    }
+}
