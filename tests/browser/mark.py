@@ -1,0 +1,305 @@
+"""Marks an example class in Chromium, and tests the guards of its server. Run by `.ci/browser`."""
+
+import csv
+import http.client
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from playwright.sync_api import expect, sync_playwright
+
+import mark_example as example
+
+expect.set_options(timeout=20_000)
+
+LOOKUP = "let x = *self.units.get(item).unwrap();"
+
+
+class Server:
+    """A running `moulinette mark`."""
+
+    def __init__(self, folder, marker, *options):
+        command = [os.environ["MOULINETTE"], "mark", folder, "--marker", marker, *options]
+        self.process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+        self.url = next(line.strip() for line in self.process.stdout if "http://" in line)
+        self.port, self.token = re.fullmatch(r"http://127.0.0.1:(\d+)/#token=(\w{64})", self.url).groups()
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
+        self.process.stdout.close()
+
+    def request(self, body=None, path="/api", **changes):
+        """Sends what the page would, with other headers. Returns the response and its text."""
+        host = f"127.0.0.1:{self.port}"
+        headers = {"Host": host, "Origin": f"http://{host}", "Authorization": f"Bearer {self.token}", **changes}
+        headers = {name: value for name, value in headers.items() if value is not None}
+
+        connection = http.client.HTTPConnection(host)
+        connection.request("POST" if body else "GET", path, body and json.dumps(body), headers)
+        response = connection.getresponse()
+        text = response.read().decode()
+        connection.close()
+        return response, text
+
+
+class Marking(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.root = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        example.write_course(cls.root)
+        example.write_uploads(cls.root)
+        example.grade(cls.root, cls.root / "graded")
+        playwright = cls.enterClassContext(sync_playwright())
+        cls.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"))
+        cls.addClassCleanup(cls.browser.close)
+
+    def setUp(self):
+        self.folder = shutil.copytree(self.root / "graded", self.root / self._testMethodName)
+        self.problems = []
+
+    def tearDown(self):
+        # Chromium logs each failed call, which some tests cause.
+        self.assertEqual([problem for problem in self.problems if "Failed to load resource" not in problem], [])
+
+    def serve(self, marker="kim", *options):
+        server = Server(self.folder, marker, *options)
+        self.addCleanup(server.kill)
+        return server
+
+    def open(self, server):
+        page = self.browser.new_page(viewport={"width": 1280, "height": 720})
+        self.addCleanup(page.close)
+        for event in ["console", "pageerror"]:
+            page.on(event, lambda problem: self.problems.append(str(problem)))
+        page.goto(server.url)
+        expect(page.locator(".line:visible").first).to_be_visible()
+        return page
+
+    def screenshot(self, page, name, selector="body", scheme="light"):
+        if "SCREENSHOTS" in os.environ:
+            page.emulate_media(color_scheme=scheme)
+            page.locator(selector).first.screenshot(path=Path(os.environ["SCREENSHOTS"], f"{name}.png"))
+
+    def press(self, page, *keys):
+        for key in keys:
+            page.keyboard.press(key)
+
+    def saved(self, page):
+        expect(page.locator("#saving")).to_have_text("All saved")
+
+    def go_to(self, page, name):
+        page.click(f"#students button:text('{name}')")
+        expect(page.locator("#student")).to_have_text(f"{name} Example")
+
+    def comment(self, page, code, text):
+        page.locator(".line", has_text=code).first.click()
+        page.keyboard.insert_text(text)
+        page.keyboard.press("Escape")
+
+    def deduct(self, page, points, text):
+        page.keyboard.press("d")
+        page.keyboard.type(f"{points}")
+        page.keyboard.press("Tab")
+        page.keyboard.insert_text(text)
+        page.keyboard.press("Control+Enter")
+        expect(page.locator(".deduction[aria-pressed=true]")).to_contain_text(text)
+        self.saved(page)
+
+    def give(self, page, points):
+        page.keyboard.press("p")
+        page.keyboard.type(f"{points}\n")
+        self.saved(page)
+
+    def scores(self, page):
+        return page.locator(".criterion .score strong")
+
+    def rescore(self):
+        example.moulinette("rescore", self.folder, "--apply")
+        with open(self.folder / "grades.csv", encoding="utf-8-sig") as file:
+            return {row["id"]: row["mark"] for row in csv.DictReader(file)}
+
+    def test_one_screen_has_the_files_and_the_findings(self):
+        page = self.open(self.serve())
+        expect(page.locator(".has-panic")).to_contain_text(LOOKUP)
+        expect(page.locator("#results")).to_contain_text("unknown_item_is_refused")
+        expect(page.locator("#listing")).to_contain_text("empty_stock_has_no_low_items")
+        expect(page.locator("#listing")).to_contain_text("I was not sure")
+        expect(page.locator(".left-out")).to_contain_text("plan.pdf")
+
+        starter = page.locator(".line", has_text="pub enum OrderError")
+        expect(starter).to_be_hidden()
+        page.locator(".fold").first.click()
+        expect(starter).to_be_visible()
+
+        self.go_to(page, "Cleo")
+        expect(page.locator(".has-error")).to_contain_text("entry(item)")
+
+    def test_keyboard_alone_marks_a_student(self):
+        page = self.open(self.serve())
+        self.press(page, "j", "Shift+J", "Shift+J", "c")
+        page.keyboard.type("`entry` does this with **one** lookup.")
+        self.press(page, "Escape", "e")
+        self.deduct(page, 4, "Panics where it should return an error.")
+        self.press(page, "t")
+        self.give(page, "7,5")
+
+        expect(self.scores(page)).to_have_text(["16", "7.5"])
+        expect(page.locator(".comment").first).to_contain_text("lines 23–25")
+        expect(page.locator(".comment .prose strong")).to_have_text("one")
+        expect(page.locator("#progress-text")).to_have_text("1 of 4 marked")
+        page.evaluate("document.getElementById('listing').scrollTop = 0")
+        self.screenshot(page, "marking")
+
+        self.press(page, "n")
+        expect(page.locator("#student")).to_have_text("Bob Example")
+        self.press(page, "1", "t", "f")
+        expect(self.scores(page)).to_have_text(["16", "10"])
+        self.assertEqual(float(self.rescore()["bob"]), 96)
+        self.assertIn("with <strong>one</strong> lookup", (self.folder / "reports/ada.html").read_text())
+
+    def test_two_markers_keep_their_comments_and_settle_their_points(self):
+        kim, lee = self.open(self.serve("kim")), self.open(self.serve("lee"))
+        self.comment(kim, LOOKUP, "Return an error here.")
+        self.comment(lee, LOOKUP, "Name this variable.")
+        self.give(kim, 12)
+        self.give(lee, 15)
+        self.press(kim, "t", "f")
+
+        for page in [kim, lee]:
+            expect(page.locator(".comment")).to_have_count(2)
+            expect(page.locator(".comment button:text('Edit')")).to_have_count(1)
+            expect(self.scores(page)).to_have_text(["?", "10"])
+        self.screenshot(lee, "marking-disagreement", ".criterion")
+        self.assertEqual(self.rescore()["ada"], "")
+
+        lee.click("button:text('Keep mine')")
+        expect(self.scores(kim)).to_have_text(["15", "10"])
+        self.assertNotEqual(self.rescore()["ada"], "")
+
+    def test_killed_server_loses_nothing(self):
+        server = self.serve()
+        page = self.open(server)
+        self.comment(page, LOOKUP, "Before the crash.")
+        self.saved(page)
+
+        server.kill()
+        self.comment(page, "v.sort();", "After the crash.")
+        expect(page.locator("#alerts")).to_contain_text("1 change not saved")
+        expect(page.locator("#saving")).to_have_text("Not saved")
+        self.screenshot(page, "unsaved", scheme="dark")
+
+        # Another marker's server must not take the edit.
+        other = self.serve("lee", "--port", server.port)
+        page.goto(other.url)
+        expect(page.locator("#alerts")).to_contain_text("another class or marker")
+        other.kill()
+
+        restarted = self.serve("kim", "--port", server.port)
+        page.goto(restarted.url)
+        self.saved(page)
+        expect(self.open(restarted).locator(".comment .prose")).to_have_text(["Before the crash.", "After the crash."])
+
+    def test_marks_are_carried_over_to_a_resubmission(self):
+        page = self.open(self.serve())
+        self.comment(page, "v.sort();", "Good.")
+        self.give(page, 14)
+
+        self.addCleanup(example.write_uploads, self.root)
+        example.write_crate(self.root / "uploads/ada", {**example.CLUMSY, "ADD": example.TIDY["ADD"]})
+        example.grade(self.root, self.folder)
+        expect(page.locator(".earlier .added")).to_contain_text("or_default()")
+        expect(self.scores(page)).to_have_text(["–", "–"])
+        self.screenshot(page, "marking-resubmission", ".earlier")
+
+        self.press(page, "r")
+        expect(self.scores(page)).to_have_text(["14", "–"])
+        expect(page.locator(".line.commented")).to_contain_text("v.sort();")
+
+    def test_changed_deduction_is_previewed_and_reaches_everyone(self):
+        page = self.open(self.serve())
+        page.locator(".line", has_text="self.units.clone()").click()
+        page.keyboard.insert_text("Copies the whole map.")
+        page.click("button:text('Keep as a deduction')")
+        page.keyboard.type("3\n")
+        expect(self.scores(page).first).to_have_text("17")
+
+        self.go_to(page, "Bob")
+        page.locator(".line", has_text="self.units.clone()").click()
+        self.screenshot(page, "editor")
+        page.click(".chips button")
+        self.saved(page)
+
+        page.click("button.change")
+        page.keyboard.type("5\n")
+        expect(page.locator("#effects li")).to_have_text(["Ada Example17 → 15", "Bob Example17 → 15"])
+        expect(self.scores(page).first).to_have_text("17")
+        self.screenshot(page, "marking-deduction", "#deduction")
+
+        page.click("#submit-deduction")
+        expect(self.scores(page).first).to_have_text("15")
+        self.go_to(page, "Ada")
+        expect(self.scores(page).first).to_have_text("15")
+
+    def test_markup_is_shown_as_text(self):
+        page = self.open(self.serve())
+        self.go_to(page, "Dev")
+        self.comment(page, "slanted", f"Why {example.MARKUP}?")
+        self.deduct(page, 1, example.MARKUP)
+
+        expect(page.locator(".line", has_text=example.MARKUP)).to_have_count(2)
+        expect(page.locator(".comment")).to_contain_text(example.MARKUP)
+        expect(page.locator("#tabs")).to_contain_text("<b>notes.txt")
+        expect(page.locator("body :is(i, b, script)")).to_have_count(0)
+
+    def test_shares_divide_the_class_and_names_can_be_hidden(self):
+        page = self.open(self.serve())
+        page.click("#part summary")
+        page.select_option("#only-criterion", label="Readability")
+        expect(page.locator(".criterion h3")).to_have_text(["Readability"])
+
+        names = []
+        page.fill("#shares", "2")
+        for share in "12":
+            page.fill("#share", share)
+            page.press("#share", "Enter")
+            names += page.locator("#students button").all_text_contents()
+        self.assertEqual((len(names), len(set(names))), (4, 4))
+
+        page.check("#hide-names")
+        expect(page.locator("body")).not_to_contain_text("Example")
+        _, text = self.serve("lee", "--hide-names").request({"call": "class"})
+        self.assertNotRegex(text, "Example|cleo")
+
+    def test_only_the_page_with_the_token_is_answered(self):
+        server = self.serve()
+        cases = [
+            ({}, 200),
+            ({"Host": "localhost:9", "Origin": "http://localhost:9"}, 200),
+            ({"Authorization": None}, 401),
+            ({"Authorization": f"Bearer {self.serve('lee').token}"}, 401),
+            ({"Authorization": None, "Cookie": f"token={server.token}"}, 401),
+            ({"Origin": None}, 403),
+            ({"Origin": "null"}, 403),
+            ({"Origin": "http://127.0.0.1:9"}, 403),
+            ({"Host": "localhost.example.com", "Origin": "http://localhost.example.com"}, 403),
+        ]
+        for headers, status in cases:
+            response, text = server.request({"call": "class"}, **headers)
+            self.assertEqual((response.status, "Ada" in text), (status, status == 200), headers)
+            self.assertIn("default-src 'none'; script-src 'self';", response.headers["Content-Security-Policy"])
+            self.assertIsNone(response.headers["Set-Cookie"])
+            self.assertIsNone(response.headers["Access-Control-Allow-Origin"])
+
+    def test_no_file_of_the_host_is_served(self):
+        server = self.serve()
+        for path in ["/class.json", "/reports/ada.html", "/../roster.csv", f"{self.folder}/class.json"]:
+            self.assertEqual(server.request(path=path)[0].status, 404, path)
+        self.assertEqual(server.request({"call": "student", "student": "../class"})[0].status, 400)
+        with self.assertRaises(ConnectionRefusedError):
+            http.client.HTTPConnection("127.0.0.2", int(server.port)).connect()
