@@ -24,6 +24,7 @@ mod faults;
 mod hangs;
 mod lints;
 mod load;
+mod mark;
 mod new_course;
 mod ours;
 mod program;
@@ -65,6 +66,8 @@ enum Command {
     Rescore(rescore::Rescore),
     /// Compare `term` on a large course with grading one submission
     Term(term::Term),
+    /// Compare marking by hand in a large class and in a small one
+    Mark(mark::Mark),
     /// Compare `watch` with an incremental `cargo test` after an edit to one function
     Watch(watch::Watch),
     /// Measure the overhead of the sandbox per process
@@ -122,6 +125,7 @@ fn main() -> ExitCode {
         Command::Whole(whole) => whole.run(),
         Command::Rescore(rescore) => rescore.run(),
         Command::Term(term) => term.run(),
+        Command::Mark(mark) => mark.run(),
         Command::Watch(watch) => watch.run(),
         Command::Sandbox(cost) => cost.run(),
         Command::Faults(campaign) => campaign.run(),
