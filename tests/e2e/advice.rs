@@ -108,17 +108,17 @@ fn texts_of_the_grader() -> Vec<(String, Texts)> {
         let name = entry
             .path()
             .strip_prefix(&root)
-            .unwrap()
+            .expect("the walk starts there")
             .display()
             .to_string();
         let is_test = name.contains("tests") || name.contains("model_test");
-        let read = || fs::read_to_string(entry.path()).unwrap();
+        let read = || fs::read_to_string(entry.path()).expect("it is text");
 
         let mut texts = Texts::default();
         if name.ends_with(".ftl") {
             texts.literals = read().lines().map(str::to_owned).collect();
         } else if name.ends_with(".rs") && !is_test {
-            texts.visit_file(&syn::parse_file(&read()).unwrap());
+            texts.visit_file(&syn::parse_file(&read()).expect("it compiles"));
         }
         files.push((name, texts));
     }
@@ -269,19 +269,19 @@ impl Shell {
             "#[test] fn doubles() { assert_eq!(twice::twice(2), 4); }",
         );
 
-        fs::create_dir(shell.0.path().join("bin")).unwrap();
-        symlink(PROGRAM, shell.0.path().join("bin/moulinette")).unwrap();
+        fs::create_dir(shell.0.path().join("bin")).expect("it is new");
+        symlink(PROGRAM, shell.0.path().join("bin/moulinette")).expect("it is new");
         shell
     }
 
     fn write(&self, path: &str, text: &str) {
         let path = self.0.path().join(path);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(path, text).unwrap();
+        fs::create_dir_all(path.parent().expect("it is in a folder")).expect("it can be made");
+        fs::write(path, text).expect("it can be written");
     }
 
     fn read(&self, path: &str) -> String {
-        fs::read_to_string(self.0.path().join(path)).unwrap()
+        fs::read_to_string(self.0.path().join(path)).expect("it was written")
     }
 
     fn write_crate(&self, folder: &str, body: &str) {
@@ -296,7 +296,7 @@ impl Shell {
         let path = format!(
             "{}/bin:{}",
             self.0.path().display(),
-            env::var("PATH").unwrap()
+            env::var("PATH").expect("it is set")
         );
         let mut command = Command::new("sh");
         command.args(["-c", line]).current_dir(&self.0);
@@ -315,7 +315,8 @@ impl Shell {
         let start = output
             .find(&format!("moulinette {subcommand}"))
             .expect(&output);
-        self.run(output[start..].split(['`', '\n']).next().unwrap())
+        let command = output[start..].split(['`', '\n']).next();
+        self.run(command.expect("a split has a first part"))
     }
 }
 

@@ -178,7 +178,7 @@ fn parts_merge_into_the_whole_class() {
             "other".into(),
             "the course version",
         ),
-        ("/uploads/0/key", "other".into(), "the upload `ada`"),
+        ("/uploads/0/name", "other".into(), "the upload `ada`"),
     ] {
         let mut manifest = site.json("b/class.json");
         *manifest.pointer_mut(field).unwrap() = value;

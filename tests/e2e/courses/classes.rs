@@ -40,10 +40,11 @@ fn assign(example: &Example, exercises: &str) {
 
 /// Returns the ID, the status, the mark and the number of attempts of each student.
 fn grades(example: &Example) -> Vec<String> {
-    let mut reader = csv::Reader::from_path(example.path().join("class/grades.csv")).unwrap();
+    let path = example.path().join("class/grades.csv");
+    let mut reader = csv::Reader::from_path(path).expect("the class has grades");
     let mut lines = Vec::new();
     for row in reader.deserialize::<std::collections::BTreeMap<String, String>>() {
-        let row = row.unwrap();
+        let row = row.expect("it is valid CSV");
         let cells = ["id", "status", "mark", "attempts"].map(|column| row[column].as_str());
         lines.push(cells.join("|"));
     }

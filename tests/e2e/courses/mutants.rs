@@ -37,7 +37,9 @@ fn verify(course: &Example, lines: &[usize]) -> Outcome {
         .expect("it can be made executable");
 
     let path = std::env::var("PATH").expect("it is set");
-    let home = std::env::var("CARGO_HOME").expect("cargo sets it");
+    let home = std::env::var("CARGO_HOME")
+        .or_else(|_| std::env::var("HOME").map(|home| format!("{home}/.cargo")))
+        .expect("one of them is set");
     let mut command = command();
     // Unless its own folder is in the path, cargo looks there first.
     command.env("PATH", format!("{}:{path}:{home}/bin", tools.display()));

@@ -17,7 +17,7 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
 /// The version of the kit's layout. Changing it invalidates all existing kits.
-pub(super) const LAYOUT: &str = "8";
+pub(super) const LAYOUT: &str = "9";
 
 /// The tables that only the root manifest of a workspace may have.
 const ROOT_KEYS: [&str; 3] = ["workspace", "profile", "patch"];
