@@ -26,6 +26,17 @@ const MISTAKES: [(&str, &str); 6] = [
     ("ok_or(Error::Empty)", "ok_or(Error::Full(0))"),
 ];
 
+/// The checks that all [`MISTAKES`] together fail, with an optimised judge and without.
+const FAILED_BY_MISTAKES: [&str; 7] = [
+    "budget/unique_seldom_allocates",
+    "hidden/each_value_appears_once",
+    "hidden/errors_name_their_cause",
+    "hidden/largest_is_found",
+    "hidden/shares_are_equal",
+    "hidden/values_leave_in_order",
+    "hidden/weights_are_added",
+];
+
 fn course() -> Example {
     let example = Example::new(
         REQUIREMENTS,
@@ -91,16 +102,7 @@ fn other_right_answers_pass_and_missing_items_cost_only_their_checks() {
 fn failure_is_shrunk_replayed_and_written_as_a_test() {
     let example = course();
     let graded = example.grade(&[("src/lib.rs", &edit(REFERENCE, &MISTAKES))]);
-    let expected = [
-        "budget/unique_seldom_allocates",
-        "hidden/each_value_appears_once",
-        "hidden/errors_name_their_cause",
-        "hidden/largest_is_found",
-        "hidden/shares_are_equal",
-        "hidden/values_leave_in_order",
-        "hidden/weights_are_added",
-    ];
-    assert_eq!(lost(&graded), expected);
+    assert_eq!(lost(&graded), FAILED_BY_MISTAKES);
 
     example.write("", &[("card.json", &graded.0.to_string())]);
     let replay = |check: &str| example.run(&format!("replay card.json student --check {check}"));
@@ -148,8 +150,8 @@ fn handout_grades_like_the_class_without_the_source_of_generators() {
             .expect(0)
             .json(),
     );
-    assert_eq!(lost(&at_home).len(), 7);
-    assert_eq!(lost(&at_home), lost(&in_class));
+    assert_eq!(lost(&in_class), FAILED_BY_MISTAKES);
+    assert_eq!(lost(&at_home), FAILED_BY_MISTAKES);
 
     student(&example, "init work").expect(0);
     assert_ne!(search(&example, "handout", "index_of_largest(values)"), "");
