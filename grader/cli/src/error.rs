@@ -111,7 +111,7 @@ impl From<RunError> for CliError {
     fn from(error: RunError) -> Self {
         match error {
             RunError::Kit(error) => error.into(),
-            RunError::Reference { .. } => Self::Invalid(error.to_string()),
+            RunError::Reference { .. } | RunError::Check { .. } => Self::Invalid(error.to_string()),
             _ => Self::Failed(error.to_string()),
         }
     }

@@ -14,7 +14,7 @@ use crate::property::{PropertyRunner, UNCONTROLLED, Verdict};
 use crate::replay::StoredScript;
 use crate::subject::Subject;
 use crate::timeouts::{Hangs, Timeouts};
-use crate::timing::Bench;
+use crate::timing::{Bench, InternalError};
 use crate::wire::{Budget, Event, Request, Status};
 
 mod check_result;
@@ -39,7 +39,7 @@ pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode 
     // Panics in checks are caught and reported as errors.
     panic::set_hook(Box::new(runner::os_error::report_panic));
 
-    match answer_request(checks, reference) {
+    match serve(checks, reference) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             // The grader includes this in its error message.
@@ -49,21 +49,31 @@ pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode 
     }
 }
 
-/// Reads the grader's request from standard input, carries it out, and prints the results as
-/// events. The last event is [`Event::Done`] only if nothing went wrong.
-///
-/// The request is to run checks, to replay stored counterexamples, or to measure performance
-/// budgets. `reference` drives the exercise's model solution.
-fn answer_request<L: Protocol>(
-    checks: &[Check<L>],
-    reference: Driver<L>,
-) -> Result<(), JudgeError> {
+/// Answers one request. The grader also learns of a faulty check, so that it can name its file.
+fn serve<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> Result<(), JudgeError> {
     let mut judge = Judge {
         checks,
         reference,
         events: Events::take_standard_output()?,
     };
 
+    let result = answer_request(&mut judge);
+    if let Err(JudgeError::FaultyCheck { name, message }) = &result {
+        judge.events.emit(&Event::Faulty {
+            name: name.clone(),
+            reason: message.clone(),
+        })?;
+    }
+    result
+}
+
+/// Reads the grader's request from standard input, carries it out, and prints the results as
+/// events. The last event is [`Event::Done`] only if nothing went wrong.
+///
+/// The request is to run checks, to replay stored counterexamples, or to measure performance
+/// budgets.
+fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeError> {
+    let reference = judge.reference;
     match read_request()? {
         Request::Check {
             launcher,
@@ -119,7 +129,14 @@ fn measure_budgets(
     events: &mut Events,
 ) -> Result<(), JudgeError> {
     for budget in budgets {
-        let event = bench.grade(budget)?;
+        let event = bench.grade(budget).map_err(|error| match error {
+            // This status means a panic. The others may come from the host.
+            InternalError::BaselineFailed(Status::Failed, detail) => JudgeError::FaultyCheck {
+                name: budget.id.clone(),
+                message: format!("on the reference, it {detail}"),
+            },
+            other => other.into(),
+        })?;
         events.emit(&event)?;
     }
     Ok(())

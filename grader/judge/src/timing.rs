@@ -12,6 +12,8 @@
 //! - *State* builds up as a workload runs, such as the history of a key, and may make each call
 //!   slower. A loaded host needs more iterations, so the workload is set up again at a fixed age
 //!   ([`Settings::max_age`]).
+//! - *Inputs* that an operation changes or consumes are made anew for each iteration, before the
+//!   batch. If a batch would need too many, the result is inconclusive.
 //! - *Noise* is handled by a distribution-free confidence interval of the median. Sampling
 //!   continues while it contains the limit; if effort runs out, the result is inconclusive.
 //! - *A coarse clock* cannot time a batch, so time and growth budgets are inconclusive on its host.

@@ -158,6 +158,13 @@ pub enum Event {
     Calls(Vec<ReplayedCall>),
     /// Marks the end of the output.
     Done,
+    /// Ends the output instead of `Done` if a check or a budget has a bug. The judge then fails.
+    Faulty {
+        /// Its name.
+        name: String,
+        /// A one-line explanation.
+        reason: String,
+    },
 }
 
 /// An estimate with a confidence interval.

@@ -110,7 +110,7 @@ pub use protocol::default_setup;
 pub use run::{Runner, run};
 pub use scripts::{Driver, Protocol, perform};
 pub use serving::serve;
-pub use work::{SLOWDOWN, Table, Work, work};
+pub use work::{SLOWDOWN, Table, Work, work, work_on};
 
 #[doc(hidden)]
 pub mod macros {

@@ -75,6 +75,11 @@ pub enum WorkRequest {
         /// The number of calls.
         iterations: u64,
     },
+    /// Make the inputs of the next `Run`, for a workload that [takes any](WorkOutcome::TakesInputs).
+    MakeInputs {
+        /// Their number.
+        count: u64,
+    },
 }
 
 /// The answer to a request for work.
@@ -106,6 +111,13 @@ pub enum WorkOutcome {
     Panicked(String),
     /// The workload is unknown or does not compile with the submission.
     Unavailable(String),
+    /// The workload is set up, and each of its calls takes a new input.
+    TakesInputs,
+    /// The inputs are ready.
+    InputsMade {
+        /// Bytes allocated for them.
+        bytes: u64,
+    },
 }
 
 /// Adds a value to an order-sensitive checksum.

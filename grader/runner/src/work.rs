@@ -6,8 +6,11 @@ use crate::caught::{Caught, caught};
 use crate::wire::{self, MAX_FRAME_BYTES, WorkOutcome, WorkReply, WorkRequest};
 use crate::{alloc, channel};
 
+mod inputs;
 mod slowdown;
 
+use inputs::MakeInputs;
+pub use inputs::work_on;
 pub use slowdown::SLOWDOWN;
 
 /// A repeatable operation. Its results must be the same for every correct implementation, except
@@ -46,22 +49,29 @@ macro_rules! workloads {
     };
 }
 
+/// A workload that is set up.
+struct Prepared {
+    operation: Work,
+    make_inputs: Option<MakeInputs>,
+}
+
 /// Executes workload requests until the judge closes the channel.
 pub(crate) fn serve(table: Table) -> io::Result<()> {
     let Some(mut channel) = channel::accept()? else {
         return Ok(());
     };
 
-    let mut current: Option<Work> = None;
+    let mut current: Option<Prepared> = None;
     while let Some(request) = wire::receive(&mut channel.requests, MAX_FRAME_BYTES)? {
-        let outcome = match request {
-            WorkRequest::Prepare { workload, size } => {
+        let outcome = match (request, &mut current) {
+            (WorkRequest::Prepare { workload, size }, _) => {
                 prepare(table, &workload, size, &mut current)
             }
-            WorkRequest::Run { iterations } => match &mut current {
-                Some(operation) => run(operation, iterations),
-                None => WorkOutcome::Unavailable("no workload is set up".to_owned()),
-            },
+            (WorkRequest::MakeInputs { count }, Some(prepared)) => make_inputs(prepared, count),
+            (WorkRequest::Run { iterations }, Some(prepared)) => {
+                run(&mut prepared.operation, iterations)
+            }
+            (_, None) => WorkOutcome::Unavailable("no workload is set up".to_owned()),
         };
 
         let nonce = channel.nonce;
@@ -71,23 +81,41 @@ pub(crate) fn serve(table: Table) -> io::Result<()> {
 }
 
 /// Replaces the `current` operation with that of `workload` at `size`.
-fn prepare(table: Table, workload: &str, size: u64, current: &mut Option<Work>) -> WorkOutcome {
+fn prepare(table: Table, workload: &str, size: u64, current: &mut Option<Prepared>) -> WorkOutcome {
     // Dropping the old operation runs submitted code too.
     let result = caught(|| {
         drop(current.take());
         *current = make_operation(table, workload, size);
     });
 
-    match result {
-        Ok(()) if current.is_some() => WorkOutcome::Ready,
-        Ok(()) => WorkOutcome::Unavailable(format!("there is no workload `{workload}`")),
-        Err(failure) => failure.into(),
+    match (result, current) {
+        (Ok(()), Some(prepared)) if prepared.make_inputs.is_some() => WorkOutcome::TakesInputs,
+        (Ok(()), Some(_)) => WorkOutcome::Ready,
+        (Ok(()), None) => WorkOutcome::Unavailable(format!("there is no workload `{workload}`")),
+        (Err(failure), _) => failure.into(),
     }
 }
 
-fn make_operation(table: Table, workload: &str, size: u64) -> Option<Work> {
+fn make_operation(table: Table, workload: &str, size: u64) -> Option<Prepared> {
     let (_, make) = table.iter().find(|(name, _)| *name == workload)?;
-    Some(slowdown::prepare(*make, usize::try_from(size).ok()?))
+    let operation = slowdown::prepare(*make, usize::try_from(size).ok()?);
+    Some(Prepared {
+        operation,
+        make_inputs: inputs::take_latest(),
+    })
+}
+
+/// Makes the inputs of the next `count` calls, and reports their size.
+fn make_inputs(prepared: &Prepared, count: u64) -> WorkOutcome {
+    let before = alloc::counts();
+    if let Some(make) = &prepared.make_inputs
+        && let Err(failure) = caught(|| make(count))
+    {
+        return failure.into();
+    }
+
+    let bytes = alloc::counts().bytes - before.bytes;
+    WorkOutcome::InputsMade { bytes }
 }
 
 /// Calls `operation` `iterations` times, and reports its results and its allocations.

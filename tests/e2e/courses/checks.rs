@@ -211,8 +211,75 @@ fn mistake_of_the_author_gives_no_mark() {
             "is not accepted",
         ),
         ("vec(0..5, ", "vec(-5..5, ", "which is no `u32`"),
+        (
+            "    unique(values)\n",
+            "    Vec::from_iter(std::collections::HashSet::<u32>::from_iter(unique(values)))\n",
+            "varies between runs",
+        ),
+        (
+            "unique(values).len()",
+            "unique(values)[999] as usize",
+            "`unique_seldom_allocates` has a mistake",
+        ),
     ] {
         write_checks(&example, &edit(CHECKS, &[(right, wrong)]));
-        assert_contains(&example.run("grade student").expect(70).stderr, reason);
+
+        let printed = example.run("grade student").expect(3).stderr;
+        assert_contains(&printed, "course/exercises/lists/checks.rs: `");
+        assert_contains(&printed, reason);
+    }
+}
+
+#[test]
+#[ignore = "builds a judge, and measures time"]
+fn each_run_of_a_budget_gets_a_new_input_that_is_not_measured() {
+    let budgets = "
+        /// R2: it is not quadratic.
+        #[budget(growth = 1.6, sizes = [64, 256, 1024], values = (0..size as u32).rev().collect())]
+        fn scales(values: &mut [u32]) -> u32 { lists::sort(values); values[0] }
+
+        /// R2: it is quick.
+        #[budget(time = 5, size = 500, values = (0..size as u32).rev().collect())]
+        fn is_quick(values: &mut Vec<u32>) -> u32 { lists::sort(values); values[0] }
+
+        /// R2: it works in place.
+        #[budget(allocations = 0, size = 9, seed = vec![3, 1], values = seed.clone(), (a, b) = (1, 2))]
+        fn is_in_place(seed: &[u32], mut values: Vec<u32>, a: &u32, b: u32, size: usize) -> usize {
+            assert_eq!(values, seed);
+            lists::sort(&mut values);
+            (values[0] + a + b) as usize + size
+        }
+
+        /// R2: it takes constant time.
+        #[budget(growth = 0.5, sizes = [1000, 10000, 100000], values = vec![1; size])]
+        fn is_too_quick(values: &mut [u32]) -> u32 { lists::sort(&mut values[..2]); values[0] }";
+    let reference = "pub fn sort(values: &mut [u32]) { values.sort_unstable() }";
+    let test = "#[test]\nfn sorts() { lists::sort(&mut []); }\n";
+    let example = Example::new(
+        REQUIREMENTS,
+        &[("src/lib.rs", reference), ("tests/sort.rs", test)],
+    );
+    write_checks(&example, budgets);
+
+    // It takes linear time on values that an earlier run has sorted.
+    let insertion_sort = "pub fn sort(values: &mut [u32]) {
+        for mut place in 1..values.len() {
+            while place > 0 && values[place - 1] > values[place] {
+                values.swap(place - 1, place);
+                place -= 1;
+            }
+        }
+    }";
+    for (library, verdict) in [(reference, "passed"), (insertion_sort, "failed")] {
+        let graded = example.grade(&[("src/lib.rs", library)]);
+        let checks = graded.checks();
+        assert_eq!(checks["budget/is_in_place"].0, "passed");
+        assert_eq!(checks["budget/is_too_quick"].0, "inconclusive");
+
+        if !checks["budget/scales"].1.contains("too coarse") {
+            assert_contains(checks["budget/is_too_quick"].1, "too quick to time");
+            assert_eq!(checks["budget/scales"].0, verdict);
+            assert_eq!(checks["budget/is_quick"].0, verdict);
+        }
     }
 }

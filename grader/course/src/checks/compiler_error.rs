@@ -71,13 +71,15 @@ impl CompilerError {
         let snippet = Snippet::source(&*text).path(course.label(&path));
         let mut report = title.element(snippet.annotations(annotations));
 
+        // The compiler's notes are about generated code, so the advice goes first.
+        if !advice.is_empty() {
+            report = report.element(Level::HELP.message(advice));
+        }
         for note in &self.notes {
             report = report.element(Level::NOTE.message(note));
         }
-        for help in self.help.iter().map(String::as_str).chain([advice]) {
-            if !help.is_empty() {
-                report = report.element(Level::HELP.message(help));
-            }
+        for help in &self.help {
+            report = report.element(Level::HELP.message(help));
         }
         Some(Renderer::plain().render(&[report]))
     }

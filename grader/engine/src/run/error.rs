@@ -3,9 +3,10 @@
 use std::path::PathBuf;
 
 use super::trial::TrialError;
-use moulinette_compile::context::PrepareError;
+use moulinette_compile::context::{Context, PrepareError};
 use moulinette_compile::kit::KitError;
 use moulinette_compile::rustc::BuildError;
+use moulinette_course::checks;
 use moulinette_host::workdir::WorkdirError;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
@@ -38,6 +39,16 @@ pub enum RunError {
         /// Each test that did not pass, or the reason why none could run.
         problems: Vec<String>,
     },
+    /// A check or a budget of a `checks.rs` goes wrong on the reference.
+    #[error("{file}: `{name}` has a mistake, so no mark is given\n  {reason}")]
+    Check {
+        /// The path of the file, for its author.
+        file: String,
+        /// The name of the function.
+        name: String,
+        /// The mistake.
+        reason: String,
+    },
     /// The toolchain did not pass its trial, although the host can run programs.
     #[error(
         "cannot grade with {toolchain}, so no mark is given: {reason}\nset RUSTC to the compiler of another Rust release, or install a newer moulinette"
@@ -56,6 +67,23 @@ pub enum RunError {
     /// A working directory could not be created.
     #[error(transparent)]
     Workdir(#[from] WorkdirError),
+}
+
+impl RunError {
+    /// Converts the `error` of a judge. A faulty check is blamed on the exercise's `checks.rs`, if
+    /// there is one.
+    pub(super) fn of_judge(error: JudgeError, context: &Context) -> Self {
+        let course = &context.env.course;
+        let path = checks::path(&context.package.exercise.id);
+        match error {
+            JudgeError::Faulty { name, reason } if course.bytes(&path).is_some() => Self::Check {
+                file: course.label(&path),
+                name,
+                reason,
+            },
+            other => other.into(),
+        }
+    }
 }
 
 impl From<BuildError> for RunError {
@@ -79,6 +107,14 @@ pub enum JudgeError {
         termination: String,
         /// The tail of its standard error.
         stderr: String,
+    },
+    /// A check or a budget has a bug.
+    #[error("bug in the check `{name}`: {reason}; report it to the author of the course")]
+    Faulty {
+        /// Its name.
+        name: String,
+        /// The bug.
+        reason: String,
     },
     /// Another process killed or stopped the judge or its runner.
     #[error(

@@ -91,7 +91,8 @@ impl CheckJob<'_> {
     pub fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<Vec<CheckRecord>, RunError> {
         self.settle(ids, |checking, ids| {
             let names: Vec<_> = ids.iter().map(CheckId::name).collect();
-            Ok(checking.hidden(&names, hangs)?)
+            let attempts = checking.hidden(&names, hangs);
+            attempts.map_err(|error| RunError::of_judge(error, self.context))
         })
     }
 

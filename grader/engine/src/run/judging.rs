@@ -126,6 +126,10 @@ pub(super) fn run(
         });
     }
     if !termination.success() {
+        let mut events = parse_events(&outcome.stdout).unwrap_or_default();
+        if let Some(Event::Faulty { name, reason }) = events.pop() {
+            return Err(JudgeError::Faulty { name, reason });
+        }
         return Err(failure(judge, &outcome, termination.to_string()));
     }
 

@@ -58,7 +58,8 @@ pub(super) fn measure(
             judge_scratch: workdir.scratch("measure-judge")?,
             env,
         };
-        Ok(measuring.measure(&budgets, hangs)?)
+        let attempts = measuring.measure(&budgets, hangs);
+        attempts.map_err(|error| RunError::of_judge(error, context))
     })
 }
 

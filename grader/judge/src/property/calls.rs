@@ -18,6 +18,10 @@ use crate::calls::Calls;
 /// The number of scripts in a row that may be skipped because the reference panics.
 const MAX_SKIPPED: usize = 1000;
 
+/// The number of runs in which the reference must pass a script that the submission fails. If its
+/// answer varies, as the order of a `HashSet` does, it may pass one by chance.
+const CONFIRMATIONS: usize = 16;
+
 /// Each script draws the weight of each operation from these. State builds up in a script that
 /// seldom or never calls the operations that remove it.
 const WEIGHTS: [usize; 4] = [0, 1, 1, 4];
@@ -33,6 +37,10 @@ enum AuthorError {
     AlwaysPanics,
     #[error("the reference's own answer to `{0}` is not accepted; correct it, or the check")]
     NotAccepted(String),
+    #[error(
+        "the reference's answer to `{0}` varies between runs; sort it if its order is free, or judge it with `accept`"
+    )]
+    Varies(String),
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
@@ -131,9 +139,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         found_after: u32,
         property: Property<'_, L>,
     ) -> Result<Verdict, AuthorError> {
-        if self.reference_fails(&failure.script, property) {
-            return Err(AuthorError::NotAccepted(failure.script[0].to_string()));
-        }
+        self.confirm_with_reference(&failure.script, property)?;
 
         let is_shrunk = self.shrinks && failure.fault.has_script();
         if is_shrunk {
@@ -148,6 +154,28 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             failure = shrinker::shrink_trees(&mut attempt_if_valid, failure, steps, cases);
         }
         Ok(self.report(&failure, is_shrunk, found_after, property))
+    }
+
+    /// Fails unless the reference always passes `script`.
+    fn confirm_with_reference(
+        &mut self,
+        script: &[L::Step],
+        property: Property<'_, L>,
+    ) -> Result<(), AuthorError> {
+        for _ in 0..CONFIRMATIONS {
+            let transcript = self.reference.run(script);
+            let Some(failure) = self.find_failure(script, transcript, property) else {
+                continue;
+            };
+
+            let blamed = failure.fault.step().and_then(|step| script.get(step));
+            let call = blamed.unwrap_or(&script[0]).to_string();
+            if failure.compared {
+                return Err(AuthorError::Varies(call));
+            }
+            return Err(AuthorError::NotAccepted(call));
+        }
+        Ok(())
     }
 }
 

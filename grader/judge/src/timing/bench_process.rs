@@ -23,6 +23,16 @@ pub(crate) struct Batch {
     pub last: u64,
     /// Allocations, as reported by the process itself.
     pub allocations: u64,
+    /// The cost of its inputs, which is not part of the other fields.
+    pub inputs: InputCost,
+}
+
+/// The cost of making a new input for each iteration of a batch.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct InputCost {
+    pub cpu: Duration,
+    /// Bytes allocated, as reported by the process itself.
+    pub bytes: u64,
 }
 
 impl Batch {
@@ -44,6 +54,8 @@ pub(crate) struct BenchProcess {
     pub peak: Cost,
     /// Iterations since the workload was set up.
     pub age: u64,
+    /// Whether each iteration of the workload takes a new input.
+    pub takes_inputs: bool,
     process: Option<Process>,
     /// CPU time of terminated processes.
     spent: Duration,
@@ -58,6 +70,7 @@ impl BenchProcess {
             reference: Cost::default(),
             peak: Cost::default(),
             age: 0,
+            takes_inputs: false,
             process: None,
             spent: Duration::ZERO,
         }
@@ -73,6 +86,7 @@ impl BenchProcess {
         Self {
             process: self.process.take(),
             age: self.age,
+            takes_inputs: self.takes_inputs,
             ..self.another()
         }
     }
@@ -95,10 +109,11 @@ impl BenchProcess {
         self.peak = Cost::default();
         self.age = 0;
 
-        self.request(&WorkRequest::Prepare {
+        let outcome = self.request(&WorkRequest::Prepare {
             workload: workload.to_owned(),
             size,
         })?;
+        self.takes_inputs = outcome == WorkOutcome::TakesInputs;
         Ok(())
     }
 
@@ -113,6 +128,8 @@ impl BenchProcess {
 
     /// Runs a timed batch.
     pub(crate) fn run(&mut self, iterations: u64) -> Result<Batch, BenchError> {
+        let inputs = self.make_inputs(iterations)?;
+
         let cpu_before = self.cpu();
         self.age += iterations;
 
@@ -124,8 +141,7 @@ impl BenchProcess {
             ..
         } = outcome
         else {
-            let message = Termination::InvalidReply.to_string();
-            return Err(BenchError::Submission(Status::Crashed, message));
+            return Err(invalid_reply());
         };
 
         Ok(Batch {
@@ -133,7 +149,24 @@ impl BenchProcess {
             checksum,
             last,
             allocations,
+            inputs,
         })
+    }
+
+    /// Has the inputs of the next `count` iterations made, if the workload takes any.
+    fn make_inputs(&mut self, count: u64) -> Result<InputCost, BenchError> {
+        if !self.takes_inputs {
+            return Ok(InputCost::default());
+        }
+
+        let cpu_before = self.cpu();
+        let outcome = self.request(&WorkRequest::MakeInputs { count })?;
+        let WorkOutcome::InputsMade { bytes } = outcome else {
+            return Err(invalid_reply());
+        };
+
+        let cpu = self.cpu().saturating_sub(cpu_before);
+        Ok(InputCost { cpu, bytes })
     }
 
     /// Sends `request`, starting a process if necessary, and returns the outcome if the workload
@@ -199,8 +232,12 @@ fn check_outcome(outcome: WorkOutcome) -> Result<WorkOutcome, BenchError> {
             Status::NotCompiled,
             sanitize(&message),
         )),
-        WorkOutcome::Ready | WorkOutcome::Done { .. } => Ok(outcome),
+        _ => Ok(outcome),
     }
+}
+
+fn invalid_reply() -> BenchError {
+    BenchError::Submission(Status::Crashed, Termination::InvalidReply.to_string())
 }
 
 /// Returns the error for a process that ended after spending `cpu` on `request`.
@@ -208,7 +245,7 @@ fn termination_error(termination: Termination, request: &WorkRequest, cpu: Durat
     let status = match termination {
         Termination::Hung(Hang::Busy) => {
             let iterations = match request {
-                WorkRequest::Prepare { .. } => 0,
+                WorkRequest::Prepare { .. } | WorkRequest::MakeInputs { .. } => 0,
                 WorkRequest::Run { iterations } => *iterations,
             };
             return BenchError::CpuLimit { cpu, iterations };

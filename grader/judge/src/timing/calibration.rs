@@ -4,36 +4,53 @@
 
 use std::time::Duration;
 
-use super::bench_process::BenchProcess;
+use super::bench_process::{BenchProcess, InputCost};
 use super::{Bench, BenchError, Order};
+use crate::wire::Status;
+
+/// The most that the inputs of one batch may cost. An operation that reads all of its input needs
+/// far less.
+const MAX_INPUT_COST: InputCost = InputCost {
+    cpu: Duration::from_millis(400),
+    bytes: 64 << 20,
+};
+
+const TOO_QUICK: &str = "not measured: the operation is too quick to time, compared with making \
+    its input; the budget should do more work on each input";
 
 impl Bench {
     /// Returns the iterations per batch for comparing both processes: at least `iterations`.
     pub(super) fn calibrate_pair(&mut self, mut iterations: u64) -> Result<u64, BenchError> {
         loop {
-            let length = self.time_shortest_pair(iterations)?;
+            let (length, inputs) = self.time_shortest_pair(iterations)?;
             if length >= self.settings.batch {
                 return Ok(iterations);
             }
-            iterations = scale_iterations(iterations, length, self.settings.batch);
+            iterations = scale_iterations(iterations, length, self.settings.batch, &inputs)?;
         }
     }
 
-    /// Returns the length of a batch of `iterations`, from the fastest run of each process.
-    fn time_shortest_pair(&mut self, iterations: u64) -> Result<Duration, BenchError> {
+    /// Returns the length of a batch of `iterations`, from the fastest run of each process, and
+    /// the cost of the inputs in each.
+    fn time_shortest_pair(
+        &mut self,
+        iterations: u64,
+    ) -> Result<(Duration, [InputCost; 2]), BenchError> {
+        let mut inputs = [InputCost::default(); 2];
         let mut baseline = Duration::MAX;
         let mut candidate = Duration::MAX;
         for run in 0..self.settings.calibration_runs.max(1) {
             let batches = self.run_pair(iterations, Order::ALTERNATING[run % 2])?;
             baseline = baseline.min(batches.baseline.cpu);
             candidate = candidate.min(batches.candidate.cpu);
+            inputs = [batches.baseline.inputs, batches.candidate.inputs];
 
             let length = self.settings.length(baseline, candidate);
             if self.settings.is_settled(length) {
                 break;
             }
         }
-        Ok(self.settings.length(baseline, candidate))
+        Ok((self.settings.length(baseline, candidate), inputs))
     }
 
     /// Returns the iterations per batch for timing `process` without a baseline.
@@ -41,9 +58,11 @@ impl Bench {
         let mut iterations = 1;
         loop {
             let mut shortest = Duration::MAX;
+            let mut inputs = InputCost::default();
             for _ in 0..self.settings.calibration_runs.max(1) {
                 let batch = process.run_warm(iterations, self.settings.warm_up)?;
                 shortest = shortest.min(batch.cpu);
+                inputs = batch.inputs;
                 if self.settings.is_settled(shortest) {
                     break;
                 }
@@ -52,14 +71,32 @@ impl Bench {
             if shortest >= self.settings.batch {
                 return Ok(iterations);
             }
-            iterations = scale_iterations(iterations, shortest, self.settings.batch);
+            iterations = scale_iterations(iterations, shortest, self.settings.batch, &[inputs])?;
         }
     }
 }
 
 /// Extrapolates the iterations that take a little longer than `target`, given that `iterations`
 /// took `cost`. The growth is capped, since cost may be superlinear.
-fn scale_iterations(iterations: u64, cost: Duration, target: Duration) -> u64 {
+///
+/// Fails if the `inputs` of a process would then cost too much. In a shorter batch, the request
+/// itself would take much of the time, and slow code could pass.
+fn scale_iterations(
+    iterations: u64,
+    cost: Duration,
+    target: Duration,
+    inputs: &[InputCost],
+) -> Result<u64, BenchError> {
     let factor = 1.2 * target.as_secs_f64() / cost.as_secs_f64().max(1e-7);
-    (iterations as f64 * factor.clamp(1.5, 10.0)).ceil() as u64
+    let factor = factor.clamp(1.5, 10.0);
+
+    for InputCost { cpu, bytes } in inputs {
+        let is_too_slow = cpu.mul_f64(factor) > MAX_INPUT_COST.cpu;
+        let is_too_large = *bytes as f64 * factor > MAX_INPUT_COST.bytes as f64;
+        if is_too_slow || is_too_large {
+            let detail = TOO_QUICK.to_owned();
+            return Err(BenchError::Submission(Status::Inconclusive, detail));
+        }
+    }
+    Ok((iterations as f64 * factor).ceil() as u64)
 }

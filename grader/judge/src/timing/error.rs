@@ -10,7 +10,7 @@ use crate::wire::Status;
 pub enum BenchError {
     /// The baseline or the host failed.
     Internal(InternalError),
-    /// The submission failed, with this status and message.
+    /// The submission failed or cannot be timed, with this status and message.
     Submission(Status, String),
     /// The submission exceeded the CPU limit of one request.
     CpuLimit {

@@ -59,9 +59,12 @@ impl Bench {
         let mut points = Vec::new();
         if let (Status::Failed, ..) = outcome {
             for (size, submission) in median_costs {
-                let reference = self
-                    .time_reference(workload, size)
-                    .map_err(BenchError::blame_baseline)?;
+                let reference = match self.time_reference(workload, size) {
+                    Ok(nanos) => nanos,
+                    // The reference is too quick to time, which does not change the verdict.
+                    Err(BenchError::Submission(Status::Inconclusive, _)) => continue,
+                    Err(error) => return Err(error.blame_baseline()),
+                };
                 points.push(Point {
                     size,
                     submission,
@@ -110,7 +113,7 @@ impl Bench {
             }
 
             let batch = series.process.run_warm(iterations, self.settings.warm_up)?;
-            effort += batch.cpu;
+            effort += batch.cpu + batch.inputs.cpu;
             series.costs.push(batch.nanos_each(iterations));
 
             let seconds_each = batch.cpu.as_secs_f64() / iterations as f64;

@@ -111,7 +111,9 @@ impl Bench {
         sampling: &mut Sampling,
     ) -> Result<(), BenchError> {
         let iterations = attempt.iterations;
-        let may_retry = attempt.cold_retries < self.settings.cold_retries;
+        // New inputs fill the caches alike, whichever process ran before.
+        let may_retry =
+            attempt.cold_retries < self.settings.cold_retries && !self.baseline.takes_inputs;
 
         // A workload's age is the number of iterations since its set-up. State builds up and may
         // slow it down, so it is set up again at `max_age`. Each retry for cold caches has
@@ -138,6 +140,7 @@ impl Bench {
                 // The time of both batches counts against the effort that `sampling` allows.
                 let effort = baseline + candidate;
                 sampling.add(ratio, effort);
+                sampling.spend(pair.baseline.inputs.cpu + pair.candidate.inputs.cpu);
                 caches.add(order, baseline, candidate);
                 attempt.pairs.push(pair);
             }

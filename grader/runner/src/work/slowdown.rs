@@ -9,7 +9,11 @@ pub const SLOWDOWN: &str = "MOULINETTE_SLOWDOWN";
 /// Sets up a workload with the slowdown that the environment asks for, if any.
 pub(super) fn prepare(make: fn(usize) -> Work, size: usize) -> Work {
     match requested_rate() {
-        Some(rate) => with_extra_calls(make(size), make(size), rate * size as f64),
+        Some(rate) => {
+            // Inputs are made in advance for the operation that is set up last.
+            let twin = make(size);
+            with_extra_calls(make(size), twin, rate * size as f64)
+        }
         None => make(size),
     }
 }

@@ -1,0 +1,95 @@
+//! Gives each call of an operation an input of its own.
+//!
+//! The judge reads this process's CPU clock before and after a batch. So it asks for the inputs of
+//! the batch first, in a request that it does not time.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use super::{Work, work};
+
+/// Replaces the inputs of an operation with this number of new ones.
+pub(super) type MakeInputs = Box<dyn Fn(u64)>;
+
+thread_local! {
+    /// That of the latest operation. A [`Work`] is a plain closure, and has no room for it.
+    static LATEST: RefCell<Option<MakeInputs>> = const { RefCell::new(None) };
+}
+
+/// The inputs of one batch. Used ones are kept, so that freeing them is not measured.
+struct Inputs<I> {
+    values: Vec<I>,
+    used: usize,
+}
+
+/// Boxes an operation that changes or consumes its input. Each call gets a new one from `make`,
+/// whose time and allocations are not measured.
+pub fn work_on<I: 'static>(
+    make: impl Fn() -> I + 'static,
+    mut operation: impl FnMut(&mut I) -> u64 + 'static,
+) -> Work {
+    let shared = Rc::new((make, RefCell::new(Inputs::empty())));
+
+    let for_judge = Rc::clone(&shared);
+    LATEST.set(Some(Box::new(move |count| {
+        let (make, inputs) = &*for_judge;
+        let mut inputs = inputs.borrow_mut();
+
+        // The old inputs go first, so that memory never holds two batches.
+        *inputs = Inputs::empty();
+        inputs.values.extend((0..count).map(|_| make()));
+    })));
+
+    work(move || {
+        let (make, inputs) = &*shared;
+        let Inputs { values, used } = &mut *inputs.borrow_mut();
+        *used += 1;
+
+        match values.get_mut(*used - 1) {
+            Some(input) => operation(input),
+            // Tests call an operation without a judge.
+            None => operation(&mut make()),
+        }
+    })
+}
+
+/// Returns the function that makes the inputs of the latest operation, if that takes any.
+pub(super) fn take_latest() -> Option<MakeInputs> {
+    LATEST.take()
+}
+
+impl<I> Inputs<I> {
+    fn empty() -> Self {
+        Self {
+            values: Vec::new(),
+            used: 0,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::*;
+
+    #[test]
+    fn each_call_gets_an_input_that_was_made_before_it() {
+        let made = Rc::new(Cell::new(0));
+        let counter = Rc::clone(&made);
+        let make = move || {
+            counter.set(counter.get() + 1);
+            vec![1, 2]
+        };
+        let mut pop = work_on(make, |values| values.pop().unwrap());
+        let make_inputs = take_latest().unwrap();
+
+        for batch in 1..=2 {
+            make_inputs(3);
+            assert_eq!(made.get(), 3 * batch);
+            assert_eq!([pop(), pop(), pop()], [2; 3]);
+            assert_eq!(made.get(), 3 * batch);
+        }
+        assert_eq!(pop(), 2);
+    }
+}
