@@ -454,7 +454,7 @@ template-phrases =
     .architecture = this handout does not run on
     .emulation = To emulate x86-64 in the dev container, add --platform=linux/amd64 after FROM in its Dockerfile.
     .installed = installed $handout
-    .settings = Settings of install.sh and grade.sh. `moulinette init` changes those that it is given as options.
+    .settings = Settings of install.sh and grade.sh. `init` changes those that it is given as options.
     .url = The address of the handout archive. {"{arch}"} stands for the output of
     .checksum = The accepted checksums, one per architecture. If empty, the one published at the address plus
     .assignment = The assignment that CI grades. If empty, CI grades all released exercises of the handout.

@@ -462,7 +462,7 @@ template-phrases =
     .architecture = cette archive ne fonctionne pas sur
     .emulation = Pour émuler x86-64 dans le conteneur de développement, ajoutez --platform=linux/amd64 après FROM dans son Dockerfile.
     .installed = installé : $handout
-    .settings = Réglages de install.sh et grade.sh. `moulinette init` modifie ceux qu'il reçoit en option.
+    .settings = Réglages de install.sh et grade.sh. `init` modifie ceux qu'il reçoit en option.
     .url = L'adresse de l'archive du cours. {"{arch}"} y représente le résultat de
     .checksum = Les empreintes acceptées, une par architecture. Par défaut, celle publiée à la même adresse suivie de
     .assignment = Le devoir que la CI corrige. Par défaut, tous les exercices publiés de l'archive.

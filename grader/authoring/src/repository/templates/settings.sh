@@ -1,4 +1,4 @@
-# Settings of install.sh and grade.sh. `moulinette init` changes those that it is given as options.
+# Settings of install.sh and grade.sh. `init` changes those that it is given as options.
 
 # The address of the handout archive. {arch} stands for the output of `uname -m`.
 HANDOUT_URL=''
