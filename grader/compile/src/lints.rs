@@ -22,6 +22,7 @@ mod calls;
 mod clippy;
 mod code;
 mod copy;
+mod helpers;
 mod names;
 mod rustfmt;
 mod scope;

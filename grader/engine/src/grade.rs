@@ -29,6 +29,7 @@ pub mod listing;
 mod load;
 mod reference;
 mod request;
+mod starter;
 mod summary;
 
 pub use build::{Build, BuildMode, BuildStage};
@@ -123,7 +124,7 @@ impl Grader {
         let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
 
         if let RunResults::Graded { checks, .. } = &mut results {
-            lints::require_compiled(&mut lints, checks);
+            self.require_progress(package, &mut lints, checks).await?;
             checks.extend(lints);
         }
         Ok(results)

@@ -10,9 +10,11 @@ use super::tokens::{Kind, Tokens, with_lexer};
 
 mod definitions;
 mod fragments;
+mod items;
 
 pub use definitions::Definition;
 pub use fragments::{Fragment, FragmentKind};
+pub use items::{Invocation, TypeDeclaration};
 
 /// The outline of one file. All lists are in source order, and ranges are bytes of the file.
 #[derive(Debug, Default)]
@@ -21,6 +23,10 @@ pub struct Outline {
     pub definitions: Vec<Definition>,
     /// The names of the traits that it declares.
     pub traits: Vec<String>,
+    /// The types that it declares outside definitions.
+    pub types: Vec<TypeDeclaration>,
+    /// Its macro calls outside definitions. None is inside another.
+    pub invocations: Vec<Invocation>,
     /// All of its code, in small pieces.
     pub fragments: Vec<Fragment>,
     /// The keyword of each loop.
@@ -65,11 +71,14 @@ impl Outline {
             let all_tokens = Tokens::read(text);
             let tokens = cfg.strip(all_tokens.clone());
             let (definitions, traits) = definitions::read(&tokens);
+            let (types, invocations) = items::read(&tokens, &definitions);
 
             let mut outline = Self {
                 fragments: fragments::split(&tokens, &definitions),
                 definitions,
                 traits,
+                types,
+                invocations,
                 ..Self::default()
             };
             for at in 0..tokens.len() {
@@ -121,6 +130,15 @@ impl Outline {
     /// Returns the definition that contains the last byte of `bytes`, if one does.
     pub fn definition_at(&self, bytes: &Range<usize>) -> Option<&Definition> {
         definitions::find(&self.definitions, bytes.end.saturating_sub(1))
+    }
+
+    /// Returns the invocation that contains the last byte of `bytes`, if one does.
+    pub fn invocation_at(&self, bytes: &Range<usize>) -> Option<&Invocation> {
+        let invocations = &self.invocations;
+        let index = invocations.partition_point(|it| it.bytes.end < bytes.end);
+        invocations
+            .get(index)
+            .filter(|it| it.bytes.start < bytes.end)
     }
 }
 
@@ -257,6 +275,23 @@ mod tests {
 
         assert_eq!(names, ["free", "List::fmt", "Shape::area", "c", "S", "m"]);
         assert_eq!(outline.traits, ["Shape"]);
+    }
+
+    #[test]
+    fn types_and_macro_calls_are_found_outside_definitions() {
+        let outline = read(
+            "enum E { A(u8), B } m!(n!()); thread_local! { static S: u8 = 0; }
+            fn f() -> impl Copy { struct Inner; o!() }
+            const _: () = { impl E {} };",
+        );
+
+        let [declared] = outline.types.as_slice() else {
+            panic!("{:?}", outline.types);
+        };
+        assert_eq!(declared.variants, ["A", "B"]);
+        assert_eq!(outline.invocations.len(), 1);
+        let has_impl = Vec::from_iter(outline.definitions.iter().map(|it| it.has_impl));
+        assert_eq!(has_impl, [false, false, true]);
     }
 
     #[test]

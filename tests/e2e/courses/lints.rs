@@ -254,6 +254,77 @@ pub fn smallest(values: &[u8]) -> Option<u8> {
 }
 
 #[test]
+#[ignore = "grades many submissions"]
+fn a_limited_rule_covers_traits_and_macros_unless_they_are_out_of_reach() {
+    let lints = "[[lint]]\nid = 'own'\nforbid = ['for']\nfunctions = ['smallest']";
+    let Some(course) = course(lints) else { return };
+    course.write(
+        "course/templates/lists",
+        &[("src/lib.rs", "pub struct Given;")],
+    );
+
+    // Each line that ends with `//` has a finding.
+    let traits = "pub struct Given; struct Field; struct Outer { field: Field }
+struct Shown; enum Sign { Minus } use Sign::*; struct Renamed; type Alias = Renamed; pub struct Far;
+impl From<u8> for Field { fn from(_: u8) -> Self { LOOP Self } } //
+impl From<Field> for u8 { fn from(_: Field) -> u8 { LOOP 0 } } //
+impl std::fmt::Display for Shown { fn fmt(&self, _: &mut std::fmt::Formatter) -> std::fmt::Result { LOOP Ok(()) } } //
+impl std::ops::Neg for Sign { type Output = (); fn neg(self) { LOOP } } //
+impl std::ops::Not for Alias { type Output = (); fn not(self) { LOOP } } //
+const _: () = { impl Given { fn hidden() { LOOP } } }; //
+impl From<u8> for Far { fn from(_: u8) -> Self { LOOP Self } }
+impl Drop for Given { fn drop(&mut self) { LOOP } }
+pub fn smallest(values: &[u8]) -> Option<u8> {
+    let _: u8 = Outer { field: 1.into() }.field.into();
+    Shown.to_string(); -Minus; !Renamed; Given::hidden();
+    values.iter().copied().min()
+}";
+    let macros = "macro_rules! define { ($name:ident, $first:block) => {
+    pub fn $name(values: &[u8]) -> Option<u8> { $first inner(); values.iter().copied().min() }
+    pub fn other() { LOOP } //
+} }
+fn inner() { LOOP } //
+pub fn unrelated() { LOOP }
+define!(smallest, { LOOP }); //";
+
+    for library in [traits, macros] {
+        let library = library.replace("LOOP", "for _ in 0..1 {}");
+        let mut expected = Vec::new();
+        for (index, line) in library.lines().enumerate() {
+            if line.ends_with("//") {
+                expected.push(format!("lib.rs:{} forbid", index + 1));
+            }
+        }
+
+        let graded = course.grade(&[("src/lib.rs", &library)]);
+        assert_eq!(findings(&graded, "lint/own"), expected);
+    }
+}
+
+#[test]
+fn lints_need_a_pass_that_the_starter_lacks() {
+    let lints = "[[lint]]\nid = 'own'\nforbid = ['for']";
+    let tests = "#[test] fn none() { assert_eq!(lists::smallest(&[]), None); }
+        #[test] fn one() { assert_eq!(lists::smallest(&[7]), Some(7)); }
+        #[test] fn two() { assert_eq!(lists::smallest(&[2, 1]), Some(1)); }";
+    let library = |body| format!("pub fn smallest(values: &[u8]) -> Option<u8> {{ {body} }}");
+    let course = Example::new(lints, &[("src/lib.rs", SOLUTION), ("tests/a.rs", tests)]);
+    course.write(
+        "course/templates/lists",
+        &[("src/lib.rs", &library("None"))],
+    );
+
+    for (body, verdict) in [
+        ("Some(0)", "not_run"),
+        ("let _ = 0; None", "not_run"),
+        ("values.first().copied()", "passed"),
+    ] {
+        let graded = course.grade(&[("src/lib.rs", &library(body))]);
+        assert_eq!(check(&graded, "lint/own")["verdict"], verdict, "{body}");
+    }
+}
+
+#[test]
 fn adoption_keeps_the_settings_of_both_tools() {
     let root = scratch();
     let root = root.path();

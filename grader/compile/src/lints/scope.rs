@@ -5,12 +5,10 @@ use std::ops::Range;
 
 use super::calls::Call;
 use super::code::{Code, File};
+use super::helpers::Covered;
 use moulinette_model::lint::{Lint, LintFinding};
 use moulinette_model::locale::msg;
 use moulinette_submission::outline::{Definition, OtherBuild};
-
-/// The longest chain of helpers that is followed.
-const MAX_HELPER_DEPTH: usize = 64;
 
 /// The code that one lint applies to.
 pub(super) struct Scope<'a> {
@@ -19,15 +17,6 @@ pub(super) struct Scope<'a> {
     files: Vec<(&'a str, &'a File)>,
     /// The code that it is limited to, if it is.
     covered: Option<Covered>,
-}
-
-/// Some functions and their helpers.
-#[derive(Default)]
-struct Covered {
-    /// The paths of their definitions.
-    paths: BTreeSet<String>,
-    /// Whether one of them has an `include!`, whose code is outside all definitions.
-    has_included_code: bool,
 }
 
 impl<'a> Scope<'a> {
@@ -46,63 +35,22 @@ impl<'a> Scope<'a> {
             }
         }
 
-        let mut scope = Self {
+        let mut covered = None;
+        if !lint.functions.is_empty() {
+            let files = Vec::from_iter(files.iter().map(|(_, file)| *file));
+            covered = Some(Covered::find(&lint.functions, &files, &code.starter, calls));
+        }
+        Self {
             code,
             files,
-            covered: None,
-        };
-        if !lint.functions.is_empty() {
-            scope.covered = Some(scope.with_helpers(&lint.functions, calls));
+            covered,
         }
-        scope
-    }
-
-    /// Returns the `functions`, and the definitions that they use and that the student has added.
-    /// Otherwise, moving a call into a helper would get around the lint.
-    fn with_helpers(&self, functions: &[String], calls: &[Call<'_>]) -> Covered {
-        let mut added = Vec::new();
-        let mut helpers = Vec::new();
-        let mut own_traits = BTreeSet::new();
-        for (_, file) in &self.files {
-            for definition in &file.outline.definitions {
-                if functions.iter().any(|name| is_named(definition, name)) {
-                    added.push(definition);
-                } else if !self.code.starter.declares(&definition.path()) {
-                    helpers.push(definition);
-                }
-            }
-            own_traits.extend(file.outline.traits.iter().map(String::as_str));
-        }
-        own_traits.retain(|name| !self.code.starter.declares(name));
-
-        let mut covered = Covered::default();
-        let mut mentions = BTreeSet::new();
-        for _ in 0..MAX_HELPER_DEPTH {
-            for definition in &added {
-                covered.paths.insert(definition.path());
-                mentions.extend(definition.mentions.iter().map(String::as_str));
-            }
-            covered.has_included_code = mentions.contains("include");
-
-            let covered_calls = calls.iter().filter(|call| covered.contains(call.caller));
-            let called = BTreeSet::from_iter(covered_calls.map(|call| call.callee.path()));
-            let is_used = |helper: &mut &Definition| match helper.body {
-                Some(_) => called.contains(&helper.path()),
-                None => is_mentioned(helper, &mentions, &own_traits),
-            };
-
-            added = helpers.extract_if(.., is_used).collect();
-            if added.is_empty() {
-                break;
-            }
-        }
-        covered
     }
 
     /// Returns whether the lint applies to these `bytes` of `file`.
     pub fn contains(&self, file: &File, bytes: &Range<usize>) -> bool {
         let covered = self.covered.as_ref();
-        covered.is_none_or(|covered| covered.contains(file.outline.definition_at(bytes)))
+        covered.is_none_or(|covered| covered.contains(file, bytes, &self.code.starter))
     }
 
     /// Returns whether the student has written any of this code.
@@ -145,47 +93,10 @@ impl<'a> Scope<'a> {
     }
 }
 
-impl Covered {
-    /// Returns whether it has the code of `definition`, or the code outside all definitions.
-    fn contains(&self, definition: Option<&Definition>) -> bool {
-        match definition {
-            Some(definition) => self.paths.contains(&definition.path()),
-            None => self.has_included_code,
-        }
-    }
-}
-
 /// Returns whether `name`, an entry of `functions`, names `definition`.
 pub(super) fn is_named(definition: &Definition, name: &str) -> bool {
     let of_trait = definition.trait_name.as_ref();
     definition.name == name
         || definition.path() == name
         || of_trait.is_some_and(|owner| format!("{owner}::{}", definition.name) == name)
-}
-
-/// Returns whether code with these `mentions` names `helper`, whose uses the compiler cannot report.
-///
-/// The standard library has methods with most of the usual names. The method of a trait therefore
-/// counts only if its type is named too, or if its trait is among `own_traits`.
-fn is_mentioned(
-    helper: &Definition,
-    mentions: &BTreeSet<&str>,
-    own_traits: &BTreeSet<&str>,
-) -> bool {
-    if mentions.contains(helper.path().as_str()) {
-        return true;
-    }
-    let Some(owner) = &helper.owner else {
-        return false;
-    };
-
-    let as_method = format!(".{}", helper.name);
-    let has_name = mentions.contains(helper.name.as_str()) || mentions.contains(as_method.as_str());
-    let has_type = mentions.contains(owner.as_str());
-    match helper.trait_name.as_deref() {
-        Some(name) if own_traits.contains(name) => has_name,
-        // Every use of an iterator calls `next`.
-        Some("Iterator") => has_type,
-        _ => has_name && has_type,
-    }
 }

@@ -21,6 +21,7 @@ pub(super) struct Starter {
     exact: BTreeSet<String>,
     /// The paths of its definitions, and the names of its traits.
     names: BTreeSet<String>,
+    types: BTreeSet<String>,
     texts: Vec<String>,
     lines: BTreeSet<String>,
 }
@@ -66,6 +67,8 @@ impl Starter {
             self.names
                 .extend(outline.definitions.iter().map(|it| it.path()));
             self.names.extend(outline.traits);
+            self.types
+                .extend(outline.types.into_iter().map(|it| it.name));
             self.lines.extend(text.lines().map(str::to_owned));
 
             for fragment in outline.fragments {
@@ -81,6 +84,11 @@ impl Starter {
     /// Returns whether it has a definition with this path, or a trait with this name.
     pub fn declares(&self, name: &str) -> bool {
         self.names.contains(name)
+    }
+
+    /// Returns whether it has a struct, an enum or a union with this name.
+    pub fn has_type(&self, name: &str) -> bool {
+        self.types.contains(name)
     }
 
     /// Returns whether a fragment of a submission is work on the exercise. Comments, attributes,

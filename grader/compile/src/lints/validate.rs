@@ -126,7 +126,7 @@ impl Linter<'_> {
             for path in lint.forbidden_paths() {
                 if unknown.contains(&lints::absolute_path(path, &self.builder.suite.crate_name)) {
                     problems.push(format!(
-                        "`{}`: `{path}` names no function, method, type or macro; write its full path, as in `std::vec::Vec::push`, `std::iter::Iterator::sum` or `slice::sort`",
+                        "`{}`: `{path}` names no function, method, type or macro; write its full path, as in `std::vec::Vec::push`, `std::iter::Iterator::sum`, `std::println` or `slice::sort`",
                         lint.check_id()
                     ));
                 }

@@ -6,8 +6,10 @@ use super::RunError;
 use super::checks::record;
 use moulinette_compile::context::Context;
 use moulinette_compile::lints::{self, Linted};
+use moulinette_course::catalog::Package;
 use moulinette_host::scheduler::Stage;
-use moulinette_model::lint::Lint;
+use moulinette_model::lint::{Lint, LintFinding};
+use moulinette_model::locale::msg;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
@@ -48,6 +50,37 @@ pub(crate) fn require_compiled(lints: &mut [CheckRecord], others: &[CheckRecord]
     for lint in lints {
         let detail = "none of the other checks compiles with the submission";
         *lint = record(lint.id.clone(), Verdict::NotCompiled, detail);
+    }
+}
+
+/// Returns whether a lint was applied to code of the student's.
+pub(crate) fn is_checked(lint: &CheckRecord) -> bool {
+    !matches!(lint.verdict, Verdict::NotRun | Verdict::NotCompiled)
+}
+
+/// Takes the points of `lints` away, because the submission does no more than the starter.
+pub(crate) fn withhold(lints: &mut [CheckRecord], package: &Package) {
+    let finding = LintFinding {
+        file: package.exercise.entry.clone(),
+        line: 1,
+        column: 1,
+        end_line: 1,
+        end_column: 1,
+        rule: "untouched".to_owned(),
+        message: msg!("lint-no-progress"),
+        help: String::new(),
+        suggestion: Vec::new(),
+    };
+
+    for lint in lints.iter_mut().filter(|lint| is_checked(lint)) {
+        let linted = Linted {
+            id: lint.id.clone(),
+            verdict: Verdict::NotRun,
+            detail: String::new(),
+            resource: None,
+            findings: vec![finding.clone()],
+        };
+        *lint = to_record(linted, lint.wall_ms);
     }
 }
 

@@ -134,7 +134,11 @@ impl<'a> Watched<'a> {
 
     async fn run_lints(&self, build: &Build, admitted: Admitted) -> Result<(), RunError> {
         let mut records = run::lints::run(&build.context, admitted, &Scope::All).await?;
-        run::lints::require_compiled(&mut records, &self.current.borrow());
+        let others = self.current.borrow().clone();
+        self.grader
+            .require_progress(self.package, &mut records, &others)
+            .await?;
+
         for record in records {
             self.record(record);
         }

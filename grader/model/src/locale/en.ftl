@@ -490,6 +490,7 @@ reason-no-tool = { $tool } is not installed for the compiler at `{ $rustc }`; ru
 lint-forbidden = `{ $name }` is forbidden here
 lint-unformatted = this is not formatted as `cargo fmt` would
 lint-unformattable = rustfmt cannot format this: { $reason }
+lint-no-progress = this counts once your code passes a test that the starter fails
 lint-untouched = there is no code of your own to check yet
 sandbox-off = graded without a sandbox: the submission had the same access as the grader
 sandbox-host-loopback = graded with `--allow-host-loopback`: network exercises could reach the host's network; { $incomplete }

@@ -498,6 +498,7 @@ reason-no-tool = { $tool } n'est pas installé pour le compilateur `{ $rustc }` 
 lint-forbidden = `{ $name }` est interdit ici
 lint-unformatted = ce code n'est pas mis en forme comme par `cargo fmt`
 lint-unformattable = rustfmt ne peut pas mettre ce code en forme : { $reason }
+lint-no-progress = cela comptera dès que votre code réussira un test auquel le code de départ échoue
 lint-untouched = il n'y a pas encore de code écrit par vous à vérifier
 sandbox-off = corrigé sans bac à sable : le rendu avait les mêmes droits que le correcteur
 sandbox-host-loopback = corrigé avec `--allow-host-loopback` : les exercices en réseau avaient accès à celui de la machine ; { $incomplete }

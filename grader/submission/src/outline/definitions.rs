@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 use std::ops::Range;
+use std::sync::Arc;
 
 use proc_macro2::Delimiter;
 
+use super::items::words;
 use crate::tokens::{Kind, Tokens};
 
 /// An item that code can refer to by name.
@@ -16,12 +18,15 @@ pub struct Definition {
     pub owner: Option<String>,
     /// The trait that it belongs to.
     pub trait_name: Option<String>,
+    /// The words before the body of its `impl`.
+    pub header: Arc<BTreeSet<String>>,
+    /// Whether it contains an `impl` block.
+    pub has_impl: bool,
     /// Its text, from its keyword on.
     pub bytes: Range<usize>,
     /// For a function outside traits, the offset after the brace that opens its body.
     pub body: Option<usize>,
-    /// Its words. One after a dot is written `.word`, and one after `self.` or `Self::` is written
-    /// `Owner::word`.
+    /// Its words. One after a dot is written `.word`.
     pub mentions: BTreeSet<String>,
 }
 
@@ -29,6 +34,7 @@ pub struct Definition {
 struct Block {
     owner: Option<String>,
     trait_name: Option<String>,
+    header: Arc<BTreeSet<String>>,
     /// The index of its closing brace.
     close: usize,
 }
@@ -101,7 +107,7 @@ fn defined_name(tokens: &Tokens, at: usize) -> Option<&str> {
 }
 
 /// Returns the index of the `;` that ends the item at `start`, or of its body if it `has_body`.
-fn last_part(tokens: &Tokens, start: usize, has_body: bool) -> usize {
+pub(super) fn last_part(tokens: &Tokens, start: usize, has_body: bool) -> usize {
     let mut last = start;
     for at in tokens.siblings(start) {
         last = at;
@@ -124,6 +130,7 @@ fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
         return Some(Block {
             owner: name.clone(),
             trait_name: name,
+            header: Arc::default(),
             close,
         });
     }
@@ -151,8 +158,19 @@ fn read_block(tokens: &Tokens, start: usize, body: usize) -> Option<Block> {
         // A slice or a tuple has no name.
         owner: last_word.or_else(|| trait_name.clone()),
         trait_name,
+        header: Arc::new(words(tokens, start..body).collect()),
         close,
     })
+}
+
+/// Tells an `impl` block from the type `impl Trait`. `at` is not the first token.
+fn starts_impl(tokens: &Tokens, at: usize) -> bool {
+    let starts_type = [':', '>', '<', '&', ',', '=']
+        .iter()
+        .any(|mark| tokens.punct(at - 1, *mark));
+    let follows_borrow = tokens.keyword(at - 1) == Some("mut")
+        || matches!(tokens.kind(at - 1), Some(Kind::Lifetime));
+    tokens.keyword(at) == Some("impl") && !starts_type && !follows_borrow
 }
 
 /// Describes the definition that consists of the tokens `code`.
@@ -164,17 +182,8 @@ fn describe(tokens: &Tokens, name: &str, code: Range<usize>, block: Option<&Bloc
         let Some(word) = tokens.word(at) else {
             continue;
         };
-        let word_before = |distance| tokens.word(at.checked_sub(distance)?);
         // Two dots are a range.
         let follows_dot = at > 1 && tokens.punct(at - 1, '.') && !tokens.punct(at - 2, '.');
-        let is_own_method = follows_dot && word_before(2) == Some("self");
-        let is_own_function = word_before(3) == Some("Self") && tokens.separator(at - 2);
-
-        if let Some(owner) = &owner
-            && (is_own_method || is_own_function)
-        {
-            mentions.insert(format!("{owner}::{word}"));
-        }
         mentions.insert(if follows_dot {
             format!(".{word}")
         } else {
@@ -195,6 +204,8 @@ fn describe(tokens: &Tokens, name: &str, code: Range<usize>, block: Option<&Bloc
         name: name.to_owned(),
         owner,
         trait_name,
+        header: block.map(|it| Arc::clone(&it.header)).unwrap_or_default(),
+        has_impl: code.clone().skip(1).any(|at| starts_impl(tokens, at)),
         body,
         bytes: tokens.bytes(code.start).start..tokens.bytes(code.end - 1).end,
         mentions,

@@ -134,6 +134,12 @@ fn integers(name: &str, seen: &BTreeSet<i128>) -> String {
 
 /// Returns the inside of a regular expression's class with the ASCII characters that were `seen`.
 fn alphabet(seen: &BTreeSet<char>) -> String {
+    // One character says too little, and its repetitions would all be valid or all invalid.
+    let mut seen = seen.clone();
+    if seen.len() == 1 {
+        seen.extend(['0', 'a', ' ']);
+    }
+
     let mut alphabet = String::new();
     for class in CLASSES {
         let members: String = seen.range(class.clone()).collect();
@@ -144,7 +150,7 @@ fn alphabet(seen: &BTreeSet<char>) -> String {
         }
     }
 
-    for &character in seen {
+    for character in seen {
         if r"\[]^-&~".contains(character) {
             alphabet.extend(['\\', character]);
         } else if character.is_ascii_punctuation() || character.is_ascii_whitespace() {
@@ -156,5 +162,16 @@ fn alphabet(seen: &BTreeSet<char>) -> String {
         "a-z ".to_owned()
     } else {
         alphabet
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn single_character_is_joined_by_others() {
+        assert_eq!(alphabet(&BTreeSet::from(['1'])), "a01 ");
+        assert_eq!(alphabet(&BTreeSet::from(['0', '1'])), "01");
     }
 }

@@ -1,0 +1,124 @@
+//! Withholds the points of lints from a submission that does no more than the starter.
+//!
+//! The text of an edit does not tell whether it is work on the exercise, but the checks do.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use tokio::sync::OnceCell;
+
+use super::{BuildMode, BuildStage, Grader};
+use crate::run::{RunError, lints};
+use moulinette_compile::reference;
+use moulinette_course::catalog::Package;
+use moulinette_model::ids::{CheckId, CheckKind};
+use moulinette_model::run_results::{CheckRecord, RunResults};
+use moulinette_model::scope::Scope;
+use moulinette_model::verdict::Verdict;
+use moulinette_submission::load::Sources;
+
+type Passes = Arc<OnceCell<BTreeSet<CheckId>>>;
+
+/// The checks that each starter passes, by cache key. Concurrent gradings share one run.
+static PASSES: Mutex<BTreeMap<String, Passes>> = Mutex::new(BTreeMap::new());
+
+impl Grader {
+    /// Takes the points of `lints` away unless one of the `others` passes that the starter fails.
+    /// Budgets do not count, and neither does the rule apply if the starter passes everything.
+    pub(crate) async fn require_progress(
+        &self,
+        package: &Package,
+        lints: &mut [CheckRecord],
+        others: &[CheckRecord],
+    ) -> Result<(), RunError> {
+        lints::require_compiled(lints, others);
+        if lints.iter().any(lints::is_checked) && !self.has_progress(package, others).await? {
+            lints::withhold(lints, package);
+        }
+        Ok(())
+    }
+
+    async fn has_progress(
+        &self,
+        package: &Package,
+        records: &[CheckRecord],
+    ) -> Result<bool, RunError> {
+        // An undecided check already makes the mark provisional.
+        let may_pass =
+            |it: &&CheckRecord| it.verdict.earns() || it.verdict == Verdict::Inconclusive;
+        let functional = records.iter().filter(|record| is_functional(&record.id));
+        let (passed, failed): (Vec<_>, Vec<_>) = functional.partition(may_pass);
+
+        // These cases need no run of the starter.
+        if failed.is_empty() || passed.is_empty() {
+            return Ok(failed.is_empty());
+        }
+
+        let of_starter = self.find_passes_of_starter(package).await?;
+        let is_new = |record: &&CheckRecord| !of_starter.contains(&record.id);
+        Ok(passed.iter().any(is_new) || !failed.iter().any(is_new))
+    }
+
+    /// Returns the functional checks that the starter passes.
+    async fn find_passes_of_starter(
+        &self,
+        package: &Package,
+    ) -> Result<BTreeSet<CheckId>, RunError> {
+        let sources = reference::starter(&self.env.course, package);
+        let ids = package.checks.iter().map(|check| check.id.clone());
+        let scope = Scope::Only(ids.filter(is_functional).collect());
+        let key = self.cache_key(package, &sources, &scope);
+
+        let find = || async {
+            let cache = self.cache.as_ref();
+            if let Some(results) = cache.and_then(|cache| cache.get(key)) {
+                return Ok(passes(results));
+            }
+
+            let results = self.run_starter(package, sources, &scope).await?;
+            if let Some(cache) = cache {
+                cache.insert(key, &results);
+            }
+            Ok(passes(results))
+        };
+        shared(key.to_string()).get_or_try_init(find).await.cloned()
+    }
+
+    async fn run_starter(
+        &self,
+        package: &Package,
+        sources: Sources,
+        scope: &Scope,
+    ) -> Result<RunResults, RunError> {
+        if sources.files.is_empty() {
+            return Ok(RunResults::Missing);
+        }
+
+        let stage = BuildStage::new(self, package);
+        let admitted = match stage.admit(sources).await {
+            Ok(admitted) => admitted,
+            Err(refused) => return Ok(refused),
+        };
+        match stage.compile(admitted, BuildMode::Clean(scope)).await? {
+            Ok(build) => build.run_checks(scope, &self.options).await,
+            Err(rejected) => Ok(rejected),
+        }
+    }
+}
+
+fn shared(key: String) -> Passes {
+    let mut all = PASSES.lock().unwrap_or_else(PoisonError::into_inner);
+    Arc::clone(all.entry(key).or_default())
+}
+
+fn is_functional(id: &CheckId) -> bool {
+    !matches!(id.kind(), CheckKind::Lint | CheckKind::Budget)
+}
+
+fn passes(results: RunResults) -> BTreeSet<CheckId> {
+    let RunResults::Graded { checks, .. } = results else {
+        return BTreeSet::new();
+    };
+    let passed = checks.into_iter().filter(|check| check.verdict.earns());
+    passed.map(|check| check.id).collect()
+}
