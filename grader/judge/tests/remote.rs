@@ -270,10 +270,8 @@ fn a_panic_in_a_check_is_an_error() {
         let output = run_judge(&request(launcher(""), &[name]));
         let stderr = String::from_utf8_lossy(&output.stderr);
         let only_event = serde_json::from_slice(&output.stdout);
-        assert!(
-            !output.status.success() && matches!(only_event, Ok(Event::Faulty { .. })),
-            "{output:?}"
-        );
+        assert!(matches!(only_event, Ok(Event::Faulty { .. })), "{output:?}");
+        assert!(!output.status.success());
         assert!(
             stderr.starts_with(&format!("bug in the check `{name}`: {message}")),
             "{stderr}"
