@@ -8,12 +8,12 @@ use jiff::tz::TimeZone;
 
 use super::{CliError, Common, output};
 use moulinette_cohort::Row;
-use moulinette_cohort::export::{self, Filled, Gradebook, Report, Review, Withheld, Worksheet};
+use moulinette_cohort::export::{
+    self, Filled, GRADEBOOK, Gradebook, Report, Review, WORKSHEET, Withheld, Worksheet,
+};
 use moulinette_report as report;
 
-const WORKSHEET: &str = "moodle-worksheet.csv";
 const FEEDBACK: &str = "moodle-feedback.zip";
-const GRADEBOOK: &str = "canvas-gradebook.csv";
 
 #[derive(Debug, Default, Args)]
 pub(super) struct ExportArgs {

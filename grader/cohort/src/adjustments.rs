@@ -3,6 +3,8 @@
 //! Each adjustment and each choice of an attempt has a [judgement](crate::judgement). A `mark` is for
 //! the upload that counted when it was written, and `points` are for all that the student had then.
 
+use std::path::Path;
+
 use super::judgement::{Judgement, NO_UPLOAD, Recorder, View};
 use super::layout::ADJUSTMENTS;
 use super::{Attention, Class, CohortError, Concern, Manifest, Student, work};
@@ -11,10 +13,17 @@ use moulinette_course::config::{self, Member};
 use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
 use moulinette_model::scale::Scale;
 
+mod conversion;
+
+pub(super) use conversion::follow_conversions;
+
 /// Parses the text of `adjustments.toml` that the manifest holds, and validates it against the
 /// students and exercises of the class. `scale` is the mark for full points.
 pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortError> {
-    let manifest = &class.manifest;
+    parse_state(&class.dir, &class.manifest, scale)
+}
+
+fn parse_state(dir: &Path, manifest: &Manifest, scale: Scale) -> Result<Decisions, CohortError> {
     if manifest.adjustments.is_empty() {
         return Ok(Decisions::default());
     }
@@ -28,12 +37,13 @@ pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortErro
         });
     }
 
-    let path = class.dir.join(ADJUSTMENTS);
+    let exercises = Vec::from_iter(manifest.settings.exercises.keys().cloned());
+    let path = dir.join(ADJUSTMENTS);
     config::adjustments(
         &path.to_string_lossy(),
         &manifest.adjustments,
         &members,
-        &class.exercises(),
+        &exercises,
         scale,
     )
     .map_err(|problems| CohortError::Input(Invalid(problems).to_string()))
@@ -41,9 +51,10 @@ pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortErro
 
 /// Gives each new adjustment and choice a judgement of the work that `view` shows.
 pub(super) fn record(decisions: &Decisions, view: View<'_>, recorder: &mut Recorder<'_>) {
+    let scale = view.now.rubrics.scale();
     for student in view.now.everyone() {
         if let Some(&Choice::Attempt(number)) = decisions.choices.get(student.id.as_str()) {
-            let key = view.numbered(student, number).unwrap_or(NO_UPLOAD);
+            let key = view.chosen(student, number).unwrap_or(NO_UPLOAD);
             recorder.record_number(&name_choice(student), ADJUSTMENTS, number, key);
         }
 
@@ -56,6 +67,7 @@ pub(super) fn record(decisions: &Decisions, view: View<'_>, recorder: &mut Recor
             }
 
             let mut judgement = Judgement::of(ADJUSTMENTS, view.counted(student));
+            judgement.maximum = Some(scale.maximum());
             if !matches!(adjustment.change, Change::Set(_)) {
                 let others = view.attempts(student).into_iter();
                 judgement.uploads.extend(others.map(str::to_owned));
@@ -142,7 +154,7 @@ pub(super) fn select(
         let text = format!(
             "{description} was made for {}, and {consequence}; add `attempt = N` to it in {ADJUSTMENTS} to say \
              which attempt it is for",
-            describe_work(manifest, student, &judgement),
+            describe_work(manifest, student, &judgement, key),
         );
         attention.push(Attention::new(Concern::Adjustment, text));
     }
@@ -158,19 +170,29 @@ fn adjustments_of<'a>(student: &Student, decisions: &'a Decisions) -> &'a [Adjus
 
 fn report_renumbered(decision: &str) -> Attention {
     let text = format!(
-        "{decision} does not apply, because its `attempt` is now the number of other work; take it out of \
+        "{decision} does not apply, because its `attempt` did not stand for this work when you wrote it; take it out of \
          {ADJUSTMENTS}, apply that, and write it again if you mean that work"
     );
     Attention::new(Concern::Adjustment, text)
 }
 
 /// Names the work of `judgement` for the instructor, as an attempt of `student` if it is one.
-fn describe_work(manifest: &Manifest, student: &Student, judgement: &Judgement) -> String {
+/// `counted` is the key of the upload that it does not cover.
+fn describe_work(
+    manifest: &Manifest,
+    student: &Student,
+    judgement: &Judgement,
+    counted: &str,
+) -> String {
+    let upload_at = |index: usize| manifest.upload_of(&student.attempts[index]);
     let index = student.attempts.iter().rposition(|attempt| {
         let upload = manifest.upload_of(attempt);
-        judgement.uploads.contains(&upload.key)
+        judgement.uploads.iter().any(|key| upload.has_key(key))
     });
     match index {
+        Some(index) if upload_at(index).key == counted => {
+            format!("attempt {} before the exercises changed", index + 1)
+        }
         Some(index) => format!("attempt {}", index + 1),
         None if judgement.uploads == [NO_UPLOAD] => "an absentee".to_owned(),
         None => "other work".to_owned(),

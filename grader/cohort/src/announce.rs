@@ -39,7 +39,7 @@ pub(super) fn describe(
         if before.get(id) != after.get(id)
             && let Some(outcome) = new.get(&student.id)
         {
-            let reason = explain(student, old.get(&student.id), outcome, changes);
+            let reason = explain(manifest, student, outcome, changes);
             reasons.insert(id.to_owned(), reason);
         }
     }
@@ -54,6 +54,10 @@ pub(super) fn describe(
     let mut details = String::new();
     if !changes.is_empty() {
         details += &format!("Settings that differ:\n{}\n", list(changes, manifest));
+    }
+    let is_scale = |change: &Change| change.source == "course.toml" && change.key == "scale";
+    if changes.iter().any(is_scale) {
+        details += "The old and the new marks are on different scales.\n";
     }
     details += &diff::explained_classes(&before, &after, &reasons);
     Description { summary, details }
@@ -100,8 +104,8 @@ fn explain_departures(
     reasons
 }
 
-/// Says in a few words why the marks of `student` went from `old` to `new`.
-fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[Change]) -> String {
+/// Says in a few words why the marks of `student` went from those in `manifest` to `new`.
+fn explain(manifest: &Manifest, student: &Student, new: &Outcome, changes: &[Change]) -> String {
     if !new.status.has_mark() {
         return format!("now {}", new.status);
     }
@@ -110,12 +114,17 @@ fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[C
         return "marked by hand".to_owned();
     };
 
-    match old {
+    match manifest.marks.get(&student.id) {
         Some(old) if old.status == Status::Awaiting && old.attempt == new.attempt => {
             "marked by hand".to_owned()
         }
         Some(old) if old.status.has_mark() => {
-            list_causes(student, old, new, attempt, changes).join(", ")
+            let causes = list_causes(manifest, student, old, new, attempt, changes).join(", ");
+            let has_other_parts = old.marks.changed_exercises(&new.marks).next().is_some();
+            if old.marks.overall == new.marks.overall && has_other_parts {
+                return format!("{causes}; the marks of exercises differ, but not their mean");
+            }
+            causes
         }
         _ => format!("attempt {attempt} counts"),
     }
@@ -126,6 +135,7 @@ fn explain(student: &Student, old: Option<&Outcome>, new: &Outcome, changes: &[C
 ///
 /// `attempt` is the number of the attempt that counts now. `changes` are the settings that differ.
 fn list_causes(
+    manifest: &Manifest,
     student: &Student,
     old: &Outcome,
     new: &Outcome,
@@ -141,7 +151,10 @@ fn list_causes(
 
     if old.attempt != new.attempt {
         causes.push(format!("attempt {attempt} counts"));
-    } else if old.upload != new.upload {
+    } else if !manifest
+        .upload_of(student.attempt(attempt))
+        .has_key(&old.upload)
+    {
         causes.push("another upload counts".to_owned());
     } else if has_new_results || was_provisional_retried {
         causes.push("graded again".to_owned());

@@ -13,7 +13,7 @@ pub enum Concern {
     Failed,
     /// An upload is not graded yet.
     Pending,
-    /// Uploads or identities contradict each other.
+    /// Uploads, identities, settings or the LMS contradict each other.
     Conflict,
     /// An upload may be this student's, which the roster must confirm.
     Doubtful,

@@ -16,6 +16,10 @@ pub(super) const ROSTER: &str = "roster";
 pub(super) const CLASS: &str = "class";
 /// The source of the changes to the deductions that markers share.
 pub(super) const DEDUCTIONS: &str = "deductions";
+/// Starts the key of an exercise's checks, before its ID.
+pub(super) const CHECKS: &str = "checks of ";
+/// Ends the key of an upload that a student loses, after their ID.
+pub(super) const MATCHED: &str = " is matched to";
 
 /// A setting that has a new value.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,6 +89,12 @@ impl Change {
         )
     }
 
+    /// Returns whether this is the team of the student who loses an upload by `loss`.
+    pub(crate) fn is_move_behind(&self, loss: &Self) -> bool {
+        let student = loss.key.strip_suffix(MATCHED);
+        self.source == ROSTER && student.is_some() && self.key.strip_suffix(" team") == student
+    }
+
     /// Returns whether this changes the points of a criterion, or who has which upload.
     pub(crate) fn concerns_markers(&self) -> bool {
         let is_maximum = self.key.starts_with("criterion.") && self.key.ends_with(".points");
@@ -106,6 +116,22 @@ impl fmt::Display for Change {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let old = self.old.as_deref().unwrap_or("none");
         let new = self.new.as_deref().unwrap_or("none");
+
+        if self.source == ROSTER
+            && let Some(student) = self.key.strip_suffix(MATCHED)
+        {
+            return write!(out, "{ROSTER}: {student} loses the upload `{old}`");
+        }
+        if self.source == CLASS
+            && let Some(exercise) = self.key.strip_prefix(CHECKS)
+        {
+            let event = match (&self.old, &self.new) {
+                (None, _) => "is added",
+                (_, None) => "is removed",
+                _ => "has other checks",
+            };
+            return write!(out, "{CLASS}: the exercise {exercise} {event}");
+        }
         write!(out, "{}: {old} -> {new}", self.setting())
     }
 }

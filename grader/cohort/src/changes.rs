@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::change::{CLASS, Change, ROSTER};
+use super::change::{CLASS, Change, MATCHED, ROSTER};
 use super::layout::{ADJUSTMENTS, HAND_MARKS};
 use super::{Manifest, Student, StudentId, hand_marks};
 use moulinette_model::ids::ExerciseId;
@@ -126,7 +126,7 @@ fn lost_uploads(
     for name in lost_names {
         changes.push(Change {
             source: ROSTER.to_owned(),
-            key: format!("{} is matched to", student.id),
+            key: format!("{}{MATCHED}", student.id),
             old: Some(name.to_owned()),
             new: None,
         });
@@ -159,8 +159,8 @@ fn moved_times(
 /// Lists the adjustments that keep their numbers although the scale changes, an indented line for
 /// each, such as `ada adjustment: mark 15, out of 20 -> out of 100`.
 pub(super) fn unconverted_adjustments(old: &Manifest, new: &Manifest) -> Vec<String> {
-    let old_scale = values::scale(old);
-    let new_scale = values::scale(new);
+    let old_scale = old.rubrics.scale();
+    let new_scale = new.rubrics.scale();
     if old_scale == new_scale {
         return Vec::new();
     }

@@ -226,7 +226,8 @@ impl Manifest {
                 self.platform = upload.found.platform;
             }
 
-            let Some(index) = self.uploads.iter().rposition(|old| old.is_same(&upload)) else {
+            let is_known = |old: &Upload| old.is_same(&upload) && !old.may_predate(&upload);
+            let Some(index) = self.uploads.iter().rposition(is_known) else {
                 self.uploads.push(Upload {
                     download: arrival.download,
                     is_current: true,
@@ -238,8 +239,7 @@ impl Manifest {
             };
 
             let known = &mut self.uploads[index];
-            let submitted = upload.work.iter().filter(|(_, files)| files.is_some());
-            if known.unread(submitted.map(|(id, _)| id)).is_some() {
+            if known.lacks_work_of(&upload) {
                 arrival.extended.insert(index);
             }
             known.read_again(upload);
@@ -276,8 +276,30 @@ impl Manifest {
 }
 
 impl Upload {
+    /// Returns whether `newest` has files of an exercise that this upload was not read for.
+    fn lacks_work_of(&self, newest: &Self) -> bool {
+        let submitted = newest.work.iter().filter(|(_, files)| files.is_some());
+        self.unread(submitted.map(|(id, _)| id)).is_some()
+    }
+
+    /// Returns whether `newest` may have later work on an added exercise than this upload had. It
+    /// is then another attempt, with a time of its own.
+    fn may_predate(&self, newest: &Self) -> bool {
+        let found = &self.found;
+        let is_identified_by_lms =
+            found.submitted_at.is_some() || found.platform == Platform::Canvas;
+        let fingerprints = [&found.fingerprint, &newest.found.fingerprint];
+        let are_known = fingerprints.iter().all(|it| !it.is_empty());
+        let has_other_code = are_known && fingerprints[0] != fingerprints[1];
+        has_other_code && !is_identified_by_lms && self.lacks_work_of(newest)
+    }
+
     /// Takes over the newest reading of this upload. It stays the same attempt.
-    fn read_again(&mut self, newest: Self) {
+    fn read_again(&mut self, mut newest: Self) {
+        // The upload's time belongs to the code that it had first.
+        if !self.found.fingerprint.is_empty() {
+            newest.found.fingerprint.clone_from(&self.found.fingerprint);
+        }
         if self.key != newest.key && !self.earlier_keys.contains(&self.key) {
             self.earlier_keys.push(self.key.clone());
         }

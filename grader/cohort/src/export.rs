@@ -4,6 +4,7 @@
 //! sheet is filled in rather than a new one written.
 
 mod canvas;
+mod disputes;
 mod feedback;
 mod history;
 mod moodle;
@@ -16,9 +17,15 @@ use super::{Attention, Row};
 
 pub use super::ledger::write_export as write;
 pub use canvas::{Gradebook, GradebookError};
+pub(super) use disputes::Dispute;
 pub use feedback::{Report, write_feedback};
 pub use history::History;
 pub use moodle::{Worksheet, WorksheetError};
+
+/// The name of the filled copy of Moodle's worksheet.
+pub const WORKSHEET: &str = "moodle-worksheet.csv";
+/// The name of the filled copy of Canvas's gradebook.
+pub const GRADEBOOK: &str = "canvas-gradebook.csv";
 
 /// A kind of mark that is not exported unless the instructor asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum, derive_more::Display)]
@@ -46,7 +53,7 @@ pub struct Review {
 }
 
 impl Review {
-    /// Returns a remark for each of `rows`, by index, that the LMS has another grade for.
+    /// Returns a remark for each of `rows`, by index, whose mark the LMS keeps out.
     pub(super) fn remarks(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
         let mut remarks = Vec::new();
         if let Some(worksheet) = &self.worksheet {

@@ -28,6 +28,9 @@ pub struct Found {
     pub submitted_at: Option<Timestamp>,
     /// Whether the LMS flags the upload as late.
     pub late: bool,
+    /// A digest of all its code, graded or not, when it was first read. Empty if that is not known.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub fingerprint: String,
     /// The entries of the input that it consists of.
     #[serde(skip)]
     pub(crate) parts: Vec<Part>,

@@ -60,6 +60,8 @@ struct Line {
 #[derive(Debug, PartialEq)]
 struct Cells {
     points: Option<Points>,
+    /// The text of the points, valid or not, as [`values`] gives it.
+    written: String,
     comment: String,
 }
 

@@ -6,9 +6,9 @@ use std::io;
 use super::files::{self, Texts};
 use super::{Class, Student};
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scorecard::{Audience, Scorecard};
+use moulinette_model::{dates, locale};
 use moulinette_report::{self as report, Format, Heading, Options};
 
 impl Class {
@@ -95,8 +95,7 @@ fn heading(card: &Scorecard, students: &[&Student], rules: &CourseRules) -> Head
         heading.upload = upload.label();
     }
     if let Some(time) = first.submitted_at {
-        let local_time = time.to_zoned(rules.time_zone.clone());
-        heading.submitted_at = Some(local_time.strftime("%F %R %:z").to_string());
+        heading.submitted_at = Some(dates::show(time, &rules.time_zone));
     }
     heading
 }

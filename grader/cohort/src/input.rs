@@ -16,6 +16,7 @@ mod attempts;
 mod classroom50;
 mod discovery;
 mod entry_names;
+mod fingerprint;
 mod gradescope;
 #[cfg(test)]
 mod tests;
@@ -132,8 +133,8 @@ impl Input {
         known: &[ExerciseId],
     ) -> io::Result<Vec<Loaded>> {
         let mut loaded = Vec::new();
-        for snapshot in attempts::snapshots(found) {
-            match self.read_versions(&snapshot, exercises, known) {
+        for mut snapshot in attempts::snapshots(found) {
+            match self.read_versions(&mut snapshot, exercises, known) {
                 Ok(versions) => loaded.extend(attempts::from_versions(&snapshot, versions)),
                 // A full disk stops the run, so that it does not hide the marks of uploads graded
                 // earlier.
@@ -145,10 +146,10 @@ impl Input {
         Ok(loaded)
     }
 
-    /// Extracts the parts of an upload, and reads each version of the work in them.
+    /// Extracts the parts of an upload, sets its fingerprint, and reads each version of the work.
     fn read_versions(
         &self,
-        found: &Found,
+        found: &mut Found,
         exercises: &BTreeMap<ExerciseId, Exercise>,
         known: &[ExerciseId],
     ) -> Result<load::Versions, UploadError> {
@@ -156,6 +157,8 @@ impl Input {
             return Err(UploadError::NoFiles);
         }
         let (path, _scratch) = self.tree.stage(&found.parts)?;
+        found.fingerprint = fingerprint::compute(&path);
+
         let file_order = self.file_order(found);
         let versions =
             load::read_versions(&path, exercises, known, &LoadLimits::default(), &file_order)?;

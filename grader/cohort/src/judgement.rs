@@ -33,9 +33,12 @@ pub(super) struct Judgement {
     /// The number by which the author named the upload, if they did.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attempt: Option<usize>,
-    /// For points, the most that the author could give.
+    /// For points and adjustments, the full mark that the author had in mind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub maximum: Option<Points>,
+    /// Whether its row has a mistake. The points that replace it are then a correction.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_mistake: bool,
     /// Whether this was inferred from the history of a class of version 1.0.0.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_inferred: bool,
@@ -84,8 +87,8 @@ impl Manifest {
 
     /// Returns the key of the student's attempt `number`, which the decision `name` is for.
     ///
-    /// Returns `None` if that number no longer stands for the upload that the author meant, as
-    /// after a move to another team.
+    /// Returns `None` if that number does not stand for the upload that the author meant, as after
+    /// a move to another team, or if there was no such attempt then.
     pub(super) fn named_upload(
         &self,
         name: &str,
@@ -132,14 +135,10 @@ impl<'a> Recorder<'a> {
         self.current.entry(name).or_insert(judgement)
     }
 
-    /// Records that the decision `name` calls the upload with this `key` attempt `number`. Without
-    /// such an upload, the number stays open.
+    /// Records that the decision `name` calls the upload with this `key` attempt `number`. With
+    /// [`NO_UPLOAD`], the number passes to no later upload.
     pub fn record_number(&mut self, name: &str, author: &str, number: usize, key: &str) {
         let name = numbered(name, number);
-        if key == NO_UPLOAD && self.earlier(&name).is_none() {
-            return;
-        }
-
         let judgement = Judgement {
             attempt: Some(number),
             ..Judgement::of(author, key)
@@ -159,6 +158,7 @@ impl<'a> Recorder<'a> {
     }
 }
 
-fn numbered(name: &str, number: usize) -> String {
+/// Returns the name under which the number in the decision `name` is recorded.
+pub(super) fn numbered(name: &str, number: usize) -> String {
     format!("{name}, attempt {number}")
 }

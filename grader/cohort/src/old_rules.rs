@@ -56,6 +56,7 @@ pub(super) fn infer_judgements(
         };
         let view = View {
             seen: &seen,
+            saved: &seen,
             now: &earlier.manifest,
         };
 

@@ -30,7 +30,7 @@ pub struct Published<'a> {
 /// Scores the class with the rubrics of `catalog`, and replaces its outputs: each student's files,
 /// `grades.csv`, the class page and the copies of the applied rubrics. `notes` are remarks on this
 /// run, which are added to the list of what needs the instructor's attention. So are the
-/// conflicts with the LMS that `export` finds.
+/// conflicts with the LMS that `export` finds, or that earlier exports found.
 pub(super) fn publish<'a>(
     class: &'a Class,
     catalog: &Catalog,
@@ -59,8 +59,13 @@ pub(super) fn publish<'a>(
         },
     )?;
 
-    let conflicts = export.map(|review| review.remarks(&rows));
-    for (index, remark) in conflicts.unwrap_or_default() {
+    let mut conflicts = export.map(|it| it.remarks(&rows)).unwrap_or_default();
+    for dispute in export::Dispute::recall(&class.dir, export)? {
+        conflicts.extend(dispute.review(&rows));
+    }
+    conflicts.sort();
+    conflicts.dedup();
+    for (index, remark) in conflicts {
         rows[index].attention.push(remark);
         rows[index].attention.sort();
     }

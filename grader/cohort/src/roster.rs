@@ -23,7 +23,7 @@ pub(super) use columns::canvas_assignment;
 use columns::{Column, Columns};
 pub use files::RosterFiles;
 use parsing::LineError;
-pub(super) use parsing::{parse_lines, parse_lines_with_repeats};
+pub(super) use parsing::{parse_each_line, parse_lines};
 pub use suggestions::write_suggestions;
 
 /// The reason why a file is no roster, with its remedy.

@@ -16,6 +16,7 @@ use super::storage;
 use moulinette_course::Course;
 use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
+use moulinette_model::scale::Scale;
 
 /// The rubric files of a class, by names such as `course.toml`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,6 +87,13 @@ impl Rubrics {
         let file = format!("{exercise}.toml");
         let table = self.find_table(&file, "criterion", "id", &criterion.to_string())?;
         table.get("points")?.clone().try_into().ok()
+    }
+
+    /// Returns the scale that `course.toml` sets, or else the default.
+    pub(super) fn scale(&self) -> Scale {
+        let course: Table = self.text("course.toml").parse().unwrap_or_default();
+        let scale = course.get("scale").cloned();
+        scale.and_then(|it| it.try_into().ok()).unwrap_or_default()
     }
 
     /// Returns the number of exercises that are written for an assignment.

@@ -24,6 +24,7 @@ pub enum SheetError {
 /// The cells that a line may have beyond the last heading.
 #[derive(Clone, Copy)]
 enum ExtraCells {
+    Any,
     Blank,
     None,
 }
@@ -31,6 +32,7 @@ enum ExtraCells {
 impl ExtraCells {
     fn allows(self, cell: &str) -> bool {
         match self {
+            Self::Any => true,
             Self::Blank => cell.trim().is_empty(),
             Self::None => false,
         }
@@ -44,6 +46,8 @@ pub(super) struct Sheet {
     pub lines: Vec<Vec<String>>,
     /// The position of each of `lines` in the file, from 1.
     pub line_numbers: Vec<u64>,
+    /// The indices of the lines that lost text beyond the last heading.
+    pub cut_lines: Vec<usize>,
     pub delimiter: u8,
     has_bom: bool,
 }
@@ -53,6 +57,12 @@ impl Sheet {
     pub fn parse(bytes: &[u8]) -> Result<Self, SheetError> {
         let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
         Self::read(text, ExtraCells::Blank)
+    }
+
+    /// Like [`Sheet::parse`], but lists the lines with too many cells instead of failing.
+    pub(crate) fn parse_leniently(bytes: &[u8]) -> Result<Self, SheetError> {
+        let text = str::from_utf8(bytes).map_err(|_| SheetError::NotUtf8)?;
+        Self::read(text, ExtraCells::Any)
     }
 
     /// Like [`Sheet::parse`], but also rejects the slips of a text editor that would shift or merge
@@ -91,6 +101,7 @@ impl Sheet {
             header: header.iter().map(str::to_owned).collect(),
             lines: Vec::new(),
             line_numbers: Vec::new(),
+            cut_lines: Vec::new(),
             delimiter,
             has_bom: text.starts_with(BYTE_ORDER_MARK),
         };
@@ -98,9 +109,12 @@ impl Sheet {
         for record in records {
             let record = record?;
             let line_number = record.position().map_or(0, csv::Position::line);
-            let mut excess = record.iter().skip(header.len());
-            if !excess.all(|cell| extra_cells.allows(cell)) {
+            let excess: String = record.iter().skip(header.len()).collect();
+            if record.len() > header.len() && !extra_cells.allows(&excess) {
                 return Err(SheetError::ExtraCells { line: line_number });
+            }
+            if !excess.trim().is_empty() {
+                sheet.cut_lines.push(sheet.lines.len());
             }
 
             let mut line: Vec<String> = record.iter().map(str::to_owned).collect();

@@ -250,7 +250,7 @@ fn a_moodle_group_gets_its_extension_its_grades_and_one_report() {
         "Ada Example (21)",
         "<dd>ex26</dd>",
         "Qamp;A_7_assign",
-        "2027-03-08 09:00 +01:00",
+        "2027-03-08 09:00 CET",
     ] {
         assert!(shared.contains(text) && own.contains(text), "{text}");
     }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use toml::{Table, Value};
 
+use crate::change::CHECKS;
 use crate::{Manifest, Student};
-use moulinette_model::scale::Scale;
 
 /// Values by the name of their setting.
 pub(super) type Values = BTreeMap<String, String>;
@@ -25,7 +25,7 @@ pub(super) fn of_class(manifest: &Manifest) -> Values {
         values.insert("assignment".to_owned(), name.clone());
     }
     for (id, digest) in &settings.exercises {
-        values.insert(format!("checks of {id}"), digest.clone());
+        values.insert(format!("{CHECKS}{id}"), digest.clone());
     }
     values
 }
@@ -54,13 +54,11 @@ pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
 }
 
 /// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Those
-/// that concern only other exercises than those of `class`, or only the term, are left out.
+/// that concern only other exercises or assignments, or only the term, are left out.
 pub(super) fn of_rubric(text: &str, class: &Manifest) -> Values {
     let mut table: Table = text.parse().unwrap_or_default();
     if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
-        assignments.retain(|assignment| {
-            has_graded_exercise(assignment, class) && !has_other_tests(assignment, class)
-        });
+        assignments.retain(|assignment| concerns_class(assignment, class));
     }
 
     let mut values = Values::new();
@@ -69,7 +67,13 @@ pub(super) fn of_rubric(text: &str, class: &Manifest) -> Values {
     values
 }
 
-fn has_graded_exercise(assignment: &Value, class: &Manifest) -> bool {
+/// Returns whether `assignment` is that of `class`. A class without one takes its dates from any
+/// that has one of its exercises.
+fn concerns_class(assignment: &Value, class: &Manifest) -> bool {
+    if let Some(own) = &class.assignment {
+        return assignment.get("name").and_then(Value::as_str) == Some(own.as_str());
+    }
+
     let Some(Value::Array(exercises)) = assignment.get("exercises") else {
         return false;
     };
@@ -77,13 +81,6 @@ fn has_graded_exercise(assignment: &Value, class: &Manifest) -> bool {
         .iter()
         .filter_map(Value::as_str)
         .any(|id| is_graded(id, class))
-}
-
-/// Returns whether `assignment` selects tests, and the class was graded for another one.
-fn has_other_tests(assignment: &Value, class: &Manifest) -> bool {
-    let name = assignment.get("name").and_then(Value::as_str);
-    let is_other = class.assignment.is_some() && class.assignment.as_deref() != name;
-    is_other && assignment.get("tests").is_some()
 }
 
 fn is_for_other_exercise(key: &str, class: &Manifest) -> bool {
@@ -106,19 +103,6 @@ fn is_graded(exercise: &str, class: &Manifest) -> bool {
         .exercises
         .keys()
         .any(|id| id.as_str() == exercise)
-}
-
-/// Returns the scale that the class's `course.toml` sets, or else the default.
-pub(super) fn scale(manifest: &Manifest) -> String {
-    let course: Table = manifest
-        .rubrics
-        .text("course.toml")
-        .parse()
-        .unwrap_or_default();
-    match course.get("scale") {
-        Some(scale) => show(scale),
-        None => Scale::default().to_string(),
-    }
 }
 
 /// Returns the effect of each entry in the `text` of `adjustments.toml`, by its name. For example,

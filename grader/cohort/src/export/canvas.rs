@@ -109,7 +109,9 @@ impl Gradebook {
             }
         }
         self.table
-            .protect_grades(&mut recipients, allowed, |row| self.grade_of(row));
+            .protect_grades(&mut recipients, allowed, self.maximum, |row| {
+                self.grade_of(row)
+            });
         recipients
     }
 

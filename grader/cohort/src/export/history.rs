@@ -7,6 +7,7 @@ use std::path::Path;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
+use super::Dispute;
 use crate::storage::{self, Format};
 use crate::{CohortError, sheet};
 
@@ -44,6 +45,9 @@ struct Record {
     is_ours: bool,
     /// The grades that were exported and have not been seen in the LMS yet, oldest first.
     sent: Vec<f64>,
+    /// Present while its grade keeps ours out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    dispute: Option<Dispute>,
 }
 
 /// The relation of a sheet's grade to the earlier exports.
@@ -137,6 +141,9 @@ impl History {
         let agrees = grade.is_some_and(|grade| shown.equals(grade));
         record.is_ours = agrees || record.accounts_for(shown);
         record.seen = Some(shown.clone());
+        record
+            .dispute
+            .take_if(|dispute| grade.is_some() || !shown.equals(dispute.grade));
 
         // If a grade that is older than an imported one comes back, a teacher has chosen it.
         if let Some(imported) = record
@@ -151,6 +158,22 @@ impl History {
         {
             self.add(&shown.key, grade);
         }
+    }
+
+    /// Records that the grade in `shown` keeps ours out.
+    pub(super) fn add_dispute(&mut self, shown: &Shown, dispute: Dispute) {
+        self.lines.entry(shown.key.clone()).or_default().dispute = Some(dispute);
+    }
+
+    pub(super) fn into_disputes(self) -> impl Iterator<Item = Dispute> {
+        self.lines.into_values().filter_map(|record| record.dispute)
+    }
+
+    /// Returns the grade that an earlier sheet had for the same work, if `shown` has none.
+    pub(super) fn cleared(&self, shown: &Shown) -> Option<f64> {
+        let seen = self.lines.get(&shown.key)?.seen.as_ref()?;
+        let is_cleared = shown.number().is_none() && seen.submitted_at == shown.submitted_at;
+        seen.number().filter(|_| is_cleared)
     }
 
     /// Records that `grade` is exported for the line `key`.

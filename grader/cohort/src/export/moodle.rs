@@ -231,7 +231,9 @@ impl Worksheet {
         }
         self.refuse_reopened_lines(&mut recipients);
         self.table
-            .protect_grades(&mut recipients, allowed, |row| self.grade_of(row));
+            .protect_grades(&mut recipients, allowed, self.maximum, |row| {
+                self.grade_of(row)
+            });
         recipients
     }
 
@@ -248,8 +250,11 @@ impl Worksheet {
 
         reopened_groups.remove("");
         for (line, recipient) in recipients.rows.iter_mut().enumerate() {
-            if reopened_groups.contains(self.cell(line, GROUP)) {
-                *recipient = Err(Refusal::Reopened);
+            if let Ok(row) = recipient
+                && reopened_groups.contains(self.cell(line, GROUP))
+            {
+                let student = row.student.id.clone();
+                *recipient = Err(Refusal::GroupReopened { student });
             }
         }
     }

@@ -6,7 +6,7 @@ use std::path::Path;
 use jiff::tz::TimeZone;
 
 use super::history::{History, Shown, Standing};
-use super::{Filled, Withheld};
+use super::{Dispute, Filled, Withheld};
 use crate::matching::{self, NoCertainLine};
 use crate::moodle::{GRADED_AT, GROUP, SUBMITTED_AT, Stage};
 use crate::roster::{self, Line, RosterError};
@@ -54,20 +54,22 @@ pub(super) enum Refusal {
     #[error("{advice}, or add `--export-anyway {kind}`", advice = explain(*kind))]
     Withheld { kind: Withheld },
     #[error(
-        "the LMS has the grade {old}, which was not exported from here, so {new:.2} is not sent; adjust the mark to \
-         keep that grade, or add `--export-anyway overwrite`"
+        "the LMS has the grade {old:.2}, which was not exported from here, so {new:.2} is not sent; add \
+         `--export-anyway overwrite` to replace it, or, for a single assignment, adjust the mark to it",
+        old = dispute.grade
     )]
-    ForeignGrade {
-        student: StudentId,
-        old: String,
-        new: f64,
-    },
+    ForeignGrade { dispute: Dispute, new: f64 },
     #[error(
         "an earlier run was given a newer worksheet; download it again, or add `--export-anyway overwrite`"
     )]
     OutdatedSheet { student: StudentId },
     #[error("the attempt was reopened and is still empty; a grade could use it up")]
     Reopened,
+    #[error(
+        "the attempt of another member of the group was reopened, and a grade could use it up; export again \
+         once the group has handed in"
+    )]
+    GroupReopened { student: StudentId },
     #[error("it is locked in Moodle")]
     Locked,
     #[error("the student is excused")]
@@ -146,11 +148,12 @@ impl Table {
     }
 
     /// Refuses each mark that would replace a grade which did not come from us. `grade_of` converts
-    /// a mark for the LMS.
+    /// a mark to a grade out of `maximum`.
     pub fn protect_grades(
         &self,
         recipients: &mut Recipients<'_>,
         allowed: &[Withheld],
+        maximum: f64,
         grade_of: impl Fn(&Row<'_>) -> Points,
     ) {
         if allowed.contains(&Withheld::Overwrite) {
@@ -164,8 +167,12 @@ impl Table {
             match self.history.standing(shown) {
                 Standing::Outdated => *recipient = Err(Refusal::OutdatedSheet { student }),
                 Standing::Foreign if !shown.equals(new) => {
-                    let old = shown.grade.clone();
-                    *recipient = Err(Refusal::ForeignGrade { student, old, new });
+                    let dispute = Dispute {
+                        student,
+                        grade: shown.number().unwrap_or_default(),
+                        maximum,
+                    };
+                    *recipient = Err(Refusal::ForeignGrade { dispute, new });
                 }
                 Standing::Foreign | Standing::Replaceable => {}
             }
@@ -305,14 +312,16 @@ fn is_of_kind(kind: Withheld, line: &Line, row: &Row<'_>) -> bool {
 }
 
 impl Recipients<'_> {
-    /// Returns a remark for each of `rows`, by index, whose mark the LMS's own grade keeps out.
+    /// Returns a remark for each of `rows`, by index, whose mark the LMS keeps out.
     pub fn conflicts(&self, rows: &[Row<'_>]) -> Vec<(usize, Attention)> {
         let mut remarks = Vec::new();
         for refusal in self.rows.iter().filter_map(|row| row.as_ref().err()) {
-            if let Refusal::ForeignGrade { student, .. } | Refusal::OutdatedSheet { student } =
-                refusal
-                && let Some(index) = rows.iter().position(|row| row.student.id == *student)
-            {
+            let student = match refusal {
+                Refusal::ForeignGrade { dispute, .. } => &dispute.student,
+                Refusal::OutdatedSheet { student } | Refusal::GroupReopened { student } => student,
+                _ => continue,
+            };
+            if let Some(index) = rows.iter().position(|row| row.student.id == *student) {
                 remarks.push((
                     index,
                     Attention::new(Concern::Conflict, refusal.to_string()),
@@ -346,6 +355,9 @@ impl Recipients<'_> {
             let shown = &table.shown[line];
             let grade = recipient.as_ref().ok().map(|row| grade_of(row).number());
             history.observe(shown, grade);
+            if let Err(Refusal::ForeignGrade { dispute, .. }) = recipient {
+                history.add_dispute(shown, dispute.clone());
+            }
 
             match recipient {
                 Ok(_) if grade == shown.number() => {
@@ -358,6 +370,11 @@ impl Recipients<'_> {
                 }
                 Ok(row) => {
                     grades += 1;
+                    if let Some(cleared) = table.history.cleared(shown) {
+                        warnings.push(format!(
+                            "{name}: the grade {cleared:.2} was cleared in the LMS; importing this file enters one again"
+                        ));
+                    }
                     if row.status != Status::Graded {
                         warnings.push(format!(
                             "{name}: grade entered, but {}: {}",

@@ -245,6 +245,7 @@ impl Reader<'_> {
             self.check_decimal_comma(row, columns);
             cells.push(Cells {
                 points: self.read_points(row, columns, maximum, owner),
+                written: normalize_value(row.text(columns.points)),
                 comment: row.text(columns.comment).to_owned(),
             });
         }
@@ -356,10 +357,17 @@ pub(crate) fn values(text: &str) -> BTreeMap<String, String> {
             if !text.is_empty()
                 && let Some(owner) = row_key(&sheet, line)
             {
-                let value = parse_points(text).map_or(text.to_owned(), |it| it.to_string());
-                values.insert(format!("{owner} {setting}"), value);
+                values.insert(format!("{owner} {setting}"), normalize_value(text));
             }
         }
     }
     values
+}
+
+/// Gives equal points the same text, however they were written.
+fn normalize_value(text: &str) -> String {
+    match parse_points(text) {
+        Some(points) if !text.is_empty() => points.to_string(),
+        _ => text.to_owned(),
+    }
 }

@@ -1,5 +1,6 @@
 //! The mistakes that `hand-marks.csv` can have. Each message gives a remedy.
 
+use super::owners::TEAM_PREFIX;
 use crate::sheet::SheetError;
 use moulinette_model::points::Points;
 
@@ -25,7 +26,10 @@ pub(crate) enum Problem {
 pub(crate) enum Mistake {
     #[error("an earlier column has this meaning; keep one")]
     DuplicateColumn,
-    #[error("the class has no `{key}`; write an `id` or a `team` from grades.csv, as text")]
+    #[error(
+        "the class has no {}; write an `id` or a `team` from grades.csv, as text",
+        quote_owner(key)
+    )]
     UnknownOwner { key: String },
     #[error(
         "`{name}` is the name of someone other than `{owner}`; if only some columns were sorted, undo that, or \
@@ -49,6 +53,13 @@ pub(crate) enum Mistake {
     UnknownAttempt { text: String, owner: String },
     #[error("`{owner}` is in row {earlier_row} too; keep one")]
     DuplicateRow { owner: String, earlier_row: usize },
+}
+
+fn quote_owner(key: &str) -> String {
+    match key.strip_prefix(TEAM_PREFIX) {
+        Some(team) => format!("team `{team}`"),
+        None => format!("`{key}`"),
+    }
 }
 
 /// Names a column as spreadsheets do: `A` for 0, `AA` for 26.

@@ -38,23 +38,24 @@ impl HandSheet {
                     let name = line.name_comment(criterion, &cells.comment);
                     line.record(name, Judgement::of(HAND_MARKS, key), named, recorder);
                 }
-                let Some(points) = cells.points else {
+                if cells.written.is_empty() {
                     continue;
-                };
+                }
 
-                let name = line.name_points(criterion, points);
+                let name = line.name_points(criterion, &cells.written);
                 let stated_maximum = self.stated_maxima[index];
                 let mut new = Judgement {
                     maximum: stated_maximum.or(Some(seen_maxima[index])),
                     ..Judgement::of(HAND_MARKS, key)
                 };
 
-                // Converting points to another maximum is not a judgement of newer work.
+                // Correcting a mistake, or converting points to another maximum, is not a judgement
+                // of newer work.
                 let mut named = named;
                 let applied = applied_values.get(&format!("{} {criterion}", line.owner));
                 if let Some(old_name) = applied.map(|points| line.name_points(criterion, points))
                     && let Some(replaced) = recorder.earlier(&old_name)
-                    && replaced.maximum != new.maximum
+                    && (replaced.has_mistake || replaced.maximum != new.maximum)
                 {
                     if !replaced.covers(class, Some(&criterion.exercise), key)? {
                         new.uploads.clear();
@@ -66,6 +67,7 @@ impl HandSheet {
 
                 let judgement = line.record(name, new, named, recorder);
                 judgement.maximum = stated_maximum.or(judgement.maximum);
+                judgement.has_mistake = !line.mistakes.is_empty();
             }
         }
         Ok(())

@@ -13,6 +13,8 @@ pub(crate) struct Selection {
     pub marks: HandMarks,
     /// Remarks on the cells that do not apply, or that may have been meant for other work.
     pub attention: Vec<Attention>,
+    /// The names of the criteria whose points are filled in, but do not apply.
+    pub waiting: Vec<String>,
     /// The mistakes in the student's rows. If there are any, no cell applies.
     pub mistakes: Vec<String>,
 }
@@ -54,10 +56,17 @@ impl HandSheet {
             let other_points = from_markers
                 .get(&criterion.exercise)
                 .and_then(|marks| Some(marks.get(&criterion.id)?.points));
-            let has_points = other_points.is_some()
-                || lines.iter().any(|line| line.cells[index].points.is_some());
+            let is_filled = lines.iter().any(|line| line.cells[index].points.is_some());
 
-            let points = self.select_points(&lines, index, subject, &mut selection)?;
+            let own_points = self.select_points(&lines, index, subject, &mut selection)?;
+            let points = own_points.or(other_points);
+            if is_filled && points.is_none() {
+                // The comment is reviewed once there are points to show it with.
+                selection.waiting.push(criterion.to_string());
+                continue;
+            }
+
+            let has_points = points.is_some();
             let comment = select_comment(
                 &lines,
                 index,
@@ -66,7 +75,7 @@ impl HandSheet {
                 subject,
                 &mut selection,
             )?;
-            if let Some(points) = points.or(other_points) {
+            if let Some(points) = points {
                 let marks = selection.marks.entry(criterion.exercise.clone());
                 let mark = HandMark { points, comment };
                 marks.or_default().insert(criterion.id.clone(), mark);
@@ -99,8 +108,9 @@ impl HandSheet {
         if !line.applies_to(&name, criterion, subject)? {
             selection.report(format!(
                 "the points in row {} of {HAND_MARKS} were given for other work than counts now; check them, \
-                 and copy the `attempt` from grades.csv into that row",
-                line.row
+                 then give other points, or {}",
+                line.row,
+                line.describe_confirmation(&name, subject)
             ));
             return Ok(None);
         }
@@ -149,10 +159,10 @@ fn select_comment(
 
         let name = line.name_comment(criterion, comment);
         let problem = if !has_points {
-            "is shown only with points; give some"
+            "is shown only with points; give some".to_owned()
         } else if !line.applies_to(&name, criterion, subject)? {
-            "was written for other work, and is not shown; change it, or copy the `attempt` from grades.csv \
-             into that row"
+            let confirmation = line.describe_confirmation(&name, subject);
+            format!("was written for other work, and is not shown; change it, or {confirmation}")
         } else {
             shown.push(comment);
             continue;
@@ -174,6 +184,20 @@ impl Selection {
 }
 
 impl Line {
+    /// Says how to make this line's cell `name` apply to the work that counts.
+    fn describe_confirmation(&self, name: &str, subject: Subject<'_>) -> &'static str {
+        let manifest = &subject.class.manifest;
+        let has_stale_number = self.attempt.is_some_and(|number| {
+            manifest
+                .named_upload(name, subject.student, number)
+                .is_none()
+        });
+        if has_stale_number {
+            return "empty the row's `attempt`, apply that with `--confirm`, and copy the one from grades.csv";
+        }
+        "copy the `attempt` from grades.csv into that row"
+    }
+
     /// Returns whether this line's cell `name` was written for the work of `subject`.
     fn applies_to(
         &self,

@@ -87,6 +87,7 @@ fn extending_keeps_every_cell_and_the_dialect() {
 
     let cell = Cells {
         points: Some(Points::from_hundredths(1250)),
+        written: "12.5".to_owned(),
         comment: "Clear;\n\"short\"".to_owned(),
     };
     assert_eq!(
@@ -129,7 +130,7 @@ fn bad_cells_are_reported_with_row_and_column() {
         ),
         (
             ",blue,,,Good",
-            "row 3, column B (`team`): the class has no `team blue`",
+            "row 3, column B (`team`): the class has no team `blue`",
         ),
         (",,,1,", "row 3, column B"),
         ("ada,,2,1,", "row 3, column C (`attempt`)"),

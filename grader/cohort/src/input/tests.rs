@@ -413,3 +413,18 @@ fn classroom50_prefix_is_never_guessed() {
     let (_dir, other) = open(&[("scores.csv", b"id,mark"), ("ada/README.md", b"")]);
     assert_eq!(other.platform, Platform::Folders);
 }
+
+#[test]
+fn fingerprint_follows_the_code_of_exercises_that_are_not_read() {
+    let fingerprint = |code: &str, output: &str| {
+        let (found, _) = attempts(&[
+            ("ada/ex00/src/lib.rs", b"a"),
+            ("ada/later/src/lib.rs", code.as_bytes()),
+            ("ada/later/target/generated.rs", output.as_bytes()),
+            ("ada/notes.txt", output.as_bytes()),
+        ]);
+        found[0].fingerprint.clone()
+    };
+    assert_eq!(fingerprint("b", "x"), fingerprint("b", "y"));
+    assert_ne!(fingerprint("b", "x"), fingerprint("c", "x"));
+}

@@ -8,6 +8,8 @@ use crate::{Manifest, Student};
 pub(crate) struct View<'a> {
     /// It has no marks if the decision came with the first download.
     pub seen: &'a Manifest,
+    /// The newest state before this run. It differs from `seen` for an old copy of a file.
+    pub saved: &'a Manifest,
     pub now: &'a Manifest,
 }
 
@@ -40,11 +42,21 @@ impl<'a> View<'a> {
     }
 
     /// Returns the key of the upload that the author calls attempt `number` of `student`. They may
-    /// name one that arrives with their decision.
+    /// name one that is newer than their copy of a file, but none that only this run brings.
     pub fn numbered(self, student: &'a Student, number: usize) -> Option<&'a str> {
         let seen = self.attempts(student);
-        let now = keys_of(self.now, student);
-        seen.get(number - 1).or(now.get(number - 1)).copied()
+        let newest = Self {
+            seen: self.saved,
+            ..self
+        };
+        let saved = newest.attempts(student);
+        seen.get(number - 1).or(saved.get(number - 1)).copied()
+    }
+
+    /// Like [`Self::numbered`] for a choice, which judges nothing and so may name a new upload.
+    pub fn chosen(self, student: &'a Student, number: usize) -> Option<&'a str> {
+        let arriving = keys_of(self.now, student).get(number - 1).copied();
+        self.numbered(student, number).or(arriving)
     }
 
     /// Returns the students who were in `team`, or those who are in it if it is new.

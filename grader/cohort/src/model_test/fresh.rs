@@ -34,6 +34,7 @@ enum Event {
     Move,
     AddOrRemoveExercise,
     Reweight,
+    Rescale,
     ChangeRule,
     Reveal,
     Nothing,
@@ -67,6 +68,7 @@ impl Sequence {
             has_beta: dice.pick(&[false, true]),
             maximum: dice.pick(&[20, 40]),
             is_best: false,
+            scale: 100,
         };
         Self {
             is_calm: seed.is_multiple_of(3),
@@ -110,7 +112,7 @@ impl Sequence {
     /// Lets the course staff write something, or nothing.
     fn decide(&mut self) {
         let student = self.dice.pick(&STUDENTS);
-        let choices = if self.is_calm { 4 } else { 9 };
+        let choices = if self.is_calm { 4 } else { 13 };
         match self.dice.below(choices) {
             0 => {}
             1 | 2 => self.mark(student),
@@ -122,7 +124,21 @@ impl Sequence {
                 }
                 self.mark(student);
             }
-            7 => self.adjust(student),
+            7 | 8 => self.adjust(student),
+            9 => {
+                self.count("mistyped points");
+                let description = self.desk.mistype_points(student, &mut self.dice);
+                self.log.push(description);
+            }
+            10 => {
+                self.count("correction");
+                self.desk.correct_points();
+            }
+            11 => {
+                self.count("attempt that does not exist");
+                let description = self.desk.name_next_attempt(student, &mut self.dice);
+                self.log.push(description);
+            }
             _ => {
                 self.count("heading without maximum");
                 self.desk.strip_maximum(self.plan.maximum);
@@ -153,6 +169,7 @@ impl Sequence {
             Move,
             AddOrRemoveExercise,
             Reweight,
+            Rescale,
             ChangeRule,
             Reveal,
             Nothing,
@@ -165,7 +182,7 @@ impl Sequence {
 
         let event = self.dice.pick(&events);
         let is_possible = match event {
-            Upload | Reweight | Nothing => true,
+            Upload | Reweight | Rescale | Nothing => true,
             // On Gradescope, a student who moves keeps the earlier submissions of their old group.
             Move if source == Source::Gradescope && is_calm => !self.lms.has_resubmissions(),
             Move => source != Source::Anonymous,
@@ -207,6 +224,10 @@ impl Sequence {
                 }
                 return Delivery::default();
             }
+            Event::Rescale => {
+                self.plan.scale = 300 - self.plan.scale;
+                return Delivery::default();
+            }
             Event::ChangeRule => {
                 self.plan.is_best ^= true;
                 return Delivery::default();
@@ -231,7 +252,7 @@ impl Sequence {
     fn run(&mut self, delivery: Delivery) {
         let description = format!("run {:?} on {}", self.plan, delivery.describe());
         self.log.push(description);
-        self.desk.save(&self.class);
+        self.desk.save(&self.class, self.plan.scale);
 
         let mut result = self
             .class
@@ -246,6 +267,7 @@ impl Sequence {
 
     /// Marks all who wait for it, and adjusts one mark.
     fn finish_marking(&mut self) {
+        self.desk.correct_points();
         for student in STUDENTS {
             let concerns = &self.outcome(student).concerns;
             if concerns.contains(&Concern::Awaiting) || concerns.contains(&Concern::Adjustment) {
@@ -266,7 +288,7 @@ impl Sequence {
     /// Compares the marks and the totals with those of a new class.
     fn compare(&mut self) {
         let mut new = Directory::new();
-        self.desk.write_anew(&new, &self.lms, self.plan.maximum);
+        self.desk.write_anew(&new, &self.lms, self.plan);
         new.run(self.plan, &self.lms.kept_attempts(), true).unwrap();
 
         let totals = self.class.term(self.plan);
@@ -339,7 +361,7 @@ fn changed_classes_agree_with_new_ones() {
     eprintln!("No mark differs unless it is listed. Listed in calm sequences: {listed} of {calm}.");
     assert!(100 * listed <= calm, "more than 1 % are listed");
     assert!(
-        seeds.count() < 200 || tally.len() == 26,
+        seeds.count() < 200 || tally.len() == 30,
         "a kind of step never ran"
     );
 }

@@ -191,7 +191,7 @@ fn a_roster_that_takes_an_upload_away_needs_confirmation() {
     ));
     let error = fixture.fail(&cohort(&[], "id\ns1"));
     assert!(
-        error.contains("s1 is matched to: ada@example.org -> none"),
+        error.contains("s1 loses the upload `ada@example.org`"),
         "{error}"
     );
 }

@@ -42,7 +42,8 @@ pub(crate) fn parse_lines(
     let mut lines = Vec::new();
     let mut used_ids = BTreeSet::new();
 
-    for (index, line) in parse_lines_with_repeats(sheet, zone)? {
+    for (index, line) in parse_each_line(sheet, zone)? {
+        let line = line?;
         let is_new_id = used_ids.insert(line.student.id.as_str().to_lowercase());
         if is_new_id {
             lines.push((index, line));
@@ -62,11 +63,11 @@ pub(crate) fn parse_lines(
     Ok(lines)
 }
 
-/// Like [`parse_lines`], but several lines may have the same ID.
-pub(crate) fn parse_lines_with_repeats(
-    sheet: &Sheet,
-    zone: &TimeZone,
-) -> Result<Vec<(usize, Line)>, RosterError> {
+/// The index of a line in its sheet, with its student or its mistake.
+type Parsed = (usize, Result<Line, RosterError>);
+
+/// Like [`parse_lines`], but a mistake stays with its line, and several lines may have the same ID.
+pub(crate) fn parse_each_line(sheet: &Sheet, zone: &TimeZone) -> Result<Vec<Parsed>, RosterError> {
     let columns = Columns::of(sheet)?;
     let mut lines = Vec::new();
 
@@ -83,7 +84,7 @@ pub(crate) fn parse_lines_with_repeats(
         let line = cells.parse().map_err(|problem| RosterError::Line {
             number: sheet.line_numbers[index],
             problem,
-        })?;
+        });
         lines.push((index, line));
     }
     Ok(lines)

@@ -7,6 +7,7 @@ use std::path::Path;
 use jiff::Timestamp;
 
 use crate::adjustments;
+use crate::export::Dispute;
 use crate::judgement::NO_UPLOAD;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HAND_MARKS, MARKS};
 use crate::marking::Logs;
@@ -34,6 +35,8 @@ pub(super) struct Graded {
     /// The course with the rubrics of the recorded marks.
     course: Course,
     decisions: Decisions,
+    /// The grades in the LMS that kept marks from being exported.
+    disputes: Vec<Dispute>,
     /// Present if free late days may change a mark.
     catalog: Option<Catalog>,
 }
@@ -64,6 +67,7 @@ impl Graded {
             rules,
             course,
             decisions,
+            disputes: Dispute::recall(dir, None)?,
             catalog: None,
         })
     }

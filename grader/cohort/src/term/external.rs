@@ -28,6 +28,8 @@ enum NoMark {
     NoRow,
     #[error("has no row that is certainly this student's; leave one, with their `id`")]
     DoubtfulRow,
+    #[error("has more cells than headings in line {line}; put quotes around a decimal comma")]
+    ExtraCells { line: u64 },
     #[error("has an empty cell for this student; write a mark, `absent` or `excused`")]
     Empty,
     #[error(
@@ -57,7 +59,7 @@ pub(super) fn is_file(path: &Path) -> bool {
 /// Returns the external marks of `rules` that the files at `paths` have. Adds the rows that are
 /// nobody's to `notes`.
 ///
-/// Fails if a file has none of these marks, or if two files have the same.
+/// Fails if a file has none of these marks, or if two files or columns have the same.
 pub(super) fn read(
     paths: &[&PathBuf],
     rules: &CourseRules,
@@ -94,6 +96,7 @@ pub(super) fn read(
                 external.name
             )));
         }
+        file.require_unique_heading(column)?;
         all_marks.push(file.marks(external, column, rules.scale));
     }
     Ok(all_marks)
@@ -125,10 +128,22 @@ impl<'a> MarkFile<'a> {
         let invalid = |error: RosterError| {
             CohortError::Input(format!("invalid marks in `{}`: {error}", path.display()))
         };
-        let sheet = Sheet::parse(&bytes).map_err(|error| invalid(error.into()))?;
-        let numbered_lines =
-            roster::parse_lines_with_repeats(&sheet, &TimeZone::UTC).map_err(invalid)?;
-        let (sheet_indices, lines): (Vec<usize>, Vec<Line>) = numbered_lines.into_iter().unzip();
+        let sheet = Sheet::parse_leniently(&bytes).map_err(|error| invalid(error.into()))?;
+
+        let mut sheet_indices = Vec::new();
+        let mut lines = Vec::new();
+        for (index, line) in roster::parse_each_line(&sheet, &TimeZone::UTC).map_err(invalid)? {
+            match line {
+                Ok(line) => {
+                    sheet_indices.push(index);
+                    lines.push(line);
+                }
+                Err(error) => {
+                    let text = format!("a row of `{}` is left out: {error}", path.display());
+                    notes.push(Attention::new(Concern::Unmatched, text));
+                }
+            }
+        }
 
         let owners = match_people(people, &lines);
         for (index, line) in lines.iter().enumerate() {
@@ -162,6 +177,18 @@ impl<'a> MarkFile<'a> {
         self.sheet.column(&[&external.name]).or(general_column)
     }
 
+    fn require_unique_heading(&self, column: usize) -> Result<(), CohortError> {
+        let heading = self.sheet.header[column].trim();
+        let later = &self.sheet.header[column + 1..];
+        if later.iter().any(|other| is_one_of(other, &[heading])) {
+            return Err(CohortError::Input(format!(
+                "`{}` has several columns headed `{heading}`; keep one",
+                self.path.display()
+            )));
+        }
+        Ok(())
+    }
+
     fn marks(&self, external: &External, column: usize, scale: Scale) -> ExternalMarks {
         let parse = |position| self.parse_cell(position, column, external.out_of, scale);
         ExternalMarks {
@@ -189,6 +216,11 @@ impl<'a> MarkFile<'a> {
         out_of: Scale,
         scale: Scale,
     ) -> Result<Work, NoMark> {
+        let line = self.sheet.line_numbers[position];
+        if self.sheet.cut_lines.contains(&position) {
+            return Err(NoMark::ExtraCells { line });
+        }
+
         let text = self.sheet.lines[position][column].trim();
         if text.is_empty() {
             return Err(NoMark::Empty);
@@ -212,7 +244,7 @@ impl<'a> MarkFile<'a> {
             }),
             _ => Err(NoMark::Invalid {
                 text: text.to_owned(),
-                line: self.sheet.line_numbers[position],
+                line,
                 out_of,
             }),
         }

@@ -1,6 +1,7 @@
 //! Finds the `course.toml` of a term, and compares it with those of the classes.
 
 use super::assignment::Graded;
+use crate::change::Change;
 use crate::{Attention, CohortError, Concern, changes};
 use moulinette_course::Course;
 use moulinette_course::catalog::read_rules;
@@ -40,8 +41,10 @@ pub(super) fn resolve(
         let course_toml_label = course.label(PATH);
         require_class_fits_rules(graded, &rules, &course_toml_label)?;
 
-        notes.extend(report_unapplied_changes(graded, &course));
-        notes.extend(report_other_exercises(graded, &rules));
+        let changes = find_unapplied_changes(graded, &course);
+        let rescore = advise_rescoring(graded, &changes, &rules);
+        notes.extend(report_unapplied_changes(graded, &changes, &rescore));
+        notes.extend(report_other_exercises(graded, &rules, &rescore));
         rules_by_class.push(rules);
     }
 
@@ -114,30 +117,54 @@ fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), CohortEr
     )))
 }
 
-/// Reports each setting in the rubrics of `course` that differs from those with which the class was
+/// Returns the settings in the rubrics of `course` that differ from those with which the class was
 /// scored.
-fn report_unapplied_changes(graded: &Graded, course: &Course) -> Vec<Attention> {
+fn find_unapplied_changes(graded: &Graded, course: &Course) -> Vec<Change> {
     let manifest = &graded.class.manifest;
-    let rescore = advise!("rescore {} --apply", graded.class.dir.display());
 
-    let mut notes = Vec::new();
+    let mut changes = Vec::new();
     for (name, applied_text) in manifest.rubrics.files() {
         let new_text = course.text(&format!("rubrics/{name}")).unwrap_or_default();
-        for change in changes::in_rubric(name, applied_text, &new_text, manifest) {
-            // `report_other_exercises` has the remedy for this one.
-            if change.source != FILE
-                || change.key != format!("assignment.{}.exercises", graded.name)
-            {
-                let text = format!("its marks do not reflect `{change}`; run `{rescore}`");
-                notes.push(graded.note(Concern::Pending, &text));
-            }
+        changes.extend(changes::in_rubric(name, applied_text, &new_text, manifest));
+    }
+    changes
+}
+
+/// Returns the command that applies these `changes`, which lead to `rules`, to the class.
+fn advise_rescoring(graded: &Graded, changes: &[Change], rules: &CourseRules) -> String {
+    let manifest = &graded.class.manifest;
+    let assigned = manifest.assigned_exercises(rules);
+    let mut exercises = manifest.settings.exercises.keys();
+    let drops_exercise = exercises.any(|id| !assigned.contains(id));
+    let undoes_change = changes.iter().any(|it| it.undoes(&manifest.superseded));
+
+    let dir = graded.class.dir.display();
+    if drops_exercise || undoes_change {
+        return advise!("rescore {} --apply --confirm", dir).to_string();
+    }
+    advise!("rescore {} --apply", dir).to_string()
+}
+
+fn report_unapplied_changes(graded: &Graded, changes: &[Change], rescore: &str) -> Vec<Attention> {
+    // `report_other_exercises` has the remedy for this setting.
+    let exercises_key = format!("assignment.{}.exercises", graded.name);
+
+    let mut notes = Vec::new();
+    for change in changes {
+        if change.source != FILE || change.key != exercises_key {
+            let text = format!("its marks do not reflect `{change}`; run `{rescore}`");
+            notes.push(graded.note(Concern::Pending, &text));
         }
     }
     notes
 }
 
 /// Reports a class that was graded on other exercises than its assignment has now.
-fn report_other_exercises(graded: &Graded, rules: &CourseRules) -> Option<Attention> {
+fn report_other_exercises(
+    graded: &Graded,
+    rules: &CourseRules,
+    rescore: &str,
+) -> Option<Attention> {
     let assignment = rules.assignment(graded.class.manifest.assignment.as_ref()?)?;
     let mut assigned = assignment.exercises.clone();
     assigned.sort();
@@ -162,7 +189,7 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules) -> Option<Attent
     // A class stores only the exercises that it grades, so it cannot add one by itself.
     let dir = graded.class.dir.display();
     let remedy = if expected.iter().all(|id| marked.contains(id)) {
-        format!("run `{}`", advise!("rescore {} --apply", dir))
+        format!("run `{rescore}`")
     } else {
         format!("give the whole download to `cohort` again, with `{dir}` as its `--output`")
     };

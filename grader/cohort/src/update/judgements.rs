@@ -25,14 +25,16 @@ impl Update {
         if saved.has_old_rules && earlier.is_empty() {
             earlier = old_rules::infer_judgements(class, saved, catalog)?;
         }
+        let decisions = adjustments::parse(class, catalog.rules.scale)?;
+        adjustments::follow_conversions(class, saved, &decisions, &mut earlier);
         let mut recorder = Recorder::new(&earlier);
 
         // Nobody can have seen what this run brings.
         let view = View {
             seen: saved,
+            saved,
             now: &class.manifest,
         };
-        let decisions = adjustments::parse(class, catalog.rules.scale)?;
         adjustments::record(&decisions, view, &mut recorder);
 
         // An old copy of the sheet was filled in for the work of its own time.

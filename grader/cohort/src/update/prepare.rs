@@ -205,19 +205,38 @@ impl Update {
             problems.push(self.describe_unconverted());
         }
         if !self.undone.is_empty() {
-            problems.push(format!(
-                "this would undo changes that were applied to the class:\n{}\nNothing was changed. To go ahead, add \
-                 `--confirm`. Otherwise correct the file; the rubrics in force are in `{}`. \
-                 Another assignment needs another `--output`.",
-                announce::list(&self.undone, &self.class.manifest),
-                self.class.dir.join(APPLIED_RUBRICS).display()
-            ));
+            problems.push(self.describe_undone());
         }
 
         if problems.is_empty() {
             return Ok(());
         }
         Err(CohortError::Input(problems.join("\n")))
+    }
+
+    fn describe_undone(&self) -> String {
+        let mut shown = Vec::new();
+        for undone in &self.undone {
+            let moves = self.changes.iter().filter(|it| it.is_move_behind(undone));
+            for change in moves.chain([undone]) {
+                if !shown.contains(change) {
+                    shown.push(change.clone());
+                }
+            }
+        }
+
+        let mut text = format!(
+            "this would undo changes that were applied to the class:\n{}\nNothing was changed. To go ahead, add \
+             `--confirm`. Otherwise correct the file.",
+            announce::list(&shown, &self.class.manifest),
+        );
+        if !shown.iter().all(Change::is_personal) {
+            text += &format!(
+                " The rubrics in force are in `{}`. Another assignment needs another `--output`.",
+                self.class.dir.join(APPLIED_RUBRICS).display()
+            );
+        }
+        text
     }
 
     pub(super) fn describe_unconverted(&self) -> String {

@@ -63,7 +63,8 @@ impl Marker<'_> {
             let reason = "awaiting hand marks: those that were given leave the points open";
             withhold_mark(automatic, reason.to_owned())
         } else if !awaited.is_empty() {
-            withhold_mark(automatic, describe_awaited(&awaited, &self.class.dir))
+            let reason = describe_awaited(&awaited, &selection.waiting, &self.class.dir);
+            withhold_mark(automatic, reason)
         } else if !is_absent {
             let card = self.score_attempt_again(&automatic.row, rules, marks, &applied)?;
 
@@ -172,10 +173,26 @@ fn awaited_criteria(
     names
 }
 
-fn describe_awaited(criteria: &[String], dir: &Path) -> String {
+/// Says what to do about the awaited `criteria`. The points of those in `waiting` are filled in.
+fn describe_awaited(criteria: &[String], waiting: &[String], dir: &Path) -> String {
+    let (filled, empty): (Vec<String>, Vec<String>) = criteria
+        .iter()
+        .cloned()
+        .partition(|name| waiting.contains(name));
+
+    let mut tasks = Vec::new();
+    if !empty.is_empty() {
+        tasks.push(format!("fill in {}", empty.join(", ")));
+    }
+    if !filled.is_empty() {
+        tasks.push(format!(
+            "check the points that wait for {}",
+            filled.join(", ")
+        ));
+    }
     format!(
-        "awaiting hand marks: fill in {} in {HAND_MARKS}, then run `{}`",
-        criteria.join(", "),
+        "awaiting hand marks: {} in {HAND_MARKS}, then run `{}`",
+        tasks.join(" and "),
         advise!("rescore {} --apply", dir.display())
     )
 }

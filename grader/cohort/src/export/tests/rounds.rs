@@ -102,6 +102,18 @@ fn grade_of_a_teacher_is_replaced_on_request() {
 }
 
 #[test]
+fn grade_that_a_teacher_cleared_is_warned_of() {
+    let dir = tempfile::tempdir().unwrap();
+    export(&dir, &worksheet("50.00", 1), 50.0, &[]);
+
+    let students = students(&moodle(&["Ada_1"]), None);
+    let mut cleared = Worksheet::parse(worksheet("", 2).as_bytes()).unwrap();
+    cleared.recall(dir.path(), FILE).unwrap();
+    let filled = cleared.fill(&rows(&students, &[50.0]), &[]).unwrap();
+    assert!(filled.warnings.concat().contains("50.00 was cleared"));
+}
+
+#[test]
 fn export_without_a_history_counts_as_sent() {
     let dir = tempfile::tempdir().unwrap();
     export::write(dir.path(), FILE, worksheet("50.00", 0).as_bytes()).unwrap();
@@ -119,6 +131,10 @@ fn reopened_attempt_gets_no_grade_and_no_file() {
     let filled = worksheet.fill(&rows, &[Withheld::Overwrite]).unwrap();
     assert_eq!(column(&filled, "Grade"), ["", "", "70.00", ""]);
     assert_eq!(files(&rows, &worksheet).len(), 1);
+
+    let listed = worksheet.recipients(&rows, &[]).conflicts(&rows);
+    let names = Vec::from_iter(listed.iter().map(|(index, _)| &rows[*index].student.name));
+    assert_eq!(names, ["Ada"]);
 }
 
 #[test]

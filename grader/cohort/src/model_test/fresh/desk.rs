@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::lms::{Lms, STUDENTS};
-use super::runs::Directory;
+use super::runs::{Directory, Plan};
 use crate::model_test::Dice;
 use crate::sheet::Sheet;
 
@@ -14,6 +14,8 @@ const ID: usize = 0;
 const TEAM: usize = 1;
 const ATTEMPT: usize = 3;
 const POINTS: usize = 4;
+/// The ID of no work that is ever handed in.
+const UNSEEN: u32 = 0;
 
 /// A student's line in the outputs of the last run.
 #[derive(Debug, Clone, Default)]
@@ -47,8 +49,18 @@ struct Copy {
 struct Adjustment {
     /// `student` or `team`, and its name.
     subject: (&'static str, String),
-    change: String,
+    /// `mark` or `points`, and its number in percent.
+    change: (&'static str, i64),
     works: Vec<u32>,
+}
+
+impl Adjustment {
+    /// Returns its entry for the student or team `name`, with its number converted to `scale`.
+    fn entry(&self, key: &str, name: &str, scale: u32) -> String {
+        let (field, percent) = self.change;
+        let number = percent * i64::from(scale) / 100;
+        format!("[[adjustment]]\n{key} = '{name}'\n{field} = {number}\nreason = 'Example'\n")
+    }
 }
 
 #[derive(Default)]
@@ -58,6 +70,8 @@ pub struct Desk {
     /// The cells of the last run.
     applied: BTreeMap<(usize, String), Cell>,
     adjustments: Vec<Adjustment>,
+    /// The owner of the row that was marked last.
+    last_owner: (usize, String),
     /// Makes all points differ.
     counter: u32,
 }
@@ -90,23 +104,25 @@ impl Desk {
         }
     }
 
-    pub fn save(&self, class: &Directory) {
+    pub fn save(&self, class: &Directory, scale: u32) {
         if !self.current.text.is_empty() {
             class.fixture.write(SHEET, &self.current.text);
         }
 
         let mut text = String::new();
-        for Adjustment {
-            subject, change, ..
-        } in &self.adjustments
-        {
-            text += &entry(subject.0, &subject.1, change);
+        for adjustment in &self.adjustments {
+            let (key, name) = &adjustment.subject;
+            text += &adjustment.entry(key, name, scale);
         }
         class.fixture.write(ADJUSTMENTS, &text);
     }
 
     pub fn keep_copy(&mut self) {
-        self.kept = Some(self.current.clone());
+        // Bringing back the number of an attempt that exists by then would confirm it.
+        let mut cells = self.current.cells.values();
+        if cells.all(|cell| cell.work != Some(UNSEEN)) {
+            self.kept = Some(self.current.clone());
+        }
     }
 
     /// Goes on with the copy that was kept, if there is one. Without one, keeps one.
@@ -168,7 +184,41 @@ impl Desk {
         }
         let description = format!("{row:?}: {cell:?}");
 
-        copy.cells.insert(owner, cell);
+        copy.cells.insert(owner.clone(), cell);
+        copy.replace(&sheet);
+        self.last_owner = owner;
+        description
+    }
+
+    /// Marks `student`, but types more points than there are.
+    pub fn mistype_points(&mut self, student: &str, dice: &mut Dice) -> String {
+        let description = self.mark(student, true, dice);
+        let mut sheet = self.current.sheet();
+        find_row(&mut sheet, &self.last_owner)[POINTS].insert_str(0, "99");
+        self.current.replace(&sheet);
+        description
+    }
+
+    /// Writes the points that were meant, without looking at the work again.
+    pub fn correct_points(&mut self) {
+        let mut sheet = self.current.sheet();
+        for (owner, cell) in &self.current.cells {
+            find_row(&mut sheet, owner)[POINTS] = show(cell.hundredths);
+        }
+        self.current.replace(&sheet);
+    }
+
+    /// Marks `student`, and names an attempt that nobody in their team has yet.
+    pub fn name_next_attempt(&mut self, student: &str, dice: &mut Dice) -> String {
+        let description = self.mark(student, true, dice);
+        let copy = &mut self.current;
+        let team = &copy.shown[student].team;
+        let members = copy.shown.values().filter(|other| other.team == *team);
+        let attempts = members.map(|member| member.attempts.len()).max().unwrap();
+
+        let mut sheet = copy.sheet();
+        find_row(&mut sheet, &self.last_owner)[ATTEMPT] = (attempts + 1).to_string();
+        copy.cells.get_mut(&self.last_owner).unwrap().work = Some(UNSEEN);
         copy.replace(&sheet);
         description
     }
@@ -196,14 +246,17 @@ impl Desk {
     pub fn adjust(&mut self, student: &str, has_teams: bool, dice: &mut Dice) -> String {
         self.counter += 1;
         let shown = &self.current.shown[student];
+
+        // Odd numbers stay distinct from doubled ones.
+        let percent = i64::from(2 * self.counter + 1);
         let mut adjustment = Adjustment {
             subject: ("student", student.to_owned()),
-            change: format!("points = -{}", self.counter),
+            change: ("points", -percent),
             works: shown.attempts.clone(),
         };
         match dice.below(3) {
             0 => {
-                adjustment.change = format!("mark = {}", self.counter);
+                adjustment.change = ("mark", percent);
                 adjustment.works = Vec::from_iter(shown.counted_work());
             }
             1 if has_teams => adjustment.subject = ("team", shown.team.clone()),
@@ -216,8 +269,8 @@ impl Desk {
     }
 
     /// Writes the decisions for a `new` class. Each names a student, and the attempt that its author
-    /// saw. Those for other work, or for another `maximum`, are left out.
-    pub fn write_anew(&self, new: &Directory, lms: &Lms, maximum: u32) {
+    /// saw. Those for other work, or for another maximum, are left out.
+    pub fn write_anew(&self, new: &Directory, lms: &Lms, plan: Plan) {
         let mut sheet = "id,attempt,alpha/design\n".to_owned();
         let mut adjustments = String::new();
 
@@ -229,7 +282,7 @@ impl Desk {
             let cells = &self.current.cells;
             let own = cells.get(&(ID, id.to_owned()));
             if let Some(cell) = own.or(cells.get(&(TEAM, team.to_owned())))
-                && (cell.maximum == maximum || cell.hundredths == 0)
+                && (cell.maximum == plan.maximum || cell.hundredths == 0)
             {
                 for number in numbers(cell.work.as_slice(), &attempts) {
                     let attempt = number.map(|it| it.to_string()).unwrap_or_default();
@@ -242,7 +295,7 @@ impl Desk {
                     continue;
                 }
                 for number in numbers(&adjustment.works, &attempts) {
-                    adjustments += &entry("student", id, &adjustment.change);
+                    adjustments += &adjustment.entry("student", id, plan.scale);
                     adjustments.extend(number.map(|it| format!("attempt = {it}\n")));
                 }
             }
@@ -288,10 +341,6 @@ fn find_row<'a>(sheet: &'a mut Sheet, (column, name): &(usize, String)) -> &'a m
 fn stated_maximum(sheet: &Sheet) -> Option<u32> {
     let (_, rest) = sheet.header[POINTS].split_once("(max ")?;
     rest.trim_end_matches(')').parse().ok()
-}
-
-fn entry(key: &str, name: &str, change: &str) -> String {
-    format!("[[adjustment]]\n{key} = '{name}'\n{change}\nreason = 'Example'\n")
 }
 
 fn show(hundredths: u32) -> String {

@@ -24,6 +24,7 @@ pub struct Plan {
     /// The points of the criterion that is marked by hand.
     pub maximum: u32,
     pub is_best: bool,
+    pub scale: u32,
 }
 
 /// A class directory.
@@ -67,8 +68,9 @@ impl Plan {
     fn rubric_files(self) -> [(&'static str, String); 3] {
         let rule = if self.is_best { "best" } else { "latest" };
         let beta = if self.has_beta { ", 'beta'" } else { "" };
+        let scale = self.scale;
         let course = format!(
-            "time_zone = 'UTC'\npass_mark = 50\nattempts = '{rule}'\nletter = [{{ letter = 'A', from = 0 }}]\n\
+            "scale = {scale}\ntime_zone = 'UTC'\npass_mark = 50\nattempts = '{rule}'\nletter = [{{ letter = 'A', from = 0 }}]\n\
              term.free_late_days = 1\n\
              late = {{ grace_minutes = 0, percent_per_day = 10, max_days = 99, floor = 50 }}\n\
              assignment = [{{ name = '{ASSIGNMENT}', exercises = ['alpha'{beta}], due = {DUE} }}]\n"

@@ -2,16 +2,17 @@
 
 use serde_json::{Value, json};
 
-use super::lms::{Delivery, Lms, Source};
+use super::lms::{Delivery, Lms, Source, Work};
 use super::runs::{Directory, Plan};
 use crate::entry::Marker;
 use crate::model_test::Dice;
-use crate::{Class, CohortError, Update, history, state_numbers};
+use crate::{Class, CohortError, Concern, Update, history, state_numbers};
 
 const PLAN: Plan = Plan {
     has_beta: false,
     maximum: 20,
     is_best: false,
+    scale: 100,
 };
 
 /// A class whose students `11` and `12` are in the first group, and `13` and `14` in the second.
@@ -213,6 +214,138 @@ fn points_apply_once_a_mistyped_attempt_is_taken_out() {
     scene.fill("11,,,5,");
     scene.class.run(PLAN, &Delivery::default(), false).unwrap();
     assert_eq!(scene.summary()[0], "graded");
+}
+
+#[test]
+fn number_of_an_attempt_that_does_not_exist_does_not_pass_to_the_next_upload() {
+    for is_applied_first in [false, true] {
+        let mut scene = Scene::new(Source::Roster, &[0]);
+        scene.fill("13,,1,0,Nothing handed in.");
+        if is_applied_first {
+            scene.rescore().unwrap();
+        }
+        scene.upload(&[1]);
+        assert_eq!(scene.summary()[2], "awaiting adjustment");
+
+        scene.fill("13,,1,12,");
+        scene.upload(&[]);
+        assert_eq!(scene.summary()[2], "graded");
+    }
+}
+
+#[test]
+fn correcting_a_mistake_does_not_mark_newer_work() {
+    for mistake in ["11,,,55,", "11,,,five,", "11,,,17,5"] {
+        for (resubmitters, expected) in [([0], "awaiting adjustment"), ([1], "graded")] {
+            let mut scene = Scene::new(Source::Roster, &[0, 1]);
+            scene.fill(mistake);
+            scene.upload(&resubmitters);
+
+            scene.fill("11,,,5,");
+            scene.upload(&[]);
+            assert_eq!(scene.summary()[0], expected, "{mistake}");
+        }
+    }
+}
+
+#[test]
+fn waiting_points_are_not_called_missing() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.fill(",red,,5,Clear types.");
+    scene.upload(&[0]);
+
+    let class = Class::open(&scene.class.fixture.path("class")).unwrap();
+    let catalog = PLAN.catalog(&[]);
+    let marker = Marker::new(&class, &catalog).unwrap();
+    let row = marker.mark(&class.manifest.students[0]).unwrap().row;
+    assert!(row.reason.contains("points that wait"), "{}", row.reason);
+    assert_eq!(row.attention.len(), 1);
+}
+
+#[test]
+fn converting_adjustments_does_not_pass_them_to_newer_work() {
+    let entries = |[mark, large, small]: [u32; 3]| {
+        format!(
+            "adjustment = [{{ student = '11', mark = {mark}, reason = 'Example' }},
+                           {{ student = '12', points = -{large}, reason = 'Example' }},
+                           {{ student = '12', points = -{small}, reason = 'Example' }},
+                           {{ student = '13', mark = {mark}, reason = 'Example' }}]"
+        )
+    };
+    let rescaled = Plan { scale: 20, ..PLAN };
+
+    for changes_scale_first in [false, true] {
+        let mut scene = Scene::new(Source::Roster, &[0, 1]);
+        scene.adjust(&entries([15, 20, 5]));
+        scene.upload(&[0]);
+        if changes_scale_first {
+            scene
+                .class
+                .run(rescaled, &Delivery::default(), false)
+                .unwrap();
+        }
+
+        scene.adjust(&entries([3, 4, 1]));
+        scene
+            .class
+            .run(rescaled, &Delivery::default(), false)
+            .unwrap();
+        let waits = "awaiting adjustment";
+        assert_eq!(scene.summary()[..3], [waits, waits, "graded"]);
+    }
+}
+
+#[test]
+fn later_work_on_an_added_exercise_is_another_attempt() {
+    // The first group changes only the exercise that is not graded yet.
+    let download = |beta: u8, gives_time: bool| {
+        let mut lms = Lms::new(Source::Roster);
+        let mut dice = Dice::new(1);
+        lms.hand_in(0, &mut dice);
+        lms.hand_in(1, &mut dice);
+
+        let mut delivery = lms.download(None, true);
+        let (found, work) = &mut delivery.uploads.as_mut().unwrap()[0];
+        found.fingerprint = beta.to_string();
+        *work = Work {
+            beta: Some(beta),
+            ..*work
+        };
+        delivery.roster.take_if(|_| !gives_time);
+        delivery
+    };
+    let extended = Plan {
+        has_beta: true,
+        ..PLAN
+    };
+    let mut class = Directory::new();
+    class.run(PLAN, &download(0, true), true).unwrap();
+
+    // The second of these downloads is the old one again.
+    for beta in [15, 0, 15] {
+        class.run(extended, &download(beta, false), true).unwrap();
+        let outcomes = Vec::from_iter(class.manifest.marks.values());
+        assert_eq!((outcomes[0].attempt, outcomes[0].attempts), (Some(2), 2));
+        assert!(outcomes[0].concerns.contains(&Concern::Time));
+        assert_eq!(outcomes[2].attempts, 1);
+    }
+}
+
+#[test]
+fn refused_move_names_the_teams() {
+    let mut scene = Scene::new(Source::Roster, &[0, 1]);
+    scene.lms.move_student(0);
+    let update = Update::begin(&scene.class.fixture.path("class"), || {}).unwrap();
+    let result = scene
+        .class
+        .update(update, PLAN, &scene.lms.teams_alone(), true);
+
+    let error = result.unwrap_err().to_string();
+    let lines = "roster: 11 team: red -> blue\n  roster: 11 loses the upload `red`";
+    assert!(
+        error.contains(lines) && !error.contains("rubrics"),
+        "{error}"
+    );
 }
 
 #[test]

@@ -77,6 +77,8 @@ fn unusable_external_mark_is_pending_for_that_student() {
         "ada,ill",
         "eve,30",
         "ada,30\nada,40",
+        "ada,45,5",
+        ",30",
     ] {
         let term = with_marks(&classes, &format!("id,mark\nbob,30\n{row}")).unwrap();
         assert_eq!(
@@ -86,6 +88,7 @@ fn unusable_external_mark_is_pending_for_that_student() {
         );
     }
     assert!(with_marks(&classes, "id,points\nada,30").is_err());
+    assert!(with_marks(&classes, "id,final,Final\nada,1,60").is_err());
 }
 
 #[test]
@@ -158,4 +161,30 @@ fn doubts_of_a_class_reach_the_term() {
         term.columns(&["status", "attention"]),
         ["graded time", "pending pending"]
     );
+}
+
+#[test]
+fn term_advises_only_the_classes_that_a_change_concerns() {
+    let dated = |due: &str| format!("late = {{}}\n{RULES}").replace("'a',", &format!("'a', {due}"));
+    let rules = dated("due = 2027-01-10T12:00:00Z,");
+    let classes = ["a", "b"].map(|name| grade(&rules, name, "", &[("ada", 15)]));
+    let dirs = classes.each_ref().map(|class| class.path("class"));
+
+    for (due, ending) in [
+        ("due = 2027-01-12T12:00:00Z,", "--apply`"),
+        ("", "--confirm`"),
+    ] {
+        let mut edited = COURSE.clone();
+        edited.offer_rubric("course.toml", &dated(due), Path::new("course.toml").into());
+        let term = Term::open(&dirs, &COURSE, &edited, &|course, _| {
+            Ok(read_catalog(course).as_ref().clone())
+        });
+
+        let pending = remarks(&term.unwrap(), Concern::Pending);
+        assert_eq!(pending.matches("do not reflect").count(), 1, "{pending}");
+        assert!(
+            pending.starts_with("a: ") && pending.ends_with(ending),
+            "{pending}"
+        );
+    }
 }

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use super::{COURSE, Command, Fixture, Term, add, combine, grade, open, read_catalog};
 use crate::Concern;
-use crate::export::Worksheet;
 use crate::export::tests::column;
+use crate::export::{WORKSHEET, Worksheet};
 
 const RULES: &str = "pass_mark = 50\nletter = [{ letter = 'A', from = 0 }]\nterm.free_late_days = 3
     late = { grace_minutes = 0, percent_per_day = 10, max_days = 9, floor = 0 }
@@ -173,6 +173,48 @@ fn uncertain_identities_give_no_total() {
         [&[("1", 15)]; 2],
     );
     assert_eq!(totals(&reused), ["1 pending ", "1-2 pending "]);
+}
+
+#[test]
+fn anonymous_students_give_no_total_beside_named_ones() {
+    let named = "Identifier,Full name,Email address,Grade,Last modified (grade)
+        Participant 1,Ada Example,ada@example.org,,-";
+    let anonymous = "Identifier,Grade,Last modified (grade)\nParticipant 38,,-";
+    let blind = classes([named, anonymous], [&[("1", 15)], &[("38", 15)]]);
+    assert_eq!(totals(&blind), ["1 pending ", "38 pending "]);
+
+    let folders = classes([named, ""], [&[("1", 15)], &[("aexample", 15)]]);
+    assert_eq!(totals(&folders), ["1 pending ", "aexample pending "]);
+}
+
+#[test]
+fn grade_of_a_teacher_stays_listed_until_the_mark_agrees() {
+    let sheet = "Identifier,Full name,Grade,Maximum grade,Last modified (grade)
+        Participant 1,Ada Example,18.00,20,-";
+    let fixture = grade(
+        RULES,
+        "b",
+        "id,name,submitted_at\n1,Ada Example,2027-01-01",
+        &[("1", 15)],
+    );
+    let term = open([&fixture]).unwrap();
+    let worksheet = Worksheet::parse(sheet.as_bytes()).unwrap();
+    let filled = worksheet.fill(&term.totals().unwrap().rows, &[]).unwrap();
+    filled
+        .history
+        .save(&fixture.path("class"), WORKSHEET)
+        .unwrap();
+
+    for (mark, expected) in [(80, "conflict"), (90, "")] {
+        let text = format!("adjustment = [{{ student = '1', mark = {mark}, reason = 'Example' }}]");
+        fixture.write("class/adjustments.toml", &text);
+        add(&fixture, RULES, "b", "", &[]);
+        assert_eq!(fixture.columns(&["attention"]), [expected]);
+        assert_eq!(
+            combine([&fixture]).unwrap().columns(&["attention"]),
+            [expected]
+        );
+    }
 }
 
 #[test]

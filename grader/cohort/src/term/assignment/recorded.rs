@@ -93,13 +93,32 @@ impl Graded {
             Concern::Time,
             Concern::Roster,
         ];
+        let page = self.class.dir.join(PAGE);
+        if self.is_disputed(student, outcome) {
+            let text = format!(
+                "the class's mark counts, but the LMS has another grade; see `{}`",
+                page.display()
+            );
+            return Some(self.note(Concern::Conflict, &text));
+        }
+
         let mut doubts = doubts.into_iter();
         let concern =
             doubts.find(|it| outcome.status.has_mark() && outcome.concerns.contains(it))?;
-
-        let page = self.class.dir.join(PAGE);
         let text = format!("the mark counts, but is in doubt; see `{}`", page.display());
         Some(self.note(concern, &text))
+    }
+
+    /// Returns whether a teacher has given the student another grade in the LMS.
+    fn is_disputed(&self, student: &Student, outcome: &Outcome) -> bool {
+        let Some(mark) = outcome.marks.overall else {
+            return false;
+        };
+        let scale = self.rules.scale;
+        let pass_mark = scale.threshold(self.rules.pass_mark);
+        self.disputes
+            .iter()
+            .any(|it| it.student == student.id && it.contradicts(mark, scale, pass_mark))
     }
 
     /// Returns the work of `student` as excused, missing or marked, or else the reason why its mark

@@ -51,7 +51,7 @@ impl Key {
 }
 
 /// A folder's name and Canvas's form of a name differ from that in a roster.
-fn has_real_name(student: &Student) -> bool {
+pub(super) fn has_real_name(student: &Student) -> bool {
     student.on_roster
         || matches!(
             student.lms_platform,

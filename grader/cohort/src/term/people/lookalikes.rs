@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::linking::has_real_name;
 use super::{Records, have_other_emails, is_numbered};
 use crate::matching::spellings;
 use crate::{Attention, Concern, Student};
@@ -13,7 +14,8 @@ enum Likeness {
     Name(String),
 }
 
-/// Returns, for each of `people`, a remark if they resemble another with whom they share no class.
+/// Returns, for each of `people`, a remark if they resemble another with whom they share no class,
+/// or cannot be compared with them.
 ///
 /// A similar name is no resemblance if the email addresses differ.
 pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
@@ -44,7 +46,59 @@ pub(super) fn find(people: &[Records<'_>]) -> Vec<Option<Attention>> {
             }
         }
     }
+
+    for person in find_incomparable(people) {
+        let text = "cannot be matched across classes, which have no name, address or `id` to compare; after blind \
+                    marking, reveal the identities and rescore that class with its new `--moodle-worksheet`, or else \
+                    give the classes a roster";
+        remarks[person].get_or_insert_with(|| Attention::new(Concern::Pending, text));
+    }
     remarks
+}
+
+/// The kinds of identity that are known of a person.
+struct Known {
+    email: bool,
+    name: bool,
+    lasting_id: bool,
+}
+
+impl Known {
+    fn of(records: &Records<'_>) -> Self {
+        let has = |test: fn(&Student) -> bool| records.iter().flatten().any(|it| test(it.student));
+        Self {
+            email: has(|student| !student.email.is_empty()),
+            name: has(|student| has_real_name(student) && !student.name.is_empty()),
+            lasting_id: has(|student| !is_numbered(student)),
+        }
+    }
+
+    fn overlaps(&self, other: &Self) -> bool {
+        (self.email && other.email)
+            || (self.name && other.name)
+            || (self.lasting_id && other.lasting_id)
+    }
+}
+
+/// Returns the indices of the `people` whom nothing tells apart from somebody of another class.
+fn find_incomparable(people: &[Records<'_>]) -> Vec<usize> {
+    let mut incomplete = Vec::new();
+    for (person, records) in people.iter().enumerate() {
+        if records.iter().any(Option::is_none) {
+            incomplete.push((person, Known::of(records)));
+        }
+    }
+
+    let mut found = Vec::new();
+    for (person, known) in &incomplete {
+        let has_double = incomplete.iter().any(|(other, other_known)| {
+            !known.overlaps(other_known) && !share_a_class(&people[*person], &people[*other])
+        });
+        if has_double {
+            found.push(*person);
+        }
+    }
+    found
 }
 
 /// Groups the people whom some class lacks. A group has each one's index and last such record.
@@ -79,9 +133,6 @@ fn likenesses(student: &Student) -> Vec<Likeness> {
     // The least rotation is the same whichever word comes first.
     if let Some(name) = spellings::rotations(&student.name).into_iter().min() {
         likenesses.push(Likeness::Name(name));
-    } else if is_numbered(student) {
-        // All participants without a name look alike.
-        likenesses.push(Likeness::Name(String::new()));
     }
     likenesses
 }

@@ -1,0 +1,55 @@
+//! Summarises all the code in an upload, including that of exercises which are not graded.
+//!
+//! When such an exercise is added to the class, this shows whether the class saw its files before.
+
+use std::collections::BTreeSet;
+use std::io::{self, Read};
+use std::path::Path;
+
+use fs_err::File;
+use walkdir::{DirEntry, WalkDir};
+
+use crate::storage;
+
+/// The endings of source files, and of archives that may hold some.
+const EXTENSIONS: [&str; 6] = ["rs", "toml", "zip", "tar", "gz", "tgz"];
+const MAX_ENTRIES: usize = 10_000;
+const MAX_BYTES: u64 = 64 << 20;
+
+/// Returns a digest of the contents of the source files and archives in `folder`.
+pub(super) fn compute(folder: &Path) -> String {
+    let walk = WalkDir::new(folder).sort_by_file_name().into_iter();
+    let entries = walk.filter_entry(|entry| !is_clutter(entry));
+
+    let mut digests = BTreeSet::new();
+    let mut bytes_left = MAX_BYTES;
+    for entry in entries.take(MAX_ENTRIES).flatten() {
+        // A file that cannot be read is reported if it is ever graded.
+        if may_hold_code(&entry)
+            && let Ok(bytes) = read(entry.path(), bytes_left)
+        {
+            bytes_left -= bytes.len() as u64;
+            digests.insert(storage::digest(&bytes));
+        }
+    }
+    storage::digest(String::from_iter(digests).as_bytes())
+}
+
+fn is_clutter(entry: &DirEntry) -> bool {
+    let name = entry.file_name().to_string_lossy();
+    entry.depth() > 0 && (name.starts_with('.') || name == "target")
+}
+
+fn may_hold_code(entry: &DirEntry) -> bool {
+    let extension = entry.path().extension().unwrap_or_default();
+    let is_known = EXTENSIONS
+        .iter()
+        .any(|known| extension.eq_ignore_ascii_case(known));
+    entry.file_type().is_file() && is_known
+}
+
+fn read(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    File::open(path)?.take(limit).read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
