@@ -1,5 +1,6 @@
 """Marks an example class in Chromium, and tests the guards of its server. Run by `.ci/browser`."""
 
+import contextlib
 import csv
 import http.client
 import json
@@ -18,6 +19,12 @@ import mark_example as example
 expect.set_options(timeout=20_000)
 
 LOOKUP = "let x = *self.units.get(item).unwrap();"
+
+HOLD_CALLS = """() => {
+    window.held = Promise.withResolvers();
+    const send = window.fetch;
+    window.fetch = (...args) => held.promise.then(() => send(...args));
+}"""
 
 
 class Server:
@@ -48,12 +55,13 @@ class Server:
         return response, text
 
 
-class Marking(unittest.TestCase):
+class PageTest(unittest.TestCase):
+    """Gives each test a copy of the class that `write_example` describes."""
+
     @classmethod
     def setUpClass(cls):
         cls.root = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        example.write_course(cls.root)
-        example.write_uploads(cls.root)
+        cls.write_example(cls.root)
         example.grade(cls.root, cls.root / "graded")
         playwright = cls.enterClassContext(sync_playwright())
         cls.browser = playwright.chromium.launch(executable_path=shutil.which("chromium"))
@@ -124,9 +132,30 @@ class Marking(unittest.TestCase):
         with open(self.folder / "grades.csv", encoding="utf-8-sig") as file:
             return {row["id"]: row["mark"] for row in csv.DictReader(file)}
 
+    def resubmit(self, page):
+        self.addCleanup(example.write_uploads, self.root)
+        example.write_crate(self.root / "uploads/ada", {**example.CLUMSY, "ADD": example.TIDY["ADD"]})
+        example.grade(self.root, self.folder)
+        expect(page.locator(".earlier .added")).to_contain_text("or_default()")
+
+    @contextlib.contextmanager
+    def holding_calls(self, page, ending="resolve"):
+        """Holds back the page's calls until the block ends. They then fail if `ending` is "reject"."""
+        page.evaluate(HOLD_CALLS)
+        yield
+        page.evaluate(f"held.{ending}()")
+
+
+class Marking(PageTest):
+    @staticmethod
+    def write_example(root):
+        example.write_course(root)
+        example.write_uploads(root)
+
     def test_one_screen_has_the_files_and_the_findings(self):
         page = self.open(self.serve())
         expect(page.locator(".has-panic")).to_contain_text(LOOKUP)
+        expect(page.locator(".note.panic code").first).to_contain_text("unknown_item_is_refused")
         expect(page.locator("#results")).to_contain_text("unknown_item_is_refused")
         expect(page.locator("#listing")).to_contain_text("empty_stock_has_no_low_items")
         expect(page.locator("#listing")).to_contain_text("I was not sure")
@@ -139,6 +168,7 @@ class Marking(unittest.TestCase):
 
         self.go_to(page, "Cleo")
         expect(page.locator(".has-error")).to_contain_text("entry(item)")
+        expect(page.locator(".note.error pre")).to_contain_text("^^^^")
 
     def test_keyboard_alone_marks_a_student(self):
         page = self.open(self.serve())
@@ -178,8 +208,13 @@ class Marking(unittest.TestCase):
         self.screenshot(lee, "marking-disagreement", ".criterion")
         self.assertEqual(self.rescore()["ada"], "")
 
+        lee.click("button:text('Withdraw mine')")
+        expect(self.scores(lee)).to_have_text(["12", "10"])
+        self.press(lee, "u")
+
         lee.click("button:text('Keep mine')")
         expect(self.scores(kim)).to_have_text(["15", "10"])
+        expect(kim.locator(".given")).to_contain_text("You overruled by lee")
         self.assertNotEqual(self.rescore()["ada"], "")
 
     def test_killed_server_loses_nothing(self):
@@ -210,16 +245,89 @@ class Marking(unittest.TestCase):
         self.comment(page, "v.sort();", "Good.")
         self.give(page, 14)
 
-        self.addCleanup(example.write_uploads, self.root)
-        example.write_crate(self.root / "uploads/ada", {**example.CLUMSY, "ADD": example.TIDY["ADD"]})
-        example.grade(self.root, self.folder)
-        expect(page.locator(".earlier .added")).to_contain_text("or_default()")
+        self.resubmit(page)
         expect(self.scores(page)).to_have_text(["–", "–"])
         self.screenshot(page, "marking-resubmission", ".earlier")
 
-        self.press(page, "r")
-        expect(self.scores(page)).to_have_text(["14", "–"])
-        expect(page.locator(".line.commented")).to_contain_text("v.sort();")
+        page.click("button:text('Mark afresh')")
+        self.saved(page)
+        expect(page.locator(".earlier")).to_have_count(0)
+        self.press(page, "u")
+        expect(page.locator(".earlier")).to_have_count(1)
+
+        lee = self.open(self.serve("lee"))
+        self.press(lee, "r")
+        expect(self.scores(lee)).to_have_text(["14", "–"])
+        expect(lee.locator(".line.commented")).to_contain_text("v.sort();")
+        expect(lee.locator(".comment header")).to_contain_text(re.compile("^kim.*carried over by lee"))
+        expect(lee.locator(".comment button")).to_have_text(["Remove"])
+
+    def test_keys_wait_for_the_next_student(self):
+        page = self.open(self.serve())
+        with self.holding_calls(page):
+            page.keyboard.type("ncA bit offf")
+            self.press(page, "Backspace", "Escape", "d", "3", "Tab")
+            page.keyboard.type("Too long")
+            self.press(page, "Control+Enter", "n", "p", "7", "Enter")
+
+        expect(page.locator("#student")).to_have_text("Cleo Example")
+        expect(self.scores(page)).to_have_text(["7", "–"])
+        self.go_to(page, "Bob")
+        expect(page.locator(".comment .prose")).to_have_text(["A bit off"])
+        expect(self.scores(page)).to_have_text(["17", "–"])
+        self.go_to(page, "Ada")
+        expect(self.scores(page)).to_have_text(["–", "–"])
+
+    def test_keys_do_nothing_if_the_next_student_fails_to_load(self):
+        page = self.open(self.serve())
+        with self.holding_calls(page, "reject"):
+            page.keyboard.type("ncA bit")
+        expect(page.locator("#unused-keys")).to_have_text("cA bit")
+        self.screenshot(page, "unused-keys")
+
+        page.keyboard.type(" off")
+        expect(page.locator("#saving")).to_have_text("All saved")
+
+    def test_status_is_saved_only_if_all_that_was_typed_is(self):
+        server = self.serve()
+        page = self.open(server)
+        with self.holding_calls(page):
+            page.keyboard.type("cGood")
+            self.assertEqual(page.text_content("#saving"), "Saving…")
+        self.press(page, "Escape")
+
+        page.keyboard.type("p15")
+        self.saved(page)
+        expect(self.scores(page).first).to_have_text("15")
+        expect(self.scores(self.open(server)).first).to_have_text("15")
+
+        page.keyboard.type("\np1 8")
+        expect(page.locator("#saving")).to_have_text("Not saved")
+        self.go_to(page, "Bob")
+        expect(page.locator("#alerts")).to_contain_text("Not saved for Ada Example: “1 8” for Design")
+        self.screenshot(page, "invalid-points")
+
+        self.go_to(page, "Ada")
+        expect(self.scores(page).first).to_have_text("15")
+        page.locator(".points input").first.fill("18")
+        self.saved(page)
+
+    def test_each_action_can_be_undone_and_full_marks_replace_nothing(self):
+        page = self.open(self.serve())
+        self.give(page, 19)
+        self.press(page, "f", "f")
+        expect(self.scores(page)).to_have_text(["19", "10"])
+
+        self.comment(page, LOOKUP, "First.")
+        self.comment(page, "v.sort();", "Second.")
+        self.saved(page)
+        for _ in range(2):
+            page.locator(".comment button:text('Remove')").first.click()
+        expect(page.locator(".comment")).to_have_count(0)
+
+        self.press(page, "u", "u", "u")
+        expect(page.locator(".comment .prose")).to_have_text(["First.", "Second."])
+        expect(self.scores(page)).to_have_text(["19", "–"])
 
     def test_changed_deduction_is_previewed_and_reaches_everyone(self):
         page = self.open(self.serve())
@@ -303,3 +411,65 @@ class Marking(unittest.TestCase):
         self.assertEqual(server.request({"call": "student", "student": "../class"})[0].status, 400)
         with self.assertRaises(ConnectionRefusedError):
             http.client.HTTPConnection("127.0.0.2", int(server.port)).connect()
+
+
+class TwoExercises(PageTest):
+    """Ada has handed in one of two exercises, and Bob and Cleo are a team. One criterion is hidden."""
+
+    write_example = staticmethod(example.write_two_exercises)
+
+    def open_team(self, server):
+        page = self.open(server)
+        page.click("#students button:text('red')")
+        expect(page.locator("#student")).to_contain_text("red")
+        return page
+
+    def test_missing_exercise_needs_and_gets_no_points(self):
+        page = self.open(self.serve())
+        self.press(page, "f", "f", "f", "t", "t", "f")
+        self.saved(page)
+        expect(self.scores(page)).to_have_text(["–", "20", "10"])
+        expect(page.locator("#progress-text")).to_have_text("1 of 2 marked")
+        self.screenshot(page, "missing")
+        self.assertEqual(float(self.rescore()["ada"]), 50)
+
+    def test_row_of_a_team_member_is_shown_and_disputed(self):
+        sheet = "id,stock/design,stock/design comment\ncleo,9,Did **less**\n"
+        (self.folder / "hand-marks.csv").write_text(sheet)
+        page = self.open_team(self.serve())
+        self.press(page, "t")
+        self.give(page, 5)
+
+        expect(page.locator(".given.disputed")).to_contain_text("hand-marks.csv for Cleo Example9")
+        expect(page.locator(".given .prose strong")).to_have_text("less")
+        self.screenshot(page, "team", scheme="dark")
+        expect(self.open(self.serve("lee")).locator("#progress-text")).to_contain_text("1 disputed")
+
+    def test_comment_is_hidden_while_a_hidden_criterion_is_outlined(self):
+        page = self.open(self.serve())
+        self.press(page, "f")
+        self.comment(page, "items.sort();", "For markers.")
+
+        page.locator(".line", has_text="*units -= count;").click()
+        page.keyboard.insert_text("For Ada.")
+        self.screenshot(page, "hidden")
+        page.select_option(".editor select", label="The student reads this")
+        self.press(page, "Escape", "f")
+        self.saved(page)
+
+        self.rescore()
+        report = (self.folder / "reports/ada.html").read_text()
+        self.assertEqual(("For Ada." in report, "For markers." in report), (True, False))
+
+    def test_file_outside_the_exercises_is_shown_once(self):
+        page = self.open_team(self.serve())
+        expect(page.locator("#tabs button")).to_have_text(["depot/src/lib.rs", "stock/src/lib.rs", "ANSWERS.md"])
+        self.comment(page, "Because", "Right.")
+        self.saved(page)
+        page.reload()
+        expect(page.locator(".line.commented")).to_have_count(1)
+        expect(page.locator(".criterion").first).to_contain_text("scaled to 16.67 of 100")
+
+        page.set_viewport_size({"width": 800, "height": 720})
+        expect(page.locator("#students")).to_be_in_viewport()
+        self.screenshot(page, "narrow")

@@ -150,10 +150,10 @@ def source(bodies):
     return text
 
 
-def write_crate(folder, bodies, others=()):
-    files = {"Cargo.toml": MANIFEST, "src/lib.rs": source(bodies), **dict(others)}
+def write_crate(folder, bodies, others=(), exercise="stock"):
+    files = {"Cargo.toml": MANIFEST.replace("stock", exercise), "src/lib.rs": source(bodies), **dict(others)}
     for name, text in files.items():
-        path = folder / "stock" / name
+        path = folder / exercise / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(text if isinstance(text, bytes) else text.encode())
 
@@ -177,6 +177,24 @@ def write_uploads(root):
 
     rows = [f"{name.lower()},{name} Example\n" for name in ["Ada", "Bob", "Cleo", "Dev"]]
     (root / "roster.csv").write_text("id,name\n" + "".join(rows))
+
+
+def write_two_exercises(root):
+    for name in ["depot", "stock"]:
+        write_crate(root / "starters", dict.fromkeys(TIDY, "todo!()"), exercise=name)
+        tests = TESTS.replace("use stock", f"use {name}")
+        write_crate(root / "solutions", TIDY, {"tests/orders.rs": tests}, name)
+        write_crate(root / "uploads/red", TIDY, exercise=name)
+    moulinette("new", "course", root / "course", "--starters", root / "starters", "--solutions", root / "solutions")
+
+    depot, stock = root / "course/rubrics/depot.toml", root / "course/rubrics/stock.toml"
+    depot.write_text(depot.read_text() + "\n" + CRITERIA.strip().split("\n\n")[0])
+    stock.write_text(stock.read_text() + CRITERIA + 'visibility = "hidden"\n')
+
+    write_crate(root / "uploads/ada", TIDY)
+    (root / "uploads/red/ANSWERS.md").write_text("Because a map has no order.\n")
+    rows = ["id,name,team,upload", "ada,Ada Example,,ada", "bob,Bob Example,red,red", "cleo,Cleo Example,red,red"]
+    (root / "roster.csv").write_text("\n".join(rows) + "\n")
 
 
 def grade(root, output):

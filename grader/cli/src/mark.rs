@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use nix::unistd::{Uid, User};
 
 use super::{CliError, Common, Exit, class_course, output, update};
 use moulinette_cohort::marking::{MarkerName, Marking};
@@ -77,8 +78,8 @@ fn reopen(dir: &Path, common: &Common) -> Result<Marking, CohortError> {
 }
 
 fn login() -> Result<MarkerName, CliError> {
-    let name = std::env::var("USER")
-        .ok()
-        .and_then(|name| name.parse().ok());
+    let account = || Some(User::from_uid(Uid::current()).ok()??.name);
+    let name = std::env::var("USER").ok().or_else(account);
+    let name = name.and_then(|name| name.parse().ok());
     name.ok_or_else(|| CliError::usage("cannot tell who is marking; give `--marker NAME`"))
 }

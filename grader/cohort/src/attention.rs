@@ -33,6 +33,8 @@ pub enum Concern {
     Empty,
     /// An adjustment, a hand mark or a comment may have been made for other work.
     Adjustment,
+    /// The entries of a marker disagree with others, or cannot be used as they are.
+    Marking,
     /// The work that counts may not be the one that the student meant.
     Attempts,
     /// A submission time is missing or questionable.
@@ -45,6 +47,13 @@ pub enum Concern {
     Ignored,
     /// A student has no upload.
     Absent,
+}
+
+impl Concern {
+    /// Returns whether a person's decision waits to be checked.
+    pub(crate) fn is_waiting_decision(self) -> bool {
+        matches!(self, Self::Adjustment | Self::Marking)
+    }
 }
 
 /// One entry of the list of things that need attention.

@@ -293,7 +293,9 @@ fn unusable(dir: &Path, reason: impl Display) -> CohortError {
 
 fn create_lock_file(dir: &Path) -> io::Result<File> {
     DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
-    File::create(dir.join(LOCK))
+    let file = File::create(dir.join(LOCK))?;
+    storage::share_file(&file, dir)?;
+    Ok(file)
 }
 
 /// Takes the lock if it can. Returns `false` only if another process holds it.

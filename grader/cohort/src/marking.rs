@@ -17,14 +17,14 @@ use std::path::Path;
 use std::time::SystemTime;
 
 use super::hand_marks::HandSheet;
-use super::judgement::NO_UPLOAD;
 use super::layout::{HAND_MARKS, MANIFEST};
 use super::matching::spellings::is_placeholder;
 use super::{Class, CohortError, Student, Update, files};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
-use moulinette_model::adjustment::HandMarks;
+use moulinette_model::adjustment::{HandMark, HandMarks};
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::points::Points;
 
 mod deductions;
 mod earlier;
@@ -123,7 +123,7 @@ impl Marking {
 
             let mut criteria = BTreeMap::new();
             for criterion in &self.criteria {
-                let stage = standing.judge(criterion, &sheet).stage;
+                let stage = judge(&standing, student, criterion, &sheet).stage;
                 criteria.insert(criterion.name.clone(), stage);
             }
             let mut earlier = standing.earlier.iter();
@@ -131,7 +131,6 @@ impl Marking {
                 student: student.id.clone(),
                 name: student.name_or_id().to_owned(),
                 team: team_of(student),
-                has_upload: version != NO_UPLOAD,
                 criteria,
                 has_earlier: earlier.any(|group| standing.is_open(group, &sheet)),
             });
@@ -148,10 +147,18 @@ impl Marking {
         let version = files::version(student.upload.as_ref());
         let standing = Standing::new(&self.class, &rules, &history, &version);
         let sheet = self.sheet_marks(student)?;
+        let commented = self.sheet_comments(student)?;
 
         let mut criteria = BTreeMap::new();
         for criterion in &self.criteria {
-            criteria.insert(criterion.name.clone(), standing.judge(criterion, &sheet));
+            let mut marks = judge(&standing, student, criterion, &sheet);
+            if let Some(cell) = commented
+                .get(&criterion.exercise)
+                .and_then(|it| it.get(&criterion.id))
+            {
+                marks.sheet_comment.clone_from(&cell.comment);
+            }
+            criteria.insert(criterion.name.clone(), marks);
         }
         let comments = standing.current.values().flat_map(|tally| tally.comments());
         Ok(Marks {
@@ -181,13 +188,47 @@ impl Marking {
 
     /// Returns the points in `hand-marks.csv` that apply to the student's work.
     fn sheet_marks(&self, student: &Student) -> Result<HandMarks, CohortError> {
+        self.select_cells(student, &HandMarks::new())
+    }
+
+    /// Returns the comments in `hand-marks.csv` that the student will read. Their points mean nothing.
+    fn sheet_comments(&self, student: &Student) -> Result<HandMarks, CohortError> {
+        // The sheet holds a comment back until its criterion has points.
+        let mut zeros = HandMarks::new();
+        for criterion in &self.criteria {
+            let zero = HandMark {
+                points: Points::ZERO,
+                comment: String::new(),
+            };
+            let of_exercise = zeros.entry(criterion.exercise.clone()).or_default();
+            of_exercise.insert(criterion.id.clone(), zero);
+        }
+        self.select_cells(student, &zeros)
+    }
+
+    fn select_cells(&self, student: &Student, given: &HandMarks) -> Result<HandMarks, CohortError> {
         let version = files::version(student.upload.as_ref());
         let (key, _) = files::keys(&version);
-        let selection = self
-            .sheet
-            .select(&self.class, student, key, &HandMarks::new())?;
-        Ok(selection.marks)
+        Ok(self.sheet.select(&self.class, student, key, given)?.marks)
     }
+}
+
+/// Like [`Standing::judge`], but asks for no points on an exercise that was not handed in.
+fn judge(
+    standing: &Standing<'_>,
+    student: &Student,
+    criterion: &ManualCriterion,
+    sheet: &HandMarks,
+) -> CriterionMarks {
+    let is_missing = student.upload.as_ref().is_none_or(|upload| {
+        upload.key.is_empty() || upload.work.get(&criterion.exercise) == Some(&None)
+    });
+
+    let mut marks = standing.judge(criterion, sheet);
+    if is_missing && marks.stage == Stage::Unmarked {
+        marks.stage = Stage::Missing;
+    }
+    marks
 }
 
 fn team_of(student: &Student) -> String {

@@ -1,6 +1,8 @@
 //! Durable file operations. Every change to a class directory goes through this module.
 
+use std::fs::{File, Permissions};
 use std::io::{self, Write};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
 
 use fs_err as fs;
@@ -13,6 +15,10 @@ use super::CohortError;
 pub(super) const TEMPORARY: &str = ".moulinette-tmp";
 /// The folder for files that were in the way, relative to the class directory.
 const KEPT: &str = "kept";
+/// The mode bits of a folder that a group shares: set-group-ID, and all rights for the group.
+const SHARED_FOLDER: u32 = 0o2070;
+/// The mode of the files in such a folder.
+const SHARED_FILE: u32 = 0o660;
 
 /// The version of the class directory's format. Each stored file has it, and readers refuse others.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,6 +59,7 @@ fn write_and_rename(path: &Path, bytes: &[u8], durability: Durability) -> io::Re
     let mut file = tempfile::Builder::new()
         .prefix(TEMPORARY)
         .tempfile_in(folder)?;
+    share_file(file.as_file(), folder)?;
     file.write_all(bytes)?;
     if durability == Durability::Synced {
         file.as_file().sync_all()?;
@@ -164,16 +171,66 @@ pub(super) fn create_folder(folder: &Path) -> io::Result<()> {
         }
         _ => Path::new("."),
     };
-    fs::create_dir_all(folder)?;
+    match fs::create_dir(folder) {
+        // Another process may have created it meanwhile.
+        Err(_) if folder.is_dir() => {}
+        Err(error) => return Err(error),
+        Ok(()) if is_shared(parent) => {
+            let mode = fs::metadata(folder)?.mode() | SHARED_FOLDER;
+            ignore_refusal(fs::set_permissions(folder, Permissions::from_mode(mode)))?;
+        }
+        Ok(()) => {}
+    }
     sync_folder(parent)
+}
+
+/// Lets the group of `folder` read and write its `file`, if they share that folder.
+pub(super) fn share_file(file: &File, folder: &Path) -> io::Result<()> {
+    if !is_shared(folder) {
+        return Ok(());
+    }
+    ignore_refusal(file.set_permissions(Permissions::from_mode(SHARED_FILE)))
+}
+
+/// A umask alone never sets all these bits, so a class is private unless somebody shares it.
+fn is_shared(folder: &Path) -> bool {
+    let metadata = folder.metadata();
+    metadata.is_ok_and(|it| it.mode() & SHARED_FOLDER == SHARED_FOLDER)
+}
+
+/// Only its owner can change the mode of a file, and some network file systems let nobody.
+fn ignore_refusal(result: io::Result<()>) -> io::Result<()> {
+    use io::ErrorKind::{PermissionDenied, Unsupported};
+
+    match result {
+        Err(error) if matches!(error.kind(), PermissionDenied | Unsupported) => Ok(()),
+        result => result,
+    }
 }
 
 /// Makes new names durable. Some network file systems cannot sync a folder.
 fn sync_folder(folder: &Path) -> io::Result<()> {
     use io::ErrorKind::{InvalidInput, Unsupported};
 
-    match std::fs::File::open(folder)?.sync_all() {
+    match File::open(folder)?.sync_all() {
         Err(error) if matches!(error.kind(), InvalidInput | Unsupported) => Ok(()),
         result => result,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn files_are_private_unless_a_group_shares_their_folder() {
+        for (folder_mode, file_mode) in [(0o700, 0o600), (0o775, 0o600), (0o2770, 0o660)] {
+            let class = tempfile::tempdir().unwrap();
+            fs::set_permissions(class.path(), Permissions::from_mode(folder_mode)).unwrap();
+
+            let path = class.path().join("marks/bob/file");
+            write(&path, b"").unwrap();
+            assert_eq!(path.metadata().unwrap().mode() & 0o777, file_mode);
+        }
     }
 }

@@ -26,9 +26,12 @@ const FILES: &[(&str, &str)] = embed![
     "navigation.js",
     "outbox.js",
     "page.css",
+    "points.js",
     "selection.js",
     "state.js",
     "students.js",
+    "typeahead.js",
+    "undo.js",
 ];
 
 /// Returns the media type and the text of the file at the URL `path`.

@@ -16,7 +16,14 @@ const ALIAS_DIGITS: usize = 6;
 /// Translates between student IDs and keys. Every marker's server gives a student the same key.
 pub(crate) struct Keys {
     keys_by_id: HashMap<String, String>,
-    ids_by_key: HashMap<String, String>,
+    members_by_key: HashMap<String, Vec<Member>>,
+}
+
+/// A student on their own, or one of a team.
+pub(crate) struct Member {
+    pub id: String,
+    /// Absent if names are hidden.
+    pub name: Option<String>,
 }
 
 /// A student or a team in the page's list.
@@ -26,38 +33,45 @@ pub(crate) struct Entry {
     alias: String,
     /// Absent if names are hidden.
     name: Option<String>,
-    has_upload: bool,
     has_earlier: bool,
     criteria: BTreeMap<String, Stage>,
 }
 
 impl Keys {
-    pub(crate) fn new(overview: &[Progress]) -> Self {
+    pub(crate) fn new(overview: &[Progress], hides_names: bool) -> Self {
         let mut keys_by_id = HashMap::new();
-        let mut ids_by_key = HashMap::new();
+        let mut members_by_key: HashMap<String, Vec<Member>> = HashMap::new();
         for progress in overview {
             let id = progress.student.to_string();
             let key = key_of(progress);
 
-            // The members of a team share their marks, so the first stands for all.
-            ids_by_key.entry(key.clone()).or_insert_with(|| id.clone());
+            members_by_key.entry(key.clone()).or_default().push(Member {
+                id: id.clone(),
+                name: (!hides_names).then(|| escape::line(&progress.name)),
+            });
             keys_by_id.insert(id, key);
         }
         Self {
             keys_by_id,
-            ids_by_key,
+            members_by_key,
         }
     }
 
+    /// Returns the students who have this key. There is at least one.
+    pub(crate) fn members(&self, key: &str) -> Result<&[Member], CohortError> {
+        let members = self.members_by_key.get(key).map(Vec::as_slice);
+        members.ok_or_else(|| CohortError::Input("the class has no such student".to_owned()))
+    }
+
+    /// The members of a team share their work and the markers' entries, so the first stands for all.
     pub(crate) fn id(&self, key: &str) -> Result<&str, CohortError> {
-        let id = self.ids_by_key.get(key).map(String::as_str);
-        id.ok_or_else(|| CohortError::Input("the class has no such student".to_owned()))
+        Ok(&self.members(key)?[0].id)
     }
 
     /// Returns the key of a student, unless another member stands for their team.
     pub(crate) fn key(&self, id: &str) -> Option<&str> {
         let key = self.keys_by_id.get(id)?;
-        (self.ids_by_key[key] == id).then_some(key.as_str())
+        (self.members_by_key[key][0].id == id).then_some(key.as_str())
     }
 }
 
@@ -90,10 +104,20 @@ pub(crate) fn list(overview: Vec<Progress>, hides_names: bool) -> Vec<Entry> {
             alias: format!("{kind} {}", key[..ALIAS_DIGITS].to_uppercase()),
             key,
             name: (!hides_names).then(|| escape::line(&name)),
-            has_upload: first.has_upload,
-            has_earlier: first.has_earlier,
-            criteria: first.criteria.clone(),
+            has_earlier: members.iter().any(|member| member.has_earlier),
+            criteria: combine_stages(&members),
         });
     }
     entries
+}
+
+/// Returns the stage of each criterion that needs the most attention. Members may differ, since
+/// each can have a row in the sheet.
+fn combine_stages(members: &[Progress]) -> BTreeMap<String, Stage> {
+    let mut stages = BTreeMap::new();
+    for (name, &stage) in members.iter().flat_map(|member| &member.criteria) {
+        let combined = stages.entry(name.clone()).or_insert(stage);
+        *combined = stage.max(*combined);
+    }
+    stages
 }

@@ -103,10 +103,10 @@ impl Session {
         let identity = format!("{} {}", options.marker, dir.display());
 
         Ok(Self {
-            options,
             owner: blake3::hash(identity.as_bytes()).to_string(),
             open: Box::new(open),
-            current: Mutex::new(Arc::new(OpenClass::new(marking, 0)?)),
+            current: Mutex::new(Arc::new(OpenClass::new(marking, 0, &options)?)),
+            options,
         })
     }
 
@@ -163,7 +163,8 @@ impl Session {
     fn refresh(&self) -> Result<Arc<OpenClass>, CohortError> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.marking.is_outdated() {
-            *current = Arc::new(OpenClass::new((self.open)()?, current.version + 1)?);
+            let class = OpenClass::new((self.open)()?, current.version + 1, &self.options)?;
+            *current = Arc::new(class);
         }
         Ok(Arc::clone(&current))
     }
@@ -187,18 +188,21 @@ impl Session {
 }
 
 impl OpenClass {
-    fn new(marking: Marking, version: u64) -> Result<Self, CohortError> {
+    fn new(marking: Marking, version: u64, options: &Options) -> Result<Self, CohortError> {
         Ok(Self {
-            keys: Keys::new(&marking.overview()?),
+            keys: Keys::new(&marking.overview()?, options.hides_names),
             marking,
             version,
         })
     }
 
     fn review(&self, key: &str) -> Result<Value, CohortError> {
-        let marks = self.marking.marks(self.keys.id(key)?)?;
+        let mut marks = Vec::new();
+        for member in self.keys.members(key)? {
+            marks.push((member, self.marking.marks(&member.id)?));
+        }
         let deductions = self.marking.deductions()?;
-        Ok(views::review(key, self.version, marks, &deductions))
+        Ok(views::review(key, self.version, &marks, &deductions))
     }
 
     fn preview(&self, edit: &DeductionEdit) -> Result<Value, CohortError> {

@@ -132,7 +132,7 @@ fn exercise_tests(card: &Scorecard, score: u32, maximum: u32) -> Vec<Test> {
 fn result_test(card: &Scorecard) -> Test {
     let mut lines = vec![overall::headline(card)];
     lines.extend(gates::texts(card));
-    lines.extend(overall::notices(card));
+    lines.extend(overall::general_notices(card));
 
     let is_final = !card.provisional && card.withheld_until.is_none();
     Test {
@@ -140,7 +140,7 @@ fn result_test(card: &Scorecard) -> Test {
         passed: card.passed && is_final && card.unmet_gates().is_none(),
         score: 0,
         max_score: 0,
-        output: markdown::paragraphs(&lines),
+        output: markdown::summary(card, &lines),
     }
 }
 

@@ -9,7 +9,7 @@ use moulinette_model::verdict::{FindingKind, Verdict};
 
 use super::failures::{self, Failure, Section};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, gates, lints, overall, replay, view};
+use super::{Options, gates, hand_marks, lints, overall, replay, view};
 
 /// Lines shown of each counterexample when a whole exercise is explained.
 const MAX_STEP_LINES: usize = 20;
@@ -72,6 +72,7 @@ pub fn explain(
 
     for exercise in exercises {
         write_exercise(&mut page, card, exercise, options);
+        hand_marks::write(&mut page, exercise);
     }
     if exercise.is_none() {
         write_overall_result(&mut page, card);
@@ -84,7 +85,14 @@ fn write_overall_result(page: &mut Page, card: &Scorecard) {
     if let Some(missing) = overall::missing(card) {
         page.text(0, WARNING, &missing);
     }
-    for notice in overall::notices(card) {
+    for exercise in card
+        .exercises
+        .iter()
+        .filter(|it| it.state == State::Missing)
+    {
+        hand_marks::write(page, exercise);
+    }
+    for notice in overall::general_notices(card) {
         page.text(0, WARNING, &notice);
     }
     for gate in gates::texts(card) {

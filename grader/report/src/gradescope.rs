@@ -133,11 +133,11 @@ fn is_final(card: &Scorecard) -> bool {
 fn summary(card: &Scorecard) -> String {
     let mut lines = vec![overall::headline(card)];
     lines.extend(gates::texts(card));
-    lines.extend(overall::notices(card));
+    lines.extend(overall::general_notices(card));
     if card.incomplete || card.provisional {
         lines.push(tr!("gradescope-not-final"));
     }
-    markdown::paragraphs(&lines)
+    markdown::summary(card, &lines)
 }
 
 /// Returns one test per exercise, worth its weighted share of `maximum`. Their scores add up to

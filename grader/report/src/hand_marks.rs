@@ -1,60 +1,100 @@
-//! Wording about criteria that are marked by hand, and about comments. Callers escape the text.
+//! Criteria that are marked by hand, and comments, in the formats other than HTML.
 
 use moulinette_model::comment::{Comment, Place};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::scorecard::{CriterionScore, ExerciseScore, Scorecard};
 
-use super::view;
+use super::page::{BOLD, PLAIN, Page};
+use super::{escape, markup, view};
 
-/// Gives the points of each such criterion, or says that they are still awaited. Then gives each
-/// comment with its place.
+/// The points of a criterion or the place of a comment, with the marker's words.
+struct Item<'a> {
+    /// One line, not escaped.
+    heading: String,
+    /// Markdown, which may be empty.
+    text: &'a str,
+}
+
+/// Lists each such criterion, and then each comment.
+fn items(exercise: &ExerciseScore) -> Vec<Item<'_>> {
+    let mut items = Vec::new();
+    for criterion in exercise.criteria.iter().filter(|it| it.manual) {
+        items.push(Item {
+            heading: describe(&exercise.id, criterion),
+            text: &criterion.comment,
+        });
+    }
+    for comment in &exercise.comments {
+        items.push(Item {
+            heading: describe_comment(exercise, comment),
+            text: &comment.text,
+        });
+    }
+    items
+}
+
+/// Returns the hand marks of `card` as lines, which the caller escapes.
 pub(super) fn lines(card: &Scorecard) -> Vec<String> {
     let mut lines = Vec::new();
-    for exercise in &card.exercises {
-        for criterion in &exercise.criteria {
-            if criterion.manual {
-                lines.push(describe(&exercise.id, criterion));
-            }
-        }
-        for comment in &exercise.comments {
-            lines.push(describe_comment(exercise, comment));
-        }
+    for item in card.exercises.iter().flat_map(items) {
+        lines.push(item.heading);
+        lines.extend(item.text.lines().map(|line| format!("  {line}")));
     }
     lines
 }
 
-/// Describes one criterion of the exercise `id`, with the marker's comment on the same line.
-fn describe(id: &ExerciseId, criterion: &CriterionScore) -> String {
-    let title = &criterion.title;
-    let total = view::points(criterion.points.possible);
-    let line = if criterion.awaiting {
-        tr!("hand-awaited", exercise = id, title = title, points = total)
-    } else {
-        let points = tr!("part-of", part = criterion.points.earned, total = total);
-        tr!("hand-marked", exercise = id, title = title, points = points)
-    };
-
-    let comment = view::on_one_line(&criterion.comment);
-    if comment.is_empty() {
-        line
-    } else {
-        format!("{line}. {comment}")
+/// Writes the hand marks of `exercise` as a paragraph, if it has any.
+pub(super) fn write(page: &mut Page, exercise: &ExerciseScore) {
+    let items = items(exercise);
+    for item in &items {
+        page.text(0, BOLD, &item.heading);
+        for line in escape::lines(item.text) {
+            if line.trim().is_empty() {
+                page.blank();
+            } else {
+                page.text(2, PLAIN, &line);
+            }
+        }
+    }
+    if !items.is_empty() {
+        page.blank();
     }
 }
 
+/// Returns the hand marks of `card` as Markdown, with an empty line before each block.
+pub(super) fn markdown(card: &Scorecard) -> String {
+    let mut text = String::new();
+    for item in card.exercises.iter().flat_map(items) {
+        text += &format!("\n{}\n", escape::markdown_prose(&item.heading));
+        if !item.text.is_empty() {
+            text += &format!("\n{}", markup::quote(item.text));
+        }
+    }
+    text
+}
+
+/// Gives the points of one criterion of the exercise `id`, or says that they are awaited.
+fn describe(id: &ExerciseId, criterion: &CriterionScore) -> String {
+    let title = &criterion.title;
+    let total = view::points(criterion.points.possible);
+    if criterion.awaiting {
+        return tr!("hand-awaited", exercise = id, title = title, points = total);
+    }
+
+    let points = tr!("part-of", part = criterion.points.earned, total = total);
+    tr!("hand-marked", exercise = id, title = title, points = points)
+}
+
+/// Gives the place of a comment, and its cost if it has one.
 fn describe_comment(exercise: &ExerciseScore, comment: &Comment) -> String {
     let place = match &comment.place {
         Some(place) => location(&exercise.id, place),
         None => exercise.id.to_string(),
     };
-    let text = view::on_one_line(&comment.text);
-
-    let line = tr!("hand-comment", place = place, text = text);
-    match cost(exercise, comment) {
-        Some(cost) => format!("{line} ({cost})"),
-        None => line,
-    }
+    let cost = cost(exercise, comment).unwrap_or_default();
+    let heading = tr!("hand-comment", place = place, text = cost);
+    heading.trim_end().to_owned()
 }
 
 /// Names the criterion and the points of a deduction.

@@ -10,6 +10,7 @@ use moulinette_model::locale::{self, tr};
 use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
 use super::failures::{self, Failure};
+use super::markup::prose;
 use super::{Heading, Options, escape, gates, overall, view};
 
 mod failure;
@@ -231,19 +232,5 @@ fn concepts(card: &Scorecard) -> Markup {
                 }
             }
         }
-    }
-}
-
-/// Renders text in which paired backticks mark code.
-pub(super) fn prose(text: &str) -> Markup {
-    let text = escape::line(text);
-    let parts: Vec<&str> = text.split('`').collect();
-    let is_paired = parts.len() % 2 == 1;
-    html! {
-        @if is_paired {
-            @for (at, part) in parts.iter().enumerate() {
-                @if at % 2 == 1 { code { (part) } } @else { (part) }
-            }
-        } @else { (text) }
     }
 }

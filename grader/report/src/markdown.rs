@@ -6,7 +6,7 @@ use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};
-use super::{gates, lints, overall, view};
+use super::{gates, hand_marks, lints, overall, view};
 
 /// Bytes shared by the details of all exercises. GitHub rejects a job summary above 1 MiB.
 const MAX_DETAIL_BYTES: usize = 600 << 10;
@@ -14,7 +14,10 @@ const MAX_DETAIL_BYTES: usize = 600 << 10;
 /// Renders the scorecard as a Markdown document.
 pub fn render(card: &Scorecard) -> String {
     let mut text = format!("# {}\n\n", markdown(&overall::headline(card)));
-    for notice in gates::texts(card).into_iter().chain(overall::notices(card)) {
+    for notice in gates::texts(card)
+        .into_iter()
+        .chain(overall::general_notices(card))
+    {
         text += &format!("> {}\n\n", markdown_prose(&notice));
     }
 
@@ -25,6 +28,7 @@ pub fn render(card: &Scorecard) -> String {
     if let Some(trust) = overall::trust(card) {
         text += &format!("\n{trust}\n");
     }
+    text += &hand_marks::markdown(card);
 
     for exercise in view::submitted(card) {
         if view::has_details(exercise) {
@@ -79,10 +83,11 @@ fn concept_section(card: &Scorecard) -> String {
     text
 }
 
-/// Renders each line as an escaped paragraph.
-pub(crate) fn paragraphs(lines: &[String]) -> String {
+/// Renders each line as an escaped paragraph, and then the hand marks of `card`.
+pub(crate) fn summary(card: &Scorecard, lines: &[String]) -> String {
     let escaped: Vec<String> = lines.iter().map(|line| markdown_prose(line)).collect();
-    escaped.join("\n\n")
+    let text = escaped.join("\n\n") + "\n" + &hand_marks::markdown(card);
+    text.trim_end().to_owned()
 }
 
 /// Renders the headline and the details of an exercise, as the output of a platform's test.

@@ -9,6 +9,8 @@ use super::escape;
 /// The beginnings of the addresses that a comment may link to.
 const SAFE_SCHEMES: [&str; 3] = ["https://", "http://", "mailto:"];
 
+const OPTIONS: Options = Options::ENABLE_TABLES.union(Options::ENABLE_STRIKETHROUGH);
+
 const KEYWORDS: &str = "as async await break const continue crate dyn else enum extern false fn for \
     if impl in let loop match mod move mut pub ref return self static struct super trait true type \
     unsafe use where while";
@@ -17,12 +19,11 @@ const KEYWORDS: &str = "as async await break const continue crate dyn else enum 
 /// links to anything but the web or an email address, are replaced by their text.
 pub fn comment(markdown: &str) -> Markup {
     let markdown = Vec::from_iter(escape::lines(markdown)).join("\n");
-    let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
 
     let mut events = Vec::new();
     // For each link that is open, whether it is kept.
     let mut open_links = Vec::new();
-    for event in Parser::new_ext(&markdown, options) {
+    for event in Parser::new_ext(&markdown, OPTIONS) {
         match event {
             Event::Html(text) | Event::InlineHtml(text) => events.push(Event::Text(text)),
             Event::Start(Tag::HtmlBlock) => events.push(Event::Html("<pre>".into())),
@@ -30,7 +31,7 @@ pub fn comment(markdown: &str) -> Markup {
             Event::Start(Tag::Image { .. }) | Event::End(TagEnd::Image) => {}
             Event::SoftBreak => events.push(Event::HardBreak),
             Event::Start(Tag::Link { ref dest_url, .. }) => {
-                let is_safe = SAFE_SCHEMES.iter().any(|it| dest_url.starts_with(it));
+                let is_safe = is_safe_address(dest_url);
                 open_links.push(is_safe);
                 events.extend(is_safe.then_some(event));
             }
@@ -45,6 +46,47 @@ pub fn comment(markdown: &str) -> Markup {
     let mut rendered = String::new();
     pulldown_cmark::html::push_html(&mut rendered, events.into_iter());
     PreEscaped(rendered)
+}
+
+/// Returns a comment as a block of a Markdown document. If it has HTML, an image, or a link that
+/// [`comment`] would drop, it becomes a block of code.
+pub(crate) fn quote(markdown: &str) -> String {
+    let lines = Vec::from_iter(escape::lines(markdown));
+
+    // A quotation ends whatever the comment leaves open. Two spaces keep a line break.
+    let quoted: String = lines
+        .iter()
+        .map(|line| ["> ", line, "  \n"].concat())
+        .collect();
+    let is_safe = Parser::new_ext(&quoted, OPTIONS).all(|event| match event {
+        Event::Html(_) | Event::InlineHtml(_) | Event::Start(Tag::Image { .. }) => false,
+        Event::Start(Tag::Link { dest_url, .. }) => is_safe_address(&dest_url),
+        _ => true,
+    });
+
+    if is_safe {
+        quoted
+    } else {
+        escape::fenced("text", &lines)
+    }
+}
+
+fn is_safe_address(address: &str) -> bool {
+    SAFE_SCHEMES.iter().any(|it| address.starts_with(it))
+}
+
+/// Renders text in which paired backticks mark code.
+pub fn prose(text: &str) -> Markup {
+    let text = escape::line(text);
+    let parts: Vec<&str> = text.split('`').collect();
+    let is_paired = parts.len() % 2 == 1;
+    html! {
+        @if is_paired {
+            @for (at, part) in parts.iter().enumerate() {
+                @if at % 2 == 1 { code { (part) } } @else { (part) }
+            }
+        } @else { (text) }
+    }
 }
 
 /// Renders each line of the file `path`. In a Rust file, tokens are in `span` elements with the
@@ -112,6 +154,14 @@ mod tests {
             "<pre>&lt;div&gt;a&lt;/div&gt;\n</pre>\n\
              <p>&lt;b&gt;b&lt;/b&gt; c d <a href=\"https://example.org\">e</a></p>\n"
         );
+    }
+
+    #[test]
+    fn quoted_comment_stays_markdown_only_if_it_is_safe() {
+        assert_eq!(quote("**a**\n`Vec<u8>`"), "> **a**  \n> `Vec<u8>`  \n");
+        for text in ["<b>a</b>", "![a](https://example.org)", "[a](file:///a)"] {
+            assert_eq!(quote(text), format!("```text\n{text}\n```\n"));
+        }
     }
 
     #[test]

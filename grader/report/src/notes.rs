@@ -8,10 +8,11 @@ use serde::Serialize;
 
 use moulinette_model::ids::CheckId;
 use moulinette_model::locale::{tr, translate_stored};
+use moulinette_model::run_results::CompileError;
 use moulinette_model::scorecard::{CheckScore, ExerciseScore};
 use moulinette_model::verdict::Verdict;
 
-use super::lints;
+use super::{escape, lints};
 
 /// An automatic result that belongs to one line.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -22,6 +23,8 @@ pub struct Note {
     pub kind: NoteKind,
     /// One line of unescaped text, in which backticks mark code.
     pub text: String,
+    /// The escaped lines with which the compiler explains an error. Empty for other kinds.
+    pub excerpt: String,
 }
 
 /// The origin of a [`Note`].
@@ -41,19 +44,36 @@ pub enum NoteKind {
 /// Returns the notes on the graded file `path` of `exercise`, by line and in the current language.
 pub fn find(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
     let mut notes = Vec::new();
-    let mut add = |kind: NoteKind, file: &str, line: u32, text: String| {
+    let mut add = |kind: NoteKind, file: &str, line: u32, text: String, excerpt: String| {
         if file == path && line > 0 {
-            notes.push(Note { line, kind, text });
+            notes.push(Note {
+                line,
+                kind,
+                text,
+                excerpt,
+            });
         }
     };
 
     for error in &exercise.errors {
         let text = error.message.clone();
-        add(NoteKind::Error, &error.file, error.line, text);
+        add(
+            NoteKind::Error,
+            &error.file,
+            error.line,
+            text,
+            excerpt(error),
+        );
     }
     for finding in &exercise.findings {
         let text = translate_stored(&finding.message);
-        add(NoteKind::Warning, &finding.file, finding.line, text);
+        add(
+            NoteKind::Warning,
+            &finding.file,
+            finding.line,
+            text,
+            String::new(),
+        );
     }
 
     // A `todo!()` makes many checks panic at the same line, which needs only one note.
@@ -61,7 +81,13 @@ pub fn find(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
     for check in exercise.open() {
         for finding in &check.findings {
             let text = lints::problem(finding);
-            add(NoteKind::Lint, &finding.file, finding.line, text);
+            add(
+                NoteKind::Lint,
+                &finding.file,
+                finding.line,
+                text,
+                String::new(),
+            );
         }
         if let Some(line) = find_panic(check, path) {
             panics
@@ -72,12 +98,22 @@ pub fn find(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
     }
     for (line, (id, detail, others)) in panics {
         let text = tr!("note-panic", check = id, count = others, text = detail);
-        add(NoteKind::Panic, path, line, text);
+        add(NoteKind::Panic, path, line, text, String::new());
     }
 
     notes.sort();
     notes.dedup();
     notes
+}
+
+/// Returns the annotated code of `error`, without its heading, its location and any suggestions.
+fn excerpt(error: &CompileError) -> String {
+    let is_margin = |line: &String| line.trim() == "|" || line.trim_start().starts_with("-->");
+    let lines = escape::lines(&error.rendered)
+        .skip(1)
+        .take_while(|line| !line.starts_with(char::is_alphabetic))
+        .filter(|line| !is_margin(line));
+    Vec::from_iter(lines).join("\n")
 }
 
 /// Returns the line of the file `path` at which `check` panicked, if it did.
@@ -93,4 +129,22 @@ fn find_panic(check: &CheckScore, path: &str) -> Option<u32> {
         .or_else(|| check.detail.rsplit_once(&format!(" at {path}:")))?;
     let digits = place.split(|c: char| !c.is_ascii_digit()).next()?;
     digits.parse().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn excerpt_keeps_the_labels_of_an_error() {
+        let error = CompileError {
+            file: "a.rs".to_owned(),
+            line: 4,
+            code: String::new(),
+            message: "wrong".to_owned(),
+            rendered: "error: wrong\n --> a.rs:4:1\n  |\n4 | n\n  | ^ why\n  |\nhelp: try\n4 | m"
+                .to_owned(),
+        };
+        assert_eq!(excerpt(&error), "4 | n\n  | ^ why");
+    }
 }

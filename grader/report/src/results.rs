@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 
 use super::failures::{self, Failure};
-use super::html::prose;
+use super::markup::prose;
 use super::{escape, view};
 use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 
@@ -24,7 +24,10 @@ pub fn render(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
         @for line in view::lost_points(exercise) { p { (prose(&line)) } }
         @for error in &exercise.errors {
             details {
-                summary.bad { (prose(&error.message)) }
+                summary.bad {
+                    (prose(&error.message))
+                    @if error.line > 0 { span.faint { " line " (error.line) } }
+                }
                 (link(&error.file, error.line))
                 pre { (view::compile_error(error).join("\n")) }
             }

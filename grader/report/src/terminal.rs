@@ -8,7 +8,7 @@ use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::failures;
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
-use super::{Options, gates, overall, view};
+use super::{Options, gates, hand_marks, overall, view};
 
 mod first_fix;
 
@@ -43,7 +43,10 @@ pub fn render(card: &Scorecard, options: &Options) -> String {
     write_fixes(&mut page, card, &to_fix);
     page.blank();
 
-    for notice in overall::notices(card) {
+    for exercise in &card.exercises {
+        hand_marks::write(&mut page, exercise);
+    }
+    for notice in overall::general_notices(card) {
         page.text(0, WARNING, &notice);
     }
     // A scorecard for instructors also totals the points by where they were measured: inside the

@@ -1,6 +1,7 @@
 //! Tests of all formats on one sample scorecard.
 
 mod class;
+mod comments;
 mod gates;
 mod languages;
 mod platforms;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::entry::{Action, Remark};
+use super::entry::{Action, MarkerName, Remark};
 use super::standing::{Standing, Superseded};
 use super::{Comment, Earlier, FileChange, Stage, lines};
 use crate::files::Texts;
@@ -106,10 +106,12 @@ impl Standing<'_> {
     /// Returns the actions that copy the open marks on `exercise` to the upload with this `version`.
     ///
     /// Points are copied only if the markers agreed, and the criterion has none yet. The deductions
-    /// that are not part of such points become plain comments.
+    /// that are not part of such points become plain comments. `marker` carries them over, and
+    /// the comments of others keep their author.
     pub(super) fn carry_over(
         &self,
         class: &Class,
+        marker: &MarkerName,
         version: &str,
         exercise: &ExerciseId,
         sheet: &HandMarks,
@@ -142,7 +144,9 @@ impl Standing<'_> {
                     continue;
                 }
 
+                let author = remark.author.as_ref().unwrap_or(&entry.marker);
                 let mut copy = Remark {
+                    author: (author != marker).then(|| author.clone()),
                     comment: storage::digest(reference.as_bytes()),
                     place: revision.follow(remark.place.as_ref()),
                     ..remark.clone()

@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use super::deductions::Deductions;
 use super::entry::{Action, Definition, Entry, MAX_NAME_BYTES, MarkerName, Remark};
-use super::logs::{self, DEDUCTIONS, Logs};
+use super::logs::{self, DEDUCTIONS, History, Logs};
 use super::standing::Standing;
 use super::tally::Rules;
 use super::{Effect, ManualCriterion, Marking};
@@ -56,7 +56,7 @@ pub enum Edit {
         /// The criterion.
         criterion: String,
     },
-    /// Copies the marks on earlier work to this upload, as the marker's own.
+    /// Copies the marks on earlier work to this upload. The points become the marker's own.
     CarryOver {
         /// The exercise.
         exercise: ExerciseId,
@@ -65,6 +65,11 @@ pub enum Edit {
     Dismiss {
         /// The exercise.
         exercise: ExerciseId,
+    },
+    /// Takes back a [`Dismiss`](Self::Dismiss) of the marker's own.
+    Reopen {
+        /// The ID under which that was saved.
+        dismissal: String,
     },
 }
 
@@ -108,7 +113,7 @@ impl Marking {
         let _lock = logs::lock(&self.class.dir, marker)?;
         let logs = Logs::read_for(&self.class.dir, Some(student))?;
         let history = logs.history(student);
-        if history.contains(marker, id) {
+        if history.find(marker, id).is_some() {
             return Ok(());
         }
         let rules = Rules::new(&self.catalog, &logs);
@@ -152,6 +157,7 @@ impl Marking {
                     place: place.clone(),
                     text: text.trim_end().to_owned(),
                     deduction: deduction.clone(),
+                    author: keep_author(&history, marker, comment, text)?,
                 };
                 self.require_valid(&remark, exercise, upload)?;
                 vec![new_entry(exercise, Action::Comment(remark))]
@@ -175,7 +181,8 @@ impl Marking {
                 let mut entries = Vec::new();
                 if matches!(edit, Edit::CarryOver { .. }) {
                     let sheet = self.sheet_marks(student)?;
-                    let actions = standing.carry_over(&self.class, upload, exercise, &sheet);
+                    let actions =
+                        standing.carry_over(&self.class, marker, upload, exercise, &sheet);
                     for (number, action) in (1..).zip(actions) {
                         let id = format!("{id}.{number}");
                         entries.push(Entry {
@@ -189,6 +196,14 @@ impl Marking {
                     ..new_entry(exercise, Action::Review)
                 });
                 entries
+            }
+            Edit::Reopen { dismissal } => {
+                let review = history.find(marker, dismissal);
+                let review = review.ok_or_else(|| invalid("there is nothing to take back"))?;
+                vec![Entry {
+                    replaces: vec![review.reference()],
+                    ..new_entry(&review.exercise, Action::Reopen)
+                }]
             }
         };
 
@@ -207,7 +222,7 @@ impl Marking {
         let _lock = logs::lock(&self.class.dir, marker)?;
         let logs = Logs::read_for(&self.class.dir, None)?;
         let deductions = logs.deductions();
-        if deductions.history.contains(marker, id) {
+        if deductions.history.find(marker, id).is_some() {
             return Ok(());
         }
 
@@ -335,6 +350,26 @@ fn criterion_of<'a>(id: &str, deductions: &'a Deductions) -> Result<&'a str, Coh
         .get(id)
         .ok_or_else(|| invalid("there is no such deduction"))?;
     Ok(&deduction.criterion)
+}
+
+/// Returns the author of the comment `id`, if `marker` only carried it over. Fails if `text` would
+/// change that author's words.
+fn keep_author(
+    history: &History,
+    marker: &MarkerName,
+    id: &str,
+    text: &str,
+) -> Result<Option<MarkerName>, CohortError> {
+    for entry in history.entries.iter().filter(|it| it.marker == *marker) {
+        if let Action::Comment(remark) = &entry.action
+            && remark.comment == id
+            && remark.author.is_some()
+        {
+            require(remark.text == text, "another marker wrote this comment")?;
+            return Ok(remark.author.clone());
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the exercise of the comment `id` of `marker`.

@@ -93,6 +93,8 @@ pub(super) enum Action {
     Overrule { criterion: CriterionId },
     /// Records that the entries on other work which it `replaces` were dealt with.
     Review,
+    /// Takes back the reviews that it `replaces`.
+    Reopen,
     /// Creates a deduction, or changes the versions that it `replaces`.
     Deduction(Definition),
 }
@@ -110,6 +112,9 @@ pub(super) struct Remark {
     /// The ID of the deduction that it applies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deduction: Option<String>,
+    /// The marker who wrote it, if another one carried it over.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub author: Option<MarkerName>,
 }
 
 /// One version of a deduction.

@@ -16,6 +16,7 @@ use crate::change::Change;
 use crate::layout::MARKS;
 use crate::matching::spellings::is_placeholder;
 use crate::{Class, Student, StudentId, storage};
+use moulinette_report::count;
 
 /// The file of deductions in a marker's folder.
 pub(super) const DEDUCTIONS: &str = "deductions.jsonl";
@@ -40,9 +41,9 @@ impl History {
         self.entries.is_empty() && self.problems.is_empty()
     }
 
-    pub(super) fn contains(&self, marker: &MarkerName, id: &str) -> bool {
+    pub(super) fn find(&self, marker: &MarkerName, id: &str) -> Option<&Entry> {
         let mut entries = self.entries.iter();
-        entries.any(|entry| entry.marker == *marker && entry.id == id)
+        entries.find(|entry| entry.marker == *marker && entry.id == id)
     }
 }
 
@@ -203,24 +204,24 @@ impl Logs {
     /// Returns a change for each file that has gained entries, for each that has lost some, and for
     /// each deduction that differs.
     pub fn changes_since(&self, old: &Self) -> Vec<Change> {
-        let change = |key: String, old: Option<usize>, new: Option<usize>| Change {
+        let change = |key: String, old: Option<String>, new: Option<String>| Change {
             source: MARKS.to_owned(),
             key,
-            old: old.map(|count| count.to_string()),
-            new: new.map(|count| count.to_string()),
+            old,
+            new,
         };
 
         let mut changes = self.deductions().changes_since(&old.deductions());
-        for (file, marker, count) in old.count_missing(self) {
+        for (file, marker, edits) in old.count_missing(self) {
             if file != DEDUCTIONS {
-                let key = format!("{} new entries by {marker}", name_subject(file));
-                changes.push(change(key, None, Some(count)));
+                let key = format!("{} marked by {marker}", name_subject(file));
+                changes.push(change(key, None, Some(count(edits, "new edit"))));
             }
         }
-        for (file, marker, count) in self.count_missing(old) {
+        for (file, marker, edits) in self.count_missing(old) {
             let subject = name_subject(file);
-            let key = format!("{subject} entries by {marker} that the file no longer has");
-            changes.push(change(key, Some(count), None));
+            let key = format!("{subject} edits by {marker} that the file no longer has");
+            changes.push(change(key, Some(count(edits, "edit")), None));
         }
         changes
     }

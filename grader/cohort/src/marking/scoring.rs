@@ -49,8 +49,8 @@ impl Standing<'_> {
 
         for group in self.earlier.iter().filter(|it| self.is_open(it, sheet)) {
             texts.insert(format!(
-                "the markers' points or comments on {} are for other work than counts now; carry them over or \
-                 dismiss them with `mark`",
+                "{} has changed since it was marked; on the marking page, carry the marks over or mark it \
+                 afresh",
                 group.exercise
             ));
         }
@@ -79,7 +79,7 @@ impl Standing<'_> {
 
         let texts = texts.into_iter();
         texts
-            .map(|text| Attention::new(Concern::Adjustment, text))
+            .map(|text| Attention::new(Concern::Marking, text))
             .collect()
     }
 
@@ -177,7 +177,7 @@ fn describe_doubts(criterion: &ManualCriterion, marks: &CriterionMarks) -> Vec<S
 
     let mut texts = Vec::new();
     let mut opinions = Vec::new();
-    for given in marks.given.iter().filter(|given| !given.is_overruled) {
+    for given in marks.given.iter().filter(|it| it.overruled_by.is_empty()) {
         let marker = &given.marker;
         opinions.extend(given.points.map(|points| (points, marker.as_str())));
         if let Some(problem) = &given.problem {
@@ -191,10 +191,11 @@ fn describe_doubts(criterion: &ManualCriterion, marks: &CriterionMarks) -> Vec<S
             .iter()
             .map(|(points, source)| format!("{points} from {source}"))
             .collect();
-        texts.push(format!(
-            "{name} has {}; make them agree, or overrule a marker with `mark`",
-            opinions.join(" and ")
-        ));
+        let remedy = match marks.sheet {
+            Some(_) => "change the points on the marking page, or empty the sheet's cell",
+            None => "settle it on the marking page",
+        };
+        texts.push(format!("{name} has {}; {remedy}", opinions.join(" and ")));
     }
     texts
 }

@@ -95,7 +95,7 @@ impl<'a> Standing<'a> {
         for (marker, verdict) in verdicts.unwrap_or_default() {
             given.push(verdict.describe(marker, criterion, self.rules));
             match verdict.points(criterion, self.rules) {
-                _ if verdict.is_overruled => {}
+                _ if verdict.is_overruled() => {}
                 Ok(points) => drop(distinct.insert(points)),
                 Err(obstacle) => obstacles.push(obstacle.stage()),
             }
@@ -119,6 +119,7 @@ impl<'a> Standing<'a> {
             points,
             given,
             sheet,
+            sheet_comment: String::new(),
         }
     }
 
@@ -159,7 +160,14 @@ impl<'a> Standing<'a> {
     pub(super) fn is_reviewed(&self, entry: &Entry) -> bool {
         let reference = entry.reference();
         self.history.entries.iter().any(|other| {
-            matches!(other.action, Action::Review) && other.replaces.contains(&reference)
+            let is_review = matches!(other.action, Action::Review);
+            is_review && other.replaces.contains(&reference) && !self.is_reopened(other)
         })
+    }
+
+    fn is_reopened(&self, review: &Entry) -> bool {
+        let reference = review.reference();
+        let mut entries = self.history.entries.iter();
+        entries.any(|it| matches!(it.action, Action::Reopen) && it.replaces.contains(&reference))
     }
 }

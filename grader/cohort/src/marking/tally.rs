@@ -39,7 +39,8 @@ pub(super) struct Verdict<'a> {
     /// The IDs of the deductions that they applied.
     pub deductions: BTreeSet<&'a str>,
     pub entries: Vec<&'a Entry>,
-    pub is_overruled: bool,
+    /// The markers whose points count instead.
+    pub overruled_by: BTreeSet<&'a MarkerName>,
 }
 
 /// A reason why a [`Verdict`] gives no points.
@@ -122,18 +123,22 @@ impl<'a> Tally<'a> {
         verdicts.retain(|_, verdict| verdict.start.is_some() || !verdict.deductions.is_empty());
 
         // Overruling is part of a verdict, so two markers who do it at once still disagree.
-        let mut replaced = BTreeSet::new();
+        let mut replaced = BTreeMap::new();
         for &entry in &self.entries {
             if matches!(&entry.action, Action::Overrule { criterion: id } if id == criterion)
                 && let Some(verdict) = verdicts.get_mut(&entry.marker)
             {
                 verdict.entries.push(entry);
-                replaced.extend(&entry.replaces);
+                replaced.extend(entry.replaces.iter().map(|it| (it, &entry.marker)));
             }
         }
         for verdict in verdicts.values_mut() {
-            let mut entries = verdict.entries.iter();
-            verdict.is_overruled = entries.all(|entry| replaced.contains(&entry.reference()));
+            // A verdict is overruled only if all its entries are.
+            let entries = verdict.entries.iter();
+            let markers: Option<_> = entries
+                .map(|it| replaced.get(&it.reference()).copied())
+                .collect();
+            verdict.overruled_by = markers.unwrap_or_default();
         }
         verdicts
     }
@@ -145,7 +150,7 @@ impl<'a> Tally<'a> {
         rules: &Rules,
     ) -> Option<(Verdict<'a>, Points)> {
         let verdicts = self.verdicts(&criterion.id).into_values();
-        let mut counting = verdicts.filter(|verdict| !verdict.is_overruled);
+        let mut counting = verdicts.filter(|verdict| !verdict.is_overruled());
 
         let first = counting.next()?;
         let points = first.points(criterion, rules).ok()?;
@@ -155,6 +160,10 @@ impl<'a> Tally<'a> {
 }
 
 impl Verdict<'_> {
+    pub fn is_overruled(&self) -> bool {
+        !self.overruled_by.is_empty()
+    }
+
     /// Returns the start, or else the maximum, less each deduction.
     pub fn points(&self, criterion: &ManualCriterion, rules: &Rules) -> Result<Points, Obstacle> {
         let now = criterion.maximum;
@@ -198,7 +207,7 @@ impl Verdict<'_> {
             start: self.start.map(|(start, _)| start),
             problem: points.as_ref().err().map(Obstacle::to_string),
             points: points.ok(),
-            is_overruled: self.is_overruled,
+            overruled_by: self.overruled_by.iter().copied().cloned().collect(),
         }
     }
 }

@@ -61,26 +61,26 @@ pub struct Progress {
     pub name: String,
     /// Their team, whose members share their marks. Empty if they have none.
     pub team: String,
-    /// Whether they handed anything in.
-    pub has_upload: bool,
     /// The stage of each criterion.
     pub criteria: BTreeMap<String, Stage>,
     /// Whether there are marks on other work to carry over or dismiss.
     pub has_earlier: bool,
 }
 
-/// How far one criterion of one student is marked.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+/// How far one criterion of one student is marked. A later stage needs more attention.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Stage {
-    /// Nobody has given points.
-    Unmarked,
+    /// Nobody has given points, and none are needed, since the exercise was not handed in.
+    Missing,
     /// All who have given points agree.
     Marked,
-    /// The points differ, or a file that they depend on is damaged.
-    Disputed,
+    /// Nobody has given points.
+    Unmarked,
     /// The points were given for other work, or out of another maximum.
     Outdated,
+    /// The points differ, or a file that they depend on is damaged.
+    Disputed,
 }
 
 /// All markers' points and comments for one student.
@@ -107,6 +107,8 @@ pub struct CriterionMarks {
     pub given: Vec<Given>,
     /// The points in `hand-marks.csv`, if they apply.
     pub sheet: Option<Points>,
+    /// The comment in `hand-marks.csv`, in Markdown. Empty if none applies.
+    pub sheet_comment: String,
 }
 
 /// One marker's points for one criterion.
@@ -122,8 +124,8 @@ pub struct Given {
     pub points: Option<Points>,
     /// The reason why the points wait.
     pub problem: Option<String>,
-    /// Whether another marker's points count instead.
-    pub is_overruled: bool,
+    /// The markers whose points count instead, if any.
+    pub overruled_by: Vec<MarkerName>,
 }
 
 /// A comment, or the use of a deduction.
@@ -131,8 +133,10 @@ pub struct Given {
 pub struct Comment {
     /// Its ID among the comments of its marker.
     pub id: String,
-    /// Its author, who alone can change it.
+    /// The marker in whose file it is, who alone can remove it.
     pub marker: MarkerName,
+    /// The marker who wrote it, if another one carried it over. Its text is then final.
+    pub author: Option<MarkerName>,
     /// The time of the last change.
     pub time: Timestamp,
     /// The exercise.
@@ -153,6 +157,7 @@ impl Comment {
         Self {
             id: remark.comment.clone(),
             marker: entry.marker.clone(),
+            author: remark.author.clone(),
             time: entry.time,
             exercise: exercise.clone(),
             criterion: remark

@@ -230,7 +230,7 @@ fn resubmission_waits_until_marks_are_carried_over_with_their_lines() {
     site.run(&[("ada", &format!("// New.\n{CODE}")), ("cy", CODE)], false)
         .unwrap();
     assert_eq!(site.fixture.grades()[0], "ada ");
-    assert!(site.attention().contains("carry them over"));
+    assert!(site.attention().contains("carry the marks over"));
     let marks = site.open().marks("ada").unwrap();
     assert!(marks.comments.is_empty() && marks.earlier[0].changes[0].diff.contains("+// New."));
 
@@ -242,7 +242,70 @@ fn resubmission_waits_until_marks_are_carried_over_with_their_lines() {
     );
     assert_eq!(site.rescore()[0], "ada 97.00");
     assert!(site.report().contains("<code>ex/src/lib.rs:3</code>"));
-    assert!(!site.attention().contains("carry them over"));
+    assert!(!site.attention().contains("carry the marks over"));
+}
+
+/// Returns a class in which Ada has resubmitted after Bob marked her.
+fn resubmitted() -> Site {
+    let site = Site::new("public");
+    site.save("bob", "1", "ada", points(12));
+    site.save("bob", "2", "ada", comment("a", 1, "Bob's words", None));
+    site.run(&[("ada", &format!("{CODE}// New.\n")), ("cy", CODE)], false)
+        .unwrap();
+    site
+}
+
+#[test]
+fn carried_comment_keeps_its_author_and_text() {
+    let site = resubmitted();
+    site.save(
+        "eve",
+        "1",
+        "ada",
+        json!({ "kind": "carry_over", "exercise": "ex" }),
+    );
+    let carried = || site.open().marks("ada").unwrap().comments.remove(0);
+    let id = carried().id;
+
+    let changed = site.try_save("eve", "2", "ada", comment(&id, 1, "Eve's words", None));
+    assert!(changed.is_err());
+
+    site.save(
+        "eve",
+        "3",
+        "ada",
+        json!({ "kind": "remove", "comment": id }),
+    );
+    site.save("eve", "4", "ada", comment(&id, 1, "Bob's words", None));
+    assert_eq!(carried().author.unwrap().as_str(), "bob");
+}
+
+#[test]
+fn dismissed_marks_can_be_reopened() {
+    let site = resubmitted();
+    let stage = || site.open().marks("ada").unwrap().criteria["ex/design"].stage;
+
+    site.save(
+        "eve",
+        "1",
+        "ada",
+        json!({ "kind": "dismiss", "exercise": "ex" }),
+    );
+    assert_eq!(stage(), Stage::Unmarked);
+    site.save(
+        "eve",
+        "2",
+        "ada",
+        json!({ "kind": "reopen", "dismissal": "1" }),
+    );
+    assert_eq!(stage(), Stage::Outdated);
+    site.save(
+        "eve",
+        "3",
+        "ada",
+        json!({ "kind": "carry_over", "exercise": "ex" }),
+    );
+    assert_eq!(site.rescore()[0], "ada 92.00");
 }
 
 #[test]

@@ -200,7 +200,7 @@ impl Update {
                 for item in &row.attention {
                     let is_mistake =
                         item.concern == Concern::Awaiting && marker.has_mistakes(row.student);
-                    if is_mistake || item.concern == Concern::Adjustment {
+                    if is_mistake || item.concern.is_waiting_decision() {
                         doubts.push(format!("  {}: {id}: {}", item.concern, item.text));
                     }
                 }

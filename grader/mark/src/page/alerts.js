@@ -14,11 +14,11 @@ export function showReadError(error) {
 }
 
 function render() {
-  const { pending, refused, error } = outbox;
-  const isLost = Boolean(error) || refused.length > 0;
+  const { pending, refused, error, draft } = outbox;
+  const isLost = Boolean(error) || refused.length > 0 || draft === "invalid";
   const status = byId("saving");
   status.className = isLost ? "bad" : "faint";
-  status.textContent = isLost ? "Not saved" : pending.length > 0 ? "Saving…" : "All saved";
+  status.textContent = isLost ? "Not saved" : pending.length > 0 || draft ? "Saving…" : "All saved";
 
   // Each retry would otherwise undo a selection of the text, and be read out again.
   const trouble = error ?? readError;
@@ -55,3 +55,4 @@ function describeRefusal(refusal) {
 }
 
 on("outbox", render);
+on("draft", render);

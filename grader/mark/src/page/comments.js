@@ -4,7 +4,7 @@ import { byId, formatTime, h, keepingFocus, markup } from "./dom.js";
 import { containerOf, describePlace, editComment, editedComment } from "./editor.js";
 import { comments, keyOf, remove } from "./edits.js";
 import { findLine, unfold } from "./listing.js";
-import { findCriterion, findDeduction, isMine, on, state } from "./state.js";
+import { findCriterion, findDeduction, isMine, isOverruled, on, state } from "./state.js";
 
 /** The card of each comment, with the data that it was drawn from. */
 let cards = new Map();
@@ -18,21 +18,29 @@ export function renderCard(comment, actions = []) {
   const isAtLine = actions.length > 0 && place && findLine(comment.exercise, place.file, place.end_line);
   const where = place && (isAtLine ? describePlace(place) : `${place.file}, ${describePlace(place)}`);
   const when = comment.isPending ? "not saved yet" : formatTime(comment.time);
-  const facts = [criterion?.title, criterion?.is_hidden && "hidden from students", where, when];
+  const carrier = comment.author && `carried over by ${comment.marker}`;
+  const facts = [criterion?.title, criterion?.is_hidden && "hidden from students", where, carrier, when];
+  const cost = h(costsNothing(comment) ? "strong.cost.overruled" : "strong.cost", {}, `−${deduction?.points ?? "?"}`);
 
   const text = comment.isPending ? h("p.plain", {}, comment.text) : markup("div.prose", state.review.html[comment.text]);
   return h(isMine(comment) ? "article.card.comment.mine" : "article.card.comment", {},
-    h("header", {}, h("strong", {}, comment.marker), h("span.faint", {}, facts.filter(Boolean).join(" · ")), actions),
-    deduction && h("div.deducted", {},
-      h("strong.cost", {}, `−${deduction.points ?? "?"}`),
-      markup("div.prose", state.review.html[deduction.text])),
+    h("header", {},
+      h("strong", {}, comment.author ?? comment.marker),
+      h("span.faint", {}, facts.filter(Boolean).join(" · ")),
+      actions),
+    deduction && h("div.deducted", {}, cost, markup("div.prose", state.review.html[deduction.text])),
     comment.text && text);
+}
+
+function costsNothing(comment) {
+  const criterion = findCriterion(comment.criterion);
+  return Boolean(criterion) && isOverruled(criterion, comment.marker);
 }
 
 function renderActions(comment) {
   if (!isMine(comment)) return [h("span")];
   return [
-    h("button.quiet", { "onclick": () => editComment(comment), "data-focus": `edit ${comment.id}` }, "Edit"),
+    !comment.author && h("button.quiet", { "onclick": () => editComment(comment), "data-focus": `edit ${comment.id}` }, "Edit"),
     h("button.quiet", { "onclick": () => remove([comment]), "data-focus": `remove ${comment.id}` }, "Remove"),
   ];
 }
@@ -61,7 +69,7 @@ function render() {
     const isEdited = editedComment() && key === keyOf(editedComment());
     if (isBare || isEdited) continue;
 
-    const data = JSON.stringify([comment, findDeduction(comment.deduction)]);
+    const data = JSON.stringify([comment, findDeduction(comment.deduction), costsNothing(comment)]);
     const old = earlier.get(key);
     earlier.delete(key);
     if (old?.data === data) {

@@ -1,15 +1,17 @@
 // The panel of manual criteria: points, deductions and disagreements.
 
 import { changeDeduction, createDeduction } from "./deductions.js";
-import { byId, formatTime, h, kbd, keepingFocus, markup, readPoints, toast } from "./dom.js";
+import { byId, formatTime, h, kbd, keepingFocus, markup, toast } from "./dom.js";
 import { closeEditor, startCriterionComment } from "./editor.js";
-import { comments, pendingEdits, save, savePoints, toggleDeduction, usesOf, withdraw } from "./edits.js";
+import { comments, save, savePoints, startOf, toggleDeduction, usesOf, withdraw } from "./edits.js";
+import { isTypingPoints, renderPointsField } from "./points.js";
 import { selection } from "./selection.js";
-import { activeCriterion, deductionsOf, isMine, on, state, takenCriteria, titleOf } from "./state.js";
+import {
+  activeCriterion, deductionsOf, findCriterion, isMine, isOverruled, marksOf, on, state, takenCriteria, titleOf,
+} from "./state.js";
+import { offerUndo, remember } from "./undo.js";
 
-const UNMARKED = { stage: "unmarked", given: [] };
-
-const marksOf = (criterion) => state.review.marks.criteria[criterion.name] ?? UNMARKED;
+const isMissing = (criterion) => marksOf(criterion).stage === "missing";
 const hasDeducted = (criterion) => deductionsOf(criterion).some((deduction) => usesOf(deduction).length > 0);
 const pointsField = (criterion) => byId("criteria").querySelector(`[data-focus="points ${CSS.escape(criterion.name)}"]`);
 
@@ -20,23 +22,43 @@ function activate(criterion) {
   }
 }
 
-export function activateNext() {
+/** Outlines the next criterion that satisfies `isWanted`, if there is one. */
+export function activateNext(isWanted = () => true) {
   const criteria = takenCriteria();
-  activate(criteria[(criteria.indexOf(activeCriterion()) + 1) % criteria.length]);
+  const next = criteria.indexOf(activeCriterion()) + 1;
+  activate([...criteria.slice(next), ...criteria.slice(0, next)].find(isWanted) ?? activeCriterion());
   byId("criteria").querySelector(".active").scrollIntoView({ block: "nearest" });
 }
 
 export function focusPoints() {
+  if (isStale) renderUnlessInUse();
   pointsField(activeCriterion()).select();
   pointsField(activeCriterion()).focus();
 }
 
-/** Gives the maximum, less any deductions, and goes on to the next criterion. */
-export function giveFullMarks(criterion = activeCriterion()) {
-  if (hasDeducted(criterion)) toast(`Your deductions for ${criterion.title} still count.`);
+/** Gives the maximum, and goes on to the next criterion. */
+function giveFullMarks(criterion) {
+  const start = startOf(criterion);
   savePoints(criterion, criterion.maximum);
+
+  const record = start === null ? remember : offerUndo;
+  record(`Gave full marks for ${titleOf(criterion)}`, () => savePoints(criterion, start));
   activate(criterion);
-  activateNext();
+  activateNext((next) => !isMissing(next));
+}
+
+/** Like `giveFullMarks`, for a key. One press too many must neither replace points nor reward no work. */
+export function fillInFullMarks() {
+  const criterion = activeCriterion();
+  if (startOf(criterion) !== null || hasDeducted(criterion)) {
+    toast(`${titleOf(criterion)} keeps the points that you gave.`);
+  } else if (isMissing(criterion)) {
+    toast(`${criterion.exercise} was not handed in, so it needs no points.`);
+  } else {
+    giveFullMarks(criterion);
+    return;
+  }
+  activateNext((next) => !isMissing(next));
 }
 
 export function applyDeduction(deduction) {
@@ -46,48 +68,20 @@ export function applyDeduction(deduction) {
   toggleDeduction(deduction, lines);
 }
 
-/** Returns the points from which the marker's deductions are taken, or null if they gave none. */
-function startOf(criterion) {
-  const pending = pendingEdits().findLast((edit) => edit.kind === "points" && edit.criterion === criterion.name);
-  return (pending ?? marksOf(criterion).given.find(isMine))?.start ?? null;
-}
-
-/** Saves the points in `field` if they changed. Returns whether they are valid. */
-function submitPoints(field, criterion) {
-  const isBlank = field.value.trim() === "";
-  const start = isBlank ? null : readPoints(field, criterion.maximum);
-  if (start === null && !isBlank) return false;
-
-  field.defaultValue = field.value;
-  if (start !== startOf(criterion)) savePoints(criterion, start);
-  return true;
-}
-
 function renderPoints(criterion) {
   const isDeducted = hasDeducted(criterion);
-  const field = h("input", {
-    "value": startOf(criterion),
-    "placeholder": isDeducted ? criterion.maximum : "–",
-    "inputmode": "decimal",
-    "autocomplete": "off",
-    "data-focus": `points ${criterion.name}`,
-    "onchange": () => field.isConnected && submitPoints(field, criterion),
-    "onkeydown": (event) => {
-      if (event.key !== "Enter") return;
-      event.preventDefault();
-      if (submitPoints(field, criterion)) byId("listing").focus({ preventScroll: true });
-    },
-  });
+  const field = renderPointsField(criterion, isDeducted ? criterion.maximum : "–");
 
   const full = { "onclick": () => giveFullMarks(criterion), "data-focus": `full ${criterion.name}` };
   return h("div.points", {},
     h("label", {}, field, isDeducted ? "before deductions" : "points", kbd("p")),
-    !isDeducted && h("button", full, "Full marks ", kbd("f")));
+    !isDeducted && !isMissing(criterion) && h("button", full, "Full marks ", startOf(criterion) === null && kbd("f")));
 }
 
 function renderDeduction(deduction, at) {
   const uses = comments().filter((comment) => comment.deduction === deduction.id);
   const others = new Set(uses.filter((use) => !isMine(use)).map((use) => use.marker));
+  const isVoid = uses.length > 0 && uses.every((use) => isOverruled(findCriterion(deduction.criterion), use.marker));
 
   const toggle = {
     "aria-pressed": `${uses.some(isMine)}`,
@@ -102,7 +96,7 @@ function renderDeduction(deduction, at) {
   return h("li", {},
     h("button.deduction", toggle,
       h("span.key", {}, at < 9 && kbd(`${at + 1}`)),
-      h("strong.cost", {}, `−${deduction.points ?? "?"}`),
+      h(isVoid ? "strong.cost.overruled" : "strong.cost", {}, `−${deduction.points ?? "?"}`),
       h("div", {},
         markup("div.prose", state.review.html[deduction.text]),
         others.size > 0 && h("small.faint", {}, `Applied by ${[...others].join(", ")}`),
@@ -110,20 +104,35 @@ function renderDeduction(deduction, at) {
     h("button.quiet.change", change, "Edit"));
 }
 
+function renderSheetRow({ is_partial, names, points, comment }) {
+  const owners = state.settings.hideNames || names.length === 0 ? "part of the team" : names.join(", ");
+  return h("li", {},
+    h("span", {}, h("code", {}, "hand-marks.csv"), is_partial && h("small.faint", {}, ` for ${owners}`)),
+    points !== null && h("strong", {}, `${points}`),
+    comment && markup("div.prose", state.review.html[comment]));
+}
+
+function renderMarkerRow({ marker, time, points, problem, overruled_by }) {
+  const call = (name) => (name === state.class.marker ? "you" : name);
+  const isVoid = overruled_by.length > 0;
+  const remark = isVoid ? `overruled by ${overruled_by.map(call).join(", ")}` : formatTime(time);
+  return h("li", {},
+    h("span", {}, isMine({ marker }) ? "You" : marker, h("small.faint", {}, ` ${remark}`)),
+    h(isVoid ? "strong.overruled" : "strong", {}, `${points ?? "?"}`),
+    problem && h("small", {}, problem));
+}
+
 /** Lists the points of everyone else who gave some, and the ways out of a disagreement. */
 function renderGiven(criterion, { stage, given, sheet }) {
-  const isNews = stage === "disputed" || sheet != null || given.some((entry) => !isMine(entry) || entry.problem);
+  const cells = state.review.sheet[criterion.name] ?? [];
+  const isNews = stage === "disputed" || cells.length > 0 || given.some((entry) => !isMine(entry) || entry.problem);
   if (!isNews) return null;
 
-  const rows = given.map((entry) => h(entry.is_overruled ? "li.overruled" : "li", {},
-    h("span", {}, isMine(entry) ? "You" : entry.marker, h("small.faint", {}, ` ${formatTime(entry.time)}`)),
-    h("strong", {}, `${entry.points ?? "?"}`),
-    entry.problem && h("small", {}, entry.problem)));
-  if (sheet != null) rows.push(h("li", {}, h("code", {}, "hand-marks.csv"), h("strong", {}, `${sheet}`)));
+  const rows = [...given.map(renderMarkerRow), ...cells.map(renderSheetRow)];
   if (stage !== "disputed") return h("div.given", {}, h("ul", {}, rows));
 
   const mine = given.find(isMine);
-  const hasRival = given.some((entry) => !isMine(entry) && !entry.is_overruled && entry.points !== mine?.points);
+  const hasRival = given.some((entry) => !isMine(entry) && !isOverruled(criterion, entry.marker) && entry.points !== mine?.points);
   const overrule = () => save({ kind: "overrule", criterion: criterion.name });
   return h("div.given.disputed", {},
     h("p", {}, "The points differ, so the student waits."),
@@ -134,9 +143,20 @@ function renderGiven(criterion, { stage, given, sheet }) {
       h("button", { "onclick": () => withdraw(criterion), "data-focus": `withdraw ${criterion.name}` }, "Withdraw mine")));
 }
 
+function describeScore({ stage, points }) {
+  // The members of a team may have different points in the sheet.
+  if (stage === "marked") return `${points ?? "various"}`;
+  return stage === "disputed" ? "?" : "–";
+}
+
+/** Explains the other maximum that results and reports have if the rubric's points do not add up to 100. */
+function renderScale({ exercise, id, maximum }) {
+  const scaled = state.work.exercises.find((it) => it.id === exercise)?.scaled_maxima[id] ?? maximum;
+  return scaled !== maximum && h("small.faint", {}, `In the report, scaled to ${scaled} of 100.`);
+}
+
 function renderCriterion(criterion) {
   const marks = marksOf(criterion);
-  const points = { marked: `${marks.points}`, disputed: "?" }[marks.stage] ?? "–";
   const action = (label, onclick, key) =>
     h("button.quiet", { onclick, "data-focus": `${label} ${criterion.name}` }, `${label} `, key && kbd(key));
 
@@ -144,7 +164,8 @@ function renderCriterion(criterion) {
   return h("section.criterion", { ...attributes, onclick: (event) => event.target.closest("button") || activate(criterion) },
     h("header", {},
       h("h3", {}, titleOf(criterion), criterion.is_hidden && h("small.faint", {}, " hidden from students")),
-      h("span.score", {}, h("strong", {}, points), ` / ${criterion.maximum}`)),
+      h("span.score", {}, h("strong", {}, describeScore(marks)), ` / ${criterion.maximum}`)),
+    isMissing(criterion) ? h("small.faint", {}, "Not handed in, so it needs no points.") : renderScale(criterion),
     renderGiven(criterion, marks),
     h("ul.deductions", {}, deductionsOf(criterion).map(renderDeduction)),
     renderPoints(criterion),
@@ -174,14 +195,21 @@ function render() {
 let isPressed = false;
 let isStale = false;
 
-function isInUse() {
-  const field = document.activeElement;
-  return isPressed || (field.matches("#criteria input") && field.value !== field.defaultValue);
+function renderUnlessInUse() {
+  isStale = isPressed || isTypingPoints();
+  if (isStale) {
+    updateScores();
+  } else {
+    keepingFocus(render);
+  }
 }
 
-function renderUnlessInUse() {
-  isStale = isInUse();
-  if (!isStale) keepingFocus(render);
+function updateScores() {
+  for (const section of byId("criteria").querySelectorAll(".criterion")) {
+    const marks = marksOf(findCriterion(section.dataset.name));
+    section.dataset.stage = marks.stage;
+    section.querySelector(".score strong").textContent = describeScore(marks);
+  }
 }
 
 // The delay lets a click or the Tab key take effect first.
@@ -196,6 +224,7 @@ byId("criteria").addEventListener("pointerdown", () => (isPressed = true));
 addEventListener("pointerup", release);
 addEventListener("pointercancel", release);
 byId("criteria").addEventListener("keydown", (event) => (isPressed = event.key === "Tab"));
+byId("criteria").addEventListener("focusout", () => isPressed || release());
 addEventListener("keyup", release);
 
 on("marks", renderUnlessInUse);

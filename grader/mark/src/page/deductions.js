@@ -19,7 +19,7 @@ let previewed = null;
 /** Asks for a deduction of one of `criteria`, which then takes the place of `comment`. */
 export function createDeduction(criteria, comment) {
   subject = { comment, work: state.work };
-  const chosen = criteria.includes(activeCriterion()) ? activeCriterion() : criteria[0];
+  const chosen = [findCriterion(comment.criterion), activeCriterion()].find((it) => criteria.includes(it)) ?? criteria[0];
   show("New deduction", criteria, { criterion: chosen.name, text: comment.text });
 }
 

@@ -28,6 +28,9 @@ export function markup(selector, html) {
 
 export const kbd = (key) => h("kbd", {}, key);
 
+/** Returns whether keys type into `element`, or choose in it. */
+export const isField = (element) => element.matches("textarea, select, input:not([type=checkbox])");
+
 /** Runs `render`, and returns the focus to the new element that has the same `data-focus`. */
 export function keepingFocus(render) {
   const key = document.activeElement?.dataset.focus;
@@ -54,12 +57,20 @@ export function formatTime(time) {
   return new Date(time).toLocaleString([], { month: "short", day: "numeric", hour: "numeric", minute: "2-digit" });
 }
 
-/** Reads the points in a field, with a decimal point or comma. If they are invalid, says so and returns null. */
-export function readPoints(field, maximum) {
-  const text = field.value.trim().replace(",", ".");
-  const isValid = /^(\d+(\.\d{1,2})?|\.\d{1,2})$/.test(text) && Number(text) <= maximum;
+/** Returns the points in `text`, with a decimal point or comma, or null if they are invalid. */
+export function parsePoints(text, maximum) {
+  const number = text.trim().replace(",", ".");
+  const isValid = /^(\d+(\.\d{0,2})?|\.\d{1,2})$/.test(number) && Number(number) <= maximum;
+  return isValid ? Number(number) : null;
+}
 
-  field.setCustomValidity(isValid ? "" : `Write a number from 0 to ${maximum}, with at most two decimals.`);
+export const describeValidPoints = (maximum) => `Write a number from 0 to ${maximum}, with at most two decimals`;
+
+/** Returns the points in a field. If they are invalid, says so and returns null. */
+export function readPoints(field, maximum) {
+  const points = parsePoints(field.value, maximum);
+  field.setCustomValidity(points === null ? `${describeValidPoints(maximum)}.` : "");
   field.addEventListener("input", () => field.setCustomValidity(""), { once: true });
-  return field.reportValidity() ? Number(text) : null;
+  field.reportValidity();
+  return points;
 }

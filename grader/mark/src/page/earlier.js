@@ -5,6 +5,7 @@ import { count, h, kbd, keepingFocus } from "./dom.js";
 import { pendingEdits, save } from "./edits.js";
 import { summaryOf } from "./listing.js";
 import { findCriterion, on, state } from "./state.js";
+import { offerUndo } from "./undo.js";
 
 const DIFF_CLASSES = { "+": "div.added", "-": "div.removed", "@": "div.hunk" };
 
@@ -23,6 +24,11 @@ export function carryOver() {
   if (first) save({ kind: "carry_over", exercise: first.exercise });
 }
 
+function dismiss(exercise) {
+  const dismissal = save({ kind: "dismiss", exercise });
+  offerUndo("Set the earlier marks aside", () => save({ kind: "reopen", dismissal }));
+}
+
 function renderChange({ path, diff }) {
   const rows = diff.split("\n").map((text) => h(DIFF_CLASSES[text[0]] ?? "div", {}, text));
   return h("details.diff", { open: true }, h("summary", {}, h("code", {}, path)), h("pre", {}, rows));
@@ -35,12 +41,13 @@ function renderNotice({ exercise, points, comments, changes }, at) {
   });
   if (comments.length > 0) given.push(count(comments.length, "comment"));
 
-  const decide = (kind) => ({ "onclick": () => save({ kind, exercise }), "data-focus": `${kind} ${exercise}` });
+  const afresh = { "onclick": () => dismiss(exercise), "data-focus": `dismiss ${exercise}` };
+  const carry = { "onclick": () => save({ kind: "carry_over", exercise }), "data-focus": `carry ${exercise}` };
   return h("section.earlier", {},
     h("header", {},
       h("div", {}, h("h3", {}, "Resubmitted since it was marked"), h("p", {}, `Earlier: ${given.join(", ")}`)),
-      h("button", decide("dismiss"), "Mark afresh"),
-      h("button.primary", decide("carry_over"), "Carry over ", at === 0 && kbd("r"))),
+      h("button", afresh, "Mark afresh"),
+      h("button.primary", carry, "Carry over ", at === 0 && kbd("r"))),
     changes.map(renderChange),
     comments.length > 0 && h("details", {}, h("summary", {}, "Earlier comments"), comments.map((one) => renderCard(one))));
 }

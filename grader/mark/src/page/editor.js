@@ -4,7 +4,7 @@ import { createDeduction } from "./deductions.js";
 import { byId, h, kbd } from "./dom.js";
 import { remove, saveComment, toggleDeduction } from "./edits.js";
 import { findLine, summaryOf, threadOf } from "./listing.js";
-import { newId } from "./outbox.js";
+import { newId, setDraft } from "./outbox.js";
 import { clearSelection, selection } from "./selection.js";
 import { activeCriterion, deductionsOf, emit, findCriterion, findDeduction, on, state, takenCriteria } from "./state.js";
 
@@ -30,8 +30,10 @@ export function startComment() {
   const exercise = activeCriterion()?.exercise ?? state.work.exercises[0]?.id;
   const subject = selection() ?? { exercise };
 
-  const taken = findCriterion(state.settings.criterion);
-  const criterion = taken?.exercise === subject.exercise ? taken.name : null;
+  // A remark that is made while marking a hidden criterion must not reach the student by accident.
+  const active = activeCriterion();
+  const isAboutActive = active?.exercise === subject.exercise && (active.is_hidden || state.settings.criterion);
+  const criterion = isAboutActive ? active.name : null;
   open({ id: newId(), ...subject, criterion, text: "" }, false);
 }
 
@@ -61,7 +63,7 @@ function open(comment, isSaved) {
     canDeduct && !isSaved && renderChips(comment),
     h("footer", {},
       canDeduct && h("button.quiet", { onclick: keepAsDeduction }, "Keep as a deduction"),
-      h("span.faint", {}, "Saved as you type"),
+      h("span.faint", {}, renderReaders(comment) || "Saved as you type"),
       h("button", { onclick: closeEditor }, "Done ", kbd("Esc"))));
 
   editor = { comment, work: state.work, element, field, isSaved };
@@ -73,6 +75,25 @@ function open(comment, isSaved) {
 }
 
 const criteriaOf = (comment) => takenCriteria().filter((criterion) => criterion.exercise === comment.exercise);
+
+/** Lets the marker choose whether the student reads the comment, if any criterion is hidden. */
+function renderReaders(comment) {
+  const hidden = state.class.criteria.filter((criterion) => criterion.is_hidden);
+  if (hidden.length === 0 || comment.deduction) return null;
+
+  const isHidden = findCriterion(comment.criterion)?.is_hidden;
+  const shown = h("option", { value: isHidden ? "" : (comment.criterion ?? "") }, "The student reads this");
+  const others = hidden
+    .filter((criterion) => criterion.exercise === comment.exercise)
+    .map(({ name, title }) => h("option", { value: name, selected: name === comment.criterion }, `Hidden: ${title}`));
+
+  const onchange = (event) => {
+    editor.comment = { ...editor.comment, criterion: event.target.value || null };
+    if (editor.isSaved) saveComment(editor.comment, editor.work);
+    editor.field.focus();
+  };
+  return h("select", { "aria-label": "Readers", onchange }, shown, others);
+}
 
 /** Offers the existing deductions, so that the mouse need not leave the line. */
 function renderChips(comment) {
@@ -95,6 +116,7 @@ function oninput() {
   fitField();
   clearTimeout(editor.timer);
   editor.timer = setTimeout(saveText, PAUSE_MS);
+  setDraft("waiting");
 }
 
 function onkeydown(event) {
@@ -109,11 +131,12 @@ const isBlank = () => editor.field.value.trim() === "" && !editor.comment.deduct
 function saveText() {
   clearTimeout(editor.timer);
   const text = editor.field.value;
-  if (text === editor.comment.text || isBlank()) return;
-
-  editor.comment = { ...editor.comment, text };
-  editor.isSaved = true;
-  saveComment(editor.comment, editor.work);
+  if (text !== editor.comment.text && !isBlank()) {
+    editor.comment = { ...editor.comment, text };
+    editor.isSaved = true;
+    saveComment(editor.comment, editor.work);
+  }
+  setDraft(null);
 }
 
 /** Saves the text and removes the editor. A comment whose text was deleted goes too. */

@@ -1,20 +1,27 @@
 // The changes that a marker makes to the open student's marks.
 
-import { h, kbd, toast } from "./dom.js";
+import { toast } from "./dom.js";
 import { newId, outbox, send } from "./outbox.js";
-import { findCriterion, isMine, state } from "./state.js";
+import { findCriterion, isMine, isOutside, marksOf, state, titleOf } from "./state.js";
+import { offerUndo, remember } from "./undo.js";
 
-/** Saves an edit of `work`, which names a student and the upload that the marker saw. */
+/** Saves an edit of `work`, which names a student and the upload that the marker saw. Returns its ID. */
 export function save(edit, work = state.work) {
-  send({ call: "save", student: work.student, upload: work.upload, edit });
+  return send({ call: "save", student: work.student, upload: work.upload, edit });
 }
 
 export function saveComment({ id, exercise, criterion, place, text, deduction }, work) {
   save({ kind: "comment", comment: id, exercise, criterion, place, text, deduction }, work);
 }
 
-export function savePoints(criterion, start) {
-  save({ kind: "points", criterion: criterion.name, start, maximum: criterion.maximum });
+export function savePoints(criterion, start, work) {
+  save({ kind: "points", criterion: criterion.name, start, maximum: criterion.maximum }, work);
+}
+
+/** Returns the points from which the marker's deductions are taken, or null if they gave none. */
+export function startOf(criterion) {
+  const pending = pendingEdits().findLast((edit) => edit.kind === "points" && edit.criterion === criterion.name);
+  return (pending ?? marksOf(criterion).given.find(isMine))?.start ?? null;
 }
 
 /** Returns the edits of the open student that are not saved yet. */
@@ -48,7 +55,7 @@ export function usesOf(deduction) {
 export function toggleDeduction(deduction, selection) {
   const criterion = findCriterion(deduction.criterion);
   const place = selection?.place;
-  if (place && selection.exercise !== criterion.exercise) {
+  if (place && !isOutside(place.file) && selection.exercise !== criterion.exercise) {
     toast(`This deduction is for ${criterion.exercise}, and the selected lines are in ${selection.exercise}.`);
     return;
   }
@@ -61,35 +68,34 @@ export function toggleDeduction(deduction, selection) {
   }
 
   const { exercise, name } = criterion;
-  saveComment({ id: newId(), exercise, criterion: name, place, text: "", deduction: deduction.id });
+  const id = newId();
+  saveComment({ id, exercise, criterion: name, place, text: "", deduction: deduction.id });
+  remember("Applied a deduction", () => save({ kind: "remove", comment: id }));
 }
-
-let removed = null;
 
 /** Removes comments of the marker, and offers to bring them back. */
 export function remove(own, work = state.work) {
-  removed = { comments: own, work };
   for (const comment of own) save({ kind: "remove", comment: comment.id }, work);
-  toast("Removed.", h("button.quiet", { onclick: undoRemoval }, "Undo ", kbd("u")));
-}
 
-export function undoRemoval() {
-  if (removed?.work.student !== state.work.student) return;
-
-  for (const comment of removed.comments) saveComment({ ...comment, id: newId() }, removed.work);
-  removed = null;
-  toast("Restored.");
+  const restore = () => own.forEach((comment) => saveComment(comment));
+  offerUndo(own[0].deduction ? "Removed a deduction" : "Removed a comment", restore, work);
 }
 
 /** Takes back the marker's points and deductions for a criterion. Their own words stay. */
 export function withdraw(criterion) {
-  for (const comment of comments()) {
-    const isDeduction = isMine(comment) && comment.deduction && comment.criterion === criterion.name;
-    if (isDeduction && comment.text) {
+  const start = startOf(criterion);
+  const uses = comments().filter((it) => isMine(it) && it.deduction && it.criterion === criterion.name);
+  for (const comment of uses) {
+    if (comment.text) {
       saveComment({ ...comment, deduction: null });
-    } else if (isDeduction) {
+    } else {
       save({ kind: "remove", comment: comment.id });
     }
   }
   savePoints(criterion, null);
+
+  offerUndo(`Withdrew your points for ${titleOf(criterion)}`, () => {
+    uses.forEach((comment) => saveComment(comment));
+    savePoints(criterion, start);
+  });
 }

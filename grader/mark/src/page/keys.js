@@ -1,13 +1,13 @@
 // The keyboard shortcuts, and the dialog that lists them.
 
-import { activateNext, applyDeduction, focusPoints, giveFullMarks, startDeduction } from "./criteria.js";
-import { byId, h, kbd } from "./dom.js";
+import { activateNext, applyDeduction, fillInFullMarks, focusPoints, startDeduction } from "./criteria.js";
+import { byId, h, isField, kbd } from "./dom.js";
 import { carryOver } from "./earlier.js";
 import { closeEditor, startComment } from "./editor.js";
-import { undoRemoval } from "./edits.js";
-import { isMoving, openNeighbour, openNextUnmarked } from "./navigation.js";
+import { openNeighbour, openNextUnmarked } from "./navigation.js";
 import { goToNextFile, goToNextRemark, moveCursor } from "./selection.js";
 import { activeCriterion, changeSettings, deductionsOf, state } from "./state.js";
+import { undo } from "./undo.js";
 
 const LABELS = { ArrowDown: "↓", ArrowUp: "↑", ArrowLeft: "←", ArrowRight: "→", Escape: "Esc" };
 const DIGITS = [..."123456789"];
@@ -35,15 +35,15 @@ const SHORTCUTS = {
   Comments: [
     [["c", "Enter"], "Comment on the selection, or on the whole work", startComment],
     [["Escape"], "Close the comment, or drop the selection", closeEditor],
-    [["u"], "Undo a removal", undoRemoval],
+    [["u"], "Undo points, a deduction or a removal", undo],
     [["r"], "Carry marks over to a resubmission", carryOver],
   ],
   Criteria: [
     [DIGITS, "Apply a deduction, or take it back", (_, key) => applyDeduction(deductionsOf(activeCriterion())[key - 1])],
     [["d"], "New deduction", () => startDeduction()],
-    [["f"], "Full marks, then the next criterion", () => giveFullMarks()],
+    [["f"], "Full marks if unmarked, then the next criterion", fillInFullMarks],
     [["p"], "Type the points", focusPoints],
-    [["t"], "Next criterion", activateNext],
+    [["t"], "Next criterion", () => activateNext()],
   ],
 };
 
@@ -61,7 +61,7 @@ function isMeantForElement(event) {
   const { target, key } = event;
   if (target.closest("dialog")) return true;
   if (key === "Escape") return false;
-  if (target.matches("textarea, select, input:not([type=checkbox])")) return true;
+  if (isField(target)) return true;
   return key === "Enter" && target !== byId("listing");
 }
 
@@ -75,11 +75,9 @@ addEventListener("keydown", (event) => {
     if (!action) continue;
     event.preventDefault();
 
-    // While the next student loads, a key would mark the previous one.
-    const isTooEarly = isMoving() && subject !== "Students";
     const lacksCriterion = subject === "Criteria" && !activeCriterion();
     const isHeld = event.repeat && !REPEATING.includes(key);
-    if (!isTooEarly && !lacksCriterion && !isHeld) action(event, key);
+    if (!lacksCriterion && !isHeld) action(event, key);
   }
 });
 

@@ -1,7 +1,7 @@
 // The student's files: their lines, the findings at those lines, and the folds of starter code.
 
 import { byId, count, h, markup } from "./dom.js";
-import { state } from "./state.js";
+import { isOutside, state } from "./state.js";
 
 /** The starter lines that stay visible around the student's own. */
 const CONTEXT = 3;
@@ -9,14 +9,14 @@ const CONTEXT = 3;
 const MIN_FOLD = 4;
 const NOTE_LABELS = { error: "Error", warning: "Warning", lint: "Lint", panic: "Panic" };
 
-/** All lines in order, each `{ index, exercise, file, number, element, fold }`. */
+/** All lines in order, each `{ index, exercise, file, number, element, fold }`. `exercise` may be null. */
 export let lines = [];
 /** The lines of each file, by exercise and path. */
 let linesByFile = new Map();
 /** The element above the files of each exercise, for whatever has no line. */
 let summaries = new Map();
 
-const fileKey = (exercise, path) => `${exercise}/${path}`;
+const fileKey = (exercise, path) => (isOutside(path) ? path : `${exercise}/${path}`);
 
 export function findLine(exercise, path, number) {
   return linesByFile.get(fileKey(exercise, path))?.[number - 1];
@@ -56,6 +56,8 @@ export function renderListing() {
   byId("tabs").replaceChildren();
 
   const sections = state.work.exercises.map(renderExercise);
+  if (state.work.outside) sections.push(renderOutside(state.work.outside));
+
   const nothing = h("p.empty", {}, "This student has no upload that could be read.");
   byId("listing").replaceChildren(...(sections.length > 0 ? sections : [nothing]));
   showCurrentTab();
@@ -66,21 +68,33 @@ function renderExercise(exercise) {
   const summary = h("div.summary");
   summaries.set(exercise.id, summary);
 
-  const files = exercise.files.map((file) => {
+  const sections = renderContents(exercise.id, exercise.contents, isAlone ? "" : `${exercise.id}/`);
+  const nothing = exercise.contents.files.length === 0 && h("p.empty", {}, "No files were handed in.");
+  return h("section.exercise", {}, !isAlone && h("h2", {}, exercise.title), summary, nothing, sections);
+}
+
+function renderOutside(contents) {
+  const sections = renderContents(null, contents, "");
+  return h("section.exercise", {}, sections.length > 0 && h("h2", {}, "Other files"), sections);
+}
+
+/** Returns a section for each file, and one for those left out. The starter's own files get no tab. */
+function renderContents(exercise, { files, left_out }, prefix) {
+  const sections = files.map((file) => {
     const section = renderFile(exercise, file);
-    addTab(isAlone ? file.label : `${exercise.id}/${file.label}`, section);
+    if (file.is_starter.includes(false) || file.notes.length > 0) addTab(prefix + file.label, section);
     return section;
   });
 
-  const leftOut = exercise.left_out.length > 0 && renderLeftOut(exercise.left_out);
-  if (leftOut) addTab(`${exercise.left_out.length} not shown`, leftOut);
-
-  const nothing = files.length === 0 && h("p.empty", {}, "No files were handed in.");
-  return h("section.exercise", {}, !isAlone && h("h2", {}, exercise.title), summary, nothing, files, leftOut);
+  if (left_out.length > 0) {
+    sections.push(renderLeftOut(left_out));
+    addTab(`${left_out.length} not shown`, sections.at(-1));
+  }
+  return sections;
 }
 
 function renderLeftOut(files) {
-  const items = files.map((file) => h("li", {}, h("code", {}, file.path), " ", h("span.faint", {}, file.reason)));
+  const items = files.map((file) => h("li", {}, h("code", {}, file.label), " ", h("span.faint", {}, file.reason)));
   return h("section.file.left-out", {}, h("h3", {}, "Not shown"), h("ul", {}, items));
 }
 
@@ -89,10 +103,10 @@ function renderFile(exercise, file) {
     const index = lines.length + at;
     const selector = file.is_starter[at] ? "div.line.starter" : "div.line";
     const element = h(selector, { "data-index": index }, h("span.number", {}, `${at + 1}`), markup("code", html));
-    return { index, exercise: exercise.id, file: file.path, number: at + 1, element };
+    return { index, exercise, file: file.path, number: at + 1, element };
   });
   lines = lines.concat(own);
-  linesByFile.set(fileKey(exercise.id, file.path), own);
+  linesByFile.set(fileKey(exercise, file.path), own);
 
   const body = h("div.lines");
   for (const line of own) body.append(line.element);
@@ -101,8 +115,9 @@ function renderFile(exercise, file) {
     // An error about the end of a file may lie beyond its last line.
     const line = own[note.line - 1] ?? own.at(-1);
     const label = h("strong", {}, NOTE_LABELS[note.kind]);
+    const text = h("div", {}, markup("p", note.html), note.excerpt && h("pre", {}, note.excerpt));
     line.element.classList.add(`has-${note.kind}`);
-    threadOf(line).append(h(`div.note.${note.kind}`, {}, label, h("span", {}, note.text)));
+    threadOf(line).append(h(`div.note.${note.kind}`, {}, label, text));
   }
   if (!state.settings.showStarter) foldStarter(exercise, file, own);
 
@@ -124,7 +139,8 @@ function describe(file) {
 function foldStarter(exercise, file, own) {
   const isKept = own.map((line, at) => !file.is_starter[at] || Boolean(line.thread));
   for (const { exercise: id, place } of state.review.marks.comments) {
-    if (id === exercise.id && place?.file === file.path) isKept.fill(true, place.line - 1, place.end_line);
+    const isHere = place && fileKey(id, place.file) === fileKey(exercise, file.path);
+    if (isHere) isKept.fill(true, place.line - 1, place.end_line);
   }
 
   let run = [];

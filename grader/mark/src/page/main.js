@@ -5,6 +5,7 @@ import { byId } from "./dom.js";
 import "./keys.js";
 import { openNeighbour, openNextUnmarked, refreshClass, refreshStudent, start } from "./navigation.js";
 import { flush } from "./outbox.js";
+import "./typeahead.js";
 
 /** How often the page looks for the work of other markers. */
 const STUDENT_REFRESH_MS = 3000;

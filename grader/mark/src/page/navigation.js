@@ -2,10 +2,10 @@
 
 import { showReadError } from "./alerts.js";
 import { call, callNow } from "./api.js";
-import { byId, h, markup, toast } from "./dom.js";
+import { byId, h, isField, markup, toast } from "./dom.js";
 import { renderListing } from "./listing.js";
 import { goToPlace } from "./selection.js";
-import { emit, nameOf, on, state, takenCriteria } from "./state.js";
+import { emit, marksOf, nameOf, on, state, takenCriteria } from "./state.js";
 import { findStudent, following, listedStudents, needsMarking, updateProgress } from "./students.js";
 
 /** Runs `read`, and shows its error if it fails. */
@@ -32,15 +32,20 @@ async function loadStudent(key) {
   return reply;
 }
 
+/** The version of the class from which the open student's files were read. */
+let shownVersion;
+
 function show({ work, review }) {
+  shownVersion = review.version;
   const isOtherStudent = work.student !== state.work?.student;
   state.work = work;
   state.review = review;
   sessionStorage.setItem("student", work.student);
 
   if (isOtherStudent) {
-    const isOpen = (criterion) => review.marks.criteria[criterion.name]?.stage !== "marked";
-    state.criterion = takenCriteria().find(isOpen)?.name;
+    const handedIn = takenCriteria().filter((criterion) => marksOf(criterion).stage !== "missing");
+    const first = handedIn.find((criterion) => marksOf(criterion).stage !== "marked") ?? handedIn[0];
+    state.criterion = first?.name;
     byId("listing").focus({ preventScroll: true });
     byId("listing").scrollTop = 0;
     byId("panel").scrollTop = 0;
@@ -87,10 +92,20 @@ let pendingMoves = 0;
 /** Returns whether another student is about to replace the one on the screen. */
 export const isMoving = () => pendingMoves > 0;
 
-/** Queues a change of student, so that each of several quick keys starts where the last one ended. */
+/** Queues a change of student. The event "moved" follows the last one, and tells whether it showed anybody. */
 function move(step) {
   pendingMoves++;
-  moves = moves.then(() => reading(step)).finally(() => pendingMoves--);
+  byId("app").ariaBusy = "true";
+
+  moves = moves.then(async () => {
+    const { work } = state;
+    await reading(step).catch(reportError);
+
+    pendingMoves--;
+    if (isMoving()) return;
+    byId("app").ariaBusy = "false";
+    emit("moved", state.work !== work);
+  });
   return moves;
 }
 
@@ -145,7 +160,10 @@ export function start() {
 
 function receive(review) {
   updateProgress(review.student, review.marks);
-  if (review.version !== state.class.version && !isMoving()) start();
+
+  // A new upload closes the editor, after which the rest of a comment would run as shortcuts.
+  const isTyping = isField(document.activeElement) || document.querySelector("dialog[open]");
+  if (review.version !== shownVersion && !isMoving() && !isTyping) start();
 
   const isNews = review.student === state.work?.student && JSON.stringify(review) !== JSON.stringify(state.review);
   if (isNews) {
@@ -161,11 +179,7 @@ export function refreshStudent() {
 
 export function refreshClass() {
   if (!state.work || isMoving()) return;
-  reading(async () => {
-    const { version } = state.class;
-    await loadClass();
-    if (state.class.version !== version) start();
-  });
+  reading(loadClass);
 }
 
 on("open", open);

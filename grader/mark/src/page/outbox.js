@@ -11,7 +11,7 @@ const REFUSALS = [400, 413];
 
 const stored = JSON.parse(sessionStorage.getItem("outbox"));
 
-/** Event: "outbox". */
+/** Events: "outbox" and "draft". */
 export const outbox = {
   /** The requests that are not saved yet. */
   pending: stored?.pending ?? [],
@@ -19,6 +19,8 @@ export const outbox = {
   refused: stored?.refused ?? [],
   /** The error that holds up `pending`, if any. */
   error: null,
+  /** The state of typed text that is in no request yet: "waiting", "invalid" or null. */
+  draft: null,
 };
 
 let isSending = false;
@@ -26,11 +28,31 @@ let retryTimer;
 
 export const newId = () => crypto.randomUUID();
 
-/** Queues a request that writes. */
+/** Queues a request that writes, and returns its ID. */
 export function send(request) {
-  outbox.pending.push({ ...request, id: newId(), owner: state.class.owner });
+  const id = newId();
+  outbox.pending.push({ ...request, id, owner: state.class.owner });
+  outbox.refused = outbox.refused.filter((refusal) => !givesSamePoints(refusal.request, request));
   store();
   flush();
+  return id;
+}
+
+function givesSamePoints(first, second) {
+  const arePoints = first.edit.kind === "points" && second.edit.kind === "points";
+  return arePoints && first.student === second.student && first.edit.criterion === second.edit.criterion;
+}
+
+/** Lists a request that was not sent among those that the server refused. */
+export function refuse(request, reason) {
+  outbox.refused.push({ request, reason });
+  store();
+}
+
+export function setDraft(draft) {
+  if (draft === outbox.draft) return;
+  outbox.draft = draft;
+  emit("draft");
 }
 
 /** Sends the queue, unless that is under way. */
@@ -81,5 +103,5 @@ function store() {
 }
 
 addEventListener("beforeunload", (event) => {
-  if (outbox.pending.length > 0) event.preventDefault();
+  if (outbox.pending.length > 0 || outbox.draft) event.preventDefault();
 });

@@ -2,7 +2,7 @@
 
 import { byId, h, kbd } from "./dom.js";
 import { findLine, lineAt, lines, unfold } from "./listing.js";
-import { emit, on } from "./state.js";
+import { activeCriterion, emit, on, state } from "./state.js";
 
 /** The line at which the selection began, or null if there is none. */
 let anchor = null;
@@ -22,7 +22,9 @@ export function selection() {
   const selected = selectedLines();
   if (selected.length === 0) return null;
 
-  const [{ exercise, file, number }] = selected;
+  // A comment needs an exercise, even if its file belongs to none.
+  const [{ file, number }] = selected;
+  const exercise = selected[0].exercise ?? activeCriterion()?.exercise ?? state.work.exercises[0].id;
   return { exercise, place: { file, line: number, end_line: selected.at(-1).number } };
 }
 

@@ -41,6 +41,18 @@ export function findCriterion(name) {
   return state.class.criteria.find((criterion) => criterion.name === name);
 }
 
+export function marksOf(criterion) {
+  return state.review.marks.criteria[criterion.name] ?? { stage: "unmarked", given: [] };
+}
+
+/** Returns whether the points of `marker` for a criterion give way to those of another. */
+export function isOverruled(criterion, marker) {
+  return marksOf(criterion).given.some((given) => given.marker === marker && given.overruled_by.length > 0);
+}
+
+/** Returns whether a file belongs to no exercise. */
+export const isOutside = (path) => path.startsWith("../");
+
 export function activeCriterion() {
   const criteria = takenCriteria();
   return criteria.find((criterion) => criterion.name === state.criterion) ?? criteria[0];

@@ -7,7 +7,7 @@ const STATUS_LABELS = {
   unmarked: "Not marked",
   started: "Partly marked",
   marked: "Marked",
-  disputed: "Markers disagree",
+  disputed: "The points differ",
   outdated: "Changed since it was marked",
   absent: "Nothing to mark",
 };
@@ -23,13 +23,15 @@ export function findStudent(key) {
   return state.class.students.find((student) => student.key === key);
 }
 
+const isNeeded = (stage) => stage !== undefined && stage !== "missing";
+
 /** Sums up the stages of the criteria that the marker has taken. */
 function statusOf(student, criteria = takenCriteria()) {
-  const stages = criteria.map((criterion) => student.criteria[criterion.name]).filter(Boolean);
+  const stages = criteria.map((criterion) => student.criteria[criterion.name]).filter(isNeeded);
   if (stages.includes("disputed")) return "disputed";
   if (stages.includes("outdated") || student.has_earlier) return "outdated";
-  if (stages.length > 0 && stages.every((stage) => stage === "marked")) return "marked";
-  if (!student.has_upload || stages.length === 0) return "absent";
+  if (stages.length === 0) return "absent";
+  if (stages.every((stage) => stage === "marked")) return "marked";
   return stages.includes("marked") ? "started" : "unmarked";
 }
 
@@ -162,6 +164,7 @@ byId("search").addEventListener("keydown", (event) => {
   event.preventDefault();
   event.target.value = "";
   filter();
+  byId("listing").focus({ preventScroll: true });
   emit("open", first.key);
 });
 

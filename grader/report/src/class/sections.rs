@@ -7,7 +7,7 @@ use maud::{Markup, html};
 use super::checks::{ExerciseStats, Group};
 use super::layout::{self, column, share, text};
 use super::{ClassPage, Ratio, distribution, drafts, heat_map, uploads};
-use crate::html::prose;
+use crate::markup::prose;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::scorecard::State;
 

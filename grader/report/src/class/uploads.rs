@@ -6,7 +6,7 @@ use maud::{Markup, html};
 
 use super::layout::{column, text};
 use super::{ClassPage, Row};
-use crate::html::prose;
+use crate::markup::prose;
 
 /// A longer list of students is folded.
 const MAX_NAMES: usize = 8;

@@ -57,6 +57,7 @@ fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
 
                 @for note in notes.iter().filter(|note| note.line == number) {
                     p.finding.severe[note.kind <= NoteKind::Panic] { (prose(&note.text)) }
+                    @if !note.excerpt.is_empty() { pre.finding.severe { (note.excerpt) } }
                 }
                 @for (_, comment) in comments.iter().filter(|(range, _)| *range.end() == number) {
                     (inline(exercise, comment))

@@ -60,7 +60,7 @@ impl Marker<'_> {
             let mistakes = selection.mistakes.join("; ");
             withhold_mark(automatic, format!("{HAND_MARKS}, {mistakes}"))
         } else if standing.is_disputed(&marks, &applied) {
-            let reason = "awaiting hand marks: those that were given leave the points open";
+            let reason = "awaiting hand marks: some points disagree, or must be given again";
             withhold_mark(automatic, reason.to_owned())
         } else if !awaited.is_empty() {
             let reason = describe_awaited(&awaited, &selection.waiting, &self.class.dir);
@@ -87,7 +87,7 @@ impl Marker<'_> {
             None if standing.has_comments() => {
                 let text =
                     "there is no upload and no mark, so the markers' comments are in no report";
-                attention.push(Attention::new(Concern::Adjustment, text));
+                attention.push(Attention::new(Concern::Marking, text));
             }
             None => {}
         }
@@ -182,16 +182,19 @@ fn describe_awaited(criteria: &[String], waiting: &[String], dir: &Path) -> Stri
 
     let mut tasks = Vec::new();
     if !empty.is_empty() {
-        tasks.push(format!("fill in {}", empty.join(", ")));
+        tasks.push(format!(
+            "fill in {} on the marking page or in {HAND_MARKS}",
+            empty.join(", ")
+        ));
     }
     if !filled.is_empty() {
         tasks.push(format!(
-            "check the points that wait for {}",
+            "check the points that wait for {} in {HAND_MARKS}",
             filled.join(", ")
         ));
     }
     format!(
-        "awaiting hand marks: {} in {HAND_MARKS}, then run `{}`",
+        "awaiting hand marks: {}, then run `{}`",
         tasks.join(" and "),
         advise!("rescore {} --apply", dir.display())
     )

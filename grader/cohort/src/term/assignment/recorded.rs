@@ -142,7 +142,8 @@ impl Graded {
         }
 
         let status = outcome.status;
-        if status != Status::Awaiting && outcome.concerns.contains(&Concern::Adjustment) {
+        let is_waiting = outcome.concerns.iter().any(|it| it.is_waiting_decision());
+        if status != Status::Awaiting && is_waiting {
             return Err(NotFinal::WaitingDecision { page });
         }
 

@@ -1,0 +1,70 @@
+// Holds back the keys that are pressed while a student loads, and plays them once the student is shown.
+//
+// Otherwise they would mark the previous student, or the text of a comment would run as shortcuts.
+
+import { byId, isField } from "./dom.js";
+import { isMoving } from "./navigation.js";
+import { on } from "./state.js";
+
+const NAMED_KEYS = ["Enter", "Escape", "Tab", "Backspace", "ArrowLeft", "ArrowRight", "ArrowUp", "ArrowDown"];
+/** Nobody misses these if there is no student to go to. */
+const MOVING_KEYS = ["n", "ArrowLeft", "ArrowRight"];
+
+const queue = [];
+
+function isForBrowser(event) {
+  if (event.key === "Enter" || event.getModifierState("AltGraph")) return false;
+  const isKnown = event.key.length === 1 || NAMED_KEYS.includes(event.key);
+  return !isKnown || event.ctrlKey || event.metaKey;
+}
+
+function hold(event) {
+  const isTyping = queue.length === 0 && (isField(event.target) || event.target.closest("dialog"));
+  if (!isMoving() || isTyping || isForBrowser(event)) return;
+
+  event.preventDefault();
+  event.stopImmediatePropagation();
+  queue.push(event);
+}
+
+/** Does what the browser would, since it ignores the events of a script. */
+function performDefault(target, { key, shiftKey }) {
+  if (key === "Escape") {
+    target.closest("dialog")?.close();
+  } else if (key === "Tab") {
+    const stops = [...document.querySelectorAll(":is(button, input, select, textarea):enabled:not([tabindex])")];
+    stops[stops.indexOf(target) + (shiftKey ? -1 : 1)]?.focus();
+  } else if (!isField(target)) {
+    if (key === "Enter" || key === " ") target.click();
+  } else if (key === "Backspace") {
+    document.execCommand("delete");
+  } else if (key === "Enter" && target.matches("input")) {
+    target.form?.requestSubmit();
+  } else if (key === "Enter" || key.length === 1) {
+    document.execCommand("insertText", false, key === "Enter" ? "\n" : key);
+  } else if (key === "ArrowLeft" || key === "ArrowRight") {
+    getSelection().modify(shiftKey ? "extend" : "move", key === "ArrowLeft" ? "left" : "right", "character");
+  }
+}
+
+/** Plays the keys, up to one that opens another student. */
+function play() {
+  while (queue.length > 0 && !isMoving()) {
+    const event = queue.shift();
+    const target = document.activeElement;
+    if (target.dispatchEvent(new KeyboardEvent("keydown", event))) performDefault(target, event);
+  }
+}
+
+/** Shows the keys in a dialog, which also keeps those that follow from marking the wrong student. */
+function discard() {
+  const keys = queue.splice(0).map((event) => event.key);
+  if (keys.every((key) => MOVING_KEYS.includes(key))) return;
+
+  byId("unused-keys").textContent = keys.map((key) => (key.length === 1 ? key : ` [${key}] `)).join("");
+  byId("unused").showModal();
+  byId("unused-keys").focus();
+}
+
+addEventListener("keydown", hold, { capture: true });
+on("moved", (hasArrived) => (hasArrived ? play() : discard()));
