@@ -426,7 +426,7 @@ class TwoExercises(PageTest):
 
     def test_missing_exercise_needs_and_gets_no_points(self):
         page = self.open(self.serve())
-        self.press(page, "f", "f", "f", "t", "t", "f")
+        self.press(page, "f", "f", "f", "t", "f")
         self.saved(page)
         expect(self.scores(page)).to_have_text(["–", "20", "10"])
         expect(page.locator("#progress-text")).to_have_text("1 of 2 marked")
