@@ -78,6 +78,14 @@ impl Record {
 impl Class {
     /// Reads the manifest in `dir`.
     pub fn open(dir: &Path) -> Result<Self, CohortError> {
+        let access = File::open(dir.join(MANIFEST));
+        if access.is_err_and(|error| error.kind() == io::ErrorKind::PermissionDenied) {
+            return Err(CohortError::Input(format!(
+                "you may not read `{}`; ask its owner to share it with a group of yours",
+                dir.display()
+            )));
+        }
+
         Self::open_if_present(dir)?.ok_or_else(|| {
             CohortError::Input(format!(
                 "`{}` has no {MANIFEST}; give the `--output` of `cohort`",

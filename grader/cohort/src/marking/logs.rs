@@ -248,6 +248,7 @@ pub(super) fn lock(dir: &Path, marker: &MarkerName) -> io::Result<File> {
     let folder = dir.join(MARKS).join(marker.as_str());
     storage::create_folder(&folder)?;
     let file = fs_err::File::create(folder.join(".lock"))?.into_file();
+    storage::share_file(&file, &folder)?;
 
     // Some cluster file systems have no locks. Writes are atomic even then.
     let _ = file.lock();

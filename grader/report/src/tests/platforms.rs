@@ -180,7 +180,10 @@ fn every_format_labels_the_automatic_part_and_shows_comments() {
         let text = render(&card, format);
         let comment = match format {
             Format::Html => "Well<br />\nargued",
-            _ => "Well argued",
+            Format::Markdown => "Well\nargued",
+            Format::Terminal | Format::Junit => "Well\n  argued",
+            Format::Github => "Well%0A  argued",
+            _ => "Well\\nargued",
         };
         assert!(
             text.contains("Automatic part") && text.contains(comment),
