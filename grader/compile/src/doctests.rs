@@ -1,7 +1,7 @@
 //! Turns the examples that rustdoc finds in the reference into tests of generated programs.
 //!
 //! Examples share a program, one module each, unless they need to be a crate's root. Each keeps its
-//! `fn main`, and gets a test that calls it:
+//! `fn main`, and gets a test that calls it, in effect:
 //!
 //! ```text
 //! fn main() { assert_eq!(demo::double(1), 2); }
@@ -22,6 +22,9 @@ pub use rustdoc_output::parse;
 
 /// The name of the test function that is added to each example.
 pub const TEST: &str = "doctest";
+
+/// The stack of a main thread on Linux, where rustdoc runs an example. A test has a quarter of it.
+const MAIN_STACK_BYTES: usize = 8 << 20;
 
 /// The errors for a name that is missing or private. See the Rust error codes index.
 const UNRESOLVED: &[&str] = &[
@@ -89,10 +92,10 @@ pub(crate) fn unavailable_test(reason: &str, alias: &str) -> String {
 /// reaches the standard library through that crate's re-export of `std`.
 pub(crate) fn runnable(example: &Example, alias: &str) -> String {
     let std = format!("::{alias}::std");
+    let exit_code = call_main(&std);
     let test = match example.expects {
         Expectation::ShouldPanic => {
             // An error that `main` returns must count as a panic too.
-            let exit_code = format!("{std}::process::Termination::report(main())");
             let body = format!("{std}::assert_eq!({exit_code}, {std}::process::ExitCode::SUCCESS)");
             test_function("#[should_panic]", &body, alias)
         }
@@ -101,7 +104,7 @@ pub(crate) fn runnable(example: &Example, alias: &str) -> String {
             let body = format!("{std}::hint::black_box(main as fn() -> _);");
             test_function("", &body, alias)
         }
-        Expectation::Success | Expectation::CompileFail => test_function("", "main()", alias),
+        Expectation::Success | Expectation::CompileFail => test_function("", &exit_code, alias),
     };
 
     // rustdoc compiles examples without `--test`, so their own test code must be disabled. An empty
@@ -112,6 +115,23 @@ pub(crate) fn runnable(example: &Example, alias: &str) -> String {
         .replace("#[cfg(test)]", never)
         .replace("#[test]", never);
     format!("{code}\n{test}")
+}
+
+/// Returns an expression that calls `main` with the stack of a main thread, and gives its
+/// `ExitCode`. `std` is the path of the standard library.
+///
+/// The thread takes the test's name, by which the harness knows the test's own panics. A failure to
+/// start it aborts, because a panic would satisfy `should_panic`.
+fn call_main(std: &str) -> String {
+    format!(
+        "{std}::thread::Builder::new()
+            .name({std}::format!(\"{{}}\", {std}::thread::current().name().unwrap_or_default()))
+            .stack_size({MAIN_STACK_BYTES})
+            .spawn(|| {std}::process::Termination::report(main()))
+            .unwrap_or_else(|_| {std}::process::abort())
+            .join()
+            .unwrap_or_else(|payload| {std}::panic::resume_unwind(payload))"
+    )
 }
 
 /// Returns the byte offset in `file` that an error points to, directly or through macro calls.

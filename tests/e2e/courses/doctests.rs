@@ -93,3 +93,22 @@ fn ignored_fragments_cost_nothing_without_other_examples() {
         .grade(&[("src/lib.rs", library)])
         .assert_verdicts("one=passed");
 }
+
+#[test]
+fn example_has_the_stack_of_a_main_thread() {
+    let library = "/// ```
+/// assert_eq!(lists::fill(), 3 << 20);
+/// ```
+/// ```
+/// fn main() -> Result<(), Box<dyn std::error::Error>> { Ok(lists::check()?) }
+/// ```
+pub fn fill() -> usize { std::hint::black_box(&mut [0_u8; 3 << 20]).len() }
+pub fn check() -> Result<(), String> { Ok(()) }";
+    let refusing = library.replace("{ Ok(()) }", "{ Err(\"refused\".into()) }");
+    let course = Example::new("", &[("src/lib.rs", library)]);
+
+    let graded = course.grade(&[("src/lib.rs", &refusing)]);
+
+    graded.assert_verdicts("doc::fill::1=passed doc::fill::2=failed");
+    assert!(graded.detail("doc::fill::2").contains("refused"));
+}
