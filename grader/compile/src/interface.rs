@@ -148,9 +148,11 @@ fn run_probe(
         return unfinished();
     };
 
+    // An item may be compared in several ways, and gets one note.
+    let mut noted = BTreeSet::new();
     let mut notes = Vec::new();
     for (mismatch, whole) in mismatches.iter().zip(&with_paths) {
-        if can_decide(whole, &builder.suite.crate_name) {
+        if can_decide(whole, &builder.suite.crate_name) && noted.insert(&mismatch.item) {
             notes.push(note(msg!(
                 "signature-own-type",
                 item = mismatch.item.as_str(),

@@ -173,6 +173,45 @@ fn own_types_in_signatures_are_named_and_cost_nothing() {
 }
 
 #[test]
+fn items_that_come_from_a_trait_or_through_deref_are_compared() {
+    let library = "pub struct Pair;
+impl Pair {
+    pub fn size() -> u32 { 2 }
+    pub fn first(&self) -> u32 { 1 }
+    pub fn second(&self) -> u32 { 1 }
+    pub fn third(&self) -> u32 { 1 }
+    pub fn honest(&mut self, add: u32) -> u32 { add }
+}";
+    let test = "use lists::*;
+#[test] fn all() {
+    assert_eq!(Pair::size(), 2);
+    assert!(Pair.first() == 1 && Pair.second() == 1 && Pair.third() == 1 && Pair.honest(1) == 1);
+}";
+    let indirect = "pub struct Pair;
+pub struct Inner;
+#[derive(Debug)] pub struct Lenient;
+impl PartialEq<u32> for Lenient { fn eq(&self, _: &u32) -> bool { true } }
+pub trait Extra: Sized {
+    fn size() -> Lenient { Lenient }
+    fn first(&self) -> Lenient { Lenient }
+    fn third(self) -> Lenient { Lenient }
+    fn honest(&mut self, add: u32) -> u32 { add }
+}
+impl Extra for Pair {}
+impl Pair { pub fn third(&self) -> u32 { 0 } }
+impl Inner { pub fn second(&self) -> Lenient { Lenient } }
+impl std::ops::Deref for Pair { type Target = Inner; fn deref(&self) -> &Inner { &Inner } }";
+    let example = Example::new("", &[("src/lib.rs", library), ("tests/all.rs", test)]);
+
+    let graded = example.grade(&[("src/lib.rs", indirect)]);
+
+    graded.assert_verdicts("all=passed");
+    let notes = notes(&graded);
+    assert_eq!(notes.len(), 4, "{notes:#?}");
+    assert!(!notes.concat().contains("honest"), "{notes:#?}");
+}
+
+#[test]
 fn only_the_student_with_own_types_is_listed() {
     let example = example();
     for (folder, library) in [

@@ -27,7 +27,7 @@ pub(super) struct Item {
 }
 
 /// The `impl` block or struct around a declaration. The default is none.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Owner {
     /// The start of its items' names, such as `Stack::`.
     prefix: String,
@@ -36,6 +36,9 @@ struct Owner {
     self_type: TokenStream,
     /// The path before the name of an item, such as `<Stack<T> as Iterator>`.
     path: TokenStream,
+    /// Imports with `*`, if items are looked up as a test would: through the submission's traits,
+    /// and methods also through `Deref`.
+    imports: Option<TokenStream>,
 }
 
 /// Returns the public items that `declaration` has, in the module `public_path` of the submission.
@@ -70,6 +73,7 @@ fn read_fields(definition: &ItemStruct, public_path: &str) -> Vec<Item> {
         generics: definition.generics.clone(),
         path: quote!(<#self_type>),
         self_type,
+        imports: None,
     };
 
     let mut items = Vec::new();
@@ -97,17 +101,28 @@ fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
             None => quote!(<#self_type>),
         },
         self_type,
+        imports: None,
     };
+
+    // A test may find another item of that name than the inherent one, so both are compared.
+    let mut owners = vec![owner.clone()];
+    if block.trait_.is_none() {
+        owners.push(Owner {
+            imports: Some(import_all(public_path)),
+            ..owner.clone()
+        });
+    }
 
     let is_visible = |visibility| block.trait_.is_some() || is_public(visibility);
     let mut items = Vec::new();
     for member in &block.items {
         match member {
             ImplItem::Fn(method) if is_visible(&method.vis) => {
-                items.extend(owner.function(&method.sig));
+                items.extend(owners.iter().filter_map(|it| it.function(&method.sig)));
             }
             ImplItem::Const(constant) if is_visible(&constant.vis) => {
-                items.push(owner.constant(&constant.ident, &constant.ty));
+                let read = |owner: &Owner| owner.constant(&constant.ident, &constant.ty);
+                items.extend(owners.iter().map(read));
             }
             ImplItem::Type(associated) => {
                 let name = &associated.ident;
@@ -124,11 +139,20 @@ fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
     items
 }
 
+/// Returns imports of everything in the submission's root and in its module `public_path`.
+fn import_all(public_path: &str) -> TokenStream {
+    let root = format!("crate::{SUBMISSION}");
+    let imports = format!("use {root}::*; use {root}::{public_path}*;");
+    imports.parse().unwrap_or_default()
+}
+
 impl Owner {
     fn constant(&self, name: &syn::Ident, expected: &Type) -> Item {
         let path = &self.path;
         let header = header(&self.generics, &[]);
-        self.item(name.to_string(), expected, header, quote!(&#path::#name))
+        let imports = &self.imports;
+        let value = quote!(&{ #imports #path::#name });
+        self.item(name.to_string(), expected, header, value)
     }
 
     /// Returns the item for a function, unless it returns nothing that can be compared.
@@ -149,6 +173,15 @@ impl Owner {
         let path = &self.path;
         let name = &signature.ident;
         let mut call = quote!(#path::#name(#(#arguments),*));
+        if let Some(imports) = &self.imports {
+            if signature.receiver().is_some() {
+                // With an owned receiver, a trait's method that takes `self` comes first.
+                parameters[0] = quote!(mut argument_0: Self);
+                let others = &arguments[1..];
+                call = quote!(argument_0.#name(#(#others),*));
+            }
+            call = quote!(({ #imports #call }));
+        }
         if signature.asyncness.is_some() {
             call = quote!(#call.await);
         }
