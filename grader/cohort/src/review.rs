@@ -8,7 +8,7 @@ use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
-use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY};
+use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY, UNPLACED_FILE};
 
 mod attempt;
 
@@ -213,7 +213,7 @@ fn review_files(exercise: &ExerciseScore) -> Option<Attention> {
     let misplaced = exercise
         .findings
         .iter()
-        .find(|finding| finding.rule == MISPLACED_ENTRY)?;
+        .find(|finding| [MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()))?;
     Some(Attention::new(
         Concern::Ignored,
         format!("{id}: {}", misplaced.message.text),

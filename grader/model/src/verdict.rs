@@ -11,6 +11,9 @@ use super::message::Message;
 /// The rule of the finding about a file that was not graded, because another version of it was.
 pub const MISPLACED_ENTRY: &str = "entry-misplaced";
 
+/// The rule of a finding about a file of a partial upload that has no place in the crate.
+pub const UNPLACED_FILE: &str = "file-unplaced";
+
 /// The rule of the finding about a public item whose type can decide the tests' comparisons.
 pub const CHANGED_SIGNATURE: &str = "signature";
 

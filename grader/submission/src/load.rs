@@ -88,7 +88,7 @@ pub fn read(
 ) -> Result<Submission, LoadError> {
     let sought = locate::sought(course);
     let layout = locate::locate(path, &sought, known, wanted)?;
-    let submission = read_layout(&layout, course, limits)?;
+    let mut submission = read_layout(&layout, course, limits)?;
 
     // Loose files name no exercise. If there is only one, they may be files of its starter.
     let all: Vec<ExerciseId> = course.keys().cloned().collect();
@@ -98,6 +98,14 @@ pub fn read(
         let assumed = read_layout(&layout, course, limits)?;
         if assumed.exercises.values().any(partial::is_recognised) {
             return Ok(assumed);
+        }
+
+        // A folder that is named after the exercise would not help these files.
+        let mut outcomes = assumed.exercises.values();
+        if let Some(reason) = outcomes.find_map(partial::unknown_files_reason) {
+            let notes = &mut submission.notes;
+            notes.retain(|note| note.id.as_deref() != Some("note-no-exercise"));
+            notes.push(reason.clone());
         }
     }
     Ok(submission)

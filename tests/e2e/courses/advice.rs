@@ -84,3 +84,16 @@ fn manifest_is_blamed_only_for_errors_that_it_causes() {
     graded.assert_verdicts("one=passed");
     assert!(!graded.0.to_string().contains("old.rs"));
 }
+
+#[test]
+fn file_without_a_place_is_named_even_with_full_marks() {
+    let library = ("src/lib.rs", "pub const ONE: u8 = 1;");
+    let test = "#[test] fn one() { assert_eq!(lists::ONE, 1); }";
+    let example = Example::new("", &[library, ("tests/a.rs", test)]);
+    example.write("upload", &[("lib.rs", library.1), ("scratch.rs", "")]);
+
+    let report = example.run("grade upload").expect(0).stdout;
+
+    assert!(report.contains("100.00"), "{report}");
+    assert!(report.contains("`scratch.rs` was not graded"), "{report}");
+}

@@ -513,6 +513,7 @@ files-renamed-entry = this file was used as the crate root in place of `{ $entry
 files-ambiguous-program = `{ $name }` may be your version of `{ $path }`, or another program; submit the whole crate with its `Cargo.toml`
 files-ambiguous-file = `{ $name }` could be any of { $paths }; submit it inside its folders
 files-repeated-file = `{ $name }` and `{ $other }` differ, and both would be `{ $path }`; submit only one
+files-no-known-file = the starter has no file named like { $names }; give each file the name and the folder of the one that it replaces: { $paths }
 files-unknown-file = `{ $name }` was not graded: the starter has no such file, and no module declares it
 signature-own-type = `{ $item }` gives the tests `{ $found }` instead of `{ $expected }`, so your own type decides their comparisons; keep the signature that the course gives
 signature-not-compared = the compiler could not compare your public signatures with those that the course gives

@@ -521,6 +521,7 @@ files-renamed-entry = ce fichier a servi de racine de la crate à la place de `{
 files-ambiguous-program = `{ $name }` peut être votre version de `{ $path }`, ou un autre programme ; rendez la crate entière avec son `Cargo.toml`
 files-ambiguous-file = `{ $name }` peut être l'un de ces fichiers : { $paths } ; rendez-le dans ses dossiers
 files-repeated-file = `{ $name }` et `{ $other }` diffèrent, et seraient tous deux `{ $path }` ; n'en rendez qu'un
+files-no-known-file = le code de départ n'a aucun fichier nommé comme { $names } ; donnez à chaque fichier le nom et le dossier de celui qu'il remplace : { $paths }
 files-unknown-file = `{ $name }` n'a pas été noté : le code de départ n'a pas ce fichier, et aucun module ne le déclare
 signature-own-type = `{ $item }` donne aux tests `{ $found }` au lieu de `{ $expected }`, si bien que votre propre type décide de leurs comparaisons ; gardez la signature que donne le cours
 signature-not-compared = le compilateur n'a pas pu comparer vos signatures publiques à celles que donne le cours

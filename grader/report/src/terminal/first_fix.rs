@@ -2,7 +2,7 @@
 
 use moulinette_model::locale::tr;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard};
-use moulinette_model::verdict::{MISPLACED_ENTRY, Verdict};
+use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
 
 use crate::failures::Failure;
 use crate::page::{BOLD, DIM, FAILED, PLAIN, Page, WARNING};
@@ -57,7 +57,7 @@ pub(crate) fn write_first_fix(
     let misplaced = exercise
         .findings
         .iter()
-        .find(|finding| finding.rule == MISPLACED_ENTRY);
+        .find(|finding| [MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str()));
     if has_problems && let Some(finding) = misplaced {
         page.excerpt(2, PLAIN, &view::finding(finding), MAX_CODE_LINES);
     }

@@ -15,7 +15,7 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::text::list_first;
-use moulinette_model::verdict::{Finding, MISPLACED_ENTRY};
+use moulinette_model::verdict::{Finding, MISPLACED_ENTRY, UNPLACED_FILE};
 
 mod files;
 mod placement;
@@ -31,6 +31,9 @@ const MAX_NAMED: usize = 10;
 /// The rule of the findings about files whose place is not certain.
 const AMBIGUOUS_FILE: &str = "ambiguous-file";
 
+/// The rule of the finding about an upload in which no Rust file has a place.
+const NO_KNOWN_FILE: &str = "no-known-file";
+
 /// The folders of an upload that hold the files of one exercise.
 pub(super) struct Upload<'a> {
     /// The name of the upload itself, such as `week2.zip`.
@@ -41,7 +44,7 @@ pub(super) struct Upload<'a> {
 
 /// Reads `upload` as a part of the starter. `as_crate` is the result of reading it as a crate.
 ///
-/// Returns `None` if it is a crate, or has no Rust file of the starter.
+/// Returns `None` if it is a crate, or has no Rust file of the starter and is best explained as one.
 ///
 /// # Errors
 ///
@@ -67,10 +70,11 @@ pub(super) fn read(
         Place::Unknown => false,
     });
     if !has_work {
-        return Ok(None);
+        let finding = explain_unknown(&files, as_crate, exercise);
+        return Ok(finding.map(|finding| LoadOutcome::Malformed(vec![finding])));
     }
 
-    let placed = match collect(&files, &places) {
+    let placed = match collect(&files, &places, exercise) {
         Ok(placed) => placed,
         Err(findings) => return Ok(Some(LoadOutcome::Malformed(findings))),
     };
@@ -97,6 +101,42 @@ pub(super) fn read(
     }
     report_unknown(&mut sources, &files, &places);
     Ok(Some(LoadOutcome::Received(sources)))
+}
+
+/// Returns the finding for loose Rust `files` without a place, if the starter has several modules.
+/// The advice to put them into the crate's root could then be wrong.
+fn explain_unknown(files: &[File], as_crate: &LoadOutcome, exercise: &Exercise) -> Option<Finding> {
+    let is_code = |path: &str| path.ends_with(".rs") && !is_outside_build(path);
+    let mut names = Vec::new();
+    for file in files.iter().filter(|file| is_code(&file.path)) {
+        names.push(format!("`{}`", file.name));
+    }
+    let mut paths = Vec::new();
+    for path in exercise.starter.files.keys().filter(|path| is_code(path)) {
+        paths.push(format!("`{path}`"));
+    }
+
+    let is_refused = matches!(as_crate, LoadOutcome::Malformed(_));
+    let has_manifest = files.iter().any(|file| file.path == student_manifest::FILE);
+    if !is_refused || has_manifest || names.is_empty() || paths.len() < 2 {
+        return None;
+    }
+
+    let message = msg!(
+        "files-no-known-file",
+        names = list_first(names, MAX_NAMED),
+        paths = list_first(paths, MAX_NAMED)
+    );
+    Some(note(NO_KNOWN_FILE, "", message))
+}
+
+/// Returns the reason for `outcome` if it is that no file has a place.
+pub(super) fn unknown_files_reason(outcome: &LoadOutcome) -> Option<&Message> {
+    let LoadOutcome::Malformed(findings) = outcome else {
+        return None;
+    };
+    let finding = findings.iter().find(|it| it.rule == NO_KNOWN_FILE)?;
+    Some(&finding.message)
 }
 
 /// Makes each program that the student has moved count as their version of the starter's, which
@@ -205,14 +245,16 @@ fn lacks_only_root(files: &[File], exercise: &Exercise) -> bool {
 fn collect<'a>(
     files: &'a [File],
     places: &'a [Place],
+    exercise: &Exercise,
 ) -> Result<BTreeMap<&'a str, &'a File>, Vec<Finding>> {
+    let own_files = &exercise.tests.own_files;
     let mut placed = BTreeMap::new();
     let mut findings = Vec::new();
     for (file, place) in files.iter().zip(places) {
         let name = file.name.as_str();
         let message = match place {
             // The course's own tests are graded, so it does not matter which one this is.
-            Place::At(path) if is_outside_build(path) => continue,
+            Place::At(path) if is_outside_build(path) && !own_files.contains(path) => continue,
             Place::At(path) => {
                 let first: &File = placed.entry(path.as_str()).or_insert(file);
                 if first.contents == file.contents {
@@ -293,10 +335,9 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
         } else {
             &file.name
         };
-        let is_reported = sources.findings.iter().any(|finding| finding.file == *name);
         let is_loaded = file.has_full_path && sources.uploaded_as.contains_key(name);
         let is_other_target = is_outside_build(&file.path) || file.path.starts_with("src/bin/");
-        if is_reported || is_loaded || is_other_target {
+        if is_loaded || is_other_target {
             continue;
         }
 
@@ -305,7 +346,13 @@ fn report_unknown(sources: &mut Sources, files: &[File], places: &[Place]) {
             Place::AnyOf(paths) => describe_ambiguity(name, paths),
             Place::At(_) | Place::Unknown => continue,
         };
-        findings.push(note(MISPLACED_ENTRY, name, message));
+        // The first read may have found the file of which this is a version, which says more.
+        let mut earlier = sources.findings.iter_mut();
+        match earlier.find(|finding| finding.file == *name) {
+            Some(finding) if finding.rule == MISPLACED_ENTRY => finding.rule = UNPLACED_FILE.into(),
+            Some(_) => {}
+            None => findings.push(note(UNPLACED_FILE, name, message)),
+        }
     }
     sources
         .findings

@@ -100,7 +100,27 @@ pub(super) fn read(
             contents,
         });
     }
+    remove_download_numbers(&mut files);
     Ok(files)
+}
+
+/// Takes a loose `mod (1).rs`, as a browser names a second download, for `mod.rs`, unless that is
+/// beside it.
+fn remove_download_numbers(files: &mut [File]) {
+    let names: BTreeSet<String> = files.iter().map(|file| file.name.clone()).collect();
+    for file in files.iter_mut().filter(|file| !file.has_full_path) {
+        let is_alone = without_number(&file.name).is_some_and(|name| !names.contains(&name));
+        if is_alone && let Some(path) = without_number(&file.path) {
+            file.path = path;
+        }
+    }
+}
+
+/// Returns `a.rs` for `a (1).rs` and for `a(1).rs`.
+fn without_number(path: &str) -> Option<String> {
+    let (start, number) = path.strip_suffix(").rs")?.rsplit_once('(')?;
+    let is_number = number.parse::<u32>().is_ok();
+    is_number.then(|| format!("{}.rs", start.trim_end()))
 }
 
 /// Returns the program of `exercise` whose root a student has moved to `path`, in `src/bin`.

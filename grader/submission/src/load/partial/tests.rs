@@ -6,7 +6,7 @@ use std::sync::Arc;
 use tempfile::TempDir;
 
 use crate::fixtures;
-use crate::load::{self, LoadLimits, LoadOutcome, Sources};
+use crate::load::{self, LoadLimits, LoadOutcome, Sources, Submission};
 use moulinette_model::exercise::{Exercise, Program};
 
 const MANIFEST: &str = "[package]\nname = 'ex00'\nedition = '2021'\n";
@@ -29,8 +29,12 @@ fn exercise() -> Exercise {
     exercise
 }
 
-/// Reads a folder with these files, for a course with only `exercise`.
 fn read_for(exercise: &Exercise, files: &[(&str, &str)]) -> Option<LoadOutcome> {
+    read_upload(exercise, files).exercises.remove(&exercise.id)
+}
+
+/// Reads a folder with these files, for a course with only `exercise`.
+fn read_upload(exercise: &Exercise, files: &[(&str, &str)]) -> Submission {
     let root = TempDir::new().expect("a folder");
     let upload = root.path().join("upload");
     for (path, text) in files {
@@ -41,7 +45,7 @@ fn read_for(exercise: &Exercise, files: &[(&str, &str)]) -> Option<LoadOutcome> 
 
     let course = [(exercise.id.clone(), exercise.clone())].into();
     let submission = load::read(&upload, &course, &[], &[], &LoadLimits::default());
-    submission.expect("readable").exercises.remove(&exercise.id)
+    submission.expect("readable")
 }
 
 #[track_caller]
@@ -70,6 +74,8 @@ fn a_file_is_placed_by_its_path_or_the_end_of_it() {
         ("ex00/one/task.rs", "src/one/task.rs"),
         ("sums.rs", "src/one/sums.rs"),
         ("src/sums.rs", "src/one/sums.rs"),
+        ("sums (1).rs", "src/one/sums.rs"),
+        ("two/task(12).rs", "src/two/task.rs"),
         ("list.rs", "src/list.rs"),
         ("list/mod.rs", "src/list/mod.rs"),
     ] {
@@ -185,6 +191,42 @@ fn an_unreadable_file_is_not_replaced_by_the_starters() {
 fn unrelated_files_are_no_submission() {
     assert_eq!(read_for(&exercise(), &[("other.rs", "// work")]), None);
     assert_eq!(read_for(&exercise(), &[("ex05/src/lib.rs", "")]), None);
+}
+
+#[test]
+fn a_second_download_does_not_replace_the_first() {
+    let sources = received(&[("sums.rs", "// 0"), ("sums (1).rs", "// 1")]);
+    assert_eq!(sources.files["src/one/sums.rs"], "// 0");
+    assert_eq!(sources.findings[0].file, "sums (1).rs");
+
+    let reason = refusal(&[("sums (1).rs", "// 1"), ("sums (2).rs", "// 2")]);
+    assert!(reason.contains("submit only one"), "{reason}");
+}
+
+#[test]
+fn files_without_a_place_are_told_the_starters_names() {
+    let in_folder = refusal(&[("ex00/other.rs", "// work")]);
+    let notes = read_upload(&exercise(), &[("other.rs", "// work")]).notes;
+    assert_eq!(notes.len(), 1, "{notes:?}");
+
+    for reason in [&in_folder, &notes[0].text] {
+        assert!(reason.contains("other.rs`; give each"), "{reason}");
+        assert!(reason.contains("`src/one/sums.rs`"), "{reason}");
+    }
+}
+
+#[test]
+fn work_in_the_folder_of_tests_is_kept() {
+    let mut exercise = exercise();
+    let path = "tests/answers.txt";
+    Arc::make_mut(&mut exercise.starter.files).insert(path.to_owned(), Vec::new());
+    exercise.tests.own_files.push(path.to_owned());
+
+    let files = [("sums.rs", "// work"), ("answers.txt", "42")];
+    let Some(LoadOutcome::Received(sources)) = read_for(&exercise, &files) else {
+        panic!("refused");
+    };
+    assert_eq!(sources.assets[path], b"42");
 }
 
 #[test]
