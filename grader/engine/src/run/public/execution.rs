@@ -160,7 +160,7 @@ impl Execution {
             return (Verdict::TimedOut, detail.to_owned());
         }
 
-        let panic = match reply.place.as_str() {
+        let panic = match without_registry(&reply.place) {
             "" => truncate(&reply.message),
             place => format!("{} ({})", truncate(&reply.message), truncate(place)),
         };
@@ -266,6 +266,15 @@ impl Execution {
     }
 }
 
+/// Shortens a place in a dependency to `insta-1.2.3/src/lib.rs:4`. The rest is a folder of the host
+/// that built the kit.
+fn without_registry(place: &str) -> &str {
+    let Some((_, below)) = place.split_once("/registry/src/") else {
+        return place;
+    };
+    below.split_once('/').map_or(place, |(_, rest)| rest)
+}
+
 fn truncate(text: &str) -> String {
     text.chars().take(MAX_DETAIL_CHARS).collect()
 }
@@ -358,6 +367,13 @@ mod tests {
                 "{panic}"
             );
         }
+    }
+
+    #[test]
+    fn a_place_in_a_dependency_starts_at_its_crate() {
+        let place = "/home/ada/.cargo/registry/src/index-1f/insta-1.2.3/src/lib.rs:4";
+        assert_eq!(without_registry(place), "insta-1.2.3/src/lib.rs:4");
+        assert_eq!(without_registry("src/lib.rs:4"), "src/lib.rs:4");
     }
 
     #[test]
