@@ -110,6 +110,7 @@ impl Adoption {
         // A helper is a local crate that a starter or a solution depends on.
         let (pairs, mut helpers) = pairing::find(inputs, &mut summary)?;
         let mut existing = Existing::read(inputs.course, inputs.runtimes)?;
+        summary.has_assignments = existing.has_assignments;
         let names = existing.keep_names(&pairs, ids::assign(&pairs));
 
         let mut pending = Vec::new();

@@ -44,6 +44,8 @@ pub(super) struct Existing {
     course: Option<(PathBuf, Course)>,
     exercises: BTreeMap<ExerciseId, Known>,
     record: Record,
+    /// Whether its `rubrics/course.toml` has any assignment.
+    pub has_assignments: bool,
 }
 
 /// An exercise of the course.
@@ -64,7 +66,8 @@ impl Existing {
         };
         let course =
             Course::read(root, runtimes).map_err(|error| AdoptError::Input(error.to_string()))?;
-        catalog::read_rules(&course).map_err(|error| AdoptError::Input(error.to_string()))?;
+        let rules =
+            catalog::read_rules(&course).map_err(|error| AdoptError::Input(error.to_string()))?;
 
         let mut exercises = BTreeMap::new();
         for name in course.entries("exercises") {
@@ -78,6 +81,7 @@ impl Existing {
             course: Some((root.to_owned(), course)),
             exercises,
             record: Record::read(root)?,
+            has_assignments: !rules.assignments.is_empty(),
         })
     }
 

@@ -34,6 +34,8 @@ pub struct Summary {
     left_out: BTreeMap<String, String>,
     /// The files and modules with the tests of the exercise that was adopted last.
     groups: Vec<String>,
+    /// Whether the course has assignments already.
+    pub(super) has_assignments: bool,
 }
 
 impl Summary {
@@ -112,11 +114,21 @@ impl Summary {
         let [id] = ids.as_slice() else {
             return Ok(());
         };
-        if self.groups.len() < MIN_GROUPS {
+        if self.groups.len() < MIN_GROUPS || self.has_assignments {
             return Ok(());
         }
 
-        writeln!(f, "the tests of {id} are in {}", self.groups.join(", "))?;
+        let groups = self.groups.iter().map(String::as_str);
+        let (files, modules): (Vec<_>, Vec<_>) = groups.partition(|group| group.ends_with(".rs"));
+        let mut places = Vec::new();
+        for (noun, names) in [("file", &files), ("module", &modules)] {
+            if !names.is_empty() {
+                let counted = count(names.len(), noun);
+                places.push(format!("{counted} (`{}`)", names.join("`, `")));
+            }
+        }
+
+        writeln!(f, "the tests of {id} are in {}", places.join(" and "))?;
         writeln!(
             f,
             "to grade them week by week, add a table like this to rubrics/course.toml for each week \
@@ -125,7 +137,8 @@ impl Summary {
         writeln!(f, "  [[assignment]]")?;
         writeln!(f, "  name = \"week-1\"")?;
         writeln!(f, "  exercises = [\"{id}\"]")?;
-        writeln!(f, "  tests.{id} = [\"{}\"]", self.groups[0])
+        let first = files.iter().chain(&modules).next().unwrap_or(&"");
+        writeln!(f, "  tests.{id} = [\"{first}\"]")
     }
 
     fn write_settings(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -269,4 +282,26 @@ fn list(names: &BTreeSet<String>) -> String {
 /// Returns `1 test` or `2 tests`.
 fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn weeks_are_advised_only_to_a_course_without_assignments() {
+        let mut summary = Summary {
+            adopted: [("algo".parse().unwrap(), String::new())].into(),
+            groups: ["one", "tests/one.rs", "two"].map(String::from).into(),
+            ..Summary::default()
+        };
+
+        let text = summary.to_string();
+        let places = "in 1 file (`tests/one.rs`) and 2 modules (`one`, `two`)";
+        assert!(text.contains(places), "{text}");
+        assert!(text.contains("tests.algo = [\"tests/one.rs\"]"), "{text}");
+
+        summary.has_assignments = true;
+        assert!(!summary.to_string().contains("week"));
+    }
 }
