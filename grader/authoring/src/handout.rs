@@ -109,7 +109,7 @@ fn write_exercise(
         out.write_course_file(&path, bytes)?;
     }
     crates.add_starter(course, whole, languages)?;
-    kit::write(out, &reduced, &context.kit, options)?;
+    kit::write(out, course, &reduced, &context.kit, options)?;
 
     let criteria = if options.full_rubrics {
         reduced.rubric.criteria().to_vec()

@@ -17,7 +17,7 @@ const SKIPPED_ENTRIES: [&str; 4] = ["Cargo.lock", "benches", "build.rs", "exampl
 
 /// Returns the reference solution as a submission. It has no files if the course omits references.
 pub fn sources(course: &Course, package: &Package) -> Sources {
-    let mut sources = sources_below(course, &format!("reference/{}/", package.exercise.id));
+    let mut sources = sources_below(course, package, "reference");
 
     // Unit tests are compiled next to these files, and must not depend on a secret one.
     let suite = &package.suite;
@@ -31,17 +31,18 @@ pub fn sources(course: &Course, package: &Package) -> Sources {
 
 /// Returns the starter crate as a submission.
 pub fn starter(course: &Course, package: &Package) -> Sources {
-    sources_below(course, &format!("templates/{}/", package.exercise.id))
+    sources_below(course, package, "templates")
 }
 
-/// Returns the course's crate in the folder `root`, which ends with a slash, as a submission.
+/// Returns the course's crate in the folder `PART/ID` as a submission.
 /// The files in `tests/` are not its code, but it may include them.
-fn sources_below(course: &Course, root: &str) -> Sources {
+fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
+    let root = format!("{part}/{}/", package.exercise.id);
     let mut sources = Sources::default();
-    for (full_path, bytes) in course.below(root) {
+    for (full_path, bytes) in course.below(&root) {
         let path = &full_path[root.len()..];
         let top_level = path.split('/').next().unwrap_or(path);
-        if SKIPPED_ENTRIES.contains(&top_level) {
+        if SKIPPED_ENTRIES.contains(&top_level) && !package.suite.work.contains(path) {
             continue;
         }
 

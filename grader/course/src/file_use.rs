@@ -24,6 +24,9 @@ pub struct FileUse {
     /// The files that only secret tests include or read.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub secret: BTreeSet<String>,
+    /// Those of the files above that the solution's library or programs are compiled from too.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub compiled: BTreeSet<String>,
     /// The files that the solution opens of its own accord when it runs.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub solution: BTreeSet<String>,
@@ -49,6 +52,13 @@ impl FileUse {
     pub fn of_tests(&self) -> BTreeSet<String> {
         let public = self.included.iter().chain(&self.read);
         public.chain(&self.secret).cloned().collect()
+    }
+
+    /// Removes `paths` from the files of the tests.
+    pub(crate) fn remove_from_tests(&mut self, paths: &BTreeSet<String>) {
+        for files in [&mut self.included, &mut self.read, &mut self.secret] {
+            files.retain(|path| !paths.contains(path));
+        }
     }
 }
 

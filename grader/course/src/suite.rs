@@ -59,6 +59,14 @@ pub struct Suite {
     /// tests are listed, `files` has them all.
     #[serde(skip)]
     pub undecided: BTreeSet<String>,
+    /// The files besides the code in `src/` that the solution changes, and that tests may use. They
+    /// are the student's work, so tests see the submission's copy, or else the starter's.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub work: BTreeSet<String>,
+    /// The files that tests use but do not get, because the solution is compiled from them and the
+    /// starter lacks them.
+    #[serde(skip)]
+    pub withheld: BTreeSet<String>,
     /// The setting `generated`. A build script can read any file of the reference, so its outputs
     /// are private unless a trial shows that students need them.
     #[serde(skip)]
@@ -165,8 +173,10 @@ impl Suite {
         };
         suite.listing = listing;
 
-        // Of the undecided files, keep those that the tests were seen to use.
         let crates = files::Crates::read(course, exercise)?;
+        suite.withhold_solution(&crates);
+
+        // Of the undecided files, keep those that the tests were seen to use.
         let used = &suite.listing.files;
         let kept = &used.of_tests() & &suite.undecided;
         suite.files = crates.select_files(&suite.targets, &kept)?;
@@ -182,6 +192,19 @@ impl Suite {
         let (tests, checks) = graded.into_iter().unzip();
         suite.tests = tests;
         Ok((suite, checks))
+    }
+
+    /// Takes the files that are a part of the solution out of the listing, although tests use them.
+    fn withhold_solution(&mut self, crates: &files::Crates<'_>) {
+        self.work = crates.work(&self.targets, &self.listing.files);
+        self.withheld = crates.withheld(&self.listing.files);
+
+        let private = &self.work | &self.withheld;
+        self.listing.files.remove_from_tests(&private);
+        for listed in &mut self.listing.programs {
+            let copies = &mut listed.unit_tests.included;
+            copies.retain(|path, _| !private.contains(path));
+        }
     }
 
     /// Returns whether only a trial can show which files of the reference students get.

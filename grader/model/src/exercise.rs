@@ -112,7 +112,8 @@ pub struct TestSettings {
     pub secret: Vec<String>,
     /// Files that students get, besides those that tests are seen to include or read.
     pub data: Vec<String>,
-    /// The files that the solution opens of its own accord. A submission runs with its own copies.
+    /// The files that the solution opens of its own accord, and those that are the student's work.
+    /// Tests see a submission's own copies.
     #[serde(skip)]
     pub own_files: Vec<String>,
     /// Whether the exercise has a folder of cases. Its programs may then call `std::process::exit`.

@@ -143,6 +143,87 @@ fn only_the_files_that_public_tests_use_are_published() {
     graded.assert_verdicts(&format!("{public} more=passed"));
 }
 
+/// Tests of the student's files besides `src/lib.rs`, each in another way.
+const WORK_TESTS: &str = r#"use std::fs::read_to_string;
+#[test] fn counts() { assert_eq!(lists::count(), 2); }
+#[test] fn module() { assert!(!include_str!("../tasks/count.rs").contains("while")); }
+#[test] fn included() { assert!(include_str!("../query.sql").contains("SELECT")); }
+#[test] fn read() { assert!(read_to_string("ANSWERS.md").unwrap().contains("42")); }
+#[test] fn in_tests() { assert!(read_to_string("tests/why.txt").unwrap().contains("so")); }
+#[test] fn table() { assert!(!include_str!("../table.txt").is_empty()); }
+#[test] fn stem() { assert_eq!(lists::look_up("inputs/one"), 14); }"#;
+
+const WORK_ROOT: &str = "#[path = \"../tasks/count.rs\"] mod count;\npub use count::*;\n";
+
+const WORK_UNIT_TEST: &str =
+    r#"#[test] fn unit() { assert!(include_str!("rule.txt").contains("rule")); }"#;
+
+const WORK_SOLUTION: &str = r#"// private_marker
+pub const TABLE: &str = include_str!("../table.txt");
+pub fn count() -> usize { 2 }
+pub fn look_up(name: &str) -> usize { std::fs::read(format!("{name}.answer")).unwrap().len() }"#;
+
+const WORK_STARTER: &str = "pub fn count() -> usize { while false {} 0 }
+pub fn look_up(_: &str) -> usize { 0 }";
+
+#[test]
+#[ignore = "adopts a course, and packs and searches its handout"]
+fn work_outside_the_code_is_private_and_graded_from_the_submission() {
+    let example = Example::new("", &[]);
+    fs::remove_dir_all(example.path().join("course")).unwrap();
+    let answers = [
+        ("query.sql", "SELECT"),
+        ("ANSWERS.md", "42"),
+        ("tests/why.txt", "so"),
+        ("src/rule.txt", "rule"),
+    ];
+    for (path, answer) in answers {
+        example.write("start", &[(path, "?")]);
+        example.write("done", &[(path, &format!("{answer} {MARKER}"))]);
+    }
+    for (folder, root, module) in [
+        ("start", WORK_ROOT.to_owned(), WORK_STARTER),
+        ("done", [WORK_ROOT, WORK_UNIT_TEST].concat(), WORK_SOLUTION),
+    ] {
+        example.write(folder, &[("Cargo.toml", MANIFEST), ("src/lib.rs", &root)]);
+        example.write(folder, &[("tasks/count.rs", module)]);
+    }
+    example.write("done", &[("tests/all.rs", WORK_TESTS)]);
+    example.write(
+        "done",
+        &[("table.txt", MARKER), ("inputs/one.answer", MARKER)],
+    );
+
+    let summary = adopt(&example).expect(0).stdout;
+    for line in [
+        "the starter passes 0\n",
+        "`spec/table` is skipped: it needs `table.txt`",
+        "): `ANSWERS.md`, `query.sql`, `src/rule.txt`, `tasks/count.rs`, `tests/why.txt`\n",
+        "of that name): `table.txt`\n",
+        "`[tests]`): `inputs/one.answer`\n",
+    ] {
+        assert!(summary.contains(line), "`{line}` is not in:\n{summary}");
+    }
+
+    example.run("handout handout").expect(0);
+    student(&example, "init work").expect(0);
+    assert_eq!(search(&example, "handout", MARKER), "");
+    assert_eq!(search(&example, "work", MARKER), "");
+
+    let module = "pub fn count() -> usize { 2 }\npub fn look_up(_: &str) -> usize { 14 }";
+    example.write("work/lists", &[("tasks/count.rs", module)]);
+    example.write("work/lists", &answers);
+    let card = student(&example, "grade work --format json").expect(0);
+    assert_eq!(card.json()["mark"], 100.0, "{}", card.stdout);
+
+    // The instructor can declare a file to be data of the tests.
+    let settings = example.path().join("course/exercises/lists/exercise.toml");
+    let text = fs::read_to_string(&settings).unwrap();
+    fs::write(settings, text + "[tests]\ndata = ['query.sql']\n").unwrap();
+    example.run("init again").expect(0);
+    assert!(search(&example, "again", MARKER).contains("query.sql"));
+}
+
 #[test]
 fn trial_is_repeated_when_a_setting_lets_a_test_go_on() {
     let test = r#"#[test] fn late() {

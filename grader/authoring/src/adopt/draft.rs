@@ -127,7 +127,7 @@ impl Draft {
         if solution.package.targets.iter().any(Target::is_bin) {
             case_files = cases::take(&mut template.files, &mut reference.files);
         }
-        let starter_tests = StarterTests::take(&mut template.files, &reference.files);
+        let starter_tests = StarterTests::take(&mut template.files, &reference.files, &own_files);
         add_lockfile(&mut reference, solution)?;
         if let Some(tests) = separate_tests {
             add_lockfile(&mut reference, tests)?;

@@ -118,7 +118,11 @@ impl Failures {
         within_limits.retain(|check| settings.next_limit(check, &Needs::new()).is_none());
         self.ask_cargo(solution, &within_limits).await?;
         for failure in within_limits {
-            if failure.verdict == Verdict::NotCompiled || self.fails_under_cargo(&failure.id) {
+            if let Some(path) = find_withheld(solution.package, failure) {
+                let reason = format!("it needs `{path}`, which is a part of the solution");
+                self.skip(failure, &reason);
+            } else if failure.verdict == Verdict::NotCompiled || self.fails_under_cargo(&failure.id)
+            {
                 self.skip_failure(failure);
             }
         }
@@ -319,6 +323,12 @@ fn failed_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
         .filter(|check| !check.verdict.earns())
         .partition(|check| check.verdict == Verdict::NotRun);
     if failed.is_empty() { not_run } else { failed }
+}
+
+/// Returns the file of the solution that tests do not get, if the `failure` names one.
+fn find_withheld<'p>(package: &'p Package, failure: &CheckRecord) -> Option<&'p String> {
+    let mut withheld = package.suite.withheld.iter();
+    withheld.find(|path| failure.detail.contains(path.as_str()))
 }
 
 /// Returns whether a test has timed out after computing for most of the highest limit.

@@ -192,8 +192,14 @@ async fn judge_solution(
 
     let skipped = &draft.failures.skipped;
     if checks.iter().all(|check| skipped.contains_key(&check.id)) {
-        let lines = draft.failures.describe().join("\n");
-        let reason = format!("the solution passes no test:\n{lines}");
+        let mut lines = draft.failures.describe();
+        for path in &package.suite.withheld {
+            let line = format!(
+                "tests use `{path}`, which the solution is compiled from; give the starter a file of that name"
+            );
+            lines.insert(0, line);
+        }
+        let reason = format!("the solution passes no test:\n{}", lines.join("\n"));
         // Skipping has changed the settings, but they are not worth another round.
         draft.settings = tried_settings;
         return Err(AdoptError::Input(reason));

@@ -1,12 +1,15 @@
 //! Publishes the kit of an exercise: its compiled programs, libraries and generated code.
 
 use std::collections::BTreeMap;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use super::HandoutError;
 use super::writer::Writer;
 use crate::leaks;
 use moulinette_compile::kit::{ExerciseKit, published};
+use moulinette_compile::reference;
+use moulinette_course::Course;
 use moulinette_course::catalog::Package;
 use moulinette_course::handout::Options;
 use moulinette_model::ids::ExerciseId;
@@ -15,6 +18,7 @@ use moulinette_model::ids::ExerciseId;
 /// `package` is the exercise as the handout has it.
 pub(super) fn write(
     out: &mut Writer<'_>,
+    course: &Course,
     package: &Package,
     whole_kit: &ExerciseKit,
     options: Options,
@@ -23,6 +27,7 @@ pub(super) fn write(
     let mut built = without_secret_tests(whole_kit, package);
     if !options.secret_tests {
         leaks::withhold_script_outputs(&mut built, package);
+        remove_tests_with_solution(&mut built, course, package)?;
     }
     let layout = Layout::new(id, &built, out);
 
@@ -78,6 +83,31 @@ fn without_secret_tests(kit: &ExerciseKit, package: &Package) -> ExerciseKit {
             .any(|test| test.program == Some(*program))
     });
     kit
+}
+
+/// Removes the test programs that hold the text of a file of the solution, as they do after
+/// `include_str!("../src/lib.rs")`. They serve only to shorten the time limits.
+fn remove_tests_with_solution(
+    kit: &mut ExerciseKit,
+    course: &Course,
+    package: &Package,
+) -> io::Result<()> {
+    let mut solution = reference::sources(course, package);
+    let mut texts: Vec<String> = solution.files.into_values().collect();
+    for path in &package.suite.work {
+        let bytes = solution.assets.remove(path).unwrap_or_default();
+        texts.push(String::from_utf8_lossy(&bytes).into_owned());
+    }
+    texts.retain(|text| !text.trim().is_empty());
+
+    for (index, path) in kit.reference_tests.clone() {
+        let bytes = fs_err::read(path)?;
+        let program = String::from_utf8_lossy(&bytes);
+        if texts.iter().any(|text| program.contains(text)) {
+            kit.reference_tests.remove(&index);
+        }
+    }
+    Ok(())
 }
 
 /// A file or folder of the built kit, and its place in the handout.
@@ -190,5 +220,30 @@ impl<'a> Layout<'a> {
             }
         }
         unreachable!("every file of a kit is a program, a library or generated code")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use moulinette_course::testing::built_in_course;
+
+    #[test]
+    fn test_program_with_the_text_of_the_solution_is_removed() {
+        let course = built_in_course();
+        let package = Package::unlisted(&course, &"ex00".parse().unwrap()).unwrap();
+        let solution = course.bytes("reference/ex00/src/lib.rs").unwrap();
+
+        let folder = tempfile::tempdir().unwrap();
+        let mut kit = ExerciseKit::default();
+        for (index, data) in [solution, b"other data"].into_iter().enumerate() {
+            let path = folder.path().join(index.to_string());
+            fs_err::write(&path, [b"\x7fELF\xff", data, b"\xff"].concat()).unwrap();
+            kit.reference_tests.insert(index, path);
+        }
+
+        remove_tests_with_solution(&mut kit, &course, &package).unwrap();
+
+        assert_eq!(Vec::from_iter(kit.reference_tests.into_keys()), [1]);
     }
 }

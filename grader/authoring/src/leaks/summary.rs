@@ -20,6 +20,8 @@ enum Decision {
     Listed,
     Examples,
     Secret,
+    Work,
+    Withheld,
     OfSolution,
     Unused,
 }
@@ -36,6 +38,10 @@ impl Decision {
 
         if suite.secret.contains(path) {
             Some(Self::Secret)
+        } else if suite.work.contains(path) {
+            Some(Self::Work)
+        } else if suite.withheld.contains(path) {
+            Some(Self::Withheld)
         } else if is_copied || used.included.contains(path) {
             Some(Self::Included)
         } else if used.read.contains(path) {
@@ -65,6 +71,12 @@ impl Decision {
             Self::Listed => "published, since `data` names it",
             Self::Examples => "published in part, since its examples are doctests",
             Self::Secret => "secret",
+            Self::Work => {
+                "private, and tests see each student's own copy, since the starter's differs (if it is not their work but data of the tests, add it to `data` under `[tests]`)"
+            }
+            Self::Withheld => {
+                "private, since the solution is compiled from it, so the tests that use it cannot be graded (skip them, or give the starter a file of that name)"
+            }
             Self::OfSolution => {
                 "private, since only the solution opens it (if students need it, add it to `data` under `[tests]`)"
             }
@@ -112,7 +124,7 @@ pub fn describe_files(course: &Course, package: &Package) -> Vec<String> {
         {
             let mut name = format!("`{path}`");
             if decision.is_published() && of_starter.is_some() {
-                name += " (in place of the starter's)";
+                name += " (students get the solution's version, not the starter's)";
             }
             names_by_decision.entry(decision).or_default().push(name);
         }

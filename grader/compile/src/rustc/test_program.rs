@@ -255,12 +255,18 @@ impl Crates {
 }
 
 /// Returns whether the course's file at `path` replaces a submitted one. That is so for the data of
-/// tests, and for snapshots wherever they are.
+/// tests, and for snapshots wherever they are, but not for the student's work.
 pub(super) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
+    let settings = &admitted.exercise().tests;
+    let is_among = |paths: &[String]| paths.iter().any(|other| other == path);
+    if is_among(&settings.own_files) && !is_among(&settings.data) {
+        return false;
+    }
+
     let path = Path::new(path);
     let is_snapshot = path.extension() == Some("snap".as_ref());
 
-    let data = admitted.exercise().tests.data.iter().map(String::as_str);
+    let data = settings.data.iter().map(String::as_str);
     is_snapshot || data.chain(["tests"]).any(|place| path.starts_with(place))
 }
 
@@ -284,11 +290,13 @@ pub fn test_files<'a>(
         }
     }
 
-    // A submission reads its own copy of a file that the solution opens of its own accord.
+    // These are the student's work, or files that the solution opens of its own accord.
     let settings = &admitted.exercise().tests;
     for path in &settings.own_files {
         let is_given = settings.data.contains(path) && files.contains_key(path.as_str());
-        if !is_given && let Some(bytes) = sources.assets.get(path) {
+        let code = sources.files.get(path).map(String::as_bytes);
+        let asset = sources.assets.get(path).map(Vec::as_slice);
+        if !is_given && let Some(bytes) = code.or(asset) {
             files.insert(path, bytes);
         }
     }

@@ -128,7 +128,7 @@ impl Package {
         exercise.tests.has_cases = suite.has_cases;
         let used = &suite.listing.files;
         exercise.tests.data.extend(used.of_tests());
-        exercise.tests.own_files = used.solution.iter().cloned().collect();
+        exercise.tests.own_files = used.solution.union(&suite.work).cloned().collect();
 
         exercise.lints = lints::combine(&rules.lints, &exercise.lints);
         lints::validate_settings(course, id, &exercise.lints).map_err(|problem| vec![problem])?;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{CrateFiles, SPEC, Suite, Target, TargetKind, undecided};
 use crate::diagnostic::Diagnostic;
+use crate::file_use::{FileUse, is_kept_by_test_crate};
 use crate::{Course, hash_file};
 use moulinette_model::exercise::{Exercise, TestKind};
 use moulinette_model::ids::ExerciseId;
@@ -70,6 +71,41 @@ impl<'a> Crates<'a> {
         let mut paths = undecided::find(&self.reference, &self.starter);
         paths.retain(|path| !places.iter().any(|place| is_in(path, place)));
         paths
+    }
+
+    /// Returns the paths for [`Suite::work`].
+    pub(super) fn work(&self, targets: &[Target], used: &FileUse) -> BTreeSet<String> {
+        let places = self.given_places(targets);
+        let of_tests = used.of_tests();
+
+        let mut work = BTreeSet::new();
+        for (&path, bytes) in &self.reference {
+            let is_changed = self.starter.get(path).is_some_and(|other| other != bytes);
+            let is_given = places.iter().any(|place| is_in(path, place));
+            if !is_changed || is_given || is_kept_by_test_crate(path) {
+                continue;
+            }
+
+            // No trial observes the files that the solution changes in `src/`.
+            let is_work = if path.starts_with("src/") {
+                !path.ends_with(".rs")
+            } else if used.compiled.contains(path) {
+                true
+            } else {
+                of_tests.contains(path) && !is_module_of_tests(path, targets)
+            };
+            if is_work {
+                work.insert(path.to_owned());
+            }
+        }
+        work
+    }
+
+    /// Returns the paths for [`Suite::withheld`].
+    pub(super) fn withheld(&self, used: &FileUse) -> BTreeSet<String> {
+        let mut withheld = used.compiled.clone();
+        withheld.retain(|path| !self.starter.contains_key(path.as_str()));
+        withheld
     }
 
     /// Returns the integration tests and data files for [`super::Suite::files`], by path in the
@@ -220,6 +256,13 @@ fn crate_files<'a>(course: &'a Course, part: &str, id: &ExerciseId) -> CrateFile
         files.insert(&path[prefix.len()..], bytes);
     }
     files
+}
+
+/// Returns whether `path` is Rust code in a folder of integration tests, such as `tests/`.
+fn is_module_of_tests(path: &str, targets: &[Target]) -> bool {
+    let tests = targets.iter().filter(|it| it.kind == TargetKind::Test);
+    let mut folders = tests.filter_map(|target| target.path.split('/').next());
+    path.ends_with(".rs") && folders.any(|folder| is_in(path, folder))
 }
 
 /// Returns whether `path` is the file `place`, or is below the folder `place`.

@@ -40,6 +40,7 @@ pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<Fil
     let mut used = FileUse::default();
     trial.add_files(&mut used, false).await?;
     trial.add_files(&mut used, true).await?;
+    used.compiled = &used.of_tests() & &built.solution.files;
     if suite.has_build_script {
         trial.add_script_outputs(&mut used).await?;
     }
@@ -61,11 +62,22 @@ impl<'a> Trial<'a> {
         let suite = &context.package.suite;
         let folder = format!("reference/{}", context.package.exercise.id);
         let code = CrateCode::read(&context.env.course, &folder, suite);
+
+        // `code` has only the files in `src/`.
+        let mut texts: Vec<String> = code.code.values().cloned().collect();
+        for path in &built.solution.files {
+            if is_outside_module(path)
+                && let Some(bytes) = suite.files.get(path)
+            {
+                texts.push(String::from_utf8_lossy(bytes).into_owned());
+            }
+        }
+
         Self {
             context,
             suite,
             built,
-            solution_paths: Paths::of(code.code.values()),
+            solution_paths: Paths::of(&texts),
             code,
         }
     }
@@ -117,22 +129,25 @@ impl<'a> Trial<'a> {
         let mut included = undecided & self.compiled_files(is_secret);
         // Unit tests are compiled with the solution, so the compiler lists its files for them too.
         // In `src/`, students write their own.
+        let mut programs = self.suite.listing.programs.iter();
+        let is_exact = is_secret || programs.all(|listed| listed.unit_tests.is_empty());
         included.retain(|path| {
-            let is_shared = !path.starts_with("src/") && test_paths.names(path);
+            let is_shared = !path.starts_with("src/") && (is_exact || test_paths.names(path));
             is_shared || !self.built.solution.files.contains(path)
         });
         included
     }
 
     /// Returns whether a test could use the file when it runs. Code could only be read by accident,
-    /// unless it is an example in `tests/` that no test is compiled from.
+    /// unless it is the student's, or an example in `tests/` that no test is compiled from.
     fn may_be_data(&self, path: &str) -> bool {
         let is_example = path.starts_with("tests/") && !self.built.secret.files.contains(path);
-        is_example || !path.ends_with(".rs")
+        is_example || self.built.solution.files.contains(path) || !path.ends_with(".rs")
     }
 
     /// Returns whether a file that was read during a test was opened by the test or on its behalf.
     fn is_path_of_tests(&self, path: &str, test_paths: &Paths) -> bool {
+        let test_paths = test_paths.without_stem_of(path);
         if self.solution_paths.names(path) || test_paths.names(path) {
             return test_paths.precision(path) >= self.solution_paths.precision(path);
         }
@@ -153,7 +168,9 @@ impl<'a> Trial<'a> {
     fn test_code(&self, is_secret: bool) -> Vec<String> {
         let mut texts = Vec::new();
         for path in self.compiled_files(is_secret) {
+            let is_solution = is_outside_module(path) && self.built.solution.files.contains(path);
             if path.ends_with(".rs")
+                && !is_solution
                 && let Some(bytes) = self.suite.files.get(path)
             {
                 texts.push(String::from_utf8_lossy(bytes).into_owned());
@@ -211,6 +228,11 @@ impl<'a> Trial<'a> {
             .retain(|name| printed.iter().any(|(known, _)| known == name));
         Ok(())
     }
+}
+
+/// Returns whether `path` is a Rust file in neither `src/` nor `tests/`.
+fn is_outside_module(path: &str) -> bool {
+    path.ends_with(".rs") && !path.starts_with("src/") && !path.starts_with("tests/")
 }
 
 /// Returns whether a string in `code` is `name`, or is a path that ends with it.

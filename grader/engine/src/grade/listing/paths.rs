@@ -2,6 +2,8 @@
 //!
 //! This never shows that a file is used. It only attributes a use that was observed.
 
+use std::path::Path;
+
 use wildmatch::WildMatch;
 
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
@@ -10,6 +12,7 @@ use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 const COMMON_FOLDERS: [&str; 2] = ["src", "tests"];
 
 /// The string literals of some code, read as paths.
+#[derive(Clone)]
 pub(super) struct Paths {
     /// The components of each literal, with `*` for the placeholders of a format string.
     patterns: Vec<Vec<String>>,
@@ -46,6 +49,36 @@ impl Paths {
                 self.patterns.push(components(contents));
             }
         }
+    }
+
+    /// Returns these literals without those that stop short of the extension of `path`, unless the
+    /// code has that too. Other code must then have added it, so `in/one` does not lead to
+    /// `in/one.answer`.
+    pub(super) fn without_stem_of(&self, path: &str) -> Self {
+        let mut kept = self.clone();
+        let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
+        let Some((stem, extension)) = name.rsplit_once('.') else {
+            return kept;
+        };
+
+        let ending = format!(".{extension}");
+        let gives_extension = |last: &String| {
+            let is_name = last.ends_with(&ending) && WildMatch::new(last).matches(name);
+            is_name || *last == extension || *last == ending
+        };
+        let is_stem = |pattern: &Vec<String>| {
+            let is_folder = Path::new(folder).ends_with(pattern.join("/"));
+            pattern.last().is_some_and(|last| last == stem) && !is_folder
+        };
+
+        let mut last_parts = self.patterns.iter().filter_map(|pattern| pattern.last());
+        if self.patterns.iter().any(is_stem) && !last_parts.any(gives_extension) {
+            // A placeholder at the end, as in `in/{name}`, stands for the stem.
+            let is_open = |pattern: &Vec<String>| pattern.last().is_some_and(|last| last == "*");
+            kept.patterns
+                .retain(|pattern| !is_stem(pattern) && !is_open(pattern));
+        }
+        kept
     }
 
     /// Returns whether the code names the file at `path`, or a folder that it is in.
@@ -136,6 +169,22 @@ mod tests {
         ];
         for (path, owner, other) in rows {
             assert!(precision(owner, path) > precision(other, path), "{owner}");
+        }
+    }
+
+    #[test]
+    fn stem_names_a_file_only_together_with_its_extension() {
+        for (code, path, is_named) in [
+            (r#"f("in/one")"#, "in/one.answer", false),
+            (r#"f("in/{name}", "one")"#, "in/one.answer", false),
+            (r#"f("in/one", "{}.txt")"#, "in/one.answer", false),
+            (r#"f("in/one", "{}.txt")"#, "in/one.txt", true),
+            (r#"f("in/one").with_extension("txt")"#, "in/one.txt", true),
+            (r#"f("in", "one")"#, "in/one.txt", true),
+            (r#"f("one")"#, "one/one.txt", true),
+        ] {
+            let paths = Paths::of([&code.to_owned()]).without_stem_of(path);
+            assert_eq!(paths.names(path), is_named, "{code} {path}");
         }
     }
 
