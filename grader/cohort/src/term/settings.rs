@@ -42,9 +42,9 @@ pub(super) fn resolve(
         require_class_fits_rules(graded, &rules, &course_toml_label)?;
 
         let changes = find_unapplied_changes(graded, &course);
-        let rescore = advise_rescoring(graded, &changes, &rules);
-        notes.extend(report_unapplied_changes(graded, &changes, &rescore));
-        notes.extend(report_other_exercises(graded, &rules, &rescore));
+        let remedy = describe_remedy(graded, &changes, &rules);
+        notes.extend(report_unapplied_changes(graded, &changes, &remedy));
+        notes.extend(report_other_exercises(graded, &rules, &remedy));
         rules_by_class.push(rules);
     }
 
@@ -130,29 +130,36 @@ fn find_unapplied_changes(graded: &Graded, course: &Course) -> Vec<Change> {
     changes
 }
 
-/// Returns the command that applies these `changes`, which lead to `rules`, to the class.
-fn advise_rescoring(graded: &Graded, changes: &[Change], rules: &CourseRules) -> String {
+/// Says how to apply these `changes`, which lead to `rules`, to the class.
+fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> String {
     let manifest = &graded.class.manifest;
     let assigned = manifest.assigned_exercises(rules);
-    let mut exercises = manifest.settings.exercises.keys();
-    let drops_exercise = exercises.any(|id| !assigned.contains(id));
-    let undoes_change = changes.iter().any(|it| it.undoes(&manifest.superseded));
-
+    let marked = graded.class.exercises();
     let dir = graded.class.dir.display();
-    if drops_exercise || undoes_change {
-        return advise!("rescore {} --apply --confirm", dir).to_string();
+
+    // A class stores only the exercises that it grades, so it cannot add one by itself.
+    if assigned.iter().any(|id| !marked.contains(id)) {
+        return format!(
+            "give the whole download to `cohort` again, with `{dir}` as its `--output`"
+        );
     }
-    advise!("rescore {} --apply", dir).to_string()
+
+    let drops_exercise = marked.iter().any(|id| !assigned.contains(id));
+    let undoes_change = changes.iter().any(|it| it.undoes(&manifest.superseded));
+    if drops_exercise || undoes_change {
+        return format!("run `{}`", advise!("rescore {} --apply --confirm", dir));
+    }
+    format!("run `{}`", advise!("rescore {} --apply", dir))
 }
 
-fn report_unapplied_changes(graded: &Graded, changes: &[Change], rescore: &str) -> Vec<Attention> {
+fn report_unapplied_changes(graded: &Graded, changes: &[Change], remedy: &str) -> Vec<Attention> {
     // `report_other_exercises` has the remedy for this setting.
     let exercises_key = format!("assignment.{}.exercises", graded.name);
 
     let mut notes = Vec::new();
     for change in changes {
         if change.source != FILE || change.key != exercises_key {
-            let text = format!("its marks do not reflect `{change}`; run `{rescore}`");
+            let text = format!("its marks do not reflect `{change}`; {remedy}");
             notes.push(graded.note(Concern::Pending, &text));
         }
     }
@@ -160,11 +167,7 @@ fn report_unapplied_changes(graded: &Graded, changes: &[Change], rescore: &str) 
 }
 
 /// Reports a class that was graded on other exercises than its assignment has now.
-fn report_other_exercises(
-    graded: &Graded,
-    rules: &CourseRules,
-    rescore: &str,
-) -> Option<Attention> {
+fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) -> Option<Attention> {
     let assignment = rules.assignment(graded.class.manifest.assignment.as_ref()?)?;
     let mut assigned = assignment.exercises.clone();
     assigned.sort();
@@ -186,13 +189,6 @@ fn report_other_exercises(
         return Some(graded.note(Concern::Ignored, &problem));
     }
 
-    // A class stores only the exercises that it grades, so it cannot add one by itself.
-    let dir = graded.class.dir.display();
-    let remedy = if expected.iter().all(|id| marked.contains(id)) {
-        format!("run `{rescore}`")
-    } else {
-        format!("give the whole download to `cohort` again, with `{dir}` as its `--output`")
-    };
     let text = format!("{problem}; {remedy}");
     Some(graded.note(Concern::Pending, &text))
 }

@@ -144,6 +144,13 @@ fn class_that_lags_behind_the_course_is_pending() {
             RULES.replacen("['ex']", "['ex', 'more']", 1),
             "other exercises",
         ),
+        (
+            "course.toml",
+            RULES
+                .replacen("['ex']", "['ex', 'more']", 1)
+                .replace("= 50", "= 60"),
+            "50 -> 60`; give the whole download",
+        ),
     ] {
         let mut edited = COURSE.clone();
         edited.offer_rubric(name, &text, Path::new("edited").join(name));
