@@ -12,7 +12,7 @@ pub const PASSED: &str = "passed";
 pub const FAILED: &str = "failed";
 const NOT_COMPILED: &str = "not_compiled";
 
-// The differences that `docs/courses.md` describes.
+// The differences that `docs/public-checks.md` describes.
 const SKIPPED: &str = "a test that the solution fails is skipped";
 const TODO: &str = "`todo!()` does not satisfy `should_panic`";
 const PARTIAL_CREDIT: &str = "a missing function costs only the tests that need it";

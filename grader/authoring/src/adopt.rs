@@ -1,4 +1,4 @@
-//! Turns starter and solution crates into a course. See `docs/courses.md`.
+//! Turns starter and solution crates into a course. See `docs/adoption.md`.
 //!
 //! 1. `candidates` finds the crates, and `pairing` gives each solution its starter and its tests.
 //!    `ids` names the pairs.

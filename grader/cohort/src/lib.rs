@@ -3,7 +3,7 @@
 //! Everything about one assignment is kept in a *class directory*, a [`Class`]. It stores the
 //! sources and raw results of every upload, and a [`Manifest`] with everything else that marks
 //! depend on. All outputs derive from these, so marks can be recomputed without compiling.
-//! `docs/cohort.md` describes the same from an instructor's point of view.
+//! `docs/class-reference.md` describes the same from an instructor's point of view.
 //!
 //! # Where to start
 //!

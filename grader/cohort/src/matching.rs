@@ -1,4 +1,4 @@
-//! Assigns uploads to the students of the roster. See "Matching" in `docs/cohort.md`.
+//! Assigns uploads to the students of the roster. See "Matching" in `docs/class-reference.md`.
 //!
 //! An exact identifier matches, and so does an exact name or a platform's rewriting of one, if it
 //! is unique and nothing contradicts it. Anything looser is only a suggestion, which the

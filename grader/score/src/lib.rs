@@ -7,7 +7,7 @@
 //!
 //! Read [`score`] in `card.rs`, which builds the scorecard. It calls `exercise.rs` for the points
 //! of each exercise, `late.rs` for the late policy, and `overall.rs` for the mean and the letter.
-//! `docs/rubrics.md` gives the same rules from an instructor's point of view.
+//! `docs/rubric-reference.md` gives the same rules from an instructor's point of view.
 //!
 //! The rest of the API starts from the same results, or from finished marks:
 //!

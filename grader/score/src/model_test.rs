@@ -1,4 +1,4 @@
-//! Compares dates and marks with a model of docs/rubrics.md that shares no code with the grader.
+//! Compares dates and marks with a model of the manual that shares no code with the grader.
 //!
 //! The model counts in whole numbers, and has its own table of the clock changes in Paris. The
 //! grader gets the same course as TOML.
