@@ -60,6 +60,10 @@ impl HandSheet {
                     if !replaced.covers(class, Some(&criterion.exercise), key)? {
                         new.uploads.clear();
                     }
+                    // Without a heading that says otherwise, a correction is out of the same maximum.
+                    if replaced.has_mistake && stated_maximum.is_none() {
+                        new.maximum = replaced.maximum;
+                    }
                     if let Some(number) = line.attempt {
                         named = recorder.earlier_upload(&old_name, number).unwrap_or(named);
                     }

@@ -249,6 +249,24 @@ fn correcting_a_mistake_does_not_mark_newer_work() {
 }
 
 #[test]
+fn correcting_a_mistake_keeps_the_maximum_that_the_marker_saw() {
+    let mut scene = Scene::new(Source::Roster, &[0]);
+    scene.fill("11,,,55,");
+    scene.upload(&[]);
+
+    let reweighted = Plan {
+        maximum: 40,
+        ..PLAN
+    };
+    for row in ["11,,,55,", "11,,,5,"] {
+        scene.fill(row);
+        let result = scene.class.run(reweighted, &Delivery::default(), true);
+        result.unwrap();
+    }
+    assert_eq!(scene.summary()[0], "awaiting adjustment");
+}
+
+#[test]
 fn waiting_points_are_not_called_missing() {
     let mut scene = Scene::new(Source::Roster, &[0, 1]);
     scene.fill(",red,,5,Clear types.");
