@@ -14,6 +14,7 @@ use runner::sorting::sort;
 use slots::Slots;
 use std::hash::{Hash, Hasher};
 use std::mem;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use values::{datum_of, value_of};
 
 /// The clocks and replicas of one script.
@@ -270,6 +271,25 @@ impl Library for Driver {
     fn list_delete(&mut self, c: Slot, index: usize) {
         if let Some(list) = self.lists.writer(c, CrdtList::new) {
             list.delete(index);
+        }
+    }
+
+    fn list_insert_within(&mut self, c: Slot, index: usize, value: u32, name: u8) {
+        if let Some(list) = self.lists.writer(c, CrdtList::new) {
+            let length = list.iter().count();
+            list.insert(index.min(length), value, actor(c, name));
+        }
+    }
+
+    fn list_try_delete(&mut self, c: Slot, index: usize) {
+        let Some(list) = self.lists.writer(c, CrdtList::new) else {
+            return;
+        };
+
+        if index < list.iter().count() {
+            list.delete(index);
+        } else {
+            let _ = catch_unwind(AssertUnwindSafe(|| list.delete(index)));
         }
     }
 

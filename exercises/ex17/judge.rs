@@ -18,9 +18,19 @@ mod orswot;
 mod register;
 mod traits;
 
-use ex17_protocol::{SIMILAR, Script};
+use ex17_protocol::{SIMILAR, Script, Slot};
 use judge::replicas::histories::Histories;
 
 judge::main!(crate::driver::Driver);
 
 const HISTORIES: Histories = Histories { similar: SIMILAR };
+
+/// In a fixed script, the replica that writes first.
+const WRITER: Slot = 0;
+/// The replica that merges the state of [`WRITER`].
+const READER: Slot = 1;
+/// A replica that hears of the writes only through another one.
+const THIRD: Slot = 2;
+
+/// More actors, elements or keys than a table of 1,024 entries holds.
+const MANY: u32 = 1030;

@@ -240,6 +240,12 @@ runner::protocol! {
         };
         /// Deletes.
         fn list_delete(c: Slot, index: usize) => "l{c}.delete({index});";
+        /// Inserts at the index, or at the length of the list if that is smaller.
+        fn list_insert_within(c: Slot, index: usize, value: u32, name: u8) => {
+            format!("l{c}.insert(l{c}.iter().count().min({index}), {value}, {});", actor(*c, *name))
+        };
+        /// Deletes, and ignores a panic if the index is beyond the end.
+        fn list_try_delete(c: Slot, index: usize) => "l{c}.delete({index}); // may panic beyond the end";
         /// The values, in order.
         fn list_values(c: Slot) -> Vec<u32> => "l{c}.iter()";
         /// How many values there are.

@@ -7,7 +7,14 @@ use judge::replicas::{Knowledge, Replicas};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::HISTORIES;
+use crate::judge::{HISTORIES, MANY, READER, WRITER};
+
+/// More events than a `u8` counts.
+const PAST_U8: u32 = 300;
+/// More events than a `u16` counts.
+const PAST_U16: u32 = 66_000;
+/// An actor that has no events.
+const SILENT: u64 = 7;
 
 const CLOCK: Replicas<Script> = Replicas {
     copy: clock_copy,
@@ -34,7 +41,7 @@ fn copying() -> impl Strategy<Value = Step> {
 }
 
 fn reading() -> impl Strategy<Value = Step> {
-    (REPLICAS, prop_oneof![4 => actors(), 1 => Just(7)]).prop_map(|(k, actor)| clock_get(k, actor))
+    (REPLICAS, prop_oneof![4 => actors(), 1 => Just(SILENT)]).prop_map(|(k, actor)| clock_get(k, actor))
 }
 
 /// R1: `get` returns the number of `inc` calls for an actor.
@@ -43,7 +50,7 @@ pub fn a_clock_counts_each_actor(property: &mut PropertyRunner<Script>) -> Verdi
         .cases(96)
         .forall(some(prop_oneof![increments(), reading()]), matches_reference)
         .and_then(|| {
-            let script = [clock_inc_many(0, 1, 66_000), clock_get(0, 0)];
+            let script = [clock_inc_many(WRITER, 1, PAST_U16), clock_get(WRITER, 0)];
             property.every(shrink::never([&script]), matches_reference)
         })
 }
@@ -66,14 +73,17 @@ pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdi
             )
         })
         .and_then(|| {
+            // One clock has many actors, and the other has high counts for the first two.
+            let actors = u64::from(MANY);
+            let shared = 2;
             let script = [
-                clock_inc_many(0, 1030, 1),
-                clock_inc_many(1, 2, 300),
-                clock_merge(1, 0),
-                clock_merge(0, 1),
-                clock_get(0, 1),
-                clock_get(1, 2),
-                clock_get(1, 1029),
+                clock_inc_many(WRITER, actors, 1),
+                clock_inc_many(READER, shared, PAST_U8),
+                clock_merge(READER, WRITER),
+                clock_merge(WRITER, READER),
+                clock_get(WRITER, shared - 1),
+                clock_get(READER, shared),
+                clock_get(READER, actors - 1),
             ];
             property.every(shrink::never([&script]), matches_reference)
         })
@@ -198,7 +208,10 @@ fn comparisons(compare: fn(Slot, Slot) -> Step) -> Vec<Vec<Step>> {
         script
     };
     let similar = SIMILAR.step_by(2).map(|c| (0, 0, actor(c, 0), actor(c + 1, 0)));
-    let mut scripts: Vec<_> = [(3, 1, 1, 5), (2, 255, 0, 1), (300, 1, 299, 0)]
+    let new_actor = (3, 1, 1, 5);
+    let counts_near_a_byte = (2, 255, 0, 1);
+    let many_actors = (300, 1, 299, 0);
+    let mut scripts: Vec<_> = [new_actor, counts_near_a_byte, many_actors]
         .into_iter()
         .chain(similar)
         .map(script)

@@ -10,7 +10,10 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::HISTORIES;
+use crate::judge::{HISTORIES, READER, WRITER};
+
+/// Successive numbers of updates. Their sum passes the limit of an `i8`, a `u8` and then a `u16`.
+const ROUNDS: [u32; 4] = [200, 60, 65_280, 1];
 
 const GCOUNTER: Replicas<Script> = Replicas {
     copy: gcounter_copy,
@@ -56,15 +59,25 @@ pub fn gcounter_merge_keeps_the_larger_counts(property: &mut PropertyRunner<Scri
             )
         })
         .and_then(|| {
-            let round = |count| [gcounter_inc_many(0, count), gcounter_merge(1, 0), gcounter_read(1)];
+            let round = |count| {
+                [
+                    gcounter_inc_many(WRITER, count),
+                    gcounter_merge(READER, WRITER),
+                    gcounter_read(READER),
+                ]
+            };
             property.every(
-                shrink::never([[200, 60, 1000].map(round).concat()]),
+                shrink::never([ROUNDS.map(round).concat()]),
                 illustrated(GCOUNTER, matches_reference),
             )
         })
         .and_then(|| {
-            let mut script: Vec<_> = (0..=u8::MAX).map(|name| gcounter_inc(0, name)).collect();
-            script.extend([gcounter_inc(1, 0), gcounter_merge(1, 0), gcounter_read(1)]);
+            let mut script: Vec<_> = (0..=u8::MAX).map(|name| gcounter_inc(WRITER, name)).collect();
+            script.extend([
+                gcounter_inc(READER, 0),
+                gcounter_merge(READER, WRITER),
+                gcounter_read(READER),
+            ]);
             property.every(vec![script], matches_reference)
         })
 }
@@ -120,15 +133,25 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
             )
         })
         .and_then(|| {
-            let round = |count| [pncounter_dec_many(0, count), pncounter_merge(1, 0), pncounter_read(1)];
+            let round = |count| {
+                [
+                    pncounter_dec_many(WRITER, count),
+                    pncounter_merge(READER, WRITER),
+                    pncounter_read(READER),
+                ]
+            };
             property.every(
-                shrink::never([[200, 60, 65_280, 1].map(round).concat()]),
+                shrink::never([ROUNDS.map(round).concat()]),
                 illustrated(PNCOUNTER, matches_reference),
             )
         })
         .and_then(|| {
-            let mut script: Vec<_> = (0..=u8::MAX).map(|name| pncounter_inc(0, name)).collect();
-            script.extend([pncounter_inc(1, 0), pncounter_merge(1, 0), pncounter_read(1)]);
+            let mut script: Vec<_> = (0..=u8::MAX).map(|name| pncounter_inc(WRITER, name)).collect();
+            script.extend([
+                pncounter_inc(READER, 0),
+                pncounter_merge(READER, WRITER),
+                pncounter_read(READER),
+            ]);
             property.every(vec![script], matches_reference)
         })
 }

@@ -1,9 +1,17 @@
 //! Fixed scripts for documents: similar keys, extreme values and long histories.
 
-use ex17_protocol::{Datum, Script, Step, steps::*};
+use ex17_protocol::{Datum, Response, Script, Step, steps::*};
 use judge::generators::related_names;
+use judge::replicas::histories::OLD;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use runner::Protocol;
+
+use crate::judge::{MANY, READER, WRITER};
+
+/// The number of keys among the writes of [`long_log`]: more than a `u8` counts.
+const LOGGED_KEYS: u32 = 260;
+/// The depth of the most deeply nested value.
+const DEPTH: usize = 40;
 
 /// Returns a script that writes many similar keys, reading each before and afterwards.
 pub fn similar_keys(put: fn(String, u32) -> Step, get: fn(String) -> Step) -> Vec<Step> {
@@ -20,9 +28,9 @@ pub fn similar_keys(put: fn(String, u32) -> Step, get: fn(String) -> Step) -> Ve
 /// Returns a script that reads an old key of an `AutoCommit` after many other writes.
 pub fn long_log(read: Step) -> Vec<Step> {
     vec![
-        commit_put(0, "x".into(), 1),
-        commit_put(0, "x".into(), 2),
-        commit_put_many(0, 1100, 260),
+        commit_put(WRITER, "x".into(), 1),
+        commit_put(WRITER, "x".into(), 2),
+        commit_put_many(WRITER, MANY, LOGGED_KEYS),
         read,
     ]
 }
@@ -39,10 +47,10 @@ pub fn check_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
         Datum::Int(0),
     ];
     values.extend([0.0, -0.0, 1e-300, 0.1, f64::MAX, f64::INFINITY, f64::NAN].map(Datum::Float));
-    values.extend([" a\0🦀 ".to_owned(), "é".repeat(1100), String::new()].map(Datum::String));
+    values.extend([" a\0🦀 ".to_owned(), "é".repeat(MANY as usize), String::new()].map(Datum::String));
     values.extend([map("a"), map("b"), Datum::Map([].into())]);
     values.extend([2, 300, 0].map(|length| Datum::List(vec![Datum::Null; length])));
-    values.push((0..40).fold(Datum::Int(1), |inner, _| Datum::List(vec![inner])));
+    values.push((0..DEPTH).fold(Datum::Int(1), |inner, _| Datum::List(vec![inner])));
     values.windows(2).fold(Verdict::Passed, |verdict, pair| {
         let x = || "x".to_owned();
         let mut script = Vec::new();
@@ -60,25 +68,77 @@ pub fn check_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
     })
 }
 
-/// Helper: checks that a merged write replaces the receiver's value whole, whatever its kind.
-pub fn check_merged_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
-    let map = |key: &str| Datum::Map([(key.to_owned(), Datum::Null)].into());
-    let values = [
+/// Returns values that a write could combine with their predecessors instead of replacing them.
+fn successive_values() -> [Datum; 6] {
+    let map = |key: &str| Datum::Map([(key.to_owned(), Datum::Int(1))].into());
+    [
         map("a"),
         map("b"),
         Datum::Null,
-        Datum::List(vec![Datum::Null]),
+        Datum::List(vec![Datum::Int(1)]),
+        Datum::List(vec![Datum::Int(2)]),
         Datum::List(Vec::new()),
-    ];
+    ]
+}
+
+/// Helper: checks that a write to an `AutoCommit` replaces the old value whole, whatever its kind.
+pub fn check_committed_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = successive_values().map(|value| commit_hold(WRITER, "x".into(), value));
+    property.every(shrink::never([script]), shows_no_replaced_value)
+}
+
+/// Helper: checks that a merged write replaces the receiver's value whole, whatever its kind.
+pub fn check_merged_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
     let round = |value| {
         [
-            document_hold(0, "x".into(), value),
-            document_merge(0, 1),
-            document_merge(1, 0),
-            document_held(1, "x".into()),
+            document_hold(WRITER, "x".into(), value),
+            document_merge(WRITER, READER),
+            document_merge(READER, WRITER),
+            document_held(READER, "x".into()),
         ]
     };
-    property.every(shrink::never([values.map(round).concat()]), prints_like_reference)
+    let script = successive_values().map(round).concat();
+    property.every(shrink::never([script]), shows_no_replaced_value)
+}
+
+/// Compares with the reference, but accepts a refused write, and a `Null` that reads as absent.
+fn shows_no_replaced_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+        let is_harmless = match actual {
+            Response::commit_hold(None) => true,
+            Response::document_held(None) => *expected == Response::document_held(Some(Datum::Null)),
+            _ => false,
+        };
+        ensure!(is_harmless || actual == expected, case.wrong_response(at));
+    }
+    Ok(())
+}
+
+/// Returns pairs of values that an inexact comparison takes for equal.
+pub fn close_values() -> Vec<(Datum, Datum)> {
+    let list = |value| Datum::List(vec![Datum::Int(0), value]);
+    let map = |key: &str, value| Datum::Map([(key.to_owned(), Datum::Int(value))].into());
+    vec![
+        (Datum::Int(1), Datum::Float(1.0)),
+        (Datum::Int(1), Datum::String("1".into())),
+        (Datum::Int(i64::MAX), Datum::Int(i64::MAX - 1)),
+        (Datum::Float(0.25), Datum::Float(0.5)),
+        (Datum::Float(f64::NAN), Datum::Float(1.0)),
+        (list(Datum::Int(1)), list(Datum::Int(2))),
+        (map("a", 1), map("a", 2)),
+        (map("a", 1), map("b", 1)),
+    ]
+}
+
+/// Returns the steps by which two documents exchange their states, and then read the key `x`.
+pub fn exchange() -> [Step; 5] {
+    [
+        document_copy(WRITER, OLD),
+        document_merge(WRITER, READER),
+        document_merge(READER, OLD),
+        document_held(WRITER, "x".into()),
+        document_held(READER, "x".into()),
+    ]
 }
 
 /// Compares responses as text, which distinguishes `0.0` from `-0.0`.

@@ -6,11 +6,14 @@ use ex17_protocol::{Datum, Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
 use proptest::{collection::btree_map, collection::vec, prelude::*, sample::select};
 
-use crate::judge::HISTORIES;
-use crate::judge::document_cases::{check_merged_overwrites, check_overwrites, long_log, similar_keys};
+use crate::judge::document_cases::{
+    check_committed_overwrites, check_merged_overwrites, check_overwrites, close_values, exchange, long_log,
+    similar_keys,
+};
+use crate::judge::{HISTORIES, MANY, READER, THIRD, WRITER};
 
 const KEYS: [&str; 2] = ["x", "y"];
 const DOCUMENT: Replicas<Script> = Replicas {
@@ -62,7 +65,8 @@ pub fn accepted_puts_are_read_back(property: &mut PropertyRunner<Script>) -> Ver
     let verdict = property
         .cases(32)
         .forall(script, predicate)
-        .and_then(|| property.every(vec![keys, long_log(commit_get(0, "x".into()))], predicate));
+        .and_then(|| property.every(vec![keys, long_log(commit_get(WRITER, "x".into()))], predicate))
+        .and_then(|| check_committed_overwrites(property));
     let progress = Progress::new(&[commit_put(0, "x".into(), 1)], "`put` fails", |response| {
         *response == Response::commit_put(true)
     });
@@ -227,44 +231,48 @@ pub fn concurrent_values_of_every_kind_have_one_winner(property: &mut PropertyRu
         1 => (list(leaf()), list(leaf())),
         1 => (map(leaf()), map(leaf())),
     ];
-    let x = || "x".to_owned();
-    let script = script.prop_map(move |(one, other)| vec![document_hold(0, x(), one), document_hold(1, x(), other)]);
-    let message = MESSAGES.start;
-    let ending = [
-        document_copy(0, message),
-        document_merge(0, 1),
-        document_merge(1, message),
-        document_held(0, x()),
-        document_held(1, x()),
-    ];
-    property.cases(160).forall(with_suffix(script, &ending), |case| {
-        let (mut written, mut shown) = (Vec::new(), None);
-        for (at, step, response) in case.steps() {
-            match (step, response) {
-                (Step::document_hold { value, .. }, _) => written.push(value),
-                (Step::document_held { .. }, Response::document_held(value)) => {
-                    if let Some(shown) = shown
-                        && shown != value
-                    {
-                        return Err(Violation::new(
-                            at,
-                            "the same value as on the other document",
-                            "a different value",
-                        ));
-                    }
-                    if value
-                        .as_ref()
-                        .map_or(!written.is_empty(), |value| !written.contains(&value))
-                    {
-                        return Err(Violation::new(at, format!("one of {written:?}"), format!("{value:?}")));
-                    }
-                    shown = Some(value);
-                }
-                _ => {}
+    let writes = |(one, other)| {
+        vec![
+            document_hold(WRITER, "x".into(), one),
+            document_hold(READER, "x".into(), other),
+        ]
+    };
+    let ending = exchange();
+    let close = close_values()
+        .into_iter()
+        .map(|pair| [writes(pair), ending.to_vec()].concat());
+
+    property
+        .cases(160)
+        .forall(with_suffix(script.prop_map(writes), &ending), has_one_winner)
+        .and_then(|| property.every(shrink::never(close), has_one_winner))
+}
+
+/// Checks that all reads show the same one of the written values. A `Null` may read as absent.
+fn has_one_winner(case: &Case<'_, Script>) -> Result<(), Violation> {
+    // Values are compared as text, because NaN differs from itself.
+    let mut written = Vec::new();
+    let mut winner = None;
+
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::document_hold { value, .. }, _) => written.push(format!("{value:?}")),
+            (_, Response::document_held(value)) if !written.is_empty() => {
+                let shown = format!("{:?}", value.as_ref().unwrap_or(&Datum::Null));
+                let first = winner.get_or_insert_with(|| shown.clone());
+                ensure!(
+                    *first == shown,
+                    Violation::new(at, "the same value as on the other document", "a different value")
+                );
+                ensure!(
+                    written.contains(&shown),
+                    Violation::new(at, format!("one of {}", written.join(", ")), format!("{value:?}"))
+                );
             }
+            _ => {}
         }
-        Ok(())
-    })
+    }
+    Ok(())
 }
 
 /// R17: a later write wins even if writes come faster than the clock advances.
@@ -287,16 +295,17 @@ pub fn later_write_wins_within_one_clock_tick(property: &mut PropertyRunner<Scri
             Ok(())
         })
         .and_then(|| {
+            // A single write must replace thousands of observed ones.
             let script = [
-                document_put_many(1, 1030, 1030),
-                document_put_many(1, 3100, 1),
-                document_merge(2, 1),
-                document_merge(0, 2),
-                document_count(0, 1030),
-                document_get(0, "0".into()),
-                document_put(0, "0".into(), 7),
-                document_merge(1, 0),
-                document_get(1, "0".into()),
+                document_put_many(WRITER, MANY, MANY),
+                document_put_many(WRITER, 3 * MANY, 1),
+                document_merge(THIRD, WRITER),
+                document_merge(READER, THIRD),
+                document_count(READER, MANY),
+                document_get(READER, "0".into()),
+                document_put(READER, "0".into(), 0),
+                document_merge(WRITER, READER),
+                document_get(WRITER, "0".into()),
             ];
             property.every(shrink::never([&script]), illustrated(DOCUMENT, matches_reference))
         })
@@ -316,15 +325,15 @@ pub fn documents_converge(property: &mut PropertyRunner<Script>) -> Verdict {
 pub fn default_documents_agree(property: &mut PropertyRunner<Script>) -> Verdict {
     let x = || "x".to_owned();
     let script = vec![
-        document_default(0),
-        document_default(1),
-        document_put(0, x(), 1),
-        document_put(1, x(), 2),
-        document_copy(0, OLD),
-        document_merge(0, 1),
-        document_merge(1, OLD),
-        document_get(0, x()),
-        document_get(1, x()),
+        document_default(WRITER),
+        document_default(READER),
+        document_put(WRITER, x(), 1),
+        document_put(READER, x(), 2),
+        document_copy(WRITER, OLD),
+        document_merge(WRITER, READER),
+        document_merge(READER, OLD),
+        document_get(WRITER, x()),
+        document_get(READER, x()),
     ];
     // Repeated, because the wall clock may advance between the writes and avoid the tie.
     property.every(vec![script; 16], illustrated(DOCUMENT, explained_by_one_order))

@@ -9,6 +9,11 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::{MANY, READER, WRITER};
+
+/// The number of elements that both large sets have.
+const SHARED: u32 = 70;
+
 const VALUES: [&str; 3] = ["x", "X", "y"];
 const GSET: Replicas<Script> = Replicas {
     copy: gset_copy,
@@ -43,12 +48,12 @@ pub fn a_gset_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Ve
         .forall(some(prop_oneof![adding(0..2), read]), matches_reference)
         .and_then(|| {
             let script = [
-                gset_add_many(0, 1030),
-                gset_add_many(1, 70),
-                gset_add(1, "x".into()),
-                gset_merge(1, 0),
-                gset_len(1),
-                gset_values(1),
+                gset_add_many(WRITER, MANY),
+                gset_add_many(READER, SHARED),
+                gset_add(READER, "x".into()),
+                gset_merge(READER, WRITER),
+                gset_len(READER),
+                gset_values(READER),
             ];
             property.every(shrink::never([&script]), matches_reference)
         })
@@ -58,10 +63,10 @@ pub fn a_gset_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Ve
 pub fn gset_merge_is_union(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = some(prop_oneof![2 => GSET.among(REPLICAS, adding(REPLICAS)), 1 => query(REPLICAS)]);
     let large = [
-        gset_add_many(0, 1030),
-        gset_add_many(1, 70),
-        gset_merge(1, 0),
-        gset_count(1, 1030),
+        gset_add_many(WRITER, MANY),
+        gset_add_many(READER, SHARED),
+        gset_merge(READER, WRITER),
+        gset_count(READER, MANY),
     ];
     property
         .cases(128)

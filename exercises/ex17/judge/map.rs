@@ -11,7 +11,12 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::HISTORIES;
+use crate::judge::{HISTORIES, READER, WRITER};
+
+/// The number of keys of a large map: more than a `u8` counts.
+const LARGE: u32 = 300;
+/// The number of those keys that the other map has too.
+const SHARED: u32 = 270;
 
 const MAP: Replicas<Script> = Replicas {
     copy: map_copy,
@@ -79,10 +84,10 @@ pub fn map_get_mut_changes_the_stored_value(property: &mut PropertyRunner<Script
 pub fn map_keys_lists_each_inserted_key_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = some(prop_oneof![2 => MAP.among(REPLICAS, inserting(REPLICAS)), 1 => REPLICAS.prop_map(map_keys)]);
     let large = [
-        map_insert_many(0, 300),
-        map_insert_many(1, 270),
-        map_merge(1, 0),
-        map_keys(1),
+        map_insert_many(WRITER, LARGE),
+        map_insert_many(READER, SHARED),
+        map_merge(READER, WRITER),
+        map_keys(READER),
     ];
     property
         .cases(96)
@@ -100,13 +105,13 @@ pub fn maps_merge_key_by_key(property: &mut PropertyRunner<Script>) -> Verdict {
         .forall(script, illustrated(MAP, matches_reference))
         .and_then(|| {
             let script = [
-                map_insert_many(0, 300),
-                map_insert_many(1, 270),
-                map_merge(1, 0),
-                map_count(1, 300),
-                map_get(1, "0".into()),
-                map_get(1, "269".into()),
-                map_get(1, "299".into()),
+                map_insert_many(WRITER, LARGE),
+                map_insert_many(READER, SHARED),
+                map_merge(READER, WRITER),
+                map_count(READER, LARGE),
+                map_get(READER, "0".into()),
+                map_get(READER, (SHARED - 1).to_string()),
+                map_get(READER, (LARGE - 1).to_string()),
             ];
             property.every(shrink::never([&script]), matches_reference)
         })

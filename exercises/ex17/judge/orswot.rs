@@ -9,7 +9,10 @@ use judge::replicas::{self, Presence, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::HISTORIES;
+use crate::judge::{HISTORIES, MANY, READER, THIRD, WRITER};
+
+/// More additions of one element than a `u8` counts.
+const REPEATS: usize = 260;
 
 const ORSWOT: Replicas<Script> = Replicas {
     copy: orswot_copy,
@@ -71,15 +74,16 @@ pub fn orswot_add_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
         .forall(script, illustrated(ORSWOT, observed_remove))
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, [insert_key, remove_key], observed_remove))
         .and_then(|| {
-            let mut script = vec![insert_key(0, 0, 0); 260];
+            let add = orswot_add(WRITER, "x".into(), 0);
+            let mut script = vec![add.clone(); REPEATS];
             script.extend([
-                orswot_merge(1, 0),
-                remove_key(1, 0, 0),
-                orswot_merge(1, 0),
-                orswot_contains(1, "x".into()),
-                insert_key(0, 0, 0),
-                orswot_merge(1, 0),
-                orswot_contains(1, "x".into()),
+                orswot_merge(READER, WRITER),
+                orswot_remove(READER, "x".into()),
+                orswot_merge(READER, WRITER),
+                query(READER),
+                add,
+                orswot_merge(READER, WRITER),
+                query(READER),
             ]);
             property.every(vec![script], illustrated(ORSWOT, observed_remove))
         })
@@ -98,7 +102,7 @@ pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRun
         .forall(some_meetings(step, meetings), illustrated(ORSWOT, observed_remove))
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, [insert_key, remove_key], observed_remove))
         .and_then(|| {
-            let script = long_history(|c| orswot_count(c, 1030));
+            let script = long_history(|c| orswot_count(c, MANY));
             property.every(shrink::never([&script]), illustrated(ORSWOT, matches_reference))
         })
 }
@@ -121,19 +125,21 @@ pub fn merged_orswot_lists_each_element_once(property: &mut PropertyRunner<Scrip
 
 /// Returns a script in which an old state arrives after the removal of many elements.
 fn long_history(read: fn(Slot) -> Step) -> Vec<Step> {
+    let kept = 2;
+    let added_again = 2;
     vec![
-        orswot_add_many(0, 1030),
-        orswot_copy(0, OLD),
-        orswot_merge(1, 0),
-        read(1),
-        orswot_remove_many(1, 1028),
-        orswot_merge(2, 1),
-        orswot_merge(2, OLD),
-        read(2),
-        orswot_add_many(0, 2),
-        orswot_merge(0, 2),
-        orswot_merge(0, OLD),
-        read(0),
+        orswot_add_many(WRITER, MANY),
+        orswot_copy(WRITER, OLD),
+        orswot_merge(READER, WRITER),
+        read(READER),
+        orswot_remove_many(READER, MANY - kept),
+        orswot_merge(THIRD, READER),
+        orswot_merge(THIRD, OLD),
+        read(THIRD),
+        orswot_add_many(WRITER, added_again),
+        orswot_merge(WRITER, THIRD),
+        orswot_merge(WRITER, OLD),
+        read(WRITER),
     ]
 }
 

@@ -9,6 +9,9 @@ use judge::replicas::{self, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::Index};
 
+/// More concurrent writes than a mask of 64 bits holds.
+const MANY_AUTHORS: u8 = 66;
+
 const REGISTER: Replicas<Script> = Replicas {
     copy: mvreg_copy,
     merge: mvreg_merge,
@@ -175,8 +178,8 @@ pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Scr
         .forall(script, illustrated(REGISTER, latest))
         .and_then(|| {
             let mut scripts = fixed_scripts(|c, write| vec![mvreg_set(c, write), mvreg_merge(0, c), mvreg_read(0)]);
-            let mut wide: Vec<_> = (0..66)
-                .map(|author| mvreg_set(author % 3, vec![(author.into(), 1)]))
+            let mut wide: Vec<_> = (0..MANY_AUTHORS)
+                .map(|author| mvreg_set(author % REPLICAS.end, vec![(author.into(), 1)]))
                 .collect();
             wide.extend([mvreg_merge(0, 1), mvreg_merge(0, 2), mvreg_read(0)]);
             scripts.push(wide);
@@ -197,7 +200,10 @@ pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
 /// Returns scripts of concurrent writes followed by one that replaces them all. `deliver` receives
 /// a slot other than 0 and the clock of a write.
 fn fixed_scripts(deliver: fn(Slot, Vec<(u64, u64)>) -> Vec<Step>) -> Vec<Vec<Step>> {
-    let mut groups = vec![vec![(1, 1), (2, 255)], (1..19).map(|author| (author, 1)).collect()];
+    // Each write of a group is an author and its count.
+    let count_near_a_byte = vec![(1, 1), (2, u64::from(u8::MAX))];
+    let over_sixteen_authors = (1..19).map(|author| (author, 1)).collect();
+    let mut groups = vec![count_near_a_byte, over_sixteen_authors];
     groups.extend(SIMILAR.step_by(2).map(|c| vec![(actor(c, 0), 1), (actor(c + 1, 0), 1)]));
     let script = |group: Vec<(u64, u64)>| {
         let mut last = group.clone();

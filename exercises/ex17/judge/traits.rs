@@ -1,10 +1,17 @@
 //! Checks of `OpCrdt` and `CustomCrdt`.
 
-use ex17_protocol::{Script, Slot, Step, steps::*};
+use ex17_protocol::{Script, Slot, Step, actor, steps::*};
 use judge::generators::boundary_values;
 use judge::replicas::traffic::{REPLICAS, pairs, some};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
+
+use crate::judge::{READER, WRITER};
+
+/// An actor that no replica of a fixed script writes as.
+const REMOTE: u64 = 7;
+/// Room below `u64::MAX` for a counter's own increments.
+const HEADROOM: u64 = 8;
 
 /// Generates an operation of a remote actor.
 fn counter_operation(counters: impl Strategy<Value = Slot>) -> impl Strategy<Value = Step> {
@@ -28,17 +35,21 @@ pub fn counter_operations_commute_and_are_idempotent(property: &mut PropertyRunn
     let script = some(prop_oneof![3 => counter_operation(0..2_u8), 1 => own, 2 => read]);
     property.cases(128).forall(script, matches_reference).and_then(|| {
         let script = |n| {
-            let steps = [1, n - 1, n, n, 1, 0].map(|count| gcounter_apply(0, 7, count));
+            let steps = [1, n - 1, n, n, 1, 0].map(|count| gcounter_apply(WRITER, REMOTE, count));
             // The counter's own operation comes back to it between two increments.
-            let own = [gcounter_inc(0, 0), gcounter_apply(0, 1, 1), gcounter_inc(0, 0)];
+            let own = [
+                gcounter_inc(WRITER, 0),
+                gcounter_apply(WRITER, actor(WRITER, 0), 1),
+                gcounter_inc(WRITER, 0),
+            ];
             steps
                 .into_iter()
                 .chain(own)
-                .flat_map(|step| [step, gcounter_read(0)])
+                .flat_map(|step| [step, gcounter_read(WRITER)])
                 .collect()
         };
         property.every(
-            boundary_values(1..=u64::MAX - 8).into_iter().map(script),
+            boundary_values(1..=u64::MAX - HEADROOM).into_iter().map(script),
             matches_reference,
         )
     })
@@ -64,10 +75,10 @@ pub fn merge_includes_applied_operations(property: &mut PropertyRunner<Script>) 
         .and_then(|| {
             let script = |n| {
                 vec![
-                    gcounter_apply(0, 7, n),
-                    gcounter_apply(1, 7, n - 1),
-                    gcounter_merge(1, 0),
-                    gcounter_read(1),
+                    gcounter_apply(WRITER, REMOTE, n),
+                    gcounter_apply(READER, REMOTE, n - 1),
+                    gcounter_merge(READER, WRITER),
+                    gcounter_read(READER),
                 ]
             };
             property.every(boundary_values(1..=u64::MAX).into_iter().map(script), matches_reference)
