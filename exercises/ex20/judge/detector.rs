@@ -1,6 +1,7 @@
 //! The failure detector. Generated silences are whole hours; fixed ones test limits in
 //! milliseconds.
 
+use crate::judge::check_unless_panic;
 use ex20_protocol::{Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
@@ -8,6 +9,60 @@ use proptest::{collection::vec, prelude::*};
 
 /// A node must be dead once its silence is this many times the limit.
 const MAX_DELAY_FACTOR: u64 = 10;
+
+/// A time in milliseconds that becomes 100 in 32 bits.
+const WRAPS_IN_U32: u64 = (1 << 32) + 100;
+
+/// The fields of a detector, with times in hours.
+#[derive(Clone, Copy)]
+struct Settings {
+    timeout: u8,
+    interval: u8,
+    threshold: u8,
+}
+
+impl Settings {
+    /// Returns a query about a node that has been silent for `silence` hours.
+    fn ask(self, silence: u8) -> Step {
+        alive_by(self.timeout, self.interval, self.threshold, 0, silence)
+    }
+}
+
+const TIMEOUT_DECIDES: Settings = Settings {
+    timeout: 9,
+    interval: 1,
+    threshold: 2,
+};
+const HEARTBEATS_DECIDE: Settings = Settings {
+    timeout: 2,
+    interval: 3,
+    threshold: 3,
+};
+const NO_INTERVAL: Settings = Settings {
+    interval: 0,
+    threshold: 3,
+    ..TIMEOUT_DECIDES
+};
+const NO_THRESHOLD: Settings = Settings {
+    interval: 20,
+    threshold: 0,
+    ..TIMEOUT_DECIDES
+};
+const NO_TIMEOUT: Settings = Settings {
+    timeout: 0,
+    ..HEARTBEATS_DECIDE
+};
+const NO_LIMIT: Settings = Settings {
+    timeout: 0,
+    interval: 1,
+    threshold: 0,
+};
+
+/// Silences in hours, around the limit of nine hours that all these settings but the last give.
+const JUST_BEFORE: u8 = 8;
+const AT_THE_LIMIT: u8 = 9;
+const JUST_AFTER: u8 = 10;
+const LONG_AFTER: u8 = 200;
 
 /// R8: `new(t)` sets a timeout of `t` ms, an interval of a third of that, and a threshold of 3.
 pub fn new_detector_has_default_interval_and_threshold(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -46,28 +101,46 @@ pub fn new_detector_has_default_interval_and_threshold(property: &mut PropertyRu
 pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.cases(16).forall(vec(new_detector_query(), 1..6), is_safe);
     let scripts = [900, 1500, 70_000].map(|timeout| {
-        [0, timeout - 50, MAX_DELAY_FACTOR * timeout, (1 << 32) + 100].map(|silence| alive_ms(timeout, silence))
+        [0, timeout - 50, MAX_DELAY_FACTOR * timeout, WRAPS_IN_U32].map(|silence| alive_ms(timeout, silence))
     });
+    let extremes = [
+        alive_ahead(1000),
+        alive_ms(WRAPS_IN_U32, 1000),
+        alive_ms(u64::MAX, 1000),
+    ];
     verdict
         .and_then(|| check_limits(property, scripts, is_safe))
-        .and_then(|| property.every(shrink::by_steps([vec![alive_ahead(1000)]]), is_safe))
+        .and_then(|| check_unless_panic(property, extremes.map(|step| vec![step]), is_safe))
 }
 
 /// R8: after the timeout, a node is alive until it has missed `suspicion_threshold` heartbeats.
 pub fn node_is_alive_until_the_missed_heartbeat_threshold(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.cases(48).forall(vec(short_timeout_query(), 1..6), is_safe);
     let scripts = [(100_000, 4), (900_000, 1), (900_000, 257)].map(missed_beats);
+    let extremes = [around_the_limit(NO_TIMEOUT), missed_beats((10_000, 65_537)).to_vec()];
     verdict
         .and_then(|| check_limits(property, scripts, is_safe))
-        .and_then(|| property.every(shrink::by_steps([vec![alive_by(1, 1, 2, 0, 100)]]), is_safe))
+        .and_then(|| property.every(shrink::by_steps([around_the_limit(HEARTBEATS_DECIDE)]), is_safe))
+        .and_then(|| check_unless_panic(property, extremes, is_safe))
 }
 
 /// R8: a node that has missed `suspicion_threshold` heartbeats is alive until the timeout.
 pub fn node_is_alive_until_the_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.cases(40).forall(vec(long_timeout_query(), 1..6), is_safe);
     // Earlier answers about the same node must not matter.
-    let fixed = [0, 10, 8, 200, 200, 200, 0].map(|silence| alive_by(9, 1, 2, 0, silence));
-    verdict.and_then(|| property.every(shrink::by_steps([fixed.into()]), is_safe))
+    let silences = [0, JUST_AFTER, JUST_BEFORE, LONG_AFTER, LONG_AFTER, LONG_AFTER, 0];
+    let fixed = silences.map(|silence| TIMEOUT_DECIDES.ask(silence));
+    let extremes = [NO_INTERVAL, NO_THRESHOLD].map(around_the_limit);
+    verdict
+        .and_then(|| property.every(shrink::by_steps([fixed.into()]), is_safe))
+        .and_then(|| check_unless_panic(property, extremes, is_safe))
+}
+
+/// Returns queries about a node that must be alive, and then about one that must be dead.
+fn around_the_limit(settings: Settings) -> Vec<Step> {
+    [0, JUST_BEFORE, LONG_AFTER]
+        .map(|silence| settings.ask(silence))
+        .to_vec()
 }
 
 /// Generates a liveness query for a detector with default settings.
@@ -99,9 +172,10 @@ fn long_timeout_query() -> impl Strategy<Value = Step> {
 /// R8: a node is dead as soon as its silence reaches both limits, and no sooner, even with zero,
 /// very small or very large settings.
 pub fn node_is_dead_exactly_when_both_limits_are_reached(property: &mut PropertyRunner<Script>) -> Verdict {
-    let hours = [(9, 1, 2), (2, 3, 3), (9, 0, 3), (9, 20, 0), (0, 1, 0)].map(|(timeout, interval, threshold)| {
-        [0, 9, 8, 30, 0]
-            .map(|silence| alive_by(timeout, interval, threshold, 0, silence))
+    let settings = [TIMEOUT_DECIDES, HEARTBEATS_DECIDE, NO_INTERVAL, NO_THRESHOLD, NO_LIMIT];
+    let hours = settings.map(|settings| {
+        [0, AT_THE_LIMIT, JUST_BEFORE, LONG_AFTER, 0]
+            .map(|silence| settings.ask(silence))
             .to_vec()
     });
     let timeouts = [2, 900, 1500]
@@ -200,7 +274,7 @@ fn check_answers(case: &Case<'_, Script>, factor: u64) -> Result<(), Violation> 
             continue;
         };
         let is_wrong = if *alive {
-            silence >= limit * factor
+            silence >= limit.saturating_mul(factor)
         } else {
             silence < limit
         };

@@ -1,6 +1,6 @@
 //! The network: rates, latencies and deadlines.
 
-use crate::judge::{TICKS, check_frequency};
+use crate::judge::{TICKS, check_frequency, check_unless_panic};
 use ex20_protocol::{Delivery, Response, Script, Step, Tally, steps::*};
 use judge::generators::{boundary_values, long_lengths};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
@@ -95,8 +95,14 @@ pub fn check_each_step(
     })
 }
 
-fn lossless(min: u64, max: u64) -> Step {
+/// Sets the bounds of the latency, in milliseconds, of a network without faults.
+pub fn lossless(min: u64, max: u64) -> Step {
     network(0.0, 0.0, min, max)
+}
+
+/// Sets the rates of loss and of partitions of a network without latency.
+pub fn instant(loss: f64, cut: f64) -> Step {
+    network(loss, cut, 0, 0)
 }
 
 /// R4, R5: `reliable()` and `unreliable()` have the rates and latencies of the statement.
@@ -137,14 +143,13 @@ pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Scr
         ]
     };
     let scripts = [0, 19].map(|latency| rates.map(|rates| script(latency, rates)));
-    let verdict = property.every(scripts.concat(), |case| {
-        check_each_step(case, |at, network, _, response| match response {
-            Response::traffic(tally) if network.arrival_rate() == 0.0 && tally.arrived + tally.changed > 0 => {
-                Err(Violation::new(at, "no message arrives", format!("{tally:?}")))
-            }
-            _ => Ok(()),
-        })
-    });
+    let certain = [instant(1.0, 0.0), instant(0.0, 1.0)];
+    let extremes = [traffic(20), traffic_with_timeout(20)]
+        .map(|sending| certain.clone().map(|settings| vec![settings, sending.clone()]));
+
+    let verdict = property
+        .every(scripts.concat(), loses_what_it_must)
+        .and_then(|| check_unless_panic(property, extremes.concat(), loses_what_it_must));
     let progress = Progress::new(
         &[lossless(1, 20), traffic(20)],
         "no message arrives",
@@ -153,10 +158,22 @@ pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Scr
     property.require_progress(verdict, progress)
 }
 
+/// The property that no message arrives while its loss is certain.
+fn loses_what_it_must(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_each_step(case, |at, network, _, response| match response {
+        Response::traffic(tally) | Response::traffic_with_timeout(tally)
+            if network.arrival_rate() == 0.0 && tally.arrived + tally.changed > 0 =>
+        {
+            Err(Violation::new(at, "no message arrives", format!("{tally:?}")))
+        }
+        _ => Ok(()),
+    })
+}
+
 /// R4: new simulators do not repeat each other's random draws.
 pub fn new_networks_draw_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     // Independent draws give three equal results once in 2^64 times.
-    let script = [vec![network(0.5, 0.0, 0, 0)], vec![new_network_traffic(); 3]].concat();
+    let script = [vec![instant(0.5, 0.0)], vec![new_network_traffic(); 3]].concat();
     property.every(shrink::never([&script]), |case| {
         let responses = Vec::from_iter(case.steps().skip(1).map(|(_, _, response)| response));
         if responses.windows(2).any(|pair| pair[0] != pair[1]) {
@@ -178,18 +195,18 @@ fn check_rate(property: &mut PropertyRunner<Script>, settings: fn(f64) -> Step) 
 
 /// R4: without partitions, each message is lost with probability `packet_loss_rate`.
 pub fn packet_loss_matches_the_configured_rate(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_rate(property, |rate| network(rate, 0.0, 0, 0))
+    check_rate(property, |rate| instant(rate, 0.0))
 }
 
 /// R4: without losses, each message is cut off with probability `partition_probability`.
 pub fn partitions_match_the_configured_rate(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_rate(property, |rate| network(0.0, rate, 0, 0))
+    check_rate(property, |rate| instant(0.0, rate))
 }
 
 /// R4: loss and partition are decided by two independent draws.
 pub fn loss_and_partition_are_drawn_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     let rates = [(0.5, 0.5), (0.3, 0.6), (0.6, 0.3)];
-    let scripts = rates.map(|(loss, cut)| vec![network(loss, cut, 0, 0), traffic(2 * DRAWS)]);
+    let scripts = rates.map(|(loss, cut)| vec![instant(loss, cut), traffic(2 * DRAWS)]);
     property.every(scripts, follows_rates)
 }
 
@@ -405,15 +422,16 @@ pub fn send_with_timeout_times_out_at_the_deadline(property: &mut PropertyRunner
         .forall(vec(round, 1..4).prop_map(|rounds| rounds.concat()), meets_deadlines)
         .and_then(|| property.every(edges, meets_deadlines));
     // With the deadline halfway between the bounds, both outcomes must occur.
+    let calls = 70;
     for (min, max) in [(100, 900), (900, 100)] {
-        let script = [vec![lossless(min, max)], vec![within(500); 70]].concat();
+        let script = [vec![lossless(min, max)], vec![within((min + max) / 2); calls]].concat();
         verdict = verdict.and_then(|| {
             property.every(shrink::never([&script]), |case| {
                 meets_deadlines(case)?;
                 let late = case
                     .steps()
                     .filter(|(_, _, response)| matches!(response, Response::within((Delivery::Timeout, _))));
-                check_frequency(70, "calls time out", late.count() as u32, 70, 0.5)
+                check_frequency(calls, "calls time out", late.count() as u32, calls as u32, 0.5)
             })
         });
     }
@@ -424,8 +442,7 @@ pub fn send_with_timeout_times_out_at_the_deadline(property: &mut PropertyRunner
 pub fn send_with_timeout_returns_network_errors(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [(1.0, 0.0), (0.0, 1.0)]
         .map(|(loss, cut)| vec![network(loss, cut, 50, 50), within(1000), within(60), within(20)]);
-    let rates =
-        [(0.5, 0.0), (0.0, 0.5)].map(|(loss, cut)| vec![network(loss, cut, 0, 0), traffic_with_timeout(DRAWS / 2)]);
+    let rates = [(0.5, 0.0), (0.0, 0.5)].map(|(loss, cut)| vec![instant(loss, cut), traffic_with_timeout(DRAWS / 2)]);
     property
         .every(scripts, meets_deadlines)
         .and_then(|| property.every(rates, follows_rates))

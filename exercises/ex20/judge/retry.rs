@@ -1,6 +1,6 @@
 //! Retries and backoff. Time is virtual, so delays are exact up to the timer's rounding.
 
-use crate::judge::{TICKS, check_frequency, network};
+use crate::judge::{TICKS, check_frequency, check_unless_panic, network};
 use ex20_protocol::{Attempt, Response, RetryLog, Script, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
@@ -9,6 +9,22 @@ use std::ops::RangeInclusive;
 
 /// The longest wait without jitter, in milliseconds.
 const MAX_BACKOFF_MS: u64 = 60_000;
+
+/// Values of `backoff_base_ms`.
+const NO_BACKOFF: u64 = 0;
+const SHORT_BACKOFF: u64 = 10;
+const DEFAULT_BACKOFF: u64 = 100;
+
+/// Durations of one call, in milliseconds.
+const INSTANT: u32 = 0;
+const BRIEF: u32 = 5;
+const SECOND: u32 = 1000;
+const OVER_A_MINUTE: u32 = 100_000;
+const OVER_AN_HOUR: u32 = 4_000_000;
+
+/// Enough calls to overflow a delay that doubles in 64 bits, or in an `f64`.
+const OVERFLOWS_U64: u32 = 70;
+const OVERFLOWS_F64: u32 = 1030;
 
 /// The arguments of a retry step.
 struct Plan<'a> {
@@ -105,7 +121,7 @@ fn check_calls(plan: &Plan<'_>, log: &RetryLog) -> Result<(), Violation> {
         return Ok(());
     }
     let unfinished = if log.answer.is_none() {
-        ", then a wait of over two minutes"
+        ", and still no result"
     } else {
         ""
     };
@@ -144,12 +160,12 @@ fn check_failing(
 ) -> Verdict {
     let fixed = vec![
         vec![
-            retry(1, 100, failures(1, 0)),
-            retry(3, 0, failures(3, 5)),
-            retry(3, 100, failures(3, 0)),
+            retry(1, DEFAULT_BACKOFF, failures(1, INSTANT)),
+            retry(3, NO_BACKOFF, failures(3, BRIEF)),
+            retry(3, DEFAULT_BACKOFF, failures(3, INSTANT)),
         ],
-        vec![retry(3, 10, failures(3, 4_000_000))],
-        vec![retry_together(4, 100, failures(4, 5))],
+        vec![retry(3, SHORT_BACKOFF, failures(3, OVER_AN_HOUR))],
+        vec![retry_together(4, DEFAULT_BACKOFF, failures(4, BRIEF))],
     ];
     let verdict = property
         .cases(12)
@@ -191,7 +207,7 @@ fn succeeding_retry() -> impl Strategy<Value = Step> {
 
 /// Returns the requirement that the operation is retried at least once.
 fn retries_once() -> Progress<'static, Script> {
-    Progress::checked_by(&[retry(3, 10, failures(1, 0))], |case| {
+    Progress::checked_by(&[retry(3, SHORT_BACKOFF, failures(1, INSTANT))], |case| {
         check_each_retry(case, |plan, log| match log.calls.len() {
             0 | 1 => check_calls(plan, log).map_err(|violation| violation.rule("A failed operation is retried.")),
             _ => Ok(()),
@@ -222,15 +238,19 @@ pub fn retry_returns_the_first_success(property: &mut PropertyRunner<Script>) ->
         })
     };
     let attempts = [
-        failures(2, 0),
+        failures(2, INSTANT),
         vec![Attempt {
-            takes: 0,
+            takes: INSTANT,
             answer: Ok(7),
         }],
     ]
     .concat();
-    let counts = [3, 256, 65_537, 1 << 31, u32::MAX]
-        .map(|count| vec![retry(2, 10, failures(1, 0)), retry(count, 10, attempts.clone())]);
+    let counts = [3, 256, 65_537, 1 << 31, u32::MAX].map(|count| {
+        vec![
+            retry(2, SHORT_BACKOFF, failures(1, INSTANT)),
+            retry(count, SHORT_BACKOFF, attempts.clone()),
+        ]
+    });
     let verdict = property.cases(16).forall(vec(succeeding_retry(), 1..4), predicate);
     verdict.and_then(|| property.every(shrink::never(counts), predicate))
 }
@@ -272,24 +292,43 @@ pub fn retry_attempts_do_not_overlap(property: &mut PropertyRunner<Script>) -> V
 /// R9: an operation that has succeeded is not called again, and its value is returned. A retry of
 /// one that keeps failing terminates.
 pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunner<Script>) -> Verdict {
-    let slow = |answer| Attempt { takes: 100_000, answer };
+    let slow = |answer| Attempt {
+        takes: OVER_A_MINUTE,
+        answer,
+    };
     let fixed = vec![
-        vec![retry(3, 10, vec![slow(Ok(7))])],
-        vec![retry(3, 0, vec![slow(Err(1)), slow(Ok(7))])],
-        vec![retry_together(4, 100, vec![slow(Err(1)), slow(Ok(7))])],
+        vec![retry(3, SHORT_BACKOFF, vec![slow(Ok(7))])],
+        vec![retry(3, NO_BACKOFF, vec![slow(Err(1)), slow(Ok(7))])],
+        vec![retry_together(4, DEFAULT_BACKOFF, vec![slow(Err(1)), slow(Ok(7))])],
+    ];
+    // Each call takes time, so that the driver's time limit ends a loop without a backoff too.
+    let extremes = [
+        retry(0, DEFAULT_BACKOFF, failures(1, SECOND)),
+        retry(0, DEFAULT_BACKOFF, vec![slow(Ok(7))]),
+        retry(1, DEFAULT_BACKOFF, failures(1, SECOND)),
+        retry(3, NO_BACKOFF, failures(1, SECOND)),
+        retry(OVERFLOWS_U64, DEFAULT_BACKOFF, failures(1, SECOND)),
+        retry(u32::MAX, SHORT_BACKOFF, vec![slow(Err(1)), slow(Ok(7))]),
     ];
     let scripts = vec(prop_oneof![3 => succeeding_retry(), 1 => failing_retry()], 1..4);
+
     let verdict = property
         .cases(32)
-        .forall(scripts, |case| check_each_retry(case, check_termination))
-        .and_then(|| property.every(fixed, |case| check_each_retry(case, check_termination)));
+        .forall(scripts, terminates)
+        .and_then(|| property.every(fixed, terminates))
+        .and_then(|| check_unless_panic(property, extremes.map(|step| vec![step]), terminates));
     property.require_progress(verdict, retries_once())
+}
+
+fn terminates(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_each_retry(case, check_termination)
 }
 
 /// Checks that a retry ends with its first success, or after about `retry_count` failures.
 fn check_termination(plan: &Plan<'_>, log: &RetryLog) -> Result<(), Violation> {
     let calls = log.calls.len();
-    if calls > 2 * plan.limit() + 1 {
+    let is_still_retrying = log.answer.is_none() && calls > plan.limit() + 1;
+    if is_still_retrying || calls > 2 * plan.limit() + 1 {
         return check_calls(plan, log);
     }
     match (0..calls).find(|number| plan.answer(*number).is_ok()) {
@@ -326,10 +365,11 @@ pub fn retry_does_not_wait_after_the_last_attempt(property: &mut PropertyRunner<
 /// number of failures.
 pub fn backoff_is_capped_at_one_minute(property: &mut PropertyRunner<Script>) -> Verdict {
     let edges = boundary_values(0..=u64::MAX).into_iter().map(|base| (4, base));
-    let long = [(70, 0), (70, 1), (70, 3), (70, 1024), (1030, 100)];
+    let long = [NO_BACKOFF, 1, 3, 1024].map(|base| (OVERFLOWS_U64, base));
     let scripts = edges
         .chain(long)
-        .map(|(count, base)| vec![retry(count, base, failures(1, 0))]);
+        .chain([(OVERFLOWS_F64, DEFAULT_BACKOFF)])
+        .map(|(count, base)| vec![retry(count, base, failures(1, INSTANT))]);
     property.every(scripts, |case| {
         check_each_retry(case, |plan, log| {
             check_waits(plan, log, |base| base..=base * 3 / 2 + TICKS)?;
@@ -344,7 +384,7 @@ pub fn backoff_is_capped_at_one_minute(property: &mut PropertyRunner<Script>) ->
 
 /// R9: with a `retry_count` of 0, the operation is called once and its result is returned at once.
 pub fn retry_count_of_zero_makes_one_attempt(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [Ok(7), Err(1)].map(|answer| vec![retry(0, 100, vec![Attempt { takes: 5, answer }])]);
+    let scripts = [Ok(7), Err(1)].map(|answer| vec![retry(0, DEFAULT_BACKOFF, vec![Attempt { takes: BRIEF, answer }])]);
     let verdict = property.every(scripts, |case| {
         check_each_retry(case, |plan, log| {
             check_calls(plan, log)?;
@@ -369,8 +409,11 @@ pub fn a_retry_can_run_in_a_task(property: &mut PropertyRunner<Script>) -> Verdi
 
 /// R6, R9, R13: a retried message fails only if every attempt is lost.
 pub fn retried_message_fails_only_if_all_attempts_are_lost(property: &mut PropertyRunner<Script>) -> Verdict {
+    let loss = 0.65;
+    let messages = 3000;
+    let retry_count = 2;
     property.every(
-        shrink::by_steps([vec![network(0.65, 0.0, 0, 0), retry_messages(3000, 2)]]),
+        shrink::by_steps([vec![network::instant(loss, 0.0), retry_messages(messages, retry_count)]]),
         |case| {
             network::check_each_step(case, |at, network, step, seen| {
                 let (Step::retry_messages { times, count }, Response::retry_messages(tally)) = (step, seen) else {

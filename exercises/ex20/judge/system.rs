@@ -1,12 +1,31 @@
 //! The system: states of nodes, failures, and messages between nodes.
 
-use crate::judge::network::{DRAWS, Network};
+use crate::judge::check_unless_panic;
+use crate::judge::network::{DRAWS, Network, instant, lossless};
 use crate::judge::vocabulary::any_failure;
 use ex20_protocol::{Delivery, Failure, Node, Response, Script, State, Step, name, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 const STATES: [State; 4] = [State::Healthy, State::Degraded, State::Failed, State::Partitioned];
+
+/// The size of a system whose nodes have all the names that are easy to confuse.
+const SIMILAR_NAMES: Node = 15;
+
+/// A node that the systems of that size lack.
+const UNKNOWN: Node = 99;
+
+/// The size of a system that a byte cannot index, and a node whose index a byte confuses with 1.
+const LARGE: Node = 300;
+const PAST_A_BYTE: Node = 257;
+
+/// The content of a message.
+const CONTENT: u32 = 7;
+
+/// Returns a system of healthy nodes.
+fn healthy(size: Node) -> Step {
+    system(vec![State::Healthy; usize::from(size)])
+}
 
 /// Returns the errors allowed between nodes in these states, or `None` if the network decides.
 fn refusal(from: State, to: State) -> Option<Vec<Delivery>> {
@@ -172,47 +191,61 @@ pub fn stopped_nodes_neither_send_nor_receive(property: &mut PropertyRunner<Scri
             State::Degraded,
             State::Partitioned,
         ]),
-        4..6,
+        // Failures and messages then name only nodes that exist.
+        6,
     );
     let step = prop_oneof![
         3 => any_failure().prop_map(inject),
         1 => (0..5_u16, select(vec![State::Failed, State::Partitioned])).prop_map(|(node, state)| set_state(node, state)),
-        8 => distinct_nodes().prop_map(|(from, to)| message(from, to, 7)),
+        8 => distinct_nodes().prop_map(|(from, to)| message(from, to, CONTENT)),
     ];
-    let scripts =
-        (states, vec(step, 4..20)).prop_map(|(states, steps)| [vec![system(states)], steps, vec![nodes()]].concat());
+    let scripts = (states, vec(step, 4..20))
+        .prop_map(|(states, steps)| [vec![lossless(1, 20), system(states)], steps, vec![nodes()]].concat());
+
     let mut fixed = Vec::new();
-    // The names of these nodes are easy to confuse.
-    for node in 1..15 {
-        let both_ways = [message(0, node, 7), message(node, 0, 7)];
-        for failure in [Failure::FailStop(node), Failure::Partial(vec![99, node])] {
-            let failures = [failure, Failure::Byzantine(node, 0)].map(inject);
-            fixed.push(
-                [
-                    &[system(vec![State::Healthy; 15])][..],
-                    &failures,
-                    &both_ways,
-                    &[nodes()],
-                ]
-                .concat(),
-            );
+    let mut extremes = Vec::new();
+    for node in 1..SIMILAR_NAMES {
+        for failure in [Failure::FailStop(node), Failure::Partial(vec![node])] {
+            fixed.push(failing(SIMILAR_NAMES, failure, node));
         }
-        fixed.push([&[system(vec![State::Healthy; usize::from(node)])][..], &both_ways].concat());
+        extremes.push(vec![lossless(1, 20), healthy(node), message(0, node, CONTENT)]);
+        extremes.push(vec![lossless(1, 20), healthy(node), message(node, 0, CONTENT)]);
     }
-    let running = || system(vec![State::Healthy; 2]);
-    fixed.extend(
-        [(1.0, 0.0), (0.0, 1.0)].map(|(loss, cut)| vec![network(loss, cut, 1, 20), running(), message(0, 1, 7)]),
-    );
-    let with_latency = |script: Vec<Step>| [vec![network(0.0, 0.0, 1, 20)], script].concat();
+    for (loss, cut) in [(1.0, 0.0), (0.0, 1.0)] {
+        fixed.push(vec![network(loss, cut, 1, 20), healthy(2), message(0, 1, CONTENT)]);
+        extremes.push(vec![instant(loss, cut), healthy(2), message(0, 1, CONTENT)]);
+    }
+    extremes.extend([
+        failing(SIMILAR_NAMES, Failure::FailStop(UNKNOWN), 1),
+        failing(SIMILAR_NAMES, Failure::Partial(Vec::new()), 1),
+        failing(SIMILAR_NAMES, Failure::Partial(vec![UNKNOWN, 1]), 1),
+        failing(LARGE, Failure::FailStop(PAST_A_BYTE), PAST_A_BYTE),
+        failing(LARGE, Failure::Partial((2..=PAST_A_BYTE).collect()), PAST_A_BYTE),
+    ]);
+
     let verdict = property
         .cases(64)
-        .forall(scripts.prop_map(with_latency), is_safe)
-        .and_then(|| property.every(fixed.into_iter().map(with_latency), is_safe));
-    let healthy = with_latency(vec![running(), message(0, 1, 7)]);
-    let progress = Progress::new(&healthy, "the message does not arrive", |seen| {
-        *seen == Response::message(Delivery::Arrived(7))
+        .forall(scripts, is_safe)
+        .and_then(|| property.every(fixed, is_safe))
+        .and_then(|| check_unless_panic(property, extremes, is_safe));
+    let without_faults = [lossless(1, 20), healthy(2), message(0, 1, CONTENT)];
+    let progress = Progress::new(&without_faults, "the message does not arrive", |seen| {
+        *seen == Response::message(Delivery::Arrived(CONTENT))
     });
     property.require_progress(verdict, progress)
+}
+
+/// Returns a script in which `node` turns Byzantine after `failure`, then receives and sends.
+fn failing(size: Node, failure: Failure, node: Node) -> Vec<Step> {
+    vec![
+        lossless(1, 20),
+        healthy(size),
+        inject(failure),
+        inject(Failure::Byzantine(node, 0)),
+        message(0, node, CONTENT),
+        message(node, 0, CONTENT),
+        nodes(),
+    ]
 }
 
 /// R12: a message from or to a failed node, or one that does not exist, is `ConnectionRefused`.
@@ -230,7 +263,7 @@ pub fn failed_nodes_refuse_connections(property: &mut PropertyRunner<Script>) ->
     // Each node in turn fails, then is absent, among nodes with similar names.
     let related = (1..15).map(|failed| {
         let sends: Vec<_> = (1..16)
-            .flat_map(|node| [message(0, node, 7), message(node, 0, 7)])
+            .flat_map(|node| [message(0, node, CONTENT), message(node, 0, CONTENT)])
             .collect();
         let mut states = vec![State::Healthy; 15];
         states[failed] = State::Failed;
@@ -243,12 +276,12 @@ pub fn failed_nodes_refuse_connections(property: &mut PropertyRunner<Script>) ->
         .concat()
     });
     let others = [
-        vec![system(vec![]), message(0, 1, 7)],
+        vec![system(vec![]), message(0, 1, CONTENT)],
         vec![
-            system(vec![State::Healthy; 300]),
-            set_state(257, State::Failed),
-            message(1, 299, 7),
-            message(0, 257, 7),
+            healthy(LARGE),
+            set_state(PAST_A_BYTE, State::Failed),
+            message(1, LARGE - 1, CONTENT),
+            message(0, PAST_A_BYTE, CONTENT),
         ],
     ];
     verdict.and_then(|| property.every(related.chain(others), follows_states_and_network))
@@ -283,12 +316,12 @@ pub fn delivery_depends_only_on_sender_and_receiver(property: &mut PropertyRunne
         STATES.map(|to| {
             vec![
                 system(vec![from, to, State::Failed, State::Failed, State::Partitioned]),
-                message(0, 1, 7),
+                message(0, 1, CONTENT),
                 inject(Failure::FailStop(1)),
-                message(0, 1, 7),
+                message(0, 1, CONTENT),
                 set_state(0, State::Healthy),
                 set_state(1, State::Healthy),
-                message(0, 1, 7),
+                message(0, 1, CONTENT),
             ]
         })
     });
@@ -313,7 +346,7 @@ pub fn node_messages_follow_the_network_settings(property: &mut PropertyRunner<S
     let verdict = property.cases(16).forall(script, follows_states_and_network);
     let running = || system(vec![State::Healthy, State::Degraded]);
     let mut fixed = vec![vec![
-        network(0.0, 0.0, 4_000_000, 4_000_000),
+        lossless(4_000_000, 4_000_000),
         running(),
         message_time(0, 1),
         message_time(1, 0),
@@ -321,7 +354,7 @@ pub fn node_messages_follow_the_network_settings(property: &mut PropertyRunner<S
     for (loss, cut) in [(1.0, 0.0), (0.0, 1.0)] {
         // The states of the nodes take precedence over the network.
         fixed.push(vec![
-            network(loss, cut, 0, 0),
+            instant(loss, cut),
             system(STATES.into()),
             message_time(0, 1),
             message_time(0, 2),
@@ -329,7 +362,7 @@ pub fn node_messages_follow_the_network_settings(property: &mut PropertyRunner<S
             message_time(0, 4),
         ]);
         fixed.push(vec![
-            network(loss / 2.0, cut / 2.0, 0, 0),
+            instant(loss / 2.0, cut / 2.0),
             running(),
             system_traffic(DRAWS / 2),
         ]);
@@ -373,13 +406,13 @@ pub fn inject_changes_only_the_named_nodes(property: &mut PropertyRunner<Script>
             nodes(),
         ]);
     }
-    let lists = [vec![], vec![99, 3, 3, 0], (0..15).rev().collect()].map(Failure::Partial);
-    for failure in (1..15).flat_map(|node| failures(node).take(3)).chain(lists) {
-        fixed.push(vec![system(vec![State::Healthy; 15]), inject(failure), nodes()]);
+    let lists = [vec![], vec![UNKNOWN, 3, 3, 0], (0..SIMILAR_NAMES).rev().collect()].map(Failure::Partial);
+    for failure in (1..SIMILAR_NAMES).flat_map(|node| failures(node).take(3)).chain(lists) {
+        fixed.push(vec![healthy(SIMILAR_NAMES), inject(failure), nodes()]);
     }
     fixed.push(vec![
-        system(vec![State::Healthy; 300]),
-        inject(Failure::Byzantine(299, 0)),
+        healthy(LARGE),
+        inject(Failure::Byzantine(LARGE - 1, 0)),
         inject(Failure::Partial((2..290).collect())),
         nodes(),
     ]);
