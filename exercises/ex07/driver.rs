@@ -1,5 +1,6 @@
 //! Executes protocol steps on the API of the exercise.
 
+mod backlog;
 mod contexts;
 mod exporting;
 mod overlap;
@@ -351,6 +352,10 @@ impl Tracing for Driver {
 
     fn race_exports(&mut self, a: ExportCall, b: ExportCall, schedule: Schedule) -> Raced<Vec<String>> {
         exporting::race(self, a, b, schedule)
+    }
+
+    fn export_backlog(&mut self, spans: u32) -> u32 {
+        backlog::run(spans)
     }
 
     fn export_burst(&mut self, spans: u16) -> (usize, usize) {

@@ -16,12 +16,37 @@ mod propagation;
 mod recording;
 mod sampling;
 
-use ex07_protocol::steps::{header, receive};
+use ex07_protocol::steps::{context, header, receive};
 use ex07_protocol::{SamplerKind, Script, Slot, Step};
 use judge::{Case, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
+
+// The slots of fixed scripts. Spans, contexts, carriers and baggage are numbered separately.
+const SPAN_A: Slot = 0;
+const SPAN_B: Slot = 1;
+const SPAN_C: Slot = 2;
+const SPAN_D: Slot = 3;
+const CTX_A: Slot = 0;
+const CTX_B: Slot = 1;
+const CTX_C: Slot = 2;
+const CTX_D: Slot = 3;
+const HEADERS: Slot = 0;
+const HEADERS_B: Slot = 1;
+const BAG: Slot = 0;
+
+/// A context that is only the target of a link.
+const LINKED: Slot = 9;
+
+/// The span whose name is long.
+const LONG_NAME: Slot = Slot::MAX;
+
+/// Sets a context to fixed IDs, in a trace that is not sampled.
+fn unsampled_context(c: Slot) -> Step {
+    let (trace_high, trace_low, span) = (1, 2, 3);
+    context(c, trace_high, trace_low, span, false)
+}
 
 /// Like `matches_reference`, but accepts scripts that shrinking has made unspecified.
 fn matches_if_specified(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -116,7 +141,11 @@ fn long_text() -> String {
 /// Extracts context 0 from a header with these flags.
 fn receive_flags(flags: u8) -> Vec<Step> {
     vec![
-        header(0, "traceparent".into(), format!("00-{:032x}-{:016x}-{flags:02x}", 1, 2)),
-        receive(0, 0),
+        header(
+            HEADERS,
+            "traceparent".into(),
+            format!("00-{:032x}-{:016x}-{flags:02x}", 1, 2),
+        ),
+        receive(CTX_A, HEADERS),
     ]
 }

@@ -457,6 +457,9 @@ runner::protocol! {
             let other = if *flushes { "flushes and drops a span" } else { "drops a span" };
             format!("/* {spans} spans end */ tracer.flush(); /* during the first `export`, another thread {other} */ tracer.flush();")
         };
+        /// Drops `spans` spans while an export is held up, then flushes. Returns the number of
+        /// exports of those spans.
+        fn export_backlog(spans: u32) -> u32 => "/* while one `export` is slow, {spans} spans end */ tracer.flush(); // how many of them were exported";
         /// Drops `spans` spans, then flushes. Returns the number of exports and of distinct spans.
         fn export_burst(spans: u16) -> (usize, usize) => "for n in 0..{spans} {{ tracer.span(n.to_string()).start(); }} tracer.flush(); // (exported, distinct)";
         /// Counts the exports of a span that ends after an outage of the exporter.

@@ -5,7 +5,7 @@ use judge::generators::{long_lengths, related_names};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::prelude::*;
 
-use crate::judge::{long_text, one_of, script, slot};
+use crate::judge::{BAG, long_text, one_of, script, slot};
 
 fn key() -> impl Strategy<Value = String> {
     one_of(&["tenant", "user", "User", "", "clé"])
@@ -28,19 +28,19 @@ pub fn baggage_keeps_the_last_value(property: &mut PropertyRunner<Script>) -> Ve
         .forall(script(prop_oneof![2 => changes(), 1 => query], 24), matches_reference);
     let keys = related_names("user");
     let related = keys.iter().map(|removed| {
-        let sets = keys.iter().map(|key| set_item(0, key.clone(), key.clone()));
-        let gets = keys.iter().map(|key| item(0, key.clone()));
-        sets.chain([remove_item(0, removed.clone())]).chain(gets).collect()
+        let sets = keys.iter().map(|key| set_item(BAG, key.clone(), key.clone()));
+        let gets = keys.iter().map(|key| item(BAG, key.clone()));
+        sets.chain([remove_item(BAG, removed.clone())]).chain(gets).collect()
     });
     verdict
         .and_then(|| property.every(related, matches_reference))
         .and_then(|| {
             let script = [
-                set_item(0, long_text(), long_text()),
-                set_item(0, "a".into(), "1".into()),
-                item(0, long_text()),
-                item(0, long_text() + "x"),
-                item(0, "a".into()),
+                set_item(BAG, long_text(), long_text()),
+                set_item(BAG, "a".into(), "1".into()),
+                item(BAG, long_text()),
+                item(BAG, long_text() + "x"),
+                item(BAG, "a".into()),
             ];
             property.every(shrink::never([&script]), matches_reference)
         })
@@ -54,8 +54,8 @@ pub fn baggage_iter_yields_each_item_once(property: &mut PropertyRunner<Script>)
     );
     let large = long_lengths(257).map(|count| {
         (0..count)
-            .map(|key| set_item(0, format!("k{key}"), "1".to_owned()))
-            .chain([items(0)])
+            .map(|key| set_item(BAG, format!("k{key}"), "1".to_owned()))
+            .chain([items(BAG)])
             .collect()
     });
     verdict.and_then(|| property.every(large, matches_reference))

@@ -4,7 +4,10 @@ use ex07_protocol::{Response, SamplerKind, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::Index};
 
-use crate::judge::{VALID_STATES, lineage::Lineage, longest_state, one_of, receive_flags, script, slot, span, trace};
+use crate::judge::{
+    CTX_A, CTX_B, CTX_C, CTX_D, LINKED, SPAN_A, SPAN_B, SPAN_C, SPAN_D, VALID_STATES, lineage::Lineage, longest_state,
+    one_of, receive_flags, script, slot, span, trace, unsampled_context,
+};
 
 /// Checks every ID that a script reads against the parent relations.
 fn ids_match_lineage(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -51,14 +54,14 @@ pub fn child_context_has_the_trace_and_id_of_its_parent(property: &mut PropertyR
     });
     property.cases(96).forall(script, ids_match_lineage).and_then(|| {
         let script = [
-            context(0, 1, 2, 3, false),
-            ids(0),
-            child(1, 0),
-            ids(1),
-            child(2, 0),
-            ids(2),
-            child(3, 1),
-            ids(3),
+            unsampled_context(CTX_A),
+            ids(CTX_A),
+            child(CTX_B, CTX_A),
+            ids(CTX_B),
+            child(CTX_C, CTX_A),
+            ids(CTX_C),
+            child(CTX_D, CTX_B),
+            ids(CTX_D),
         ];
         property.every(shrink::never([&script]), ids_match_lineage)
     })
@@ -77,7 +80,7 @@ pub fn child_context_inherits_flags_and_tracestate(property: &mut PropertyRunner
         .cases(96)
         .forall(script(step, 16), matches_reference)
         .and_then(|| {
-            let script = [set_state(0, longest_state()), child(1, 0), state(1)];
+            let script = [set_state(CTX_A, longest_state()), child(CTX_B, CTX_A), state(CTX_B)];
             property.every(shrink::never([&script]), matches_reference)
         })
 }
@@ -86,9 +89,9 @@ pub fn child_context_inherits_flags_and_tracestate(property: &mut PropertyRunner
 /// wrote.
 pub fn traceparent_round_trip_preserves_the_context(property: &mut PropertyRunner<Script>) -> Verdict {
     let made = (trace(), span(), any::<bool>())
-        .prop_map(|((high, low), span, sampled)| vec![context(0, high, low, span, sampled), reread(0)]);
+        .prop_map(|((high, low), span, sampled)| vec![context(CTX_A, high, low, span, sampled), reread(CTX_A)]);
     property.cases(96).forall(made, matches_reference).and_then(|| {
-        let script = vec![set_parent(0), reread(0)];
+        let script = vec![set_parent(CTX_A), reread(CTX_A)];
         property.every(shrink::by_steps([script]), matches_reference)
     })
 }
@@ -122,19 +125,19 @@ pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
             vec![
                 trace_with(SamplerKind::Scripted),
                 set_decision(decision),
-                context(0, 1, 2, 3, false),
-                ids(0),
-                build_under(1, 0),
-                start(1),
-                note(1, 1),
-                ids(1),
-                start(2),
-                note(2, 2),
-                ids(2),
-                build_under(3, 2),
-                start(3),
-                note(3, 3),
-                ids(3),
+                unsampled_context(CTX_A),
+                ids(CTX_A),
+                build_under(SPAN_B, CTX_A),
+                start(SPAN_B),
+                note(CTX_B, SPAN_B),
+                ids(CTX_B),
+                start(SPAN_C),
+                note(CTX_C, SPAN_C),
+                ids(CTX_C),
+                build_under(SPAN_D, CTX_C),
+                start(SPAN_D),
+                note(CTX_D, SPAN_D),
+                ids(CTX_D),
             ]
         };
         property.every(vec![script(true), script(false)], ids_match_lineage)
@@ -143,14 +146,22 @@ pub fn spans_form_a_tree(property: &mut PropertyRunner<Script>) -> Verdict {
 
 /// R7: a link is not a parent, and a span without a tracer can have a parent.
 pub fn links_are_not_parents(property: &mut PropertyRunner<Script>) -> Verdict {
-    let linked = [ids(0), ids(9), build(1), with_link(1, 9), start(1), note(1, 1), ids(1)];
+    let linked = [
+        ids(CTX_A),
+        ids(LINKED),
+        build(SPAN_B),
+        with_link(SPAN_B, LINKED),
+        start(SPAN_B),
+        note(CTX_B, SPAN_B),
+        ids(CTX_B),
+    ];
     let alone = [
-        build_alone(2),
-        with_parent(2, 0),
-        with_link(2, 9),
-        start(2),
-        note(2, 2),
-        ids(2),
+        build_alone(SPAN_C),
+        with_parent(SPAN_C, CTX_A),
+        with_link(SPAN_C, LINKED),
+        start(SPAN_C),
+        note(CTX_C, SPAN_C),
+        ids(CTX_C),
     ];
     property.every(shrink::never([[&linked[..], &alone].concat()]), ids_match_lineage)
 }
@@ -167,22 +178,22 @@ pub fn exported_span_has_the_ids_of_its_context(property: &mut PropertyRunner<Sc
     });
     property.cases(96).forall(script, ids_match_lineage).and_then(|| {
         let script = [
-            ids(0),
-            build_under(1, 0),
-            start(1),
-            note(1, 1),
-            ids(1),
-            end(1),
-            span_ids(1),
+            ids(CTX_A),
+            build_under(SPAN_B, CTX_A),
+            start(SPAN_B),
+            note(CTX_B, SPAN_B),
+            ids(CTX_B),
+            end(SPAN_B),
+            span_ids(SPAN_B),
         ];
         property.every(shrink::never([&script]), ids_match_lineage)
     })
 }
 
-/// R5, R7: a span started under an extracted context continues the trace that was injected.
+/// R7, R5: a span started under an extracted context continues the trace that was injected.
 pub fn span_under_an_extracted_context_continues_the_trace(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..8_u8).prop_map(|services| {
-        let mut script = vec![build(0), start(0), note(0, 0), ids(0)];
+        let mut script = vec![build(SPAN_A), start(SPAN_A), note(CTX_A, SPAN_A), ids(CTX_A)];
         for s in 1..services {
             // Each received context gets its own slot.
             script.extend([inject(s, s - 1), receive(100 + s, s), build_under(s, 100 + s), start(s)]);
@@ -196,13 +207,13 @@ pub fn span_under_an_extracted_context_continues_the_trace(property: &mut Proper
 /// R7: a span has the `tracestate` of its parent, so that the next service gets it too.
 pub fn span_inherits_the_tracestate_of_its_parent(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<bool>(), one_of(&VALID_STATES)).prop_map(|(either, list)| {
-        let mut script = vec![set_state(0, list)];
+        let mut script = vec![set_state(CTX_A, list)];
         script.extend(if either {
-            vec![build(1), with_parent(1, 0)]
+            vec![build(SPAN_B), with_parent(SPAN_B, CTX_A)]
         } else {
-            vec![build_under(1, 0)]
+            vec![build_under(SPAN_B, CTX_A)]
         });
-        script.extend([start(1), note(2, 1), state(2)]);
+        script.extend([start(SPAN_B), note(CTX_C, SPAN_B), state(CTX_C)]);
         script
     });
     property
@@ -212,14 +223,14 @@ pub fn span_inherits_the_tracestate_of_its_parent(property: &mut PropertyRunner<
             let script = [
                 receive_flags(3),
                 vec![
-                    set_state(0, longest_state()),
-                    build_under(1, 0),
-                    start(1),
-                    finish(1),
-                    span_state(1),
-                    start(2),
-                    note(2, 2),
-                    state(2),
+                    set_state(CTX_A, longest_state()),
+                    build_under(SPAN_B, CTX_A),
+                    start(SPAN_B),
+                    finish(SPAN_B),
+                    span_state(SPAN_B),
+                    start(SPAN_C),
+                    note(CTX_C, SPAN_C),
+                    state(CTX_C),
                 ],
             ]
             .concat();
@@ -228,12 +239,12 @@ pub fn span_inherits_the_tracestate_of_its_parent(property: &mut PropertyRunner<
         .and_then(|| {
             let script = vec![
                 trace_with(SamplerKind::Off),
-                context(0, 1, 2, 3, false),
-                set_state(0, "a=1".into()),
-                build_under(1, 0),
-                start(1),
-                note(1, 1),
-                state(1),
+                unsampled_context(CTX_A),
+                set_state(CTX_A, "a=1".into()),
+                build_under(SPAN_B, CTX_A),
+                start(SPAN_B),
+                note(CTX_B, SPAN_B),
+                state(CTX_B),
             ];
             property.every(shrink::by_steps([script]), matches_reference)
         })

@@ -3,14 +3,20 @@
 use std::collections::BTreeMap;
 
 use ex07_protocol::{ExportCall, Response, SamplerKind, Script, Slot, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use judge::{Case, Hang, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
-use crate::judge::slot;
+use crate::judge::{SPAN_A, slot};
 
 /// The number of spans used to detect that exports are not batched.
 const MANY: u16 = 200;
+
+/// More spans than a batch is likely to hold.
+pub const OVER_A_BATCH: u16 = 1100;
+
+/// More spans than a bounded queue is likely to have room for.
+const BACKLOG: u32 = 101_000;
 
 /// R11: spans that end one after another share calls of `export`.
 pub fn spans_are_exported_in_batches(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -45,7 +51,11 @@ pub fn exporting_resumes_after_an_exporter_failure(property: &mut PropertyRunner
     ];
     let script = vec(step, 1..24).prop_map(|steps| [steps, vec![exporter_works(true), flush()]].concat());
     property.cases(160).forall(script, exports_unless_failing).and_then(|| {
-        let script = [export_after_outage(1, 40), export_after_outage(1100, 1)];
+        let many_flushes = 40;
+        let script = [
+            export_after_outage(1, many_flushes),
+            export_after_outage(OVER_A_BATCH, 1),
+        ];
         property.every(shrink::never([&script]), matches_reference)
     })
 }
@@ -112,6 +122,26 @@ fn exports_unless_failing(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// R11: no span is dropped, however many end while the exporter is slow.
+pub fn a_full_queue_drops_no_span(property: &mut PropertyRunner<Script>) -> Verdict {
+    let exports_all = |case: &Case<'_, Script>| {
+        for (at, step, response) in case.steps() {
+            if let (Step::export_backlog { spans }, Response::export_backlog(exported)) = (step, response) {
+                ensure!(exported == spans, Violation::wrong_value(at, spans, exported));
+            }
+        }
+        Ok(())
+    };
+    let short = [export_backlog(OVER_A_BATCH.into())];
+    property.every(shrink::never([short]), exports_all).and_then(|| {
+        match property.every(shrink::never([[export_backlog(BACKLOG)]]), exports_all) {
+            // Code that is too slow for so many spans loses the points of the budgets instead.
+            Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
+            other => other,
+        }
+    })
+}
+
 /// R11: `StdoutExporter` exports spans without an error.
 pub fn stdout_exporter_returns_ok(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every([vec![print_span()]], matches_reference)
@@ -140,15 +170,15 @@ pub fn concurrent_end_and_flush_export_each_span_once(property: &mut PropertyRun
         let race = race_exports(a, b, Schedule::default());
         vec![
             trace_with(SamplerKind::On),
-            build(0),
-            start(0),
-            finish(0),
+            build(SPAN_A),
+            start(SPAN_A),
+            finish(SPAN_A),
             race,
             flush(),
         ]
     });
-    // In the last, a full buffer may start the export, and a bounded queue overflows.
-    let held = [overlap(1, false), overlap(1, true), overlap(2500, false)];
+    // In the last, a full batch may start the export.
+    let held = [overlap(1, false), overlap(1, true), overlap(OVER_A_BATCH, false)];
     property
         .races(scripts.into(), check_flushes)
         .and_then(|| property.every(shrink::never([&held]), exports_each_span_once))

@@ -6,15 +6,18 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::progress::require_parsed_header;
-use crate::judge::{matches_if_specified, one_of, script, span, trace};
+use crate::judge::{CTX_A, CTX_B, HEADERS, HEADERS_B, matches_if_specified, one_of, script, span, trace};
 
 const TRACE: &str = "12345678901234567890123456789012";
 const SPAN: &str = "1234567890123456";
 
+/// The length of a header of version 00.
+const HEADER_BYTES: usize = 55;
+
 /// R3: `to_traceparent` writes version 00, both identifiers in lower case, and the sampled flag.
 pub fn to_traceparent_writes_the_w3c_format(property: &mut PropertyRunner<Script>) -> Verdict {
     let made = (trace(), span(), any::<bool>())
-        .prop_map(|((high, low), span, sampled)| vec![context(0, high, low, span, sampled), traceparent(0)]);
+        .prop_map(|((high, low), span, sampled)| vec![context(CTX_A, high, low, span, sampled), traceparent(CTX_A)]);
     property.cases(96).forall(made, matches_reference)
 }
 
@@ -98,7 +101,7 @@ pub fn traceparent_with_an_invalid_field_is_rejected(property: &mut PropertyRunn
         for version in ["00", "cc"] {
             let good = format!("{version}-{TRACE}-{SPAN}-01");
             for bad in ["A", "g", "+", ":", "-", "é"] {
-                for at in 0..=55 - bad.len() {
+                for at in 0..=HEADER_BYTES - bad.len() {
                     let mut header = good.clone();
                     header.replace_range(at..at + bad.len(), bad);
                     if header != good {
@@ -139,7 +142,7 @@ pub fn traceparent_with_an_invalid_structure_is_rejected(property: &mut Property
     ]);
     let beyond = (fields(), more).prop_map(|(fields, more)| fields.join("-") + &more);
     let separators = (fields(), one_of(&[".", "_", " ", "", "--", "–"])).prop_map(|(fields, by)| fields.join(&by));
-    let cut = (fields(), 0..55_usize).prop_map(|(fields, keep)| fields.join("-")[..keep].to_owned());
+    let cut = (fields(), 0..HEADER_BYTES).prop_map(|(fields, keep)| fields.join("-")[..keep].to_owned());
     // Without a dash, this is never a valid header. Lengths near 55 bytes expose slicing inside a
     // multi-byte character.
     let garbage = vec(one_of(&["a", "0", "é", "🦀", ".", "f"]), 0..60).prop_map(|parts| parts.concat());
@@ -186,7 +189,11 @@ pub fn traceparent_of_a_later_version_is_parsed(property: &mut PropertyRunner<Sc
 
 /// Returns the steps that read a header directly and through the propagator.
 fn read_both_ways(text: String) -> [Step; 3] {
-    [read(text.clone()), header(0, "traceparent".into(), text), extract(0)]
+    [
+        read(text.clone()),
+        header(HEADERS, "traceparent".into(), text),
+        extract(HEADERS),
+    ]
 }
 
 /// R3, R5: `inject` writes a valid `traceparent`. Such a header is read, whatever the `tracestate`,
@@ -200,27 +207,33 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
     let script = (trace(), span(), any::<bool>(), text).prop_map(|((high, low), span, sampled, text)| {
         // The second injection must replace the first.
         let written = [
-            context(0, high, low, span, sampled),
-            inject(1, 1),
-            inject(1, 0),
-            sent(1, "traceparent".into()),
+            context(CTX_A, high, low, span, sampled),
+            inject(HEADERS_B, CTX_B),
+            inject(HEADERS_B, CTX_A),
+            sent(HEADERS_B, "traceparent".into()),
         ];
         [&written[..], &read_both_ways(text)].concat()
     });
     let good = format!("00-{TRACE}-{SPAN}-01");
-    let cut = (0..55).flat_map(|at| {
+    let cut = (0..HEADER_BYTES).flat_map(|at| {
         let rest = good.get(at + 2..).unwrap_or_default();
         [good[..at].to_owned(), format!("{}é{rest}", &good[..at])]
     });
     let zero = [format!("00-{:032}-{SPAN}-01", 0), format!("00-{TRACE}-{:016}-01", 0)];
     let usual = ["00", "01"].map(|flags| read_both_ways(format!("00-{TRACE}-{SPAN}-{flags}")));
-    let states = ["a=1", "é", "=", "a", ",a=é"].map(|list| [header(0, "tracestate".into(), list.into()), extract(0)]);
+    let later = ["", "-x", "é", "-é"].map(|tail| format!("cc-{TRACE}-{SPAN}-01{tail}"));
+    let too_many = Vec::from_iter((0..33).map(|member| format!("k{member}=1"))).join(",");
+    let too_long = format!("{0}={0}", "k".repeat(257));
+    let states = [
+        "a=1", "é", "=", "a", ",a=é", "", " ", "a=", "A=1", "a=1,a=2", &too_many, &too_long,
+    ];
+    let states = states.map(|list| [header(HEADERS, "tracestate".into(), list.into()), extract(HEADERS)]);
     property
         .cases(64)
         .forall(script, is_not_corrupted)
         .and_then(|| {
             property.every(
-                shrink::by_steps([cut.chain(zero).flat_map(read_both_ways).collect()]),
+                shrink::by_steps([cut.chain(zero).chain(later).flat_map(read_both_ways).collect()]),
                 is_not_corrupted,
             )
         })

@@ -76,9 +76,15 @@ pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verd
         (threads(), count()).prop_map(|(threads, count)| generate_traces(threads, count)),
         (threads(), count()).prop_map(|(threads, count)| generate_spans(threads, count)),
     ];
-    property.cases(3).forall(
-        with_suffix(vec(query, 1..=4), &[generate_spans(2, 2100), generate_traces(2, 300)]),
-        |case: &Case<'_, Script>| {
+    // Together the threads draw more than 4,096 span IDs, which shows a short period.
+    let (two_threads, spans_each, traces_each) = (2, 2100, 300);
+    let ending = [
+        generate_spans(two_threads, spans_each),
+        generate_traces(two_threads, traces_each),
+    ];
+    property
+        .cases(3)
+        .forall(with_suffix(vec(query, 1..=4), &ending), |case: &Case<'_, Script>| {
             let (mut traces, mut spans) = (BTreeSet::new(), BTreeSet::new());
             for (at, _, seen) in case.steps() {
                 let is_new = match seen {
@@ -91,8 +97,7 @@ pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verd
                 }
             }
             Ok(())
-        },
-    )
+        })
 }
 
 /// R1: generated IDs use the whole range: each bit is set in about half of them.

@@ -6,7 +6,8 @@ use ex07_protocol::{Response, Script, Slot, Step, Value, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::slot;
+use crate::judge::exporting::OVER_A_BATCH;
+use crate::judge::{SPAN_A, slot};
 
 /// Generates starts, flushes and the given ways to end a span.
 fn lifecycles(endings: &'static [fn(Slot) -> Step]) -> impl Strategy<Value = Vec<Step>> {
@@ -23,15 +24,14 @@ pub fn a_dropped_span_is_exported_once(property: &mut PropertyRunner<Script>) ->
         .forall(lifecycles(&[finish]), matches_reference)
         .and_then(|| {
             let script = [
-                start(0),
-                set_attribute(0, "user".into(), Value::Int(1)),
-                finish(0),
+                start(SPAN_A),
+                set_attribute(SPAN_A, "user".into(), Value::Int(1)),
+                finish(SPAN_A),
                 flush(),
                 flush(),
-                attributes(0),
+                attributes(SPAN_A),
                 two_tracers(),
-                export_burst(1025),
-                export_burst(5000),
+                export_burst(OVER_A_BATCH),
             ];
             property.every(shrink::never([&script]), matches_reference)
         })
@@ -47,7 +47,7 @@ pub fn a_panic_ends_the_span(property: &mut PropertyRunner<Script>) -> Verdict {
 /// R10: a span ended by `end` is exported at most once, and a dropped span exactly once.
 pub fn explicitly_ended_span_is_exported_at_most_once(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(160).forall(
-        with_suffix(lifecycles(&[end, end, finish]), &[start(0), end(0), flush()]),
+        with_suffix(lifecycles(&[end, end, finish]), &[start(SPAN_A), end(SPAN_A), flush()]),
         |case: &Case<'_, Script>| {
             // For each name, the numbers of spans that were dropped and that were ended by `end`.
             let mut counts = BTreeMap::<String, (usize, usize)>::new();

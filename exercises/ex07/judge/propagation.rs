@@ -4,32 +4,39 @@ use ex07_protocol::{PropagatorKind, Script, Slot, Step, own_header, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::{VALID_STATES, longest_state, matches_if_specified, one_of, script, slot, span, trace};
+use crate::judge::{
+    CTX_A, CTX_B, HEADERS, VALID_STATES, longest_state, matches_if_specified, one_of, script, slot, span, trace,
+    unsampled_context,
+};
 
 const GOOD: &str = "00-12345678901234567890123456789012-1234567890123456-01";
 
-/// R4, R5: `inject` writes `traceparent`, and `tracestate` if there is one.
+/// R5, R4: `inject` writes `traceparent`, and `tracestate` if there is one.
 pub fn inject_writes_both_headers(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (trace(), span(), any::<bool>(), prop::option::of(one_of(&VALID_STATES))).prop_map(
         |((high, low), span, sampled, list)| {
-            let mut script = vec![context(0, high, low, span, sampled)];
-            script.extend(list.map(|list| set_state(0, list)));
-            script.extend([inject(0, 0), sent(0, "traceparent".to_owned()), sent_state(0)]);
+            let mut script = vec![context(CTX_A, high, low, span, sampled)];
+            script.extend(list.map(|list| set_state(CTX_A, list)));
+            script.extend([
+                inject(HEADERS, CTX_A),
+                sent(HEADERS, "traceparent".to_owned()),
+                sent_state(HEADERS),
+            ]);
             script
         },
     );
     property.cases(96).forall(script, matches_if_specified).and_then(|| {
         // A second injection replaces both headers.
         let script = [
-            inject(0, 0),
-            sent(0, "tracestate".into()),
-            set_state(0, "a=1".into()),
-            inject(0, 0),
-            set_state(1, longest_state()),
-            set_parent(1),
-            inject(0, 1),
-            sent(0, "traceparent".into()),
-            sent_state(0),
+            inject(HEADERS, CTX_A),
+            sent(HEADERS, "tracestate".into()),
+            set_state(CTX_A, "a=1".into()),
+            inject(HEADERS, CTX_A),
+            set_state(CTX_B, longest_state()),
+            set_parent(CTX_B),
+            inject(HEADERS, CTX_B),
+            sent(HEADERS, "traceparent".into()),
+            sent_state(HEADERS),
         ];
         property.every(shrink::never([&script]), matches_reference)
     })
@@ -67,9 +74,9 @@ pub fn extract_reads_the_context(property: &mut PropertyRunner<Script>) -> Verdi
         .and_then(|| {
             let script = |parent| {
                 vec![
-                    header(0, "traceparent".into(), parent),
-                    header(0, "tracestate".into(), "a=1".into()),
-                    extract_state(0),
+                    header(HEADERS, "traceparent".into(), parent),
+                    header(HEADERS, "tracestate".into(), "a=1".into()),
+                    extract_state(HEADERS),
                 ]
             };
             let parents = [GOOD.replace("-01", "-00"), format!("cc{}-x", &GOOD[2..])];
@@ -107,7 +114,7 @@ pub fn extract_preserves_a_valid_tracestate(property: &mut PropertyRunner<Script
     property
         .cases(96)
         .forall(
-            valid_list().prop_map(|list| extract_with_state(0, list)),
+            valid_list().prop_map(|list| extract_with_state(HEADERS, list)),
             matches_if_specified,
         )
         .and_then(|| {
@@ -122,7 +129,7 @@ pub fn extract_preserves_a_valid_tracestate(property: &mut PropertyRunner<Script
                 longest_state(),
             ];
             property.every(
-                lists.map(|list| extract_with_state(0, list)).to_vec(),
+                lists.map(|list| extract_with_state(HEADERS, list)).to_vec(),
                 matches_if_specified,
             )
         })
@@ -165,7 +172,7 @@ pub fn extract_drops_an_invalid_tracestate_but_keeps_the_context(property: &mut 
             members.join(",")
         });
     let list = prop_oneof![6 => among, 1 => (33..40_usize).prop_map(list_of)];
-    let script = list.prop_map(|list| [extract_with_state(0, list), vec![extract(0)]].concat());
+    let script = list.prop_map(|list| [extract_with_state(HEADERS, list), vec![extract(HEADERS)]].concat());
     property.cases(160).forall(script, matches_if_specified).and_then(|| {
         // Each character is tried at each place where the grammar differs.
         let characters = ('\0'..='\x7f').chain(['é', '٣', '\u{a0}']);
@@ -185,7 +192,7 @@ pub fn extract_drops_an_invalid_tracestate_but_keeps_the_context(property: &mut 
             list_of(32) + ",bad",
         ];
         property.every(
-            lists.chain(long).map(|list| extract_with_state(0, list)),
+            lists.chain(long).map(|list| extract_with_state(HEADERS, list)),
             matches_if_specified,
         )
     })
@@ -211,25 +218,25 @@ fn header_of(propagator: PropagatorKind) -> String {
 /// R5, R15: `CompositePropagator` writes the headers of each of its propagators.
 pub fn composite_injects_with_every_propagator(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (span(), vec(propagator(), 0..4)).prop_map(|(span, kinds)| {
-        let mut script = vec![context(0, 1, 2, span, true), inject_all(0, 0, kinds)];
+        let mut script = vec![context(CTX_A, 1, 2, span, true), inject_all(HEADERS, CTX_A, kinds)];
         let all = [
             PropagatorKind::W3C,
             PropagatorKind::Own(1),
             PropagatorKind::Own(2),
             PropagatorKind::Own(3),
         ];
-        script.extend(all.map(|propagator| sent(0, header_of(propagator))));
+        script.extend(all.map(|propagator| sent(HEADERS, header_of(propagator))));
         script
     });
     property.cases(96).forall(script, matches_reference).and_then(|| {
         let script = vec![
-            inject(0, 1),
-            context(0, 1, 2, 3, false),
-            set_state(0, "a=1".into()),
-            inject_all(0, 0, vec![PropagatorKind::Own(1), PropagatorKind::W3C]),
-            sent(0, "traceparent".into()),
-            sent(0, own_header(1)),
-            sent_state(0),
+            inject(HEADERS, CTX_B),
+            unsampled_context(CTX_A),
+            set_state(CTX_A, "a=1".into()),
+            inject_all(HEADERS, CTX_A, vec![PropagatorKind::Own(1), PropagatorKind::W3C]),
+            sent(HEADERS, "traceparent".into()),
+            sent(HEADERS, own_header(1)),
+            sent_state(HEADERS),
         ];
         property.every(shrink::by_steps([script]), matches_reference)
     })
@@ -244,20 +251,20 @@ pub fn composite_extracts_the_first_context_found(property: &mut PropertyRunner<
         } else {
             "garbage".to_owned()
         };
-        header(0, header_of(propagator), value)
+        header(HEADERS, header_of(propagator), value)
     });
-    let asking = vec(propagator(), 0..4).prop_map(|kinds| extract_any(0, kinds));
+    let asking = vec(propagator(), 0..4).prop_map(|kinds| extract_any(HEADERS, kinds));
     let script =
         (vec(incoming, 0..5), vec(asking, 1..4)).prop_map(|(headers, questions)| [headers, questions].concat());
     property.cases(128).forall(script, matches_reference).and_then(|| {
-        let query = extract_any(0, vec![PropagatorKind::Own(1), PropagatorKind::W3C]);
+        let query = extract_any(HEADERS, vec![PropagatorKind::Own(1), PropagatorKind::W3C]);
         let ending = vec![
             query.clone(),
-            header(0, own_header(1), GOOD.replace("-01", "-00")),
+            header(HEADERS, own_header(1), GOOD.replace("-01", "-00")),
             query,
         ];
         property.every(
-            shrink::by_steps([[extract_with_state(0, "a=1".into()), ending].concat()]),
+            shrink::by_steps([[extract_with_state(HEADERS, "a=1".into()), ending].concat()]),
             matches_reference,
         )
     })

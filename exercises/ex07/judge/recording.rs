@@ -10,7 +10,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::Protocol;
 
-use crate::judge::{long_text, one_of, span, trace};
+use crate::judge::{CTX_A, CTX_B, CTX_C, LONG_NAME, SPAN_B, long_text, one_of, span, trace};
 
 /// The slot of most scripts.
 const S: Slot = 0;
@@ -181,12 +181,12 @@ pub fn span_records_its_kind(property: &mut PropertyRunner<Script>) -> Verdict {
         span_script(early, Vec::new(), finish, &[kind])
     });
     property.cases(48).forall(script, matches_reference).and_then(|| {
-        // The last slot has a long name, by which the exported span is found.
+        // The exported span is found by its name.
         let script = vec![
-            build_under(Slot::MAX, 0),
-            start(Slot::MAX),
-            finish(Slot::MAX),
-            kind(Slot::MAX),
+            build_under(LONG_NAME, CTX_A),
+            start(LONG_NAME),
+            finish(LONG_NAME),
+            kind(LONG_NAME),
         ];
         property.every(shrink::by_steps([script]), matches_reference)
     })
@@ -205,13 +205,13 @@ pub fn span_records_its_links_in_order(property: &mut PropertyRunner<Script>) ->
     property.cases(96).forall(script, matches_reference).and_then(|| {
         // Links may repeat, share a trace or name the parent.
         let related = vec![
-            context(1, 1, 1, 1, true),
-            context(2, 1, 1, 2, true),
-            set_state(2, "a=1".into()),
-            with_link(S, 1),
-            with_parent(S, 1),
-            with_link(S, 1),
-            with_link(S, 2),
+            context(CTX_B, 1, 1, 1, true),
+            context(CTX_C, 1, 1, 2, true),
+            set_state(CTX_C, "a=1".into()),
+            with_link(S, CTX_B),
+            with_parent(S, CTX_B),
+            with_link(S, CTX_B),
+            with_link(S, CTX_C),
         ];
         let many = (0..=255).cycle().take(1100).map(|c| with_link(S, c)).collect();
         property.every(
@@ -242,8 +242,8 @@ pub fn end_returns_what_was_recorded(property: &mut PropertyRunner<Script>) -> V
             vec![
                 with_kind(S, Kind::Server),
                 with_attribute(S, "user".into(), Value::Int(1)),
-                with_link(S, 1),
-                with_parent(S, 2),
+                with_link(S, CTX_B),
+                with_parent(S, CTX_C),
             ],
             vec![set_error(S, "no".into())],
             end,
@@ -258,7 +258,7 @@ pub fn span_without_a_tracer_is_recorded_but_not_exported(property: &mut Propert
     let script = span_contents().prop_map(|(early, late)| {
         let mut script = span_script(early, late, end, &[attributes, events]);
         script[0] = build_alone(S);
-        script.extend([build_alone(1), start(1), finish(1), flush()]);
+        script.extend([build_alone(SPAN_B), start(SPAN_B), finish(SPAN_B), flush()]);
         script
     });
     property
@@ -267,7 +267,7 @@ pub fn span_without_a_tracer_is_recorded_but_not_exported(property: &mut Propert
         .and_then(|| {
             let script = [
                 build_alone(S),
-                with_parent(S, 1),
+                with_parent(S, CTX_B),
                 start(S),
                 add_event(S, "paid".into()),
                 end(S),

@@ -7,7 +7,10 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::progress::{require_exported_span, require_sampled_trace};
-use crate::judge::{lineage::Lineage, matches_if_specified, one_of, script, slot, span};
+use crate::judge::{
+    CTX_A, HEADERS, LINKED, LONG_NAME, SPAN_A, SPAN_B, SPAN_C, lineage::Lineage, matches_if_specified, one_of, script,
+    slot, span,
+};
 
 /// Generates starts and ends of root spans, flushes and `other` steps.
 fn roots_among(other: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
@@ -37,7 +40,7 @@ pub fn unsampled_spans_are_not_exported(property: &mut PropertyRunner<Script>) -
         [
             vec![trace_with(decider)],
             steps,
-            vec![finish(0), finish(1), finish(2), flush()],
+            vec![finish(SPAN_A), finish(SPAN_B), finish(SPAN_C), flush()],
         ]
         .concat()
     });
@@ -62,14 +65,14 @@ pub fn unsampled_spans_are_not_exported(property: &mut PropertyRunner<Script>) -
         .and_then(|| {
             let script = [
                 trace_with(SamplerKind::Off),
-                with_link(0, 9),
-                start(0),
-                set_error(0, "no".into()),
-                note(0, 0),
-                build_under(1, 0),
-                start(1),
-                finish(0),
-                panic_with(1),
+                with_link(SPAN_A, LINKED),
+                start(SPAN_A),
+                set_error(SPAN_A, "no".into()),
+                note(CTX_A, SPAN_A),
+                build_under(SPAN_B, CTX_A),
+                start(SPAN_B),
+                finish(SPAN_A),
+                panic_with(SPAN_B),
                 flush(),
             ];
             property.every(shrink::never([&script]), matches_reference)
@@ -79,7 +82,7 @@ pub fn unsampled_spans_are_not_exported(property: &mut PropertyRunner<Script>) -
 /// R8: the sampler's decision when a span starts is final, even if it would later decide otherwise.
 pub fn sampling_is_decided_when_the_span_starts(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = roots_among(any::<bool>().prop_map(set_decision)).prop_map(|steps| {
-        let ending = vec![finish(0), finish(1), finish(2), flush()];
+        let ending = vec![finish(SPAN_A), finish(SPAN_B), finish(SPAN_C), flush()];
         [vec![trace_with(SamplerKind::Scripted)], steps, ending].concat()
     });
     property.cases(160).forall(script, matches_reference)
@@ -108,7 +111,12 @@ pub fn the_sampler_is_asked_once_about_the_span(property: &mut PropertyRunner<Sc
         .cases(64)
         .forall(script, sampler_is_called_at_start)
         .and_then(|| {
-            let script = [trace_with(SamplerKind::Scripted), start(255), start(255), asked()];
+            let script = [
+                trace_with(SamplerKind::Scripted),
+                start(LONG_NAME),
+                start(LONG_NAME),
+                asked(),
+            ];
             property.every(shrink::never([&script]), sampler_is_called_at_start)
         })
 }
@@ -317,7 +325,7 @@ pub fn ratio_sampler_samples_the_given_fraction(property: &mut PropertyRunner<Sc
     })
 }
 
-/// R8, R9: a tracer with a `RatioSampler` exports that fraction of its root spans.
+/// R9, R8: a tracer with a `RatioSampler` exports that fraction of its root spans.
 pub fn tracer_exports_the_sampled_fraction(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(
         shrink::by_steps([RATIOS.map(|per_mille| count_recorded(per_mille, DRAWS)).to_vec()]),
@@ -379,24 +387,31 @@ fn all_or_none(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R8, R2: the decision on a root reaches its children, here and in other services. All spans of a
 /// sampled trace are exported when dropped, and none of an unsampled one, however it ends.
 pub fn sampling_decision_reaches_all_descendants(property: &mut PropertyRunner<Script>) -> Verdict {
+    const ROOT: Slot = 0;
+    const LOCAL: Slot = 1;
+    const RECEIVED: Slot = 2;
+    const REMOTE: Slot = 3;
+    const FAILED: Slot = 4;
+
+    // `set_error` is no core operation, so it is called only if it returns.
+    let probe = [start(FAILED), set_error(FAILED, "no".into())];
+    let has_set_error = property.every(shrink::never([&probe]), |_| Ok(())) == Verdict::Passed;
+
     // The sampler's answer never changes, so a child may consult it or follow its parent.
-    [true, false].into_iter().fold(Verdict::Passed, |verdict, decision| {
-        let root = [
-            trace_with(SamplerKind::Scripted),
-            set_decision(decision),
-            build(0),
-            start(0),
-            note(0, 0),
-            sampled(0),
-        ];
-        let passed_on = [child(1, 0), sampled(1), inject(0, 0), receive(2, 0), sampled(2)];
-        let remote = [build_under(3, 2), start(3), note(3, 3), sampled(3), finish(3)];
-        let last = [if decision { finish(0) } else { end(0) }, flush()];
-        verdict.and_then(|| {
-            property.every(
-                shrink::never([[&root[..], &passed_on, &remote, &last].concat()]),
-                matches_reference,
-            )
-        })
-    })
+    let script = |decision| {
+        let mut script = vec![trace_with(SamplerKind::Scripted), set_decision(decision)];
+        script.extend([build(ROOT), start(ROOT), note(ROOT, ROOT), sampled(ROOT)]);
+        script.extend([child(LOCAL, ROOT), sampled(LOCAL)]);
+        script.extend([inject(HEADERS, ROOT), receive(RECEIVED, HEADERS), sampled(RECEIVED)]);
+        script.extend([build_under(REMOTE, RECEIVED), start(REMOTE), note(REMOTE, REMOTE)]);
+        script.extend([sampled(REMOTE), finish(REMOTE)]);
+
+        script.extend([build_under(FAILED, ROOT), start(FAILED)]);
+        script.extend(has_set_error.then(|| set_error(FAILED, "no".into())));
+        script.push(panic_with(FAILED));
+
+        script.extend([if decision { finish(ROOT) } else { end(ROOT) }, flush()]);
+        script
+    };
+    property.every(shrink::never([true, false].map(script)), matches_reference)
 }
