@@ -133,6 +133,13 @@ impl Broker for Driver {
         self.restart(|config| config.ack_timeout_ms = millis);
     }
 
+    fn tight_limits(&mut self) {
+        self.restart(|config| {
+            config.max_unacked_messages = 2;
+            config.ack_timeout_ms = 1;
+        });
+    }
+
     fn create(&mut self, t: Slot, partitions: u16) -> Result<(), Refusal> {
         topics::create(self, t, partitions.max(1), None, None)
     }
@@ -251,6 +258,10 @@ impl Broker for Driver {
         groups::poll_contents(self, (g, c), max)
     }
 
+    fn read_backlog(&mut self, messages: u32) -> (u32, u32) {
+        groups::read_backlog(self, messages)
+    }
+
     fn owners(&mut self, g: Slot, t: Slot) -> Vec<(String, Vec<u32>)> {
         groups::owners(self, g, t)
     }
@@ -265,6 +276,10 @@ impl Broker for Driver {
 
     fn nack(&mut self, g: Slot, c: Slot) -> Result<(), Refusal> {
         acks::nack(self, (g, c))
+    }
+
+    fn nack_nth(&mut self, g: Slot, c: Slot, nth: u8) -> Result<(), Refusal> {
+        acks::nack_nth(self, (g, c), nth)
     }
 
     fn refuse(&mut self, g: Slot, c: Slot, times: u8) -> Vec<String> {

@@ -6,9 +6,11 @@
 
 mod acks;
 mod consumer_model;
+mod dead_letters;
 mod group_model;
 mod groups;
 mod guarantees;
+mod histories;
 mod offsets;
 mod polling;
 mod progress;
@@ -23,6 +25,27 @@ use ex06_protocol::{Script, Semantics, Slot, Step, steps::*};
 use proptest::{collection::vec, option, prelude::*};
 
 judge::main!(crate::driver::Driver);
+
+// The groups, consumers and topics of fixed scripts. Reports call the first three of a kind `g1`,
+// `g10` and `G1`, and so on.
+const GROUP: Slot = 0;
+const GROUP_B: Slot = 1;
+const GROUP_C: Slot = 2;
+const ALICE: Slot = 0;
+const BOB: Slot = 1;
+const CAROL: Slot = 2;
+const TOPIC: Slot = 0;
+const TOPIC_B: Slot = 1;
+const TOPIC_C: Slot = 2;
+
+/// The only partition of most topics.
+const PARTITION: u8 = 0;
+
+/// A retention that no script outlasts.
+const DAY_MS: u64 = 86_400_000;
+
+/// A `max_messages` above the number of messages in a generated script.
+const ALL: usize = 255;
 
 /// Generates one of a few keys, or none.
 fn key() -> impl Strategy<Value = Option<u8>> {

@@ -206,6 +206,8 @@ runner::protocol! {
         fn short_retention() => "let mut broker = MessageBroker::new(BrokerConfig {{ retention_ms: 1, ..Default::default() }});";
         /// Replaces the broker, setting `ack_timeout_ms`.
         fn ack_timeout(millis: u64) => "let mut broker = MessageBroker::new(BrokerConfig {{ ack_timeout_ms: {millis}, ..Default::default() }});";
+        /// Replaces the broker, setting `max_unacked_messages` to 2 and `ack_timeout_ms` to 1.
+        fn tight_limits() => "let mut broker = MessageBroker::new(BrokerConfig {{ max_unacked_messages: 2, ack_timeout_ms: 1, ..Default::default() }});";
 
         /// Creates a topic with at least one partition.
         fn create(t: Slot, partitions: u16) -> Result<(), Refusal> => {
@@ -304,6 +306,10 @@ runner::protocol! {
         fn poll_contents(g: Slot, c: Slot, max: usize) -> Vec<Contents> => {
             format!("broker.poll(&\"{g}\".into(), &\"{c}\".into(), {max}, Duration::ZERO) // the contents", g = group(*g), c = consumer(*c))
         };
+        /// Publishes to one partition of a new broker before anything is read. Returns how many
+        /// messages were accepted, and how many were then delivered before the first gap.
+        fn read_backlog(messages: u32) -> (u32, u32) =>
+            "/* one partition, one AtMostOnce consumer; publish {messages} messages, then poll them all */ // (accepted, delivered in order)";
         /// Publishes to every partition, and returns the partitions that each subscriber reads.
         fn owners(g: Slot, t: Slot) -> Vec<(String, Vec<u32>)> => {
             format!("/* publish to every partition of \"{t}\"; list the partitions that each subscriber in \"{g}\" receives */", g = group(*g), t = topic(*t))
@@ -320,6 +326,10 @@ runner::protocol! {
         /// Rejects the held message. Skipped unless the consumer holds exactly one.
         fn nack(g: Slot, c: Slot) -> Result<(), Refusal> => {
             format!("broker.nack(&\"{g}\".into(), &\"{c}\".into(), /* the offset that {c} holds */)", g = group(*g), c = consumer(*c))
+        };
+        /// Rejects the `nth` held message, wrapping around. The consumer still holds the others.
+        fn nack_nth(g: Slot, c: Slot, nth: u8) -> Result<(), Refusal> => {
+            format!("broker.nack(&\"{g}\".into(), &\"{c}\".into(), /* offset number {nth} of those that {c} holds */)", g = group(*g), c = consumer(*c))
         };
         /// Repeatedly polls and rejects one message. Returns the IDs received.
         fn refuse(g: Slot, c: Slot, times: u8) -> Vec<String> => {

@@ -76,3 +76,13 @@ pub(super) fn nack(driver: &mut Driver, who: Who) -> Result<(), Refusal> {
     release(driver, who, place, *offset);
     nack_at(driver, who, place.clone(), *offset)
 }
+
+pub(super) fn nack_nth(driver: &mut Driver, who: Who, number: u8) -> Result<(), Refusal> {
+    let Some((place, offset)) = nth(driver, who, number) else {
+        return Ok(());
+    };
+    if let Some(offsets) = driver.held.entry(who).or_default().get_mut(&place) {
+        offsets.remove(&offset);
+    }
+    nack_at(driver, who, place, offset)
+}

@@ -1,6 +1,6 @@
 //! Group membership and polling.
 
-use super::{Driver, Who, acks, group_refusal, lane, trace_request};
+use super::{Driver, Who, acks, group_refusal, lane, topics, trace_request};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
 use ex06_protocol::{Contents, Drained, Record, Refusal, Semantics, Slot, consumer, group, topic};
 use runner::collections::{VecMap, VecSet, to_btree_map};
@@ -106,6 +106,39 @@ pub(super) fn drain(driver: &mut Driver, g: Slot) -> Drained {
     }
     let is_complete = idle == IDLE_ROUNDS;
     Drained { polls, is_complete }
+}
+
+pub(super) fn read_backlog(driver: &mut Driver, messages: u32) -> (u32, u32) {
+    driver.restart(|_| {});
+    // A failure here shows up as refused messages or empty polls.
+    let _ = topics::create(driver, 0, 1, None, None);
+    let _ = join(driver, (0, 0), &[0], Semantics::AtMostOnce);
+
+    let name = topic(0);
+    let mut accepted = Vec::new();
+    for _ in 0..messages {
+        let message = driver.message(None);
+        let id = message.id.clone();
+        if driver.broker.publish(&name, message).is_ok() {
+            accepted.push(id);
+        }
+    }
+
+    let (g, c) = (group(0), consumer(0));
+    let mut delivered = 0;
+    'polls: while delivered < accepted.len() {
+        let batch = get(driver, (&g, &c), 1000).unwrap_or_default();
+        if batch.is_empty() {
+            break;
+        }
+        for consumed in batch {
+            if accepted.get(delivered) != Some(&consumed.message.id) {
+                break 'polls;
+            }
+            delivered += 1;
+        }
+    }
+    (accepted.len() as u32, delivered as u32)
 }
 
 pub(super) fn poll_contents(driver: &mut Driver, who: Who, max: usize) -> Vec<Contents> {

@@ -10,20 +10,22 @@ use proptest::{prelude::*, sample::subsequence};
 
 use crate::judge::group_model::{each_message_once, nothing_lost};
 use crate::judge::scenarios::{compare, fill, one_topic};
-use crate::judge::{CASES, Case, after, consumer, joining, poll_size, publishing_to};
+use crate::judge::{
+    ALICE, ALL, BOB, CAROL, CASES, Case, GROUP, GROUP_B, PARTITION, TOPIC, TOPIC_B, TOPIC_C, after, consumer, joining,
+    poll_size, publishing_to,
+};
 
 /// Polls each member once per possible partition, so that short polls do not count as loss.
 fn everybody_polls() -> Vec<Step> {
-    (0..3).flat_map(|c| vec![poll(0, c, 255); 3]).collect()
+    (0..3).flat_map(|c| vec![poll(GROUP, c, ALL); 3]).collect()
 }
 
 /// R5: each message is delivered to exactly one member of a group.
 pub fn each_message_goes_to_one_group_member(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps =
-        prop_oneof![3 => publishing_to(0..1_u8), 2 => (consumer(), poll_size()).prop_map(|(c, max)| poll(0, c, max))];
+    let steps = prop_oneof![3 => publishing_to(0..1_u8), 2 => (consumer(), poll_size()).prop_map(|(c, max)| poll(GROUP, c, max))];
     let beginning = (1..4_u16, 1..4_u8).prop_map(|(partitions, members)| {
-        let joins = (0..members).map(|c| joining(0, c, &[0]));
-        [create(0, partitions)].into_iter().chain(joins).collect::<Vec<_>>()
+        let joins = (0..members).map(|c| joining(GROUP, c, &[TOPIC]));
+        [create(TOPIC, partitions)].into_iter().chain(joins).collect::<Vec<_>>()
     });
     let script =
         (beginning, proptest::collection::vec(steps, 1..20)).prop_map(|(beginning, steps)| [beginning, steps].concat());
@@ -34,12 +36,11 @@ pub fn each_message_goes_to_one_group_member(property: &mut PropertyRunner<Scrip
 
 /// R5: a consumer receives only its subscribed topics, and its group receives each message once.
 pub fn members_read_their_topics_only(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps =
-        prop_oneof![3 => publishing_to(0..3_u8), 2 => (consumer(), poll_size()).prop_map(|(c, max)| poll(0, c, max))];
+    let steps = prop_oneof![3 => publishing_to(0..3_u8), 2 => (consumer(), poll_size()).prop_map(|(c, max)| poll(GROUP, c, max))];
     let topics = || subsequence(vec![0_u8, 1, 2], 1..3);
     let beginning = [topics(), topics(), topics()].prop_map(|topics| {
-        let joins = (0..).zip(topics).map(|(c, topics)| joining(0, c, &topics));
-        [create(0, 2), create(1, 1), create(2, 3)]
+        let joins = (0..).zip(topics).map(|(c, topics)| joining(GROUP, c, &topics));
+        [create(TOPIC, 2), create(TOPIC_B, 1), create(TOPIC_C, 3)]
             .into_iter()
             .chain(joins)
             .collect::<Vec<_>>()
@@ -53,18 +54,23 @@ pub fn members_read_their_topics_only(property: &mut PropertyRunner<Script>) -> 
             compare(
                 property,
                 &[
-                    vec![create(0, 1), joining(0, 0, &[0, 0]), fill(0, 1), poll(0, 0, 3)],
+                    vec![
+                        create(TOPIC, 1),
+                        joining(GROUP, ALICE, &[TOPIC, TOPIC]),
+                        fill(TOPIC, 1),
+                        poll(GROUP, ALICE, 3),
+                    ],
                     one_topic(
                         2,
                         &[
-                            create(1, 1),
-                            fill(1, 1),
-                            consume(0, 0, 1),
-                            leave(0, 0),
-                            joining(0, 0, &[1]),
-                            consume(0, 0, 3),
-                            joining(0, 1, &[0]),
-                            poll(0, 1, 3),
+                            create(TOPIC_B, 1),
+                            fill(TOPIC_B, 1),
+                            consume(GROUP, ALICE, 1),
+                            leave(GROUP, ALICE),
+                            joining(GROUP, ALICE, &[TOPIC_B]),
+                            consume(GROUP, ALICE, 3),
+                            joining(GROUP, BOB, &[TOPIC]),
+                            poll(GROUP, BOB, 3),
                         ],
                     ),
                     one_topic(
@@ -72,8 +78,8 @@ pub fn members_read_their_topics_only(property: &mut PropertyRunner<Script>) -> 
                         &[
                             create(DEAD_LETTERS, 1),
                             fill(DEAD_LETTERS, 1),
-                            rejoin(0, 0),
-                            poll(0, 0, 3),
+                            rejoin(GROUP, ALICE),
+                            poll(GROUP, ALICE, 3),
                         ],
                     ),
                 ],
@@ -84,43 +90,48 @@ pub fn members_read_their_topics_only(property: &mut PropertyRunner<Script>) -> 
 /// Generates a join or a leave.
 fn changing() -> impl Strategy<Value = Step> {
     prop_oneof![
-        4 => (0..5_u8).prop_map(|c| joining(0, c, &[0])),
-        2 => (0..5_u8).prop_map(|c| leave(0, c)),
+        4 => (0..5_u8).prop_map(|c| joining(GROUP, c, &[TOPIC])),
+        2 => (0..5_u8).prop_map(|c| leave(GROUP, c)),
     ]
 }
 
 /// R6: each partition has one owner, and the subscribers' shares of a topic differ by at most one.
 pub fn partitions_are_split_evenly(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..9_u16, proptest::collection::vec(changing(), 1..8))
-        .prop_map(|(partitions, changes)| [vec![create(0, partitions), joining(0, 0, &[0])], changes].concat());
+    let script = (1..9_u16, proptest::collection::vec(changing(), 1..8)).prop_map(|(partitions, changes)| {
+        [
+            vec![create(TOPIC, partitions), joining(GROUP, ALICE, &[TOPIC])],
+            changes,
+        ]
+        .concat()
+    });
     property
         .cases(48)
-        .forall(with_suffix(script, &[owners(0, 0)]), is_balanced)
+        .forall(with_suffix(script, &[owners(GROUP, TOPIC)]), is_balanced)
         .and_then(|| {
             let mut scripts = Vec::new();
             for partitions in [2, 7, 10, 17] {
                 let changes = (0..5)
-                    .map(|c| joining(0, c, &[0]))
-                    .chain([1, 4, 0].map(|c| leave(0, c)));
+                    .map(|c| joining(GROUP, c, &[TOPIC]))
+                    .chain([1, 4, 0].map(|c| leave(GROUP, c)));
                 scripts.push(
-                    [create(0, partitions)]
+                    [create(TOPIC, partitions)]
                         .into_iter()
-                        .chain(changes.flat_map(|change| [change, owners(0, 0)]))
+                        .chain(changes.flat_map(|change| [change, owners(GROUP, TOPIC)]))
                         .collect(),
                 );
             }
             // Each topic is balanced among its own subscribers.
             for topics in [&[0][..], &[1], &[0, 1], &[0, 0, 1]] {
                 scripts.push(vec![
-                    create(0, 4),
-                    create(1, 5),
-                    joining(0, 0, &[0, 1]),
-                    joining(0, 1, topics),
-                    owners(0, 0),
-                    owners(0, 1),
-                    joining(0, 2, &[1]),
-                    owners(0, 0),
-                    owners(0, 1),
+                    create(TOPIC, 4),
+                    create(TOPIC_B, 5),
+                    joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
+                    joining(GROUP, BOB, topics),
+                    owners(GROUP, TOPIC),
+                    owners(GROUP, TOPIC_B),
+                    joining(GROUP, CAROL, &[TOPIC_B]),
+                    owners(GROUP, TOPIC),
+                    owners(GROUP, TOPIC_B),
                 ]);
             }
             property.every(scripts, is_balanced)
@@ -164,9 +175,13 @@ pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut Prop
     let steps = prop_oneof![
         3 => publishing_to(0..1_u8),
         1 => (0..2_u8).prop_map(rebalance),
-        3 => (consumer(), poll_size()).prop_map(|(c, max)| consume(0, c, max)),
+        3 => (consumer(), poll_size()).prop_map(|(c, max)| consume(GROUP, c, max)),
     ];
-    let beginning = vec![create(0, 3), joining(0, 0, &[0]), joining(0, 1, &[0])];
+    let beginning = vec![
+        create(TOPIC, 3),
+        joining(GROUP, ALICE, &[TOPIC]),
+        joining(GROUP, BOB, &[TOPIC]),
+    ];
     property
         .cases(CASES)
         .forall(with_suffix(after(beginning, steps, 24), &everybody_polls()), |case| {
@@ -178,11 +193,11 @@ pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut Prop
                 shrink::never([one_topic(
                     2,
                     &[
-                        poll(0, 0, 1),
-                        rebalance(0),
-                        leave(0, 0),
-                        joining(0, 1, &[0]),
-                        poll(0, 1, 3),
+                        poll(GROUP, ALICE, 1),
+                        rebalance(GROUP),
+                        leave(GROUP, ALICE),
+                        joining(GROUP, BOB, &[TOPIC]),
+                        poll(GROUP, BOB, 3),
                     ],
                 )]),
                 nothing_lost,
@@ -192,22 +207,22 @@ pub fn rebalance_group_keeps_balance_and_delivery_guarantees(property: &mut Prop
             compare(
                 property,
                 &[vec![
-                    create(0, 1),
-                    join(0, 0, vec![0], Semantics::AtMostOnce),
-                    fill(0, 2),
-                    poll(0, 0, 1),
-                    rebalance(0),
-                    poll(0, 0, 3),
+                    create(TOPIC, 1),
+                    join(GROUP, ALICE, vec![TOPIC], Semantics::AtMostOnce),
+                    fill(TOPIC, 2),
+                    poll(GROUP, ALICE, 1),
+                    rebalance(GROUP),
+                    poll(GROUP, ALICE, 3),
                 ]],
             )
         })
         .and_then(|| {
             let script = [
-                create(0, 4),
-                joining(0, 0, &[0]),
-                joining(0, 1, &[0]),
-                rebalance(0),
-                owners(0, 0),
+                create(TOPIC, 4),
+                joining(GROUP, ALICE, &[TOPIC]),
+                joining(GROUP, BOB, &[TOPIC]),
+                rebalance(GROUP),
+                owners(GROUP, TOPIC),
             ];
             property.every(shrink::never([&script]), is_balanced)
         })
@@ -219,9 +234,13 @@ fn who() -> impl Strategy<Value = (Slot, Slot)> {
 
 /// Generates requests by members and non-members.
 fn mixed_callers(asking: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
-    let joins = who().prop_map(|(g, c)| joining(g, c, &[0]));
+    let joins = who().prop_map(|(g, c)| joining(g, c, &[TOPIC]));
     let steps = prop_oneof![6 => asking, 1 => joins];
-    after(vec![create(0, 1), publish(0, None), joining(0, 0, &[0])], steps, 14)
+    after(
+        vec![create(TOPIC, 1), publish(TOPIC, None), joining(GROUP, ALICE, &[TOPIC])],
+        steps,
+        14,
+    )
 }
 
 /// R5: `poll`, `acknowledge` and `leave_group` fail without effect for an unknown group or
@@ -229,7 +248,7 @@ fn mixed_callers(asking: impl Strategy<Value = Step>) -> impl Strategy<Value = V
 pub fn poll_acknowledge_and_leave_fail_for_non_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let asking = prop_oneof![
         who().prop_map(|(g, c)| poll(g, c, 1)),
-        who().prop_map(|(g, c)| acknowledge_first(g, c, 0)),
+        who().prop_map(|(g, c)| acknowledge_first(g, c, TOPIC)),
         who().prop_map(|(g, c)| leave(g, c)),
     ];
     property
@@ -241,12 +260,12 @@ pub fn poll_acknowledge_and_leave_fail_for_non_members(property: &mut PropertyRu
                 &[one_topic(
                     2,
                     &[
-                        poll(0, 1, 0),
-                        poll(1, 0, 0),
-                        poll(0, 1, 1),
-                        acknowledge_first(0, 1, 0),
-                        leave(0, 1),
-                        poll(0, 0, 2),
+                        poll(GROUP, BOB, 0),
+                        poll(GROUP_B, ALICE, 0),
+                        poll(GROUP, BOB, 1),
+                        acknowledge_first(GROUP, BOB, TOPIC),
+                        leave(GROUP, BOB),
+                        poll(GROUP, ALICE, 2),
                     ],
                 )],
             )
@@ -256,28 +275,28 @@ pub fn poll_acknowledge_and_leave_fail_for_non_members(property: &mut PropertyRu
 /// R5: `nack`, `commit_offsets` and seeking fail without effect for an unknown group or consumer.
 pub fn nack_commit_and_seek_fail_for_non_members(property: &mut PropertyRunner<Script>) -> Verdict {
     let asking = prop_oneof![
-        who().prop_map(|(g, c)| nack_first(g, c, 0)),
-        who().prop_map(|(g, c)| commit_first(g, c, 0)),
-        who().prop_map(|(g, c)| seek_back(g, c, 0, 0, 0)),
-        who().prop_map(|(g, c)| seek_to_beginning(g, c, 0, 0)),
-        who().prop_map(|(g, c)| seek_to_end(g, c, 0, 0)),
+        who().prop_map(|(g, c)| nack_first(g, c, TOPIC)),
+        who().prop_map(|(g, c)| commit_first(g, c, TOPIC)),
+        who().prop_map(|(g, c)| seek_back(g, c, TOPIC, PARTITION, 0)),
+        who().prop_map(|(g, c)| seek_to_beginning(g, c, TOPIC, PARTITION)),
+        who().prop_map(|(g, c)| seek_to_end(g, c, TOPIC, PARTITION)),
     ];
     property
         .cases(CASES)
         .forall(mixed_callers(asking), only_members)
         .and_then(|| {
             let calls = [
-                nack_first(0, 1, 0),
-                nack_offsets(0, 1, vec![]),
-                commit_offsets(0, 1, vec![]),
-                commit_offsets(0, 1, vec![(0, 1)]),
-                seek_back(0, 1, 0, 0, 0),
-                seek_to_beginning(0, 1, 0, 0),
-                seek_to_end(0, 1, 0, 0),
+                nack_first(GROUP, BOB, TOPIC),
+                nack_offsets(GROUP, BOB, vec![]),
+                commit_offsets(GROUP, BOB, vec![]),
+                commit_offsets(GROUP, BOB, vec![(TOPIC, 1)]),
+                seek_back(GROUP, BOB, TOPIC, PARTITION, 0),
+                seek_to_beginning(GROUP, BOB, TOPIC, PARTITION),
+                seek_to_end(GROUP, BOB, TOPIC, PARTITION),
             ];
             compare(
                 property,
-                &calls.map(|call| one_topic(3, &[poll(0, 0, 1), call, poll(0, 0, 3)])),
+                &calls.map(|call| one_topic(3, &[poll(GROUP, ALICE, 1), call, poll(GROUP, ALICE, 3)])),
             )
         })
 }

@@ -7,10 +7,12 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use crate::judge::group_model::{each_message_once, nothing_lost, nothing_twice};
 use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{compare, fill, one_topic, two_topics, unusual_contents, with};
-use crate::judge::{CASES, Case, after, consumer, joining, poll_size, publishing_to};
+use crate::judge::{
+    ALICE, ALL, BOB, CAROL, CASES, Case, GROUP, GROUP_B, TOPIC, after, consumer, joining, poll_size, publishing_to,
+};
 
 fn polling() -> impl Strategy<Value = Step> {
-    (consumer(), poll_size()).prop_map(|(c, max)| poll(0, c, max))
+    (consumer(), poll_size()).prop_map(|(c, max)| poll(GROUP, c, max))
 }
 
 /// R7: as long as nothing fails, each guarantee delivers each message once.
@@ -18,10 +20,14 @@ pub fn all_semantics_deliver_once_without_failures(property: &mut PropertyRunner
     let all = vec![Semantics::AtMostOnce, Semantics::AtLeastOnce, Semantics::ExactlyOnce];
     let steps = prop_oneof![3 => publishing_to(0..1_u8), 2 => polling()];
     let script = (select(all), vec(steps, 1..20)).prop_map(|(semantics, steps)| {
-        let joins = (0..2).map(|c| join(0, c, vec![0], semantics));
-        [create(0, 3)].into_iter().chain(joins).chain(steps).collect::<Vec<_>>()
+        let joins = (0..2).map(|c| join(GROUP, c, vec![TOPIC], semantics));
+        [create(TOPIC, 3)]
+            .into_iter()
+            .chain(joins)
+            .chain(steps)
+            .collect::<Vec<_>>()
     });
-    let ending = [0, 1, 0, 1, 0, 1].map(|c| poll(0, c, 255));
+    let ending = [0, 1, 0, 1, 0, 1].map(|c| poll(GROUP, c, ALL));
     property
         .cases(CASES)
         .forall(with_suffix(script, &ending), each_message_once)
@@ -29,13 +35,13 @@ pub fn all_semantics_deliver_once_without_failures(property: &mut PropertyRunner
             // Equal contents do not make a duplicate, and neither does delivery to another group.
             let script = |semantics| {
                 vec![
-                    create(0, 1),
-                    join(0, 0, vec![0], semantics),
-                    join(1, 0, vec![0], semantics),
-                    publish_contents(0, unusual_contents()),
-                    publish_contents(0, unusual_contents()),
-                    poll(0, 0, 3),
-                    poll(1, 0, 3),
+                    create(TOPIC, 1),
+                    join(GROUP, ALICE, vec![TOPIC], semantics),
+                    join(GROUP_B, ALICE, vec![TOPIC], semantics),
+                    publish_contents(TOPIC, unusual_contents()),
+                    publish_contents(TOPIC, unusual_contents()),
+                    poll(GROUP, ALICE, 3),
+                    poll(GROUP_B, ALICE, 3),
                 ]
             };
             compare(
@@ -47,29 +53,33 @@ pub fn all_semantics_deliver_once_without_failures(property: &mut PropertyRunner
 
 /// R7: `AtMostOnce` never delivers a message twice, even after timeouts or membership changes.
 pub fn at_most_once_never_repeats(property: &mut PropertyRunner<Script>) -> Verdict {
-    let joins = || consumer().prop_map(|c| join(0, c, vec![0], Semantics::AtMostOnce));
+    let joins = || consumer().prop_map(|c| join(GROUP, c, vec![TOPIC], Semantics::AtMostOnce));
     let steps = prop_oneof![
         6 => publishing_to(0..1_u8),
         2 => joins(),
-        1 => consumer().prop_map(|c| leave(0, c)),
+        1 => consumer().prop_map(|c| leave(GROUP, c)),
         1 => Just(wait()),
         6 => polling(),
     ];
-    let beginning = vec![ack_timeout(1), create(0, 2), join(0, 0, vec![0], Semantics::AtMostOnce)];
+    let beginning = vec![
+        ack_timeout(1),
+        create(TOPIC, 2),
+        join(GROUP, ALICE, vec![TOPIC], Semantics::AtMostOnce),
+    ];
     let verdict = property.cases(32).forall(after(beginning, steps, 30), nothing_twice);
     require_delivery(property, Semantics::AtMostOnce, verdict).and_then(|| {
         compare(
             property,
             &[vec![
                 ack_timeout(1),
-                create(0, 1),
-                join(0, 0, vec![0], Semantics::AtMostOnce),
-                fill(0, 3),
-                poll(0, 0, 1),
+                create(TOPIC, 1),
+                join(GROUP, ALICE, vec![TOPIC], Semantics::AtMostOnce),
+                fill(TOPIC, 3),
+                poll(GROUP, ALICE, 1),
                 wait(),
-                poll(0, 0, 1),
-                rejoin(0, 0),
-                poll(0, 0, 3),
+                poll(GROUP, ALICE, 1),
+                rejoin(GROUP, ALICE),
+                poll(GROUP, ALICE, 3),
             ]],
         )
     })
@@ -79,29 +89,37 @@ pub fn at_most_once_never_repeats(property: &mut PropertyRunner<Script>) -> Verd
 pub fn unacknowledged_messages_are_redelivered_after_leave(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         5 => publishing_to(0..1_u8),
-        1 => consumer().prop_map(|c| joining(0, c, &[0])),
-        1 => consumer().prop_map(|c| leave(0, c)),
+        1 => consumer().prop_map(|c| joining(GROUP, c, &[TOPIC])),
+        1 => consumer().prop_map(|c| leave(GROUP, c)),
         4 => polling(),
-        2 => consumer().prop_map(|c| acknowledge(0, c)),
+        2 => consumer().prop_map(|c| acknowledge(GROUP, c)),
     ];
-    let beginning = vec![create(0, 2), joining(0, 0, &[0]), joining(0, 1, &[0])];
+    let beginning = vec![
+        create(TOPIC, 2),
+        joining(GROUP, ALICE, &[TOPIC]),
+        joining(GROUP, BOB, &[TOPIC]),
+    ];
     // The leaving consumer may hold messages of a partition that has since been reassigned.
     let overtaken = (vec(publishing_to(0..1_u8), 1..12), poll_size()).prop_map(|(published, held)| {
-        let beginning = vec![create(0, 2), joining(0, 1, &[0])];
+        let beginning = vec![create(TOPIC, 2), joining(GROUP, BOB, &[TOPIC])];
         [
             beginning,
             published,
-            vec![poll(0, 1, held), joining(0, 0, &[0]), leave(0, 1)],
+            vec![
+                poll(GROUP, BOB, held),
+                joining(GROUP, ALICE, &[TOPIC]),
+                leave(GROUP, BOB),
+            ],
         ]
         .concat()
     });
     let script = prop_oneof![3 => after(beginning, steps, 24), 1 => overtaken];
     let ending = [
-        joining(0, 0, &[0]),
-        leave(0, 1),
-        leave(0, 2),
-        poll(0, 0, 255),
-        poll(0, 0, 255),
+        joining(GROUP, ALICE, &[TOPIC]),
+        leave(GROUP, BOB),
+        leave(GROUP, CAROL),
+        poll(GROUP, ALICE, ALL),
+        poll(GROUP, ALICE, ALL),
     ];
     property
         .cases(CASES)
@@ -109,13 +127,13 @@ pub fn unacknowledged_messages_are_redelivered_after_leave(property: &mut Proper
         .and_then(|| {
             let handover = |first, second| {
                 vec![
-                    create(0, 1),
-                    joining(0, first, &[0]),
-                    fill(0, 2),
-                    poll(0, first, 2),
-                    joining(0, second, &[0]),
-                    leave(0, first),
-                    poll(0, second, 3),
+                    create(TOPIC, 1),
+                    joining(GROUP, first, &[TOPIC]),
+                    fill(TOPIC, 2),
+                    poll(GROUP, first, 2),
+                    joining(GROUP, second, &[TOPIC]),
+                    leave(GROUP, first),
+                    poll(GROUP, second, 3),
                 ]
             };
             compare(property, &[handover(0, 1), handover(1, 0)])
@@ -148,23 +166,32 @@ pub fn unacknowledged_messages_are_redelivered_after_timeout(property: &mut Prop
             Ok(())
         })
         .and_then(|| {
-            let rounds = vec![[poll(0, 0, 1), wait()]; 7].concat();
+            let rounds = vec![[poll(GROUP, ALICE, 1), wait()]; 7].concat();
             compare(property, &[with(ack_timeout(1), one_topic(1, &rounds))])
         })
 }
 
 /// R8: a message is redelivered `ack_timeout_ms` after its latest delivery, and no sooner.
 pub fn each_delivery_has_its_own_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = two_topics(1, &[poll(0, 0, 2), wait(), poll(0, 0, 2)]);
+    let script = two_topics(1, &[poll(GROUP, ALICE, 2), wait(), poll(GROUP, ALICE, 2)]);
     let scripts = [65_537, (1 << 32) + 1].map(|millis| with(ack_timeout(millis), script.clone()));
     compare(property, &scripts)
         .and_then(|| property.every(shrink::never([[poll_around_timeouts()]]), redelivers_once_per_timeout))
         .and_then(|| {
-            let script = two_topics(1, &[poll(0, 0, 2), rejoin(0, 0), poll(0, 0, 2), wait(), poll(0, 0, 2)]);
+            let script = two_topics(
+                1,
+                &[
+                    poll(GROUP, ALICE, 2),
+                    rejoin(GROUP, ALICE),
+                    poll(GROUP, ALICE, 2),
+                    wait(),
+                    poll(GROUP, ALICE, 2),
+                ],
+            );
             compare(property, &[with(ack_timeout(1), script)])
         })
         .and_then(|| {
-            let polls = vec![[wait(), poll(0, 0, 1)]; 12].concat();
+            let polls = vec![[wait(), poll(GROUP, ALICE, 1)]; 12].concat();
             property.every(
                 shrink::never([with(ack_timeout(20), one_topic(12, &polls))]),
                 redelivers_first_message,

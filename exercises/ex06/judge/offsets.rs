@@ -9,7 +9,9 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::consumer_model::matches_logs;
 use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{compare, fill, one_topic, two_topics, with};
-use crate::judge::{CASES, Case, after, joining, key, poll_size, publishing_to};
+use crate::judge::{
+    ALICE, CASES, Case, GROUP, GROUP_B, PARTITION, TOPIC, TOPIC_B, after, joining, key, poll_size, publishing_to,
+};
 
 /// The group's last commit in one partition.
 #[derive(Clone, Copy)]
@@ -21,21 +23,21 @@ enum Mark {
 
 fn committing(query: Step) -> impl Strategy<Value = Vec<Step>> {
     let steps = prop_oneof![
-        3 => (1..4_u8).prop_map(|many| publish_batch(0, vec![None; usize::from(many)])),
-        3 => poll_size().prop_map(|max| poll(0, 0, max)),
-        2 => (0..4_u8).prop_map(|nth| commit(0, 0, nth)),
-        2 => Just(acknowledge(0, 0)),
-        1 => Just(leave(0, 0)),
-        1 => Just(joining(0, 0, &[0])),
+        3 => (1..4_u8).prop_map(|many| publish_batch(TOPIC, vec![None; usize::from(many)])),
+        3 => poll_size().prop_map(|max| poll(GROUP, ALICE, max)),
+        2 => (0..4_u8).prop_map(|nth| commit(GROUP, ALICE, nth)),
+        2 => Just(acknowledge(GROUP, ALICE)),
+        1 => Just(leave(GROUP, ALICE)),
+        1 => Just(joining(GROUP, ALICE, &[TOPIC])),
         3 => Just(query),
     ];
-    after(vec![create(0, 1), joining(0, 0, &[0])], steps, 24)
+    after(vec![create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC])], steps, 24)
 }
 
 /// R9: `get_committed_offsets` returns the group's last commit or acknowledgement in each
 /// partition.
 pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.cases(CASES).forall(committing(committed(0)), |case| {
+    let verdict = property.cases(CASES).forall(committing(committed(GROUP)), |case| {
         replay(case, |at, step, mark, _| match step {
             Response::committed(offsets) => {
                 let right = match mark {
@@ -64,14 +66,20 @@ pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunn
     });
     require_delivery(property, Semantics::AtLeastOnce, verdict)
         .and_then(|| {
-            let consumed = |step| two_topics(3, &[consume(0, 0, 6), step, committed(0)]);
+            let consumed = |step| two_topics(3, &[consume(GROUP, ALICE, 6), step, committed(GROUP)]);
             let cases: [(_, &[_]); 7] = [
-                (consumed(rebalance(0)), &[(0, 2), (1, 2)]),
-                (consumed(delete(0)), &[(1, 2)]),
+                (consumed(rebalance(GROUP)), &[(0, 2), (1, 2)]),
+                (consumed(delete(TOPIC)), &[(1, 2)]),
                 (
                     two_topics(
                         3,
-                        &[consume(0, 0, 6), leave(0, 0), delete(1), create(1, 1), committed(0)],
+                        &[
+                            consume(GROUP, ALICE, 6),
+                            leave(GROUP, ALICE),
+                            delete(TOPIC_B),
+                            create(TOPIC_B, 1),
+                            committed(GROUP),
+                        ],
                     ),
                     &[(0, 2)],
                 ),
@@ -79,20 +87,30 @@ pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunn
                     two_topics(
                         5,
                         &[
-                            poll(0, 0, 10),
-                            commit_offsets(0, 0, vec![(0, 1), (1, 1)]),
-                            commit_offsets(0, 0, vec![(1, 4)]),
-                            committed(0),
+                            poll(GROUP, ALICE, 10),
+                            commit_offsets(GROUP, ALICE, vec![(TOPIC, 1), (TOPIC_B, 1)]),
+                            commit_offsets(GROUP, ALICE, vec![(TOPIC_B, 4)]),
+                            committed(GROUP),
                         ],
                     ),
                     &[(0, 1), (1, 4)],
                 ),
                 (
-                    one_topic(3, &[joining(1, 0, &[0]), consume(1, 0, 3), committed(0)]),
+                    one_topic(
+                        3,
+                        &[
+                            joining(GROUP_B, ALICE, &[TOPIC]),
+                            consume(GROUP_B, ALICE, 3),
+                            committed(GROUP),
+                        ],
+                    ),
                     &[],
                 ),
-                (one_topic(3, &[consume(0, 0, 3), committed(1)]), &[]),
-                (one_topic(300, &[consume(0, 0, 300), committed(0)]), &[(0, 299)]),
+                (one_topic(3, &[consume(GROUP, ALICE, 3), committed(GROUP_B)]), &[]),
+                (
+                    one_topic(300, &[consume(GROUP, ALICE, 300), committed(GROUP)]),
+                    &[(0, 299)],
+                ),
             ];
             cases.iter().fold(Verdict::Passed, |verdict, (script, commits)| {
                 verdict.and_then(|| property.every(shrink::never([script]), |case| has_commits(case, commits)))
@@ -101,11 +119,11 @@ pub fn get_committed_offsets_returns_the_last_commit(property: &mut PropertyRunn
         .and_then(|| {
             let keys = (0..24).map(Some).collect();
             let script = [
-                create(0, 3),
-                joining(0, 0, &[0]),
-                publish_batch(0, keys),
-                consume(0, 0, 24),
-                committed(0),
+                create(TOPIC, 3),
+                joining(GROUP, ALICE, &[TOPIC]),
+                publish_batch(TOPIC, keys),
+                consume(GROUP, ALICE, 24),
+                committed(GROUP),
             ];
             property.every(shrink::never([&script]), commits_each_partition)
         })
@@ -142,14 +160,26 @@ pub fn joining_consumer_starts_at_the_committed_offset(property: &mut PropertyRu
         })
     };
     let rejoins = |before_leaving: &[Step]| {
-        let start = [create(0, 1), joining(0, 0, &[0]), publish_batch(0, vec![None; 3])];
-        let end = [poll(0, 0, 1), leave(0, 0), joining(0, 0, &[0]), poll(0, 0, 1)];
+        let start = [
+            create(TOPIC, 1),
+            joining(GROUP, ALICE, &[TOPIC]),
+            publish_batch(TOPIC, vec![None; 3]),
+        ];
+        let end = [
+            poll(GROUP, ALICE, 1),
+            leave(GROUP, ALICE),
+            joining(GROUP, ALICE, &[TOPIC]),
+            poll(GROUP, ALICE, 1),
+        ];
         [&start, before_leaving, &end].concat()
     };
-    let examples = [rejoins(&[]), rejoins(&[poll(0, 0, 1), acknowledge(0, 0)])];
+    let examples = [
+        rejoins(&[]),
+        rejoins(&[poll(GROUP, ALICE, 1), acknowledge(GROUP, ALICE)]),
+    ];
     let verdict = property
         .cases(CASES)
-        .forall(committing(poll(0, 0, 1)), predicate)
+        .forall(committing(poll(GROUP, ALICE, 1)), predicate)
         .and_then(|| property.every(shrink::if_short(examples), predicate));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
@@ -188,56 +218,70 @@ fn replay(
 
 fn seeking(partition: impl Strategy<Value = u8> + Clone) -> impl Strategy<Value = Step> {
     prop_oneof![
-        2 => (partition.clone(), 0..6_u8).prop_map(|(partition, back)| seek_back(0, 0, 0, partition, back)),
-        1 => partition.clone().prop_map(|partition| seek_to_beginning(0, 0, 0, partition)),
-        1 => partition.prop_map(|partition| seek_to_end(0, 0, 0, partition)),
+        2 => (partition.clone(), 0..6_u8).prop_map(|(partition, back)| seek_back(GROUP, ALICE, TOPIC, partition, back)),
+        1 => partition.clone().prop_map(|partition| seek_to_beginning(GROUP, ALICE, TOPIC, partition)),
+        1 => partition.prop_map(|partition| seek_to_end(GROUP, ALICE, TOPIC, partition)),
     ]
 }
 
 /// R12: after a seek, reading resumes at the new position and held messages are forgotten.
 pub fn poll_resumes_at_the_position_of_a_seek(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-        3 => Just(publish(0, None)),
-        1 => (1..6_usize).prop_map(|many| publish_batch(0, vec![None; many])),
-        3 => poll_size().prop_map(|max| poll(0, 0, max)),
-        1 => Just(acknowledge(0, 0)),
+        3 => Just(publish(TOPIC, None)),
+        1 => (1..6_usize).prop_map(|many| publish_batch(TOPIC, vec![None; many])),
+        3 => poll_size().prop_map(|max| poll(GROUP, ALICE, max)),
+        1 => Just(acknowledge(GROUP, ALICE)),
         2 => seeking(Just(0)),
     ];
     property
         .cases(CASES)
-        .forall(after(vec![create(0, 1), joining(0, 0, &[0])], steps, 20), matches_logs)
+        .forall(
+            after(vec![create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC])], steps, 20),
+            matches_logs,
+        )
         .and_then(|| {
             let seeks = [
-                seek_back(0, 0, 0, 0, 1),
-                seek_to_beginning(0, 0, 0, 0),
-                seek_to_end(0, 0, 0, 0),
+                seek_back(GROUP, ALICE, TOPIC, PARTITION, 1),
+                seek_to_beginning(GROUP, ALICE, TOPIC, PARTITION),
+                seek_to_end(GROUP, ALICE, TOPIC, PARTITION),
             ];
             let mut scripts = vec![one_topic(
                 300,
                 &[
-                    consume(0, 0, 300),
-                    seek_back(0, 0, 0, 0, 1),
-                    poll(0, 0, 3),
-                    seek_to_beginning(0, 0, 0, 0),
-                    poll(0, 0, 301),
+                    consume(GROUP, ALICE, 300),
+                    seek_back(GROUP, ALICE, TOPIC, PARTITION, 1),
+                    poll(GROUP, ALICE, 3),
+                    seek_to_beginning(GROUP, ALICE, TOPIC, PARTITION),
+                    poll(GROUP, ALICE, 301),
                 ],
             )];
             // Replayed messages are held, rejected and acknowledged like new ones.
-            for rewind in [seek_back(0, 0, 0, 0, 3), seek_to_beginning(0, 0, 0, 0)] {
-                let start = one_topic(4, &[consume(0, 0, 2), consume(0, 0, 2), rewind]);
-                let replay = vec![refuse(0, 0, 2), consume(0, 0, 2), poll(0, 0, 2)];
+            for rewind in [
+                seek_back(GROUP, ALICE, TOPIC, PARTITION, 3),
+                seek_to_beginning(GROUP, ALICE, TOPIC, PARTITION),
+            ] {
+                let start = one_topic(4, &[consume(GROUP, ALICE, 2), consume(GROUP, ALICE, 2), rewind]);
+                let replay = vec![refuse(GROUP, ALICE, 2), consume(GROUP, ALICE, 2), poll(GROUP, ALICE, 2)];
                 scripts.push(with(limit_unacked(2), [start, replay].concat()));
             }
             for seek in seeks {
                 scripts.push(with(
                     limit_unacked(2),
-                    one_topic(5, &[poll(0, 0, 2), seek.clone(), fill(0, 2), poll(0, 0, 2)]),
+                    one_topic(
+                        5,
+                        &[
+                            poll(GROUP, ALICE, 2),
+                            seek.clone(),
+                            fill(TOPIC, 2),
+                            poll(GROUP, ALICE, 2),
+                        ],
+                    ),
                 ));
                 scripts.push(with(
                     ack_timeout(1),
-                    one_topic(5, &[poll(0, 0, 1), seek.clone(), wait(), poll(0, 0, 1)]),
+                    one_topic(5, &[poll(GROUP, ALICE, 1), seek.clone(), wait(), poll(GROUP, ALICE, 1)]),
                 ));
-                scripts.push(one_topic(5, &[refuse(0, 0, 1), seek, poll(0, 0, 9)]));
+                scripts.push(one_topic(5, &[refuse(GROUP, ALICE, 1), seek, poll(GROUP, ALICE, 9)]));
             }
             compare(property, &scripts)
         })
@@ -247,23 +291,44 @@ pub fn poll_resumes_at_the_position_of_a_seek(property: &mut PropertyRunner<Scri
 pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         3 => publishing_to(0..1_u8),
-        1 => vec(key(), 1..6).prop_map(|keys| publish_batch(0, keys)),
-        3 => (0..2_u8, poll_size()).prop_map(|(g, max)| poll(g, 0, max)),
+        1 => vec(key(), 1..6).prop_map(|keys| publish_batch(TOPIC, keys)),
+        3 => (0..2_u8, poll_size()).prop_map(|(g, max)| poll(g, ALICE, max)),
         2 => seeking(0..3_u8),
     ];
-    let beginning = vec![create(0, 3), joining(0, 0, &[0]), joining(1, 0, &[0])];
+    let beginning = vec![
+        create(TOPIC, 3),
+        joining(GROUP, ALICE, &[TOPIC]),
+        joining(GROUP_B, ALICE, &[TOPIC]),
+    ];
     property
         .cases(CASES)
         .forall(after(beginning, steps, 20), matches_logs)
         .and_then(|| {
             compare(
                 property,
-                &[0, 1].map(|t| two_topics(2, &[poll(0, 0, 4), seek_to_beginning(0, 0, t, 0), poll(0, 0, 4)])),
+                &[0, 1].map(|t| {
+                    two_topics(
+                        2,
+                        &[
+                            poll(GROUP, ALICE, 4),
+                            seek_to_beginning(GROUP, ALICE, t, PARTITION),
+                            poll(GROUP, ALICE, 4),
+                        ],
+                    )
+                }),
             )
         })
         .and_then(|| {
             // Messages held from other partitions still time out.
-            let script = two_topics(1, &[poll(0, 0, 2), seek_to_end(0, 0, 0, 0), wait(), poll(0, 0, 1)]);
+            let script = two_topics(
+                1,
+                &[
+                    poll(GROUP, ALICE, 2),
+                    seek_to_end(GROUP, ALICE, TOPIC, PARTITION),
+                    wait(),
+                    poll(GROUP, ALICE, 1),
+                ],
+            );
             compare(property, &[with(ack_timeout(1), script)])
         })
 }
@@ -273,20 +338,26 @@ pub fn seek_to_invalid_position_fails(property: &mut PropertyRunner<Script>) -> 
     let place = || (0..2_u8, 0..4_u8, 0..4_u8);
     let steps = prop_oneof![
         2 => publishing_to(0..1_u8),
-        1 => poll_size().prop_map(|max| poll(0, 0, max)),
-        1 => place().prop_map(|(t, partition, beyond)| seek_beyond(0, 0, t, partition, beyond.into())),
-        1 => place().prop_map(|(t, partition, back)| seek_back(0, 0, t, partition, back)),
-        1 => place().prop_map(|(t, partition, _)| seek_to_beginning(0, 0, t, partition)),
-        1 => place().prop_map(|(t, partition, _)| seek_to_end(0, 0, t, partition)),
+        1 => poll_size().prop_map(|max| poll(GROUP, ALICE, max)),
+        1 => place().prop_map(|(t, partition, beyond)| seek_beyond(GROUP, ALICE, t, partition, beyond.into())),
+        1 => place().prop_map(|(t, partition, back)| seek_back(GROUP, ALICE, t, partition, back)),
+        1 => place().prop_map(|(t, partition, _)| seek_to_beginning(GROUP, ALICE, t, partition)),
+        1 => place().prop_map(|(t, partition, _)| seek_to_end(GROUP, ALICE, t, partition)),
     ];
-    let beginning = vec![create(0, 2), joining(0, 0, &[0])];
+    let beginning = vec![create(TOPIC, 2), joining(GROUP, ALICE, &[TOPIC])];
     property
         .cases(CASES)
         .forall(after(beginning, steps, 20), matches_logs)
         .and_then(|| {
             compare(
                 property,
-                &[one_topic(2, &[seek_beyond(0, 0, 0, 0, u32::MAX - 1), poll(0, 0, 2)])],
+                &[one_topic(
+                    2,
+                    &[
+                        seek_beyond(GROUP, ALICE, TOPIC, PARTITION, u32::MAX - 1),
+                        poll(GROUP, ALICE, 2),
+                    ],
+                )],
             )
         })
 }

@@ -10,7 +10,7 @@ use proptest::{
 
 use crate::judge::consumer_model::{delivers_in_order, matches_logs};
 use crate::judge::scenarios::{compare, fill, one_topic, unusual_contents};
-use crate::judge::{CASES, after, joining, poll_size, publishing_to};
+use crate::judge::{ALICE, CASES, GROUP, GROUP_B, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to};
 
 /// R4: a message arrives with the key, the payload and the headers with which it was published.
 pub fn messages_arrive_as_they_were_published(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -22,13 +22,13 @@ pub fn messages_arrive_as_they_were_published(property: &mut PropertyRunner<Scri
     );
     let letter = letter.prop_map(|(key, payload, headers)| Contents { key, payload, headers });
     let steps = prop_oneof![
-        2 => letter.prop_map(|letter| publish_contents(0, letter)),
-        1 => poll_size().prop_map(|max| poll_contents(0, 0, max)),
+        2 => letter.prop_map(|letter| publish_contents(TOPIC, letter)),
+        1 => poll_size().prop_map(|max| poll_contents(GROUP, ALICE, max)),
     ];
     property
         .cases(CASES)
         .forall(
-            after(vec![create(0, 1), joining(0, 0, &[0])], steps, 16),
+            after(vec![create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC])], steps, 16),
             matches_reference,
         )
         .and_then(|| {
@@ -41,27 +41,27 @@ pub fn messages_arrive_as_they_were_published(property: &mut PropertyRunner<Scri
                 property,
                 &[unusual_contents(), large].map(|contents| {
                     vec![
-                        create(0, 1),
-                        joining(0, 0, &[0]),
-                        joining(1, 0, &[0]),
-                        publish_contents(0, contents),
-                        poll_contents(0, 0, 1),
-                        poll_contents(1, 0, 1),
+                        create(TOPIC, 1),
+                        joining(GROUP, ALICE, &[TOPIC]),
+                        joining(GROUP_B, ALICE, &[TOPIC]),
+                        publish_contents(TOPIC, contents),
+                        poll_contents(GROUP, ALICE, 1),
+                        poll_contents(GROUP_B, ALICE, 1),
                     ]
                 }),
             )
         })
 }
 
-/// R4, R5: every group receives every message at its own pace, even if it joins later.
+/// R5, R4: every group receives every message at its own pace, even if it joins later.
 pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdict {
     let g = || 0..3_u8;
     let steps = prop_oneof![
         4 => publishing_to(0..1_u8),
-        1 => g().prop_map(|g| joining(g, 0, &[0])),
-        3 => (g(), poll_size()).prop_map(|(g, max)| poll(g, 0, max)),
+        1 => g().prop_map(|g| joining(g, ALICE, &[TOPIC])),
+        3 => (g(), poll_size()).prop_map(|(g, max)| poll(g, ALICE, max)),
     ];
-    let beginning: Vec<Step> = vec![create(0, 2), joining(0, 0, &[0])];
+    let beginning: Vec<Step> = vec![create(TOPIC, 2), joining(GROUP, ALICE, &[TOPIC])];
     property
         .cases(CASES)
         .forall(after(beginning, steps, 24), delivers_in_order)
@@ -71,12 +71,12 @@ pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdi
                 one_topic(
                     count,
                     &[
-                        consume(0, 0, 600),
-                        joining(1, 0, &[0]),
-                        leave(0, 0),
-                        consume(1, 0, 512),
-                        consume(1, 0, 512),
-                        consume(1, 0, 1),
+                        consume(GROUP, ALICE, 600),
+                        joining(GROUP_B, ALICE, &[TOPIC]),
+                        leave(GROUP, ALICE),
+                        consume(GROUP_B, ALICE, 512),
+                        consume(GROUP_B, ALICE, 512),
+                        consume(GROUP_B, ALICE, 1),
                     ],
                 )
             };
@@ -86,20 +86,29 @@ pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdi
 
 /// R4: `poll` returns as many messages as there are to read, up to `max_messages`.
 pub fn poll_returns_available_messages_up_to_max_messages(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![2 => publishing_to(0..2_u8), 1 => (0..6_usize).prop_map(|max| poll(0, 0, max))];
-    let beginning = vec![create(0, 3), create(1, 1), joining(0, 0, &[0, 1])];
-    let unlimited = || join(0, 0, vec![0], Semantics::AtMostOnce);
+    let steps = prop_oneof![2 => publishing_to(0..2_u8), 1 => (0..6_usize).prop_map(|max| poll(GROUP, ALICE, max))];
+    let beginning = vec![
+        create(TOPIC, 3),
+        create(TOPIC_B, 1),
+        joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
+    ];
+    let unlimited = || join(GROUP, ALICE, vec![TOPIC], Semantics::AtMostOnce);
     let scripts = vec![
         vec![
-            create(0, 2),
+            create(TOPIC, 2),
             unlimited(),
-            fill(0, 5),
-            poll(0, 0, 0),
-            poll(0, 0, 2),
-            poll(0, 0, 1 << 16),
+            fill(TOPIC, 5),
+            poll(GROUP, ALICE, 0),
+            poll(GROUP, ALICE, 2),
+            poll(GROUP, ALICE, 1 << 16),
         ],
-        vec![create(0, 300), joining(0, 0, &[0]), fill(0, 600), poll(0, 0, 601)],
-        one_topic(600, &[poll(0, 0, 599), poll(0, 0, 2)]),
+        vec![
+            create(TOPIC, 300),
+            joining(GROUP, ALICE, &[TOPIC]),
+            fill(TOPIC, 600),
+            poll(GROUP, ALICE, 601),
+        ],
+        one_topic(600, &[poll(GROUP, ALICE, 599), poll(GROUP, ALICE, 2)]),
     ];
     property
         .cases(64)

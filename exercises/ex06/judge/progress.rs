@@ -3,13 +3,15 @@
 use ex06_protocol::{Response, Script, Semantics, Step, steps::*};
 use judge::{Progress, PropertyRunner, Verdict};
 
+use crate::judge::{ALICE, GROUP, TOPIC};
+
 /// Fails a vacuous pass: some message must be delivered.
 pub fn require_delivery(property: &mut PropertyRunner<Script>, semantics: Semantics, verdict: Verdict) -> Verdict {
     let script = [
-        create(0, 1),
-        join(0, 0, vec![0], semantics),
-        publish(0, None),
-        poll(0, 0, 1),
+        create(TOPIC, 1),
+        join(GROUP, ALICE, vec![TOPIC], semantics),
+        publish(TOPIC, None),
+        poll(GROUP, ALICE, 1),
     ];
     let text = "the published message is not delivered";
     let progress = Progress::new(&script, text, is_progress);
@@ -18,8 +20,8 @@ pub fn require_delivery(property: &mut PropertyRunner<Script>, semantics: Semant
 
 /// Fails a vacuous pass: `publish` must not return the same position for every message.
 pub fn require_storage(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let messages = (0..8).map(|number| publish(0, Some(number % 6)));
-    let script: Vec<Step> = [create(0, 4)].into_iter().chain(messages).collect();
+    let messages = (0..8).map(|number| publish(TOPIC, Some(number % 6)));
+    let script: Vec<Step> = [create(TOPIC, 4)].into_iter().chain(messages).collect();
     let text = "all messages are at offset 0 of partition 0";
     let progress = Progress::new(&script, text, is_progress);
     property.require_progress(verdict, progress)

@@ -9,7 +9,7 @@ use runner::Protocol;
 
 use crate::judge::progress::require_storage;
 use crate::judge::scenarios::{compare, fill};
-use crate::judge::{CASES, Case, after, key, publishing_to};
+use crate::judge::{ALICE, CASES, Case, GROUP, TOPIC, TOPIC_B, after, key, publishing_to};
 
 /// Returns the records of the messages that a step published.
 fn records(seen: &Response) -> &[Record] {
@@ -24,7 +24,7 @@ fn publishing() -> impl Strategy<Value = Vec<Step>> {
     let t = || 0..3_u8;
     let batch = (t(), vec(key(), 0..6)).prop_map(|(t, keys)| publish_batch(t, keys));
     let steps = prop_oneof![3 => publishing_to(t()), 1 => batch];
-    after(vec![create(0, 1), create(1, 4)], steps, 20)
+    after(vec![create(TOPIC, 1), create(TOPIC_B, 4)], steps, 20)
 }
 
 /// R2: in each partition the offsets are 0, 1, 2 and so on, in the order of publication.
@@ -54,7 +54,12 @@ pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script
             }
             Ok(())
         })
-        .and_then(|| compare(property, &[vec![create(0, 1), fill(0, 1025), publish(0, None)]]))
+        .and_then(|| {
+            compare(
+                property,
+                &[vec![create(TOPIC, 1), fill(TOPIC, 1025), publish(TOPIC, None)]],
+            )
+        })
 }
 
 /// R2: publishing returns each message's ID and location, in order, or `TopicNotFound`.
@@ -136,13 +141,13 @@ pub fn a_key_stays_in_its_partition(property: &mut PropertyRunner<Script>) -> Ve
         Ok(())
     };
     // Neither a hot partition nor new topics and members may move a key.
-    let keys = || publish_batch(0, (0..=255).map(Some).collect());
+    let keys = || publish_batch(TOPIC, (0..=255).map(Some).collect());
     let script = vec![
-        create(0, 5),
+        create(TOPIC, 5),
         keys(),
-        publish_batch(0, vec![Some(0); 1025]),
-        create(1, 2),
-        crate::judge::joining(0, 0, &[0]),
+        publish_batch(TOPIC, vec![Some(0); 1025]),
+        create(TOPIC_B, 2),
+        crate::judge::joining(GROUP, ALICE, &[TOPIC]),
         keys(),
     ];
     let verdict = property
@@ -154,7 +159,12 @@ pub fn a_key_stays_in_its_partition(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R2: many different keys reach every partition.
 pub fn keys_reach_every_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = |partitions, pattern: &str| vec![create(0, partitions), spread(0, partitions * 32, pattern.into())];
+    let script = |partitions, pattern: &str| {
+        vec![
+            create(TOPIC, partitions),
+            spread(TOPIC, partitions * 32, pattern.into()),
+        ]
+    };
     let mut scripts = Vec::from([1, 2, 3, 4, 6, 8, 17, 263].map(|partitions| script(partitions, "user-#")));
     // Hashing only one end of the key is not enough.
     let padding = "x".repeat(70);
@@ -190,26 +200,29 @@ fn size() -> impl Strategy<Value = usize> {
 
 /// R3: a payload above the broker's limit is rejected without being stored.
 pub fn large_messages_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = size().prop_map(|bytes| publish_sized(0, bytes));
+    let steps = size().prop_map(|bytes| publish_sized(TOPIC, bytes));
     property
         .cases(64)
-        .forall(after(vec![limit_size(100), create(0, 2)], steps, 8), matches_reference)
+        .forall(
+            after(vec![limit_size(100), create(TOPIC, 2)], steps, 8),
+            matches_reference,
+        )
         .and_then(|| {
             compare(
                 property,
                 &[
                     vec![
-                        create(0, 1),
-                        publish_sized(0, 1 << 20),
-                        publish_sized(0, (1 << 20) + 1),
-                        publish(0, None),
+                        create(TOPIC, 1),
+                        publish_sized(TOPIC, 1 << 20),
+                        publish_sized(TOPIC, (1 << 20) + 1),
+                        publish(TOPIC, None),
                     ],
                     vec![
                         limit_size(0),
-                        create(0, 1),
-                        publish_sized(0, 0),
-                        publish_sized(0, 1),
-                        publish_sized(0, 1 << 16),
+                        create(TOPIC, 1),
+                        publish_sized(TOPIC, 0),
+                        publish_sized(TOPIC, 1),
+                        publish_sized(TOPIC, 1 << 16),
                     ],
                 ],
             )
@@ -219,8 +232,8 @@ pub fn large_messages_are_refused(property: &mut PropertyRunner<Script>) -> Verd
 /// R3: a topic's own limit, smaller or larger, replaces the broker's.
 pub fn topic_size_limit_overrides_the_broker_limit(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (select(vec![10, 100, 1000]), vec(size(), 1..6)).prop_map(|(limit, sizes)| {
-        let sized = sizes.into_iter().map(|bytes| publish_sized(0, bytes));
-        [limit_size(limit), create_with(0, 2, None, Some(100))]
+        let sized = sizes.into_iter().map(|bytes| publish_sized(TOPIC, bytes));
+        [limit_size(limit), create_with(TOPIC, 2, None, Some(100))]
             .into_iter()
             .chain(sized)
             .collect::<Vec<_>>()
@@ -231,14 +244,14 @@ pub fn topic_size_limit_overrides_the_broker_limit(property: &mut PropertyRunner
             &[0, 100, 70_000].map(|max| {
                 vec![
                     limit_size(100),
-                    create_with(0, 1, None, Some(max)),
-                    create(1, 1),
-                    publish_sized(0, max),
-                    publish_sized(0, max + 1),
-                    publish_sized(1, 101),
-                    delete(0),
-                    create(0, 1),
-                    publish_sized(0, 101),
+                    create_with(TOPIC, 1, None, Some(max)),
+                    create(TOPIC_B, 1),
+                    publish_sized(TOPIC, max),
+                    publish_sized(TOPIC, max + 1),
+                    publish_sized(TOPIC_B, 101),
+                    delete(TOPIC),
+                    create(TOPIC, 1),
+                    publish_sized(TOPIC, 101),
                 ]
             }),
         )
@@ -248,19 +261,22 @@ pub fn topic_size_limit_overrides_the_broker_limit(property: &mut PropertyRunner
 /// R3: a batch with a message that is too large is refused.
 pub fn large_messages_are_refused_in_a_batch(property: &mut PropertyRunner<Script>) -> Verdict {
     let sizes = (vec(0..101_usize, 0..4), size(), vec(0..101_usize, 0..4));
-    let steps = sizes.prop_map(|(before, one, after)| publish_batch_sized(0, [before, vec![one], after].concat()));
+    let steps = sizes.prop_map(|(before, one, after)| publish_batch_sized(TOPIC, [before, vec![one], after].concat()));
     property
         .cases(64)
-        .forall(after(vec![limit_size(100), create(0, 2)], steps, 4), matches_reference)
+        .forall(
+            after(vec![limit_size(100), create(TOPIC, 2)], steps, 4),
+            matches_reference,
+        )
         .and_then(|| {
             compare(
                 property,
                 &[10, 200].map(|max| {
                     vec![
                         limit_size(100),
-                        create_with(0, 1, None, Some(max)),
-                        publish_batch_sized(0, vec![max, max]),
-                        publish_batch_sized(0, vec![1, max + 1]),
+                        create_with(TOPIC, 1, None, Some(max)),
+                        publish_batch_sized(TOPIC, vec![max, max]),
+                        publish_batch_sized(TOPIC, vec![1, max + 1]),
                     ]
                 }),
             )

@@ -7,17 +7,14 @@ use judge::{PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::scenarios::{compare, fill};
-use crate::judge::{Case, after, joining};
-
-/// A day.
-const LONG: u64 = 86_400_000;
+use crate::judge::{ALICE, ALL, Case, DAY_MS, GROUP, TOPIC, TOPIC_B, TOPIC_C, after, joining};
 
 /// Creates topics with a short, a long and the default retention.
 fn beginning() -> Vec<Step> {
     vec![
-        create_with(0, 1, Some(1), None),
-        create_with(1, 1, Some(LONG), None),
-        create_with(2, 1, None, None),
+        create_with(TOPIC, 1, Some(1), None),
+        create_with(TOPIC_B, 1, Some(DAY_MS), None),
+        create_with(TOPIC_C, 1, None, None),
     ]
 }
 
@@ -112,27 +109,27 @@ pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Sc
         .and_then(|| {
             let mut scripts = Vec::from([0, 1, (1 << 32) + 1, u64::MAX].map(|millis| {
                 vec![
-                    create_with(0, 1, Some(millis), None),
-                    fill(0, 2),
+                    create_with(TOPIC, 1, Some(millis), None),
+                    fill(TOPIC, 2),
                     cleanup(),
-                    fill(0, 1),
+                    fill(TOPIC, 1),
                     cleanup(),
-                    publish(0, None),
+                    publish(TOPIC, None),
                 ]
             }));
             scripts.push(
                 [
                     vec![short_retention()],
                     beginning(),
-                    vec![fill(0, 1), fill(1, 2), fill(2, 4), cleanup()],
+                    vec![fill(TOPIC, 1), fill(TOPIC_B, 2), fill(TOPIC_C, 4), cleanup()],
                 ]
                 .concat(),
             );
             scripts.extend([1, 3].map(|partitions| {
                 vec![
-                    create_with(0, partitions, Some(1), None),
-                    joining(0, 0, &[0]),
-                    fill(0, 1025),
+                    create_with(TOPIC, partitions, Some(1), None),
+                    joining(GROUP, ALICE, &[TOPIC]),
+                    fill(TOPIC, 1025),
                     cleanup(),
                 ]
             }));
@@ -140,7 +137,7 @@ pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Sc
         })
 }
 
-/// R13, R14: the statistics count a message until `cleanup_expired` deletes it.
+/// R14, R13: the statistics count a message until `cleanup_expired` deletes it.
 pub fn stats_exclude_messages_removed_by_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
     let totals = vec![total_messages(), messages_per_topic()];
     property
@@ -148,12 +145,12 @@ pub fn stats_exclude_messages_removed_by_cleanup(property: &mut PropertyRunner<S
         .forall(aging(totals), counts_match_retention)
         .and_then(|| {
             let rest = vec![
-                fill(0, 2),
-                fill(1, 2),
+                fill(TOPIC, 2),
+                fill(TOPIC_B, 2),
                 wait(),
-                publish(0, None),
-                joining(0, 0, &[0, 1]),
-                consume(0, 0, 9),
+                publish(TOPIC, None),
+                joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
+                consume(GROUP, ALICE, 9),
                 total_messages(),
                 cleanup(),
                 total_messages(),
@@ -174,7 +171,11 @@ fn counts_match_retention(case: &Case<'_>) -> Result<(), Violation> {
 /// R13: the messages that survive a cleanup are delivered with their original offsets.
 pub fn retained_messages_are_delivered_after_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![6 => (0..3_u8).prop_map(|t| publish(t, None)), 1 => Just(cleanup())];
-    let ending = [cleanup(), joining(0, 0, &[0, 1, 2]), poll(0, 0, 255)];
+    let ending = [
+        cleanup(),
+        joining(GROUP, ALICE, &[TOPIC, TOPIC_B, TOPIC_C]),
+        poll(GROUP, ALICE, ALL),
+    ];
     property
         .cases(16)
         .forall(
@@ -184,13 +185,13 @@ pub fn retained_messages_are_delivered_after_cleanup(property: &mut PropertyRunn
         .and_then(|| {
             // Cleaning up one topic does not move the group in another.
             let rest = vec![
-                joining(0, 0, &[0, 1]),
-                fill(1, 3),
-                consume(0, 0, 1),
-                poll(0, 0, 1),
-                fill(0, 3),
+                joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
+                fill(TOPIC_B, 3),
+                consume(GROUP, ALICE, 1),
+                poll(GROUP, ALICE, 1),
+                fill(TOPIC, 3),
                 cleanup(),
-                poll(0, 0, 9),
+                poll(GROUP, ALICE, 9),
             ];
             compare(property, &[[beginning(), rest].concat()])
         })
@@ -229,7 +230,7 @@ fn delivers_retained_messages(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R12, R13: after a cleanup, reading and seeking use the original offsets of the retained
+/// R13, R12: after a cleanup, reading and seeking use the original offsets of the retained
 /// messages.
 pub fn poll_and_seek_use_the_original_offsets_after_cleanup(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(vec![vec![age(1, 3)], vec![age(4, 2)]], |case| {

@@ -1,170 +1,140 @@
 //! The critical checks.
 
-use ex06_protocol::{Contents, Response, Script, Semantics, Slot, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, Violation, shrink};
-use proptest::{collection::vec, prelude::*, sample::select, strategy::Union};
+use ex06_protocol::{Contents, DEAD_LETTERS, Drained, Record, Response, Script, Semantics, Step, steps::*};
+use judge::{Hang, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use proptest::{prelude::*, sample::select};
 
+use crate::judge::histories::{
+    SEMANTICS, caller_filter, consuming, histories, joining_group, optional_moves, published, single,
+};
 use crate::judge::progress::require_delivery;
 use crate::judge::safety_model::is_safe;
-use crate::judge::scenarios::{fill, unusual_contents};
-use crate::judge::{CASES, Case, consumer, joining, key, poll_size, publishing_to};
+use crate::judge::scenarios::{unusual_contents, with};
+use crate::judge::{
+    ALICE, BOB, CASES, Case, DAY_MS, GROUP, GROUP_B, GROUP_C, TOPIC, TOPIC_B, TOPIC_C, consumer, joining, publishing_to,
+};
 
-const SEMANTICS: [Semantics; 3] = [Semantics::AtLeastOnce, Semantics::AtMostOnce, Semantics::ExactlyOnce];
-
-/// Generates short runs of steps, with a weight.
-type Moves = Vec<(u32, BoxedStrategy<Vec<Step>>)>;
-
-fn single(weight: u32, step: impl Strategy<Value = Step> + 'static) -> (u32, BoxedStrategy<Vec<Step>>) {
-    (weight, step.prop_map(|step| vec![step]).boxed())
-}
-
-/// Generates a consumer of one of the first `groups` groups.
-fn member(groups: Slot) -> impl Strategy<Value = (Slot, Slot)> {
-    (0..groups, prop_oneof![2 => Just(0), 3 => consumer()])
-}
-
-/// Joins with the guarantee of the group: that of `SEMANTICS` at its number.
-fn joining_group(g: Slot, c: Slot, topics: &[Slot]) -> Step {
-    join(g, c, topics.to_vec(), SEMANTICS[usize::from(g)])
-}
-
-/// Returns the calls of consumers in ordinary operation, on two topics.
-fn consuming(groups: Slot) -> Moves {
-    let topics = select(vec![vec![0], vec![0, 1], vec![0, 1, 2], vec![1]]);
-    vec![
-        single(10, publishing_to(prop_oneof![3 => Just(0), 1 => Just(1)])),
-        single(
-            10,
-            (member(groups), poll_size()).prop_map(|((g, c), max)| poll(g, c, max)),
-        ),
-        single(3, member(groups).prop_map(|(g, c)| acknowledge(g, c))),
-        single(
-            2,
-            (member(groups), 0..3_u8).prop_map(|((g, c), nth)| acknowledge_up_to(g, c, nth)),
-        ),
-        (
-            2,
-            member(groups)
-                .prop_map(|(g, c)| vec![poll(g, c, 1), nack(g, c)])
-                .boxed(),
-        ),
-        single(
-            3,
-            (member(groups), topics).prop_map(|((g, c), topics)| joining_group(g, c, &topics)),
-        ),
-        single(2, member(groups).prop_map(|(g, c)| leave(g, c))),
-    ]
-}
-
-/// Generates `start`, two topics, a member of each group and `moves`. In the end all members leave,
-/// and a new one must receive every message that was not acknowledged.
-fn histories(start: Vec<Step>, groups: Slot, moves: Moves) -> impl Strategy<Value = Vec<Step>> {
-    let idle = prop::option::weighted(0.15, Just(cleanup()));
-    (1..4_u16, vec(Union::new_weighted(moves), 8..32), idle).prop_map(move |(partitions, moves, idle)| {
-        let mut script = [&start[..], &[create(0, partitions), create(1, 1)]].concat();
-        script.extend((0..groups).map(|g| joining_group(g, 0, &[0, 1])));
-        script.extend(moves.concat());
-        for g in 0..groups {
-            script.push(drain(g));
-            script.extend((0..3).map(|c| leave(g, c)));
-        }
-        script.extend(idle);
-        script.extend((0..groups).flat_map(|g| [joining_group(g, 1, &[0, 1]), drain(g)]));
-        script
-    })
-}
-
-/// Returns calls of the methods outside the core API that the submission has implemented.
-fn optional_moves(property: &mut PropertyRunner<Script>) -> Moves {
-    let place = || (0..3_u8, 0..2_u8, 0..2_u8);
-    let batch = (0..2_u8, vec(key(), 1..5)).prop_map(|(t, keys)| publish_batch(t, keys));
-    let candidates = [
-        (fill(0, 1), single(3, batch)),
-        (rebalance(0), single(1, (0..3_u8).prop_map(rebalance))),
-        (
-            seek_back(0, 0, 0, 0, 0),
-            single(
-                1,
-                (place(), 0..3_u8).prop_map(|((g, t, p), n)| seek_back(g, 0, t, p, n)),
-            ),
-        ),
-        (
-            seek_to_beginning(0, 0, 0, 0),
-            single(1, place().prop_map(|(g, t, p)| seek_to_beginning(g, 0, t, p))),
-        ),
-        (
-            seek_to_end(0, 0, 0, 0),
-            single(1, place().prop_map(|(g, t, p)| seek_to_end(g, 0, t, p))),
-        ),
-    ];
-    let implemented = candidates.into_iter().filter(|(call, _)| {
-        let script = [published(1), vec![call.clone()]].concat();
-        property.every(shrink::never([&script]), |_| Ok(())) == Verdict::Passed
-    });
-    implemented.map(|(_, moves)| moves).collect()
-}
-
-/// Creates topic 0 with one partition, a subscriber and `count` messages.
-fn published(count: usize) -> Vec<Step> {
-    [vec![create(0, 1), joining(0, 0, &[0])], vec![publish(0, None); count]].concat()
-}
+/// More messages than a bounded log or queue is likely to have room for.
+const BACKLOG: u32 = 101_000;
 
 /// R4, R1, R2, R13: each group receives the messages of a partition once and in order, whatever
 /// happens to other topics, groups and partitions. Keys keep their partition, and offsets are not
 /// reused.
 pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRunner<Script>) -> Verdict {
+    let filter = caller_filter(property);
     let mut moves = consuming(3);
     moves.extend(optional_moves(property));
     let recreate = (0..2_u8, 1..3_u16).prop_map(|(t, partitions)| vec![delete(t), create(t, partitions)]);
     moves.extend([(1, recreate.boxed()), single(1, (0..2_u8).prop_map(|t| create(t, 2)))]);
     let mut aging = consuming(2);
     aging.extend([single(6, publishing_to(2..3_u8)), single(3, Just(cleanup()))]);
-    let short = || create_with(2, 1, Some(1), None);
-    let keys = || (0..32).map(|key| publish(0, Some(key))).collect::<Vec<_>>();
+    let short = || create_with(TOPIC_C, 1, Some(1), None);
+    let keys = || (0..32).map(|key| publish(TOPIC, Some(key))).collect::<Vec<_>>();
     let mut examples = vec![
         [
             published(1025),
-            vec![poll(0, 0, 600), drain(0), joining(1, 0, &[0]), drain(1)],
+            vec![
+                poll(GROUP, ALICE, 600),
+                drain(GROUP),
+                joining(GROUP_B, ALICE, &[TOPIC]),
+                drain(GROUP_B),
+            ],
         ]
         .concat(),
-        [vec![limit_unacked(2)], published(7), vec![drain(0)]].concat(),
+        [vec![limit_unacked(2)], published(7), vec![drain(GROUP)]].concat(),
         [
-            vec![create(0, 5)],
+            vec![create(TOPIC, 5)],
             keys(),
-            vec![create(1, 2), joining(0, 0, &[0])],
+            vec![create(TOPIC_B, 2), joining(GROUP, ALICE, &[TOPIC])],
             keys(),
-            vec![drain(0)],
+            vec![drain(GROUP)],
         ]
         .concat(),
-        [vec![short()], vec![vec![publish(2, None), cleanup()]; 3].concat()].concat(),
+        [vec![short()], vec![vec![publish(TOPIC_C, None), cleanup()]; 3].concat()].concat(),
+        // A cleanup keeps consumed messages for later groups, and follows the topic's retention.
+        [
+            published(2),
+            vec![
+                drain(GROUP),
+                cleanup(),
+                joining(GROUP_B, ALICE, &[TOPIC]),
+                drain(GROUP_B),
+            ],
+        ]
+        .concat(),
+        vec![
+            short_retention(),
+            create_with(TOPIC, 1, Some(DAY_MS), None),
+            publish(TOPIC, None),
+            cleanup(),
+            joining(GROUP, ALICE, &[TOPIC]),
+            drain(GROUP),
+        ],
+        // The messages of a deleted topic do not keep their holder from reading another.
+        vec![
+            limit_unacked(2),
+            create(TOPIC, 1),
+            create(TOPIC_B, 1),
+            joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
+            publish(TOPIC, None),
+            publish(TOPIC, None),
+            poll(GROUP, ALICE, 2),
+            delete(TOPIC),
+            publish(TOPIC_B, None),
+            drain(GROUP),
+        ],
     ];
     for t in [0, 1] {
         // One group is empty during the deletion, and the other is not.
-        let both = |g| vec![leave(g, 0), joining(g, 0, &[0, 1]), drain(g)];
+        let both = |g| vec![leave(g, ALICE), joining(g, ALICE, &[TOPIC, TOPIC_B]), drain(g)];
         let read = [
             published(2),
-            vec![create(1, 1), publish(1, None)],
+            vec![create(TOPIC_B, 1), publish(TOPIC_B, None)],
             both(0),
             both(1),
-            vec![leave(0, 0)],
+            vec![leave(GROUP, ALICE)],
         ];
         let again = vec![delete(t), create(t, 1), publish(t, None)];
         examples.push([read.concat(), again, both(0), both(1)].concat());
     }
     let verdict = property
         .cases(CASES)
-        .forall(histories(Vec::new(), 3, moves), is_safe)
-        .and_then(|| property.cases(12).forall(histories(vec![short()], 2, aging), is_safe))
-        .and_then(|| property.every(examples, is_safe))
+        .forall(histories(Vec::new(), 3, moves).prop_map(filter), is_safe)
+        .and_then(|| {
+            property
+                .cases(12)
+                .forall(histories(vec![short()], 2, aging).prop_map(filter), is_safe)
+        })
+        .and_then(|| property.every(examples.into_iter().map(filter), is_safe))
         .and_then(|| {
             property.every(
                 shrink::never([[poll_after_cleanup(4, 2)]]),
                 retained_messages_are_delivered,
             )
-        });
+        })
+        .and_then(|| check_backlog(property));
     SEMANTICS.into_iter().fold(verdict, |verdict, semantics| {
         require_delivery(property, semantics, verdict)
     })
+}
+
+/// Helper: requires that a long backlog is delivered whole. Code that is too slow for it loses the
+/// points of the budgets instead.
+fn check_backlog(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.every(shrink::never([[read_backlog(BACKLOG)]]), |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::read_backlog((accepted, delivered)) = response {
+                let expected = format!("all {accepted} accepted messages, in order");
+                let actual = format!("a message is missing after the first {delivered}");
+                ensure!(delivered == accepted, Violation::new(at, expected, actual));
+            }
+        }
+        Ok(())
+    });
+    match verdict {
+        Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
+        other => other,
+    }
 }
 
 fn retained_messages_are_delivered(case: &Case<'_>) -> Result<(), Violation> {
@@ -185,40 +155,74 @@ fn retained_messages_are_delivered(case: &Case<'_>) -> Result<(), Violation> {
 /// R6, R5, R8, R9: as members come and go, a group receives again exactly the messages that it has
 /// not acknowledged, even after a cleanup while it had no member.
 pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let filter = caller_filter(property);
     let mut moves = consuming(1);
     let late = (
         consumer(),
         select(vec![acknowledge_first as fn(_, _, _) -> _, commit_first]),
     );
     moves.extend([
-        single(2, (consumer(), 0..3_u8).prop_map(|(c, nth)| commit(0, c, nth))),
-        single(2, consumer().prop_map(|c| joining(0, c, &[0]))),
-        (1, late.prop_map(|(c, call)| vec![leave(0, c), call(0, c, 0)]).boxed()),
+        single(2, (consumer(), 0..3_u8).prop_map(|(c, nth)| commit(GROUP, c, nth))),
+        single(2, consumer().prop_map(|c| joining(GROUP, c, &[TOPIC]))),
+        (
+            1,
+            late.prop_map(|(c, call)| vec![leave(GROUP, c), call(0, c, 0)]).boxed(),
+        ),
     ]);
-    let resumed = |middle: &[Step]| [&published(3), middle, &[joining(0, 1, &[0]), leave(0, 0), drain(0)]].concat();
+    let resumed = |middle: &[Step]| {
+        [
+            &published(3),
+            middle,
+            &[joining(GROUP, BOB, &[TOPIC]), leave(GROUP, ALICE), drain(GROUP)],
+        ]
+        .concat()
+    };
+    let at_the_limit = |middle: &[Step]| {
+        let script = [&published(3)[..], &[poll(GROUP, ALICE, 2)], middle, &[drain(GROUP)]].concat();
+        with(limit_unacked(2), script)
+    };
     let examples = vec![
-        resumed(&[poll(0, 0, 2)]),
-        resumed(&[poll(0, 0, 3), acknowledge_up_to(0, 0, 1)]),
-        resumed(&[poll(0, 0, 3), commit(0, 0, 2)]),
-        resumed(&[poll(0, 0, 2), acknowledge(0, 0), leave(0, 0), cleanup()]),
-        resumed(&vec![[poll(0, 0, 1), nack(0, 0)]; 12].concat()),
+        resumed(&[poll(GROUP, ALICE, 2)]),
+        resumed(&[poll(GROUP, ALICE, 3), acknowledge_up_to(GROUP, ALICE, 1)]),
+        resumed(&[poll(GROUP, ALICE, 3), commit(GROUP, ALICE, 2)]),
+        resumed(&[
+            poll(GROUP, ALICE, 2),
+            acknowledge(GROUP, ALICE),
+            leave(GROUP, ALICE),
+            cleanup(),
+        ]),
+        resumed(&vec![[poll(GROUP, ALICE, 1), nack(GROUP, ALICE)]; 12].concat()),
+        resumed(&[
+            poll(GROUP, ALICE, 3),
+            nack_nth(GROUP, ALICE, 1),
+            acknowledge_up_to(GROUP, ALICE, 0),
+        ]),
+        // Messages that were given back no longer count towards the limit.
+        at_the_limit(&[nack_nth(GROUP, ALICE, 1), nack_nth(GROUP, ALICE, 0)]),
+        at_the_limit(&[leave(GROUP, ALICE), joining(GROUP, ALICE, &[TOPIC])]),
         [
             published(2),
             vec![
-                leave(0, 0),
-                joining(0, 1, &[0]),
-                poll(0, 1, 2),
-                joining(0, 0, &[0]),
-                leave(0, 1),
-                drain(0),
+                leave(GROUP, ALICE),
+                joining(GROUP, BOB, &[TOPIC]),
+                poll(GROUP, BOB, 2),
+                joining(GROUP, ALICE, &[TOPIC]),
+                leave(GROUP, BOB),
+                drain(GROUP),
             ],
         ]
         .concat(),
     ];
-    let verdict = property
-        .every(examples, is_safe)
-        .and_then(|| property.cases(CASES).forall(histories(Vec::new(), 1, moves), is_safe));
-    let script = [published(1), vec![poll(0, 0, 1), acknowledge(0, 0), leave(0, 0)]].concat();
+    let verdict = property.every(examples.into_iter().map(filter), is_safe).and_then(|| {
+        property
+            .cases(CASES)
+            .forall(histories(Vec::new(), 1, moves).prop_map(filter), is_safe)
+    });
+    let script = [
+        published(1),
+        vec![poll(GROUP, ALICE, 1), acknowledge(GROUP, ALICE), leave(GROUP, ALICE)],
+    ]
+    .concat();
     let verdict = require_delivery(property, Semantics::AtLeastOnce, verdict);
     let progress = Progress::new(&script, "the acknowledgement is refused", |response| {
         *response == Response::acknowledge(Ok(()))
@@ -230,19 +234,88 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
     property.require_progress(verdict, progress)
 }
 
+/// R8: an acknowledgement also covers the earlier messages that were rejected, whether or not they
+/// have been delivered again.
+pub fn acknowledgement_covers_earlier_rejected_messages(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut scripts = Vec::new();
+    for held in [2, 3] {
+        for rejected in 0..held - 1 {
+            for redelivery in [vec![], vec![poll(GROUP, ALICE, 1)]] {
+                let mut script = published(usize::from(held));
+                script.extend([poll(GROUP, ALICE, usize::from(held)), nack_nth(GROUP, ALICE, rejected)]);
+                script.extend(redelivery);
+                script.push(acknowledge(GROUP, ALICE));
+
+                let same_member = [poll(GROUP, ALICE, 3), poll(GROUP, ALICE, 3), poll(GROUP, ALICE, 3)];
+                let new_member = [leave(GROUP, ALICE), joining(GROUP, BOB, &[TOPIC]), drain(GROUP)];
+                scripts.push([&script[..], &same_member].concat());
+                scripts.push([&script[..], &new_member].concat());
+            }
+        }
+    }
+    let verdict = property.every(shrink::never(scripts), acknowledges_all_or_nothing);
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
+}
+
+/// A `nack` may take back all of a consumer's messages, and their acknowledgement may then be
+/// ignored. So earlier messages may come back, but only together with the acknowledged one.
+fn acknowledges_all_or_nothing(case: &Case<'_>) -> Result<(), Violation> {
+    let (mut before, mut after) = (Vec::new(), Vec::new());
+    let mut is_acknowledged = false;
+    let mut first_repeat = None;
+    for (at, _, response) in case.steps() {
+        let records = match response {
+            Response::poll(Ok(records)) => records.clone(),
+            Response::drain(drained) => records_of(drained).cloned().collect(),
+            Response::acknowledge(result) => {
+                is_acknowledged = result.is_ok();
+                continue;
+            }
+            _ => continue,
+        };
+        if !is_acknowledged {
+            before.extend(records);
+            continue;
+        }
+        let repeat = records.iter().find(|record| before.contains(record));
+        first_repeat = first_repeat.or(repeat.map(|record| (at, record.clone())));
+        after.extend(records);
+    }
+
+    match (first_repeat, before.iter().max()) {
+        (Some((at, repeat)), Some(last)) if !after.contains(last) => {
+            let expected = format!("no message up to offset {}, which was acknowledged", last.offset);
+            Err(Violation::new(at, expected, format!("{repeat:?}")))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn records_of(drained: &Drained) -> impl Iterator<Item = &Record> {
+    drained.polls.iter().flat_map(|(_, records, _)| records)
+}
+
 /// R8, R7: after a timeout, `AtLeastOnce` delivers the unacknowledged messages again and no other,
 /// and `AtMostOnce` delivers none again.
 pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let filter = caller_filter(property);
     let mut moves = consuming(2);
     moves.push(single(3, Just(wait())));
-    let rounds = vec![[poll(0, 0, 1), wait()]; 7].concat();
-    let neglected = [vec![ack_timeout(1)], published(1), rounds, vec![drain(0)]].concat();
+    let rounds = vec![[poll(GROUP, ALICE, 1), wait()]; 7].concat();
+    let neglected = [vec![ack_timeout(1)], published(1), rounds, vec![drain(GROUP)]].concat();
+    // A consumer at its limit still gets the messages that have timed out.
+    let full = [
+        vec![tight_limits()],
+        published(3),
+        vec![poll(GROUP, ALICE, 2), wait(), drain(GROUP)],
+    ]
+    .concat();
     let verdict = property
-        .every(shrink::by_steps([neglected]), is_safe)
+        .every(shrink::by_steps([neglected, full]), is_safe)
         .and_then(|| {
             property
                 .cases(24)
-                .forall(histories(vec![ack_timeout(1)], 2, moves), is_safe)
+                .forall(histories(vec![ack_timeout(1)], 2, moves).prop_map(filter), is_safe)
         })
         .and_then(|| property.every(shrink::never([[time_out(3, 1)]]), redelivers_only_unacknowledged));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
@@ -274,17 +347,17 @@ pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<S
         .into_iter()
         .fold(Verdict::Passed, |verdict, contents| {
             // Equal contents do not make the second message a duplicate.
-            let mut script = [published(0), vec![publish_contents(0, contents.clone()); 2]].concat();
+            let mut script = [published(0), vec![publish_contents(TOPIC, contents.clone()); 2]].concat();
             script.extend([
-                poll_contents(0, 0, 1),
-                leave(0, 0),
-                joining(0, 1, &[0]),
-                poll_contents(0, 1, 1),
+                poll_contents(GROUP, ALICE, 1),
+                leave(GROUP, ALICE),
+                joining(GROUP, BOB, &[TOPIC]),
+                poll_contents(GROUP, BOB, 1),
             ]);
             script.extend([
-                joining_group(2, 0, &[0]),
-                poll_contents(2, 0, 1),
-                poll_contents(2, 0, 1),
+                joining_group(GROUP_C, ALICE, &[TOPIC]),
+                poll_contents(GROUP_C, ALICE, 1),
+                poll_contents(GROUP_C, ALICE, 1),
             ]);
             verdict.and_then(|| {
                 property.every(shrink::never([&script]), |case| {
@@ -299,16 +372,45 @@ pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<S
                 })
             })
         })
+        .and_then(|| check_equal_messages(property))
 }
 
-/// R11: a message that is rejected many times is still delivered or is a dead letter, and other
-/// groups still receive it.
+/// Helper: requires that `ExactlyOnce` delivers two messages with equal contents to one poll or to
+/// the next.
+fn check_equal_messages(property: &mut PropertyRunner<Script>) -> Verdict {
+    let script = [
+        create(TOPIC, 1),
+        join(GROUP, ALICE, vec![TOPIC], Semantics::ExactlyOnce),
+        publish_contents(TOPIC, unusual_contents()),
+        publish_contents(TOPIC, unusual_contents()),
+        drain(GROUP),
+    ];
+    property.every(shrink::never([&script]), |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::drain(drained) = response {
+                let expected = "m1 and m2, which have different IDs";
+                ensure!(
+                    records_of(drained).count() >= 2,
+                    Violation::new(at, expected, format!("{drained:?}"))
+                );
+            }
+        }
+        Ok(())
+    })
+}
+
+/// R11: a message that is rejected many times is still delivered or is a dead letter, with its
+/// contents. Other groups still receive it, and no earlier message is lost with it.
 pub fn rejected_messages_are_never_dropped(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rejected = [create_dead_letters(0), joining(1, 0, &[0]), refuse(0, 0, 8)];
+    let rejected = [
+        create_dead_letters(TOPIC),
+        joining(GROUP_B, ALICE, &[TOPIC]),
+        refuse(GROUP, ALICE, 8),
+    ];
     let script = [
         &published(1)[..],
         &rejected,
-        &[poll(0, 0, 1), dead_letters(0), drain(1)],
+        &[poll(GROUP, ALICE, 1), dead_letters(TOPIC), drain(GROUP_B)],
     ]
     .concat();
     let verdict = property.every(shrink::never([&script]), |case| {
@@ -332,4 +434,76 @@ pub fn rejected_messages_are_never_dropped(property: &mut PropertyRunner<Script>
         Ok(())
     });
     require_delivery(property, Semantics::AtLeastOnce, verdict)
+        .and_then(|| check_earlier_message(property))
+        .and_then(|| check_rejected_contents(property))
+}
+
+/// Helper: rejects `m2` five times while `m1` is unacknowledged. Neither may be lost.
+fn check_earlier_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut script = published(2);
+    script.push(create_dead_letters(TOPIC));
+    script.extend(vec![[poll(GROUP, ALICE, 2), nack_offsets(GROUP, ALICE, vec![(TOPIC, 1)])]; 5].concat());
+    script.extend([
+        leave(GROUP, ALICE),
+        joining(GROUP, BOB, &[TOPIC]),
+        drain(GROUP),
+        dead_letters(TOPIC),
+    ]);
+
+    property.every(shrink::never([&script]), |case| {
+        let mut kept = Vec::new();
+        for (at, _, response) in case.steps() {
+            match response {
+                Response::drain(drained) => kept.extend(records_of(drained).map(|record| record.message.as_str())),
+                Response::dead_letters(ids) => {
+                    kept.extend(ids.iter().map(String::as_str));
+                    for id in ["m1", "m2"] {
+                        let expected = format!("{id} is delivered again or is a dead letter");
+                        ensure!(
+                            kept.contains(&id),
+                            Violation::new(at, expected, format!("{id} is lost"))
+                        );
+                    }
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    })
+}
+
+/// Helper: requires that a redelivery and a dead letter keep their contents. They may gain headers.
+fn check_rejected_contents(property: &mut PropertyRunner<Script>) -> Verdict {
+    let sent = unusual_contents();
+    let script = |rejections| {
+        vec![
+            create(TOPIC, 1),
+            create(DEAD_LETTERS, 1),
+            joining(GROUP, ALICE, &[TOPIC]),
+            joining(GROUP_B, ALICE, &[DEAD_LETTERS]),
+            publish_contents(TOPIC, sent.clone()),
+            refuse(GROUP, ALICE, rejections),
+            poll_contents(GROUP, ALICE, 1),
+            poll_contents(GROUP_B, ALICE, 1),
+        ]
+    };
+    let is_intact = |found: &Contents| {
+        let has_headers = sent
+            .headers
+            .iter()
+            .all(|(name, value)| found.headers.get(name) == Some(value));
+        found.key == sent.key && found.payload == sent.payload && has_headers
+    };
+
+    property.every(shrink::never([1, 8].map(script)), |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::poll_contents(actual) = response {
+                ensure!(
+                    actual.iter().all(is_intact),
+                    Violation::new(at, "the published contents", format!("{actual:?}"))
+                );
+            }
+        }
+        Ok(())
+    })
 }

@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 use ex06_protocol::{Record, Response, Semantics, Slot, Step, topic};
 use judge::Violation;
 
-use crate::judge::Case;
 use crate::judge::consumer_model::Place;
+use crate::judge::{Case, DAY_MS};
 use group::Group;
 
 /// The reason for which judging ends.
@@ -45,6 +45,8 @@ struct Topic {
 struct History {
     /// Whether a held message may time out at any time.
     has_short_timeout: bool,
+    /// Whether the broker's own retention is short.
+    has_short_retention: bool,
     /// The number of messages that the driver has made.
     made: u32,
     topics: BTreeMap<String, Topic>,
@@ -69,12 +71,21 @@ pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
 impl History {
     fn take(&mut self, step: &Step, response: &Response) -> Judged {
         match (step, response) {
-            (Step::ack_timeout { .. } | Step::limit_unacked { .. }, _) => {
+            (
+                Step::ack_timeout { .. }
+                | Step::limit_unacked { .. }
+                | Step::tight_limits {}
+                | Step::short_retention {},
+                _,
+            ) => {
                 *self = Self::default();
-                self.has_short_timeout = matches!(step, Step::ack_timeout { .. });
+                self.has_short_timeout = matches!(step, Step::ack_timeout { .. } | Step::tight_limits {});
+                self.has_short_retention = matches!(step, Step::short_retention {});
             }
-            (Step::create { t, .. }, Response::create(Ok(()))) => self.create(*t, false),
-            (Step::create_with { t, .. }, Response::create_with(Ok(()))) => self.create(*t, true),
+            (Step::create { t, .. }, Response::create(Ok(()))) => self.create(*t, None),
+            (Step::create_with { t, retention_ms, .. }, Response::create_with(Ok(()))) => {
+                self.create(*t, *retention_ms)
+            }
             (Step::delete { t }, Response::delete(Ok(()))) => {
                 let name = topic(*t);
                 self.topics.remove(&name);
@@ -114,9 +125,11 @@ impl History {
         | Step::commit { g, .. }
         | Step::commit_first { g, .. }
         | Step::nack { g, .. }
+        | Step::nack_nth { g, .. }
         | Step::leave { g, .. }
         | Step::rebalance { g }
         | Step::seek_back { g, .. }
+        | Step::seek_beyond { g, .. }
         | Step::seek_to_beginning { g, .. }
         | Step::seek_to_end { g, .. }) = step
         else {
@@ -149,7 +162,9 @@ impl History {
             (Step::acknowledge_first { c, .. } | Step::commit_first { c, .. }, _) if group.has_member(*c) => {
                 return Err(Stop::Unspecified);
             }
-            (Step::nack { c, .. }, Response::nack(result)) => group.reject(*c, result.is_ok()),
+            (Step::nack { c, .. }, Response::nack(result)) => group.reject_only(*c, result.is_ok()),
+            (Step::nack_nth { c, nth, .. }, Response::nack_nth(result)) => group.reject_nth(*c, *nth, result.is_ok()),
+            (_, Response::seek_beyond(Ok(()))) => return Err(Stop::Unspecified),
             (Step::leave { c, .. }, Response::leave(Err(_))) if group.has_member(*c) => return Err(Stop::Unspecified),
             (Step::leave { c, .. }, _) => group.leave(*c),
             (Step::rebalance { .. }, _) => group.disturb(),
@@ -175,7 +190,8 @@ impl History {
         Ok(())
     }
 
-    fn create(&mut self, t: Slot, has_short_retention: bool) {
+    fn create(&mut self, t: Slot, retention_ms: Option<u64>) {
+        let has_short_retention = retention_ms.map_or(self.has_short_retention, |millis| millis < DAY_MS);
         let homes = BTreeMap::new();
         self.topics.entry(topic(t)).or_insert(Topic {
             has_short_retention,

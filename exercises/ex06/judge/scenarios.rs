@@ -3,7 +3,7 @@
 use ex06_protocol::{Contents, Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 
-use crate::judge::joining;
+use crate::judge::{ALICE, GROUP, TOPIC, TOPIC_B, joining};
 
 /// Compares each script with the reference. Scripts are not shrunk, because removing a step could
 /// make the results unspecified.
@@ -18,18 +18,22 @@ pub fn fill(t: Slot, count: usize) -> Step {
 
 /// Creates topic 0 with `count` messages and a subscriber, then appends `rest`.
 pub fn one_topic(count: usize, rest: &[Step]) -> Vec<Step> {
-    [&[create(0, 1), joining(0, 0, &[0]), fill(0, count)], rest].concat()
+    [
+        &[create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC]), fill(TOPIC, count)],
+        rest,
+    ]
+    .concat()
 }
 
 /// Creates topics 0 and 1 with `count` messages each and one subscriber, then appends `rest`.
 pub fn two_topics(count: usize, rest: &[Step]) -> Vec<Step> {
     [
         &[
-            create(0, 1),
-            create(1, 1),
-            joining(0, 0, &[0, 1]),
-            fill(0, count),
-            fill(1, count),
+            create(TOPIC, 1),
+            create(TOPIC_B, 1),
+            joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
+            fill(TOPIC, count),
+            fill(TOPIC_B, count),
         ],
         rest,
     ]

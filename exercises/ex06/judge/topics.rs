@@ -7,7 +7,9 @@ use runner::Protocol;
 
 use crate::judge::consumer_model::{delivers_in_order, matches_logs};
 use crate::judge::scenarios::{compare, fill, one_topic, two_topics};
-use crate::judge::{CASES, Case, after, joining, poll_size, publishing_to};
+use crate::judge::{
+    ALICE, BOB, CASES, Case, GROUP, GROUP_B, GROUP_C, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to,
+};
 
 fn t() -> impl Strategy<Value = u8> {
     0..3_u8
@@ -27,8 +29,22 @@ pub fn duplicate_topic_create_or_delete_fails(property: &mut PropertyRunner<Scri
             compare(
                 property,
                 &[
-                    one_topic(2, &[poll(0, 0, 1), create(0, 3), publish(0, None), poll(0, 0, 3)]),
-                    vec![create(0, 1), create(DEAD_LETTERS, 1), topics(), delete(0), topics()],
+                    one_topic(
+                        2,
+                        &[
+                            poll(GROUP, ALICE, 1),
+                            create(TOPIC, 3),
+                            publish(TOPIC, None),
+                            poll(GROUP, ALICE, 3),
+                        ],
+                    ),
+                    vec![
+                        create(TOPIC, 1),
+                        create(DEAD_LETTERS, 1),
+                        topics(),
+                        delete(TOPIC),
+                        topics(),
+                    ],
                     (0..130).map(|t| create(t, 1)).chain([topics()]).collect(),
                 ],
             )
@@ -47,12 +63,12 @@ pub fn topics_keep_their_settings(property: &mut PropertyRunner<Script>) -> Verd
             compare(
                 property,
                 &[vec![
-                    create_with(0, 300, Some(u64::MAX), Some(1 << 30)),
-                    topic_settings(0),
-                    delete(0),
-                    topic_settings(0),
-                    create_with(0, 1, Some(0), Some(0)),
-                    topic_settings(0),
+                    create_with(TOPIC, 300, Some(u64::MAX), Some(1 << 30)),
+                    topic_settings(TOPIC),
+                    delete(TOPIC),
+                    topic_settings(TOPIC),
+                    create_with(TOPIC, 1, Some(0), Some(0)),
+                    topic_settings(TOPIC),
                 ]],
             )
         })
@@ -68,17 +84,17 @@ pub fn recreated_topic_starts_empty(property: &mut PropertyRunner<Script>) -> Ve
     ];
     property
         .cases(CASES)
-        .forall(after(vec![create(0, 1)], steps, 16), matches_reference)
+        .forall(after(vec![create(TOPIC, 1)], steps, 16), matches_reference)
 }
 
 /// R1: a group reads a recreated topic from the beginning.
 pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-        4 => Just(publish(0, None)),
-        3 => poll_size().prop_map(|max| consume(0, 0, max)),
-        1 => Just(recreate_topic(0, 0, 0)),
+        4 => Just(publish(TOPIC, None)),
+        3 => poll_size().prop_map(|max| consume(GROUP, ALICE, max)),
+        1 => Just(recreate_topic(GROUP, ALICE, TOPIC)),
     ];
-    let beginning = vec![create(0, 1), joining(0, 0, &[0])];
+    let beginning = vec![create(TOPIC, 1), joining(GROUP, ALICE, &[TOPIC])];
     property
         .cases(CASES)
         .forall(after(beginning, steps, 20), delivers_in_order)
@@ -89,22 +105,22 @@ pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunne
                 let before = one_topic(
                     3,
                     &[
-                        joining(1, 0, &[0]),
-                        consume(0, 0, 1),
-                        consume(1, 0, 1),
-                        poll(0, 0, 1),
-                        poll(1, 0, 1),
-                        leave(0, 0),
+                        joining(GROUP_B, ALICE, &[TOPIC]),
+                        consume(GROUP, ALICE, 1),
+                        consume(GROUP_B, ALICE, 1),
+                        poll(GROUP, ALICE, 1),
+                        poll(GROUP_B, ALICE, 1),
+                        leave(GROUP, ALICE),
                     ],
                 );
                 let after = vec![
-                    delete(0),
-                    create(0, partitions),
-                    fill(0, 4),
-                    joining(0, 0, &[0]),
-                    rejoin(1, 0),
-                    poll(0, 0, 9),
-                    poll(1, 0, 9),
+                    delete(TOPIC),
+                    create(TOPIC, partitions),
+                    fill(TOPIC, 4),
+                    joining(GROUP, ALICE, &[TOPIC]),
+                    rejoin(GROUP_B, ALICE),
+                    poll(GROUP, ALICE, 9),
+                    poll(GROUP_B, ALICE, 9),
                 ];
                 scripts.push([before, after].concat());
             }
@@ -116,10 +132,14 @@ pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunne
 pub fn deleting_a_topic_does_not_affect_other_topics(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         6 => publishing_to(0..2_u8),
-        3 => poll_size().prop_map(|max| poll(0, 0, max)),
-        1 => Just(delete(1)),
+        3 => poll_size().prop_map(|max| poll(GROUP, ALICE, max)),
+        1 => Just(delete(TOPIC_B)),
     ];
-    let beginning = vec![create(0, 2), create(1, 1), joining(0, 0, &[0, 1])];
+    let beginning = vec![
+        create(TOPIC, 2),
+        create(TOPIC_B, 1),
+        joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
+    ];
     property
         .cases(CASES)
         .forall(after(beginning, steps, 20), matches_logs)
@@ -130,12 +150,12 @@ pub fn deleting_a_topic_does_not_affect_other_topics(property: &mut PropertyRunn
                     two_topics(
                         1,
                         &[
-                            consume(0, 0, 2),
+                            consume(GROUP, ALICE, 2),
                             delete(t),
                             fill(1 - t, 1),
-                            consume(0, 0, 3),
-                            rejoin(0, 0),
-                            poll(0, 0, 3),
+                            consume(GROUP, ALICE, 3),
+                            rejoin(GROUP, ALICE),
+                            poll(GROUP, ALICE, 3),
                         ],
                     )
                 }),
@@ -174,7 +194,7 @@ pub fn stats_count_topics_partitions_and_messages(property: &mut PropertyRunner<
     ];
     property
         .cases(CASES)
-        .forall(after(vec![create(0, 2)], steps, 20), matches_ignoring_positions)
+        .forall(after(vec![create(TOPIC, 2)], steps, 20), matches_ignoring_positions)
         .and_then(|| {
             compare(
                 property,
@@ -182,14 +202,14 @@ pub fn stats_count_topics_partitions_and_messages(property: &mut PropertyRunner<
                     one_topic(
                         300,
                         &[
-                            consume(0, 0, 2),
-                            publish_sized(0, (1 << 20) + 1),
+                            consume(GROUP, ALICE, 2),
+                            publish_sized(TOPIC, (1 << 20) + 1),
                             total_messages(),
                             messages_per_topic(),
                         ],
                     ),
                     vec![
-                        create(0, 300),
+                        create(TOPIC, 300),
                         create(DEAD_LETTERS, 1),
                         fill(DEAD_LETTERS, 1),
                         total_partitions(),
@@ -219,21 +239,21 @@ fn matches_ignoring_positions(case: &Case<'_>) -> Result<(), Violation> {
 
 /// R14: the statistics count consumer groups, not their members.
 pub fn stats_count_consumer_groups(property: &mut PropertyRunner<Script>) -> Verdict {
-    let joins = (0..3_u8, 0..3_u8).prop_map(|(g, c)| joining(g, c, &[0]));
+    let joins = (0..3_u8, 0..3_u8).prop_map(|(g, c)| joining(g, c, &[TOPIC]));
     let steps = prop_oneof![2 => joins, 1 => Just(total_groups())];
     property
         .cases(64)
-        .forall(after(vec![create(0, 2)], steps, 12), matches_reference)
+        .forall(after(vec![create(TOPIC, 2)], steps, 12), matches_reference)
         .and_then(|| {
             compare(
                 property,
                 &[two_topics(
                     1,
                     &[
-                        joining(0, 1, &[1]),
-                        leave(0, 1),
-                        poll(1, 0, 1),
-                        leave(2, 0),
+                        joining(GROUP, BOB, &[TOPIC_B]),
+                        leave(GROUP, BOB),
+                        poll(GROUP_B, ALICE, 1),
+                        leave(GROUP_C, ALICE),
                         total_groups(),
                     ],
                 )],

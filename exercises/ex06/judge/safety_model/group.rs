@@ -215,16 +215,32 @@ impl Group {
     }
 
     /// Like the driver, rejects a message only if the consumer holds no other.
-    pub fn reject(&mut self, c: Slot, is_ok: bool) {
-        let member = self.members.get_mut(&c).filter(|member| member.held.len() == 1);
-        let Some(((place, _), index)) = member.and_then(|member| member.held.pop_first()) else {
+    pub fn reject_only(&mut self, c: Slot, is_ok: bool) {
+        if self.members.get(&c).is_some_and(|member| member.held.len() == 1) {
+            self.reject_nth(c, 0, is_ok);
+        }
+    }
+
+    /// Rejects the `nth` held message, as the driver counts them.
+    pub fn reject_nth(&mut self, c: Slot, nth: u8, is_ok: bool) {
+        let Some(Member { held, .. }) = self.members.get_mut(&c) else {
             return;
         };
+        let before: Vec<_> = held.clone().into_iter().collect();
+        let Some(((place, offset), index)) = before.get(usize::from(nth) % before.len().max(1)).cloned() else {
+            return;
+        };
+        held.remove(&(place.clone(), offset));
+
         let states = self.states(&place, index + 1);
         if is_ok && states[index].holder == Some(c) && states[index].is_certain {
             (states[index].holder, states[index].is_owed) = (None, true);
         }
-        self.rewind(&place, index);
+
+        // A `nack` may give back the consumer's other messages too.
+        for ((place, _), index) in before {
+            self.rewind(&place, index);
+        }
         self.disturb();
     }
 
