@@ -279,6 +279,21 @@ impl Queues for Driver {
         nats::disconnect_meanwhile(self, l)
     }
 
+    fn send_burst(&mut self, messages: u32) -> Option<u32> {
+        kafka::burst(self, messages)
+    }
+    fn publish_burst(&mut self, messages: u32) -> Option<u32> {
+        nats::burst(self, messages)
+    }
+    fn put_burst(&mut self, messages: u32) -> Option<u32> {
+        rabbit::burst(self, messages)
+    }
+    fn add_burst(&mut self, entries: u32) -> Option<u32> {
+        redis::burst(self, entries)
+    }
+    fn receive_together(&mut self) -> Option<[Received; 2]> {
+        nats::receive_together(self)
+    }
     fn put_elsewhere(&mut self, q: Slot) -> bool {
         rabbit::put_elsewhere(self, q)
     }

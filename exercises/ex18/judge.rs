@@ -6,6 +6,7 @@
 //!
 //! Time is virtual. `notes.md` lists the designs that must pass.
 
+mod bursts;
 mod kafka;
 mod kafka_groups;
 mod messages;
@@ -30,6 +31,15 @@ fn after(beginning: Vec<Step>, steps: impl Strategy<Value = Step>, longest: usiz
 
 /// A test case of this exercise's protocol.
 type Case<'a> = judge::Case<'a, Script>;
+
+/// More messages than a buffer of 1,024 holds.
+const BACKLOG: u16 = 1100;
+/// More messages than a `u8` counts.
+const PAST_U8: u16 = 300;
+/// More subscribers or partitions than a mask of 64 bits holds.
+const PAST_64: u8 = 70;
+/// A limit for `poll_all` that no script reaches.
+const ALL: u16 = 2000;
 
 /// Numbers whose names differ only by a prefix, a suffix, case or a separator.
 const RELATED: [u8; 10] = [1, 10, 200, 201, 202, 203, 204, 205, 206, 207];

@@ -431,6 +431,17 @@ runner::protocol! {
         /// Declares a queue on a second RabbitMQ connection and publishes to it.
         fn put_elsewhere(q: Slot) -> bool => { format!("let other = RabbitConnection::connect(same_uri).await?.create_channel(); other.queue_declare({q:?}).await?; other.basic_publish(\"\", {q:?}, b\"other\").await.is_ok()", q = name('q', *q)) };
 
+        /// Sends many messages before a consumer reads any. Returns the number of the first accepted
+        /// one that does not arrive in its turn.
+        fn send_burst(messages: u32) -> Option<u32> => "/* {messages} times */ producer.send(\"t0\", None, /* its number */).await; /* then poll them all: the first that is missing */";
+        /// The same for a subscriber.
+        fn publish_burst(messages: u32) -> Option<u32> => "let mut l0 = client.subscribe(\"s0\").await?; /* {messages} times */ client.publish(\"s0\", /* its number */).await; /* then receive them all: the first that is missing */";
+        /// The same for a queue, whose consumer acknowledges each message.
+        fn put_burst(messages: u32) -> Option<u32> => "/* {messages} times */ channel.basic_publish(\"\", \"q0\", /* its number */).await; /* then take and acknowledge them all: the first that is missing */";
+        /// The same for a group of a stream.
+        fn add_burst(entries: u32) -> Option<u32> => "/* {entries} times */ redis.xadd(\"x0\", /* an entry */).await; /* then read them all in a group: the first that is missing */";
+        /// Two new subscriptions wait while a message is published. Returns what each receives.
+        fn receive_together() -> Option<[Received; 2]> => "/* l0 and l1 subscribe to \"s0\" */ tokio::join!(l0.next(), l1.next(), async {{ sleep(..).await; client.publish(\"s0\", /* the next message */).await }})";
         /// Runs `a` on one thread, and the operations `b` on another.
         fn race(a: Op, b: Vec<Op>, schedule: Schedule) -> Raced<Vec<Outcome>> => {
             let b: Vec<String> = b.iter().map(Op::to_string).collect();

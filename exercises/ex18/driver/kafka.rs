@@ -283,3 +283,24 @@ pub(super) fn leave_job(driver: &mut Driver, c: Slot) -> Option<Job> {
     let consumer = driver.kafka.consumers.remove(&c)?;
     Some(Job::new(async move || drop(consumer), |_, ()| Outcome::Done))
 }
+
+/// Returns the number of the first message of a burst that does not arrive. A refusal ends the burst.
+pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
+    let producer = producer(driver)?;
+    driver.runtime.block_on(async {
+        let mut sent = 0;
+        while sent < messages && producer.send("t0", None, sent.to_string().as_bytes()).await.is_ok() {
+            sent += 1;
+        }
+
+        let mut consumer = StreamConsumer::new(config(Some(0), Reset::Earliest), producer.topics());
+        consumer.subscribe(&["t0"]);
+        for number in 0..sent {
+            let message = consumer.poll(TIMEOUT).await;
+            if message.is_none_or(|message| message.payload != number.to_string().as_bytes()) {
+                return Some(number);
+            }
+        }
+        None
+    })
+}

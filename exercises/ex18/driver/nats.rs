@@ -193,3 +193,41 @@ pub(super) fn stop_job(driver: &mut Driver, l: Slot) -> Option<Job> {
     let subscription = driver.nats.subscriptions.remove(&l)?;
     Some(Job::new(async move || drop(subscription), |_, ()| Outcome::Done))
 }
+
+/// Returns the number of the first message of a burst that does not arrive. A refusal ends the burst.
+pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
+    let client = client(driver)?;
+    driver.runtime.block_on(async {
+        let mut subscription = client.subscribe("s0").await.ok()?;
+        let mut sent = 0;
+        while sent < messages && client.publish("s0", sent.to_string().as_bytes()).await.is_ok() {
+            sent += 1;
+        }
+
+        for number in 0..sent {
+            match timeout(TIMEOUT, subscription.next()).await {
+                Ok(Some(message)) if message.payload == number.to_string().as_bytes() => {}
+                _ => return Some(number),
+            }
+        }
+        None
+    })
+}
+
+pub(super) fn receive_together(driver: &mut Driver) -> Option<[Received; 2]> {
+    let message = driver.next_message();
+    let client = client(driver)?;
+    driver.runtime.block_on(async {
+        let mut one = client.subscribe("s0").await.ok()?;
+        let mut other = client.subscribe("s0").await.ok()?;
+        let published = async {
+            sleep(TIMEOUT).await;
+            client.publish("s0", message.as_bytes()).await.is_ok()
+        };
+
+        let after = TIMEOUT.as_millis() as u16;
+        let (first, second, is_accepted) =
+            tokio::join!(biased; wait(&mut one, after), wait(&mut other, after), published);
+        is_accepted.then_some([first, second])
+    })
+}

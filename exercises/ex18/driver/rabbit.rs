@@ -293,3 +293,31 @@ pub(super) fn drop_job(driver: &mut Driver, w: Slot) -> Option<Job> {
     let consumer = driver.rabbit.consumers.remove(&w)?;
     Some(Job::new(async move || drop(consumer), |_, ()| Outcome::Done))
 }
+
+/// Returns the number of the first message of a burst that does not arrive. A refusal ends the burst.
+pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
+    let channel = channel(driver)?;
+    driver.runtime.block_on(async {
+        channel.queue_declare("q0").await.ok()?;
+        let consumer = channel.basic_consume("q0", "w0").await.ok()?;
+        let mut sent = 0;
+        while sent < messages
+            && channel
+                .basic_publish("", "q0", sent.to_string().as_bytes())
+                .await
+                .is_ok()
+        {
+            sent += 1;
+        }
+
+        for number in 0..sent {
+            match timeout(TIMEOUT, consumer.next()).await {
+                Ok(Some(message)) if message.payload == number.to_string().as_bytes() => {
+                    let _ = consumer.basic_ack(&message).await;
+                }
+                _ => return Some(number),
+            }
+        }
+        None
+    })
+}

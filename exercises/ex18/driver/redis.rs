@@ -414,3 +414,33 @@ pub(super) fn claim_job(driver: &mut Driver, consumer: Slot) -> Option<Job> {
     let claim = async move || streams.xclaim("x0", "g0", &consumer, &[id.as_str()]).await.ok();
     Some(Job::new(claim, entries_outcome))
 }
+
+/// Returns the number of the first entry of a burst that a group does not receive. A refusal ends the
+/// burst.
+pub(super) fn burst(driver: &mut Driver, entries: u32) -> Option<u32> {
+    connect(driver);
+    let streams = driver.redis.streams.as_ref()?;
+    driver.runtime.block_on(async {
+        let mut ids: Vec<String> = Vec::new();
+        for number in 0..entries {
+            let fields = HashMap::from([(NUMBER.to_owned(), number.to_string())]);
+            let Ok(id) = streams.xadd("x0", fields).await else {
+                break;
+            };
+            ids.push(id);
+        }
+
+        streams.xgroup_create("x0", "g0", "0").await.ok()?;
+        let mut batch = Vec::<StreamEntry>::new().into_iter();
+        for (number, id) in (0..).zip(&ids) {
+            if batch.as_slice().is_empty() {
+                let read: Vec<StreamEntry> = streams.xreadgroup("g0", "c0", "x0", None).await.ok()?;
+                batch = read.into_iter();
+            }
+            if batch.next().is_none_or(|entry| entry.id != *id) {
+                return Some(number);
+            }
+        }
+        None
+    })
+}

@@ -8,7 +8,7 @@ use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink, with_
 use proptest::{collection::vec, option, prelude::*};
 
 use crate::judge::offsets::{reads_every_offset, respects_offsets};
-use crate::judge::{Case, after, for_related, payloads};
+use crate::judge::{ALL, BACKLOG, Case, PAST_64, after, for_related, payloads};
 
 /// Generates one of a few keys, or none.
 pub fn key() -> impl Strategy<Value = Option<u8>> {
@@ -22,7 +22,7 @@ pub fn sending(topics: u8) -> impl Strategy<Value = Step> {
 
 /// Makes every consumer poll until `None`.
 pub fn drain_all() -> Vec<Step> {
-    (0..3).map(|c| poll_all(c, 200)).collect()
+    (0..3).map(|c| poll_all(c, ALL)).collect()
 }
 
 /// R3: `send` creates a topic with one partition and returns the offsets 0, 1, 2 and so on.
@@ -70,7 +70,7 @@ pub fn topics_are_created_once(property: &mut PropertyRunner<Script>) -> Verdict
                 create(0, 9),
                 send(0, Some(1)),
                 send(0, None),
-                poll_all(0, 9),
+                poll_all(0, ALL),
             ];
             property.every(shrink::by_steps([script]), matches_reference)
         })
@@ -186,22 +186,22 @@ pub fn topics_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdic
             let script = for_related(&[
                 |t| join(t, None, Earliest, vec![t]),
                 |t| send(t, None),
-                |c| poll_all(c, 20),
+                |c| poll_all(c, ALL),
             ]);
             property.every(shrink::by_steps([script]), respects_offsets)
         })
         .and_then(|| {
             let script = [
                 vec![repeat_payloads()],
-                vec![send(0, Some(1)); 1100],
-                vec![join(0, None, Earliest, vec![0]), poll_all(0, 2000)],
+                vec![send(0, Some(1)); BACKLOG.into()],
+                vec![join(0, None, Earliest, vec![0]), poll_all(0, ALL)],
             ]
             .concat();
             property.every(shrink::never([&script]), respects_offsets)
         })
 }
 
-/// R4, R5: a consumer receives each message of each partition once, in offset order.
+/// R5, R4: a consumer receives each message of each partition once, in offset order.
 pub fn partitions_are_read_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => sending(2), 2 => Just(poll(0))];
     let beginning = vec![create(0, 3), create(1, 2), join(0, None, Earliest, vec![0, 1])];
@@ -215,11 +215,11 @@ pub fn partitions_are_read_in_order(property: &mut PropertyRunner<Script>) -> Ve
             let mut script = vec![
                 join(0, None, Earliest, vec![1, 11]),
                 poll(0),
-                create(1, 70),
+                create(1, PAST_64.into()),
                 create(11, 3),
             ];
             script.extend((0..100).flat_map(|key| [send(1, Some(key)), send(11, Some(key))]));
-            script.push(poll_all(0, 300));
+            script.push(poll_all(0, ALL));
             property.every(shrink::by_steps([script]), respects_offsets)
         })
 }
@@ -248,7 +248,7 @@ pub fn subscribe_replaces_the_previous_topics(property: &mut PropertyRunner<Scri
     });
     property
         .cases(64)
-        .forall(with_suffix(script, &[poll_all(0, 200)]), reads_every_offset)
+        .forall(with_suffix(script, &[poll_all(0, ALL)]), reads_every_offset)
         .and_then(|| {
             // A topic that stays subscribed keeps its position.
             let script = |group| {
@@ -258,7 +258,7 @@ pub fn subscribe_replaces_the_previous_topics(property: &mut PropertyRunner<Scri
                         send(1, None),
                         send(2, None),
                         subscribe(0, topics),
-                        poll_all(0, 20),
+                        poll_all(0, ALL),
                     ]
                 });
                 [vec![join(0, group, Earliest, vec![0])], rounds.concat()].concat()
@@ -275,7 +275,7 @@ pub fn poll_starves_no_topic(property: &mut PropertyRunner<Script>) -> Verdict {
             .into_iter()
             .chain(vec![send(quiet, None); few]);
         let sends = sends.collect::<Vec<_>>();
-        [sends, vec![join(0, None, Earliest, vec![0, 1]), poll_all(0, 100)]].concat()
+        [sends, vec![join(0, None, Earliest, vec![0, 1]), poll_all(0, ALL)]].concat()
     });
     property.cases(32).forall(script, polls_fairly).and_then(|| {
         // Some subscribed topics are empty, or the quiet topic has been read further.
@@ -283,10 +283,10 @@ pub fn poll_starves_no_topic(property: &mut PropertyRunner<Script>) -> Verdict {
             [
                 vec![join(0, Some(0), Earliest, (0..topics).collect())],
                 vec![send(quiet, None); earlier],
-                vec![poll_all(0, 100)],
+                vec![poll_all(0, ALL)],
                 vec![send(busy, None); 25],
                 vec![send(quiet, None); 3],
-                vec![poll_all(0, 100)],
+                vec![poll_all(0, ALL)],
             ]
             .concat()
         };

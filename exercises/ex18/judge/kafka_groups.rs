@@ -10,7 +10,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::kafka::{drain_all, sending};
 use crate::judge::offsets::reads_every_offset;
-use crate::judge::{after, for_related};
+use crate::judge::{ALL, after, for_related};
 
 fn consumer() -> impl Strategy<Value = u8> {
     0..3_u8
@@ -38,15 +38,15 @@ pub fn kafka_group_members_share_the_messages(property: &mut PropertyRunner<Scri
                 send(0, None),
                 send(1, None),
                 send(2, None),
-                poll_all(0, 9),
-                poll_all(1, 9),
-                poll_all(2, 9),
+                poll_all(0, ALL),
+                poll_all(1, ALL),
+                poll_all(2, ALL),
             ];
             property.every(shrink::never([&script]), reads_every_offset)
         })
 }
 
-/// R4, R7: a group receives each message of each partition once, in offset order.
+/// R7, R4: a group receives each message of each partition once, in offset order.
 pub fn kafka_group_reads_each_partition_once_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => sending(1), 3 => consumer().prop_map(poll)];
     let beginning = [create(0, 4)].into_iter().chain((0..3).map(member)).collect();
@@ -114,7 +114,7 @@ pub fn kafka_group_loses_nothing_when_members_change(property: &mut PropertyRunn
                 leave(1),
                 send(0, None),
                 member(2),
-                poll_all(2, 9),
+                poll_all(2, ALL),
             ];
             property.every(shrink::never([&script]), reads_every_offset)
         })
@@ -127,7 +127,7 @@ pub fn offset_reset_latest_skips_existing_messages(property: &mut PropertyRunner
         let joined = vec![join(0, group, Latest, vec![0])];
         [before, joined, afterwards].concat()
     });
-    let ending = [poll_all(0, 200)];
+    let ending = [poll_all(0, ALL)];
     property
         .cases(64)
         .forall(with_suffix(script, &ending), reads_every_offset)
@@ -148,7 +148,7 @@ pub fn offset_reset_latest_skips_existing_messages(property: &mut PropertyRunner
                     poll(0),
                     poll(0),
                     send(2, None),
-                    poll_all(0, 9),
+                    poll_all(0, ALL),
                 ]
             };
             property
@@ -164,7 +164,7 @@ pub fn offset_reset_latest_skips_existing_messages(property: &mut PropertyRunner
                     poll(0),
                     send(0, None),
                     send(0, None),
-                    poll_all(0, 9),
+                    poll_all(0, ALL),
                 ]
             };
             property

@@ -4,7 +4,12 @@ use ex18_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{after, for_related, payloads};
+use crate::judge::{PAST_64, after, for_related, payloads};
+
+/// More unread messages than a buffer of 10,000 holds.
+const UNREAD: u16 = 10_100;
+/// A wait of over a minute.
+const LONG_WAIT_MS: u16 = 61_000;
 
 fn listener() -> impl Strategy<Value = u8> {
     0..3_u8
@@ -25,10 +30,10 @@ pub fn nats_subscribers_receive_all_messages_in_order(property: &mut PropertyRun
             matches_reference,
         )
         .and_then(|| {
-            let script = (0..70)
+            let script = (0..PAST_64)
                 .map(|l| listen(l, 0))
                 .chain([repeat_payloads(), publish(0, 2)])
-                .chain((0..70).map(receive_all))
+                .chain((0..PAST_64).map(receive_all))
                 .collect();
             property.every(shrink::by_steps([script]), matches_reference)
         })
@@ -111,7 +116,7 @@ pub fn a_slow_subscriber_loses_nothing(property: &mut PropertyRunner<Script>) ->
         .concat()
     });
     property.cases(2).forall(script, matches_reference).and_then(|| {
-        let script = [listen(0, 0), publish(0, 10_100), receive_all(0)];
+        let script = [listen(0, 0), publish(0, UNREAD), receive_all(0)];
         property.every(shrink::never([&script]), matches_reference)
     })
 }
@@ -130,7 +135,7 @@ pub fn a_subscription_waits_for_messages(property: &mut PropertyRunner<Script>) 
             let script = vec![
                 listen(0, 0),
                 receive_meanwhile(0, 1, 5),
-                receive_meanwhile(0, 0, 61_000),
+                receive_meanwhile(0, 0, LONG_WAIT_MS),
             ];
             property.every(shrink::by_steps([script]), matches_reference)
         })

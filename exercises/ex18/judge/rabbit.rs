@@ -4,7 +4,7 @@ use ex18_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{after, for_related, payloads};
+use crate::judge::{BACKLOG, PAST_U8, after, for_related, payloads};
 
 fn worker() -> impl Strategy<Value = u8> {
     0..3_u8
@@ -36,7 +36,7 @@ fn taking() -> impl Strategy<Value = Step> {
     worker().prop_map(take)
 }
 
-/// R11, R12: a queue gives its messages in the order in which they were published, and no others.
+/// R12, R11: a queue gives its messages in the order in which they were published, and no others.
 pub fn queues_are_first_in_first_out(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![3 => (0..2_u8).prop_map(put), 2 => (0..2_u8).prop_map(take)];
     let beginning = vec![declare(0), declare(1), consume(0, 0), consume(1, 1)];
@@ -54,7 +54,12 @@ pub fn queues_are_first_in_first_out(property: &mut PropertyRunner<Script>) -> V
             property.every(shrink::never([&script]), matches_reference)
         })
         .and_then(|| {
-            let script = [vec![declare(0), consume(0, 0)], vec![put(0); 1100], vec![take_all(0)]].concat();
+            let script = [
+                vec![declare(0), consume(0, 0)],
+                vec![put(0); BACKLOG.into()],
+                vec![take_all(0)],
+            ]
+            .concat();
             property.every(shrink::never([&script]), matches_reference)
         })
 }
@@ -218,7 +223,7 @@ pub fn dropping_a_consumer_requeues_its_messages_in_order(property: &mut Propert
                 ]
                 .concat()
             };
-            property.every([(2, 30), (300, 2)].map(script).to_vec(), matches_reference)
+            property.every([(2, 30), (PAST_U8.into(), 2)].map(script).to_vec(), matches_reference)
         })
 }
 

@@ -1,7 +1,9 @@
 //! Conflicting operations on two threads.
 
-use ex18_protocol::{Op, Outcome, RACE_TIMEOUT_MS, Reset::Earliest, Response, Script, Slot, Step, StreamId, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use ex18_protocol::{
+    Op, Outcome, RACE_TIMEOUT_MS, Received, Reset::Earliest, Response, Script, Slot, Step, StreamId, steps::*,
+};
+use judge::{PropertyRunner, Verdict, Violation, shrink};
 use runner::schedule::Schedule;
 
 use crate::judge::Case;
@@ -41,13 +43,29 @@ fn is_woken(case: &Case<'_>) -> Result<(), Violation> {
 
 /// Also requires that a `next` of NATS or RabbitMQ is woken, since it has no timeout of its own.
 fn delivers_and_wakes(case: &Case<'_>) -> Result<(), Violation> {
-    let is_waiting = |step: &Step| matches!(step, Step::race { a: Op::Receive(_) | Op::Take(_), b, .. } if matches!(b[..], [Op::Publish | Op::Put]));
+    let is_waiting = |step: &Step| matches!(step, Step::race { a: Op::Receive(_) | Op::Take(_), b, .. } if matches!(b[..], [Op::Publish | Op::Put | Op::DropConsumer(_)]));
     delivers_once(case)?;
     if case.steps().any(|(_, step, _)| is_waiting(step)) {
         is_woken(case)
     } else {
         Ok(())
     }
+}
+
+/// Checks that one message wakes both of two waiting subscribers.
+fn wakes_both(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::receive_together(Some(received)) = response
+            && received.contains(&Received::StillWaiting)
+        {
+            return Err(Violation::new(
+                at,
+                "both calls return the message",
+                format!("{received:?}"),
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// R20: concurrent calls lose no message and deliver none twice.
@@ -83,13 +101,16 @@ pub fn concurrent_calls_lose_and_repeat_nothing(property: &mut PropertyRunner<Sc
         script(&grouped, Op::GroupRead(0), &[Op::GroupRead(1)], &read_all),
         script(&[add(0, 2)], Op::Group, &[Op::Group, Op::GroupRead(0)], &read_all),
     ];
-    let verdict = property.races(scripts, delivers_and_wakes);
+    let verdict = property
+        .races(scripts, delivers_and_wakes)
+        .and_then(|| property.every(shrink::never([[receive_together()]]), wakes_both));
     require_delivery(property, verdict, &[&grouped[..], &read_all].concat())
 }
 
 /// R20, R4, R13, R19: concurrent acknowledgements, claims and creations lose and repeat nothing.
 pub fn concurrent_acknowledgements_lose_and_repeat_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let holding = [declare(0), consume(0, 0), consume(1, 0), put(0), put(0), take(0)];
+    let holding_all = [&holding[..], &[take(0)]].concat();
     let requeued = [drop_consumer(0), consume(1, 0), take_all(1)];
     let pending = [add(0, 2), first_group(), group_read(0, 0, 0, Some(1))];
     let claimed = [group_claim_all(0, 0), group_read_all(0, 0)];
@@ -97,10 +118,11 @@ pub fn concurrent_acknowledgements_lose_and_repeat_nothing(property: &mut Proper
         kafka(&[], Op::CreateTopic, &[Op::Send]),
         script(&holding, Op::Ack(0), &[Op::Take(0)], &requeued),
         script(&holding, Op::DropConsumer(0), &[Op::Take(1), Op::Put], &requeued),
+        script(&holding_all, Op::Take(1), &[Op::DropConsumer(0)], &requeued),
         script(&pending, Op::GroupAck, &[Op::GroupClaim(1)], &claimed),
         script(&pending, Op::GroupAck, &[Op::GroupRead(0)], &claimed),
     ];
-    let verdict = property.races(scripts, delivers_once);
+    let verdict = property.races(scripts, delivers_and_wakes);
     require_delivery(property, verdict, &[&holding[..], &requeued].concat())
 }
 

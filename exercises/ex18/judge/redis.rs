@@ -11,7 +11,7 @@ use proptest::{
     sample::select,
 };
 
-use crate::judge::{after, for_related};
+use crate::judge::{BACKLOG, PAST_U8, after, for_related};
 
 /// Strings that no command accepts as an ID.
 pub const INVALID_IDS: [&str; 18] = [
@@ -75,14 +75,14 @@ pub fn xadd_ids_increase_within_a_millisecond(property: &mut PropertyRunner<Scri
             }
         })
         .and_then(|| {
-            let script = [add_in_order(0, 1100)];
+            let script = [add_in_order(0, BACKLOG)];
             property.every(shrink::never([&script]), matches_reference)
         })
 }
 
 /// R14: the first number of an id is the time, in milliseconds since 1970.
 pub fn xadd_id_starts_with_the_current_time(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(shrink::never([[add(0, 300), add_dated(0)]]), |case| {
+    property.every(shrink::never([[add(0, PAST_U8), add_dated(0)]]), |case| {
         match case.steps().find(|(_, _, seen)| **seen == Response::add_dated(false)) {
             Some((at, _, _)) => Err(Violation::new(
                 at,
@@ -107,7 +107,7 @@ pub fn stream_entries_keep_their_fields(property: &mut PropertyRunner<Script>) -
         .and_then(|| {
             let names = judge::generators::related_names("id")
                 .into_iter()
-                .chain((0..300).map(|n| n.to_string()));
+                .chain((0..PAST_U8).map(|n| n.to_string()));
             let mut fields: BTreeMap<_, _> = names.map(|name| (name, "a=b,\n".to_owned())).collect();
             fields.insert("long".into(), "é".repeat(3000));
             property.every(
@@ -128,9 +128,9 @@ pub fn xread_returns_the_entries_after_the_id(property: &mut PropertyRunner<Scri
         .forall(vec(steps, 1..14), matches_reference)
         .and_then(|| {
             let script = [
-                add(0, 1100),
+                add(0, BACKLOG),
                 read(0, StreamId::Number(0), None),
-                read(0, StreamId::Entry(1), Some(1050)),
+                read(0, StreamId::Entry(1), Some(usize::from(BACKLOG) - 50)),
                 short_ids_agree(0),
             ];
             property.every(shrink::never([&script]), matches_reference)

@@ -6,10 +6,11 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_s
 use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, option, prelude::*};
 
+use crate::judge::bursts::{BURST, SUBSCRIBER_BURST, check_burst};
 use crate::judge::kafka::sending;
 use crate::judge::model::delivers_once;
-use crate::judge::redis::{adding, count};
-use crate::judge::{Case, RELATED, after, for_related, payloads};
+use crate::judge::redis::adding;
+use crate::judge::{ALL, BACKLOG, Case, PAST_64, PAST_U8, RELATED, after, for_related, payloads};
 
 /// Fails a passing `verdict` unless `script` delivers a message.
 pub fn require_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict, script: &[Step]) -> Verdict {
@@ -36,7 +37,7 @@ fn check(
 
 /// Drains the consumers 0 to 2 twice, since a member may get `None` before its turn comes.
 pub fn poll_everything() -> Vec<Step> {
-    (0..6).map(|c| poll_all(c % 3, 2000)).collect()
+    (0..6).map(|c| poll_all(c % 3, ALL)).collect()
 }
 
 /// Generates sends and polls among changes of groups and subscriptions.
@@ -67,21 +68,26 @@ fn member(c: Slot) -> Step {
 /// R7, R5: each group receives each message of its topics once, in order.
 pub fn groups_receive_each_message_once(property: &mut PropertyRunner<Script>) -> Verdict {
     let examples = [
-        vec![send(0, None), member(0), poll_all(0, 9)],
+        vec![send(0, None), member(0), poll_all(0, ALL)],
         for_related(&[
             |t| join(t, Some(0), Earliest, vec![t]),
             |t| send(t, None),
-            |c| poll_all(c, 20),
+            |c| poll_all(c, ALL),
         ]),
         [
             vec![send(0, None)],
-            for_related(&[|g| join(g, Some(g), Earliest, vec![0]), |c| poll_all(c, 9)]),
+            for_related(&[|g| join(g, Some(g), Earliest, vec![0]), |c| poll_all(c, ALL)]),
         ]
         .concat(),
-        [vec![member(0)], vec![send(0, None); 1100], vec![poll_all(0, 2000)]].concat(),
+        [
+            vec![member(0)],
+            vec![send(0, None); BACKLOG.into()],
+            vec![poll_all(0, ALL)],
+        ]
+        .concat(),
     ];
     let scripts = after(vec![member(0), member(1)], kafka_steps(), 40);
-    check(property, scripts, &kafka_ending(), &examples)
+    check(property, scripts, &kafka_ending(), &examples).and_then(|| check_burst(property, send_burst(BURST)))
 }
 
 /// R4, R7: a key stays in one partition, and a group receives each partition once, in order.
@@ -100,7 +106,7 @@ pub fn partitions_keep_their_order(property: &mut PropertyRunner<Script>) -> Ver
             vec![
                 join(0, None, Earliest, vec![1, 11]),
                 poll(0),
-                create(1, 70),
+                create(1, PAST_64.into()),
                 create(11, 3),
             ],
             sends(1).chain(sends(11)).collect(),
@@ -131,14 +137,15 @@ pub fn subscribers_receive_each_message_once(property: &mut PropertyRunner<Scrip
     let examples = [
         vec![listen(0, 0), publish(0, 1), receive_all(0)],
         for_related(&[|s| listen(s, s), |s| publish(s, 1), receive_all]),
-        (0..70)
+        (0..PAST_64)
             .map(|l| listen(l, 0))
             .chain([publish(0, 2)])
-            .chain((0..70).map(receive_all))
+            .chain((0..PAST_64).map(receive_all))
             .collect(),
-        vec![listen(0, 0), publish(0, 10_100), receive_all(0), receive_all(0)],
+        vec![listen(0, 0), publish(0, BACKLOG), receive_all(0), receive_all(0)],
     ];
     check(property, scripts, &[0, 1, 2].map(receive_all), &examples)
+        .and_then(|| check_burst(property, publish_burst(SUBSCRIBER_BURST)))
 }
 
 /// The consumers of generated scripts. 0 and 10 have the same tag, on different channels.
@@ -177,7 +184,12 @@ pub fn queues_deliver_each_message_once(property: &mut PropertyRunner<Script>) -
                 .concat(),
         ]
         .concat(),
-        [vec![declare(0), consume(0, 0)], vec![put(0); 1100], vec![take_all(0)]].concat(),
+        [
+            vec![declare(0), consume(0, 0)],
+            vec![put(0); BACKLOG.into()],
+            vec![take_all(0)],
+        ]
+        .concat(),
         vec![declare(0), put_elsewhere(0), consume(0, 0), take_all(0)],
     ];
     let scripts = after(rabbit_beginning(), rabbit_steps(), 24);
@@ -230,7 +242,7 @@ pub fn unacknowledged_messages_are_redelivered(property: &mut PropertyRunner<Scr
     };
     let examples = [
         redelivered(2, 30),
-        redelivered(300, 2),
+        redelivered(PAST_U8.into(), 2),
         [&holding, &misplaced[..3], &requeue_everything()].concat(),
         [
             &holding,
@@ -247,6 +259,7 @@ pub fn unacknowledged_messages_are_redelivered(property: &mut PropertyRunner<Scr
     ];
     check(property, scripts, &requeue_everything(), &examples)
         .and_then(|| property.every(shrink::never([equal.concat()]), keeps_two))
+        .and_then(|| check_burst(property, put_burst(BURST)))
 }
 
 /// Checks that one acknowledgement, made twice, removes at most one of three equal messages.
@@ -269,22 +282,54 @@ fn redis_beginning() -> Vec<Step> {
 /// The streams and groups of generated scripts.
 const GROUPS: [(Slot, Slot); 4] = [(0, 0), (0, 1), (1, 0), (1, 1)];
 
+/// The group that [`redis_beginning`] leaves out, so that a script can choose where it starts.
+const LATE_GROUP: (Slot, Slot) = (1, 1);
+
+/// Generates the `count` argument. A huge one, which may overflow, is left to other checks.
+fn count() -> impl Strategy<Value = Option<usize>> {
+    option::of(1..5_usize)
+}
+
 fn redis_steps() -> impl Strategy<Value = Step> {
-    let id = {
-        prop_oneof![
-            Just(StreamId::Number(0)),
-            Just(StreamId::Last),
-            (0..12_u8).prop_map(StreamId::Entry)
-        ]
-    };
+    let entry = || (0..12_u8).prop_map(StreamId::Entry);
+    // As text, 9 comes after the ID of every entry.
+    let id = prop_oneof![
+        select(vec![0, 9]).prop_map(StreamId::Number),
+        Just(StreamId::Last),
+        entry()
+    ];
     let target = || select(GROUPS.to_vec());
     prop_oneof![
-        3 => adding(2),
-        2 => (0..2_u8, 0..12_u8, count()).prop_map(|(x, entry, count)| read(x, StreamId::Entry(entry), count)),
-        2 => (target(), id).prop_map(|((x, g), id)| group(x, g, id)),
-        5 => (target(), 0..3_u8, count()).prop_map(|((x, g), consumer, count)| group_read(x, g, consumer, count)),
-        3 => (target(), vec(0..8_u8, 0..4)).prop_map(|((x, g), entries)| group_ack(x, g, entries)),
+            3 => adding(2),
+            2 => (0..2_u8, entry(), count()).prop_map(|(x, after, count)| read(x, after, count)),
+            1 => (entry(), entry(), count()).prop_map(|(one, other, count)| read_several(vec![(0, one), (1, other)], count)),
+            2 => (target(), id).prop_map(|((x, g), id)| group(x, g, id)),
+            5 => (target(), 0..3_u8, count()).prop_map(|((x, g), consumer, count)| group_read(x, g, consumer, count)),
+            3 => (target(), vec(0..8_u8, 0..4)).prop_map(|((x, g), entries)| group_ack(x, g, entries)),
     ]
+}
+
+/// Generates scripts that use [`LATE_GROUP`] only once it exists, and create it at the latest at
+/// their end. A panic at an unknown group does no harm.
+fn redis_scripts(steps: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
+    after(redis_beginning(), steps, 24).prop_map(|mut script| {
+        let mut exists = false;
+        script.retain(|step| match step {
+            Step::group { x, g, .. } => {
+                exists |= (*x, *g) == LATE_GROUP;
+                true
+            }
+            Step::group_read { x, g, .. } | Step::group_ack { x, g, .. } | Step::group_claim { x, g, .. } => {
+                exists || (*x, *g) != LATE_GROUP
+            }
+            _ => true,
+        });
+
+        if !exists {
+            script.push(group(LATE_GROUP.0, LATE_GROUP.1, StreamId::Number(0)));
+        }
+        script
+    })
 }
 
 /// R17, R14, R15, R16: `xread` and each group receive a stream's entries once each, in order.
@@ -295,7 +340,7 @@ pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Scri
     let examples = [
         vec![add(0, 1), start(), group_read_all(0, 0)],
         [
-            add(0, 1100),
+            add(0, BACKLOG),
             start(),
             group_read(0, 0, 0, Some(10)),
             group_read_all(0, 0),
@@ -311,12 +356,8 @@ pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Scri
         .concat(),
     ];
     let ending = GROUPS.map(|(x, g)| group_read_all(x, g));
-    check(
-        property,
-        after(redis_beginning(), redis_steps(), 24),
-        &ending,
-        &examples,
-    )
+    check(property, redis_scripts(redis_steps()), &ending, &examples)
+        .and_then(|| check_burst(property, add_burst(BURST)))
 }
 
 /// R19, R18: an entry can be claimed from its delivery until its acknowledgement, and only then.
@@ -335,9 +376,9 @@ pub fn entries_are_pending_until_acknowledged(property: &mut PropertyRunner<Scri
         group_claim(0, 0, 1, vec![1]),
         group_ack(0, 0, vec![1]),
     ];
-    let examples = [script(3, &claims), script(300, &[group_ack(0, 0, vec![200, 7])])];
+    let examples = [script(3, &claims), script(PAST_U8, &[group_ack(0, 0, vec![200, 7])])];
     let ending = GROUPS.map(|(x, g)| group_claim_all(x, g));
-    check(property, after(redis_beginning(), steps, 24), &ending, &examples)
+    check(property, redis_scripts(steps), &ending, &examples)
 }
 
 /// R5, R9, R11, R14: payloads and fields arrive unchanged, also if they are empty, equal or large.

@@ -5,7 +5,7 @@ use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::redis::{INVALID_IDS, adding, count};
-use crate::judge::{after, for_related};
+use crate::judge::{BACKLOG, PAST_U8, after, for_related};
 
 /// Creates a stream with three entries, and a group that starts before them.
 fn beginning() -> Vec<Step> {
@@ -37,7 +37,7 @@ pub fn xreadgroup_delivers_each_entry_to_one_consumer(property: &mut PropertyRun
         .forall(with_suffix(after(beginning(), steps, 16), &ending), matches_reference)
         .and_then(|| {
             let script = [
-                add(0, 1100),
+                add(0, BACKLOG),
                 group(0, 0, StreamId::Number(0)),
                 group_read(0, 0, 0, Some(1)),
                 group_read(0, 0, 0, None),
@@ -155,7 +155,7 @@ pub fn xack_counts_only_pending_entries(property: &mut PropertyRunner<Script>) -
         .and_then(|| {
             // Acknowledged entries stay in the stream, and old entries stay pending.
             let script = [
-                add(0, 1100),
+                add(0, BACKLOG),
                 group(0, 0, StreamId::Number(0)),
                 group_read(0, 0, 0, None),
                 group_ack(0, 0, (0..=255).rev().collect()),
@@ -183,7 +183,7 @@ pub fn xpending_lists_unacknowledged_entries(property: &mut PropertyRunner<Scrip
         )
         .and_then(|| {
             let script = [
-                vec![add(0, 300), group(0, 0, StreamId::Number(0))],
+                vec![add(0, PAST_U8), group(0, 0, StreamId::Number(0))],
                 for_related(&[|c| group_read(0, 0, c, Some(1))]),
                 vec![group_read(0, 0, 0, None), pending(0, 0)],
             ]

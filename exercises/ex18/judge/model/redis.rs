@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex18_protocol::{Accepted, Response, Slot, Step, StreamId};
+use ex18_protocol::{Accepted, Response, Slot, Step, StreamId, name};
 
 use super::{Call, Mismatch, Model};
 
@@ -32,12 +32,12 @@ impl Model for Redis {
                 self.streams.entry(*x).or_default().extend(numbers);
             }
             (Step::read { x, after, .. }, Response::read(read)) => {
-                let (rest, read) = (
-                    &self.log(*x)[self.index_after(*x, *after)..],
-                    read.as_deref().unwrap_or_default(),
-                );
-                if !rest.starts_with(read) || read.is_empty() != rest.is_empty() {
-                    return Err((describe(rest), format!("the entries {read:?}")));
+                return self.read(*x, *after, read.as_deref().unwrap_or_default());
+            }
+            (Step::read_several { streams, .. }, Response::read_several(Some(found))) => {
+                for (x, after) in streams {
+                    let read = found.iter().find(|(stream, _)| *stream == name('x', *x));
+                    self.read(*x, *after, read.map_or(&[], |(_, entries)| entries.as_slice()))?;
                 }
             }
             (Step::group { x, g, start }, Response::group(Accepted(Some(true)))) => {
@@ -96,6 +96,14 @@ impl Redis {
             StreamId::Last => log.len(),
             _ => 0,
         }
+    }
+
+    fn read(&self, x: Slot, after: StreamId, read: &[u32]) -> Result<(), Mismatch> {
+        let rest = &self.log(x)[self.index_after(x, after)..];
+        if !rest.starts_with(read) || read.is_empty() != rest.is_empty() {
+            return Err((describe(rest), format!("the entries {read:?}")));
+        }
+        Ok(())
     }
 
     fn deliver(&mut self, x: Slot, g: Slot, read: &[u32], is_all: bool) -> Result<(), Mismatch> {
