@@ -94,6 +94,10 @@ impl Locks for Driver {
         leases::try_acquire_for(self, lock, client, millis)
     }
 
+    fn contend_for_many(&mut self, locks: u32) -> u32 {
+        leases::contend_for_many(self, locks)
+    }
+
     fn release(&mut self, lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> {
         leases::release(self, &lock, &client, token)
     }

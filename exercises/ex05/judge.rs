@@ -34,6 +34,11 @@ const WAITING: u32 = 4;
 /// The number of random scripts in a check that also has long fixed scripts.
 const FEWER: u32 = 96;
 
+/// More locks or calls than one byte can count.
+const PAST_U8: usize = 257;
+/// More locks or calls than a buffer of 1024 holds.
+const MANY: usize = 1025;
+
 /// Few locks, so that clients often contend.
 const LOCKS: [&str; 3] = ["orders", "users", "été"];
 /// The client names of most scripts.

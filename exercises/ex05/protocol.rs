@@ -323,6 +323,10 @@ runner::protocol! {
         /// Asks for a lock for a time that may be too long. The token is not kept.
         fn try_acquire_for(lock: String, client: String, millis: u64) -> Timed<LimitResult> =>
             "service.try_acquire({lock:?}, {client:?}, Some(Duration::from_millis({millis})), HashMap::new())";
+        /// One client acquires many locks, and another then asks for each. Returns how many were
+        /// granted to both.
+        fn contend_for_many(locks: u32) -> u32 =>
+            "// \"A\" acquires {locks} locks for an hour, then \"B\" asks for each: how many are granted to both";
         /// Releases a lock.
         fn release(lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> => {
             format!("service.release(&{lock:?}, &{client:?}, {})", token.text())

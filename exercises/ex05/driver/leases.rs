@@ -104,3 +104,26 @@ pub(super) fn renew_for(
         answer.map_or_else(too_long, |_| LimitResult::Allowed)
     })
 }
+
+pub(super) fn contend_for_many(driver: &mut Driver, locks: u32) -> u32 {
+    let mut is_granted = |number: u32, client: &str| {
+        let (lock, lease) = (format!("lock-{number}"), Term::Hours(1).duration());
+        let answer = driver
+            .service
+            .try_acquire(lock, client.to_owned(), lease, HashMap::new());
+        matches!(answer, Ok(AcquireResult::Acquired { .. }))
+    };
+
+    let mut held = Vec::new();
+    for number in 0..locks {
+        if is_granted(number, "A") {
+            held.push(number);
+        }
+    }
+
+    let mut shared = 0;
+    for number in held {
+        shared += u32::from(is_granted(number, "B"));
+    }
+    shared
+}

@@ -6,8 +6,8 @@ use proptest::prelude::*;
 
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, each, expired, many, related, wrong_tokens};
 use crate::judge::{
-    Aspect, FEWER, acquiring, after, check_aspects, client, everything_held, lock, long, predicate, releasing, script,
-    slot, token,
+    Aspect, FEWER, MANY, PAST_U8, acquiring, after, check_aspects, client, everything_held, lock, long, predicate,
+    releasing, script, slot, token,
 };
 
 /// R1: a free lock is granted, and a held lock is refused to other clients.
@@ -18,7 +18,7 @@ pub fn one_client_at_a_time_holds_a_lock(property: &mut PropertyRunner<Script>) 
         .and_then(|| {
             let names = related(|a, b| vec![a.by(b).acquire(LONG), b.acquire(LONG), a.contend()]);
             let large = many(
-                1025,
+                MANY,
                 &[FIRST.acquire(LONG)],
                 |lease| vec![lease.acquire(LONG)],
                 &[FIRST.contend()],
@@ -121,7 +121,7 @@ pub fn tokens_increase_across_all_locks(property: &mut PropertyRunner<Script>) -
     check_aspects(property.cases(FEWER), script(asking, 16), &[Aspect::Order]).and_then(|| {
         each(
             property,
-            many(257, &[], |lease| vec![lease.acquire(LONG)], &[]),
+            many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[]),
             &[Aspect::Order],
         )
     })
@@ -133,7 +133,7 @@ pub fn tokens_increase_after_a_release(property: &mut PropertyRunner<Script>) ->
     check_aspects(property.cases(FEWER), script(steps, 24), &[Aspect::Order]).and_then(|| {
         each(
             property,
-            many(1025, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]),
+            many(MANY, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]),
             &[Aspect::Order],
         )
     })
@@ -214,7 +214,7 @@ pub fn repeated_release_succeeds(property: &mut PropertyRunner<Script>) -> Verdi
         .and_then(|| {
             let start = [FIRST.acquire(LONG), FIRST.release()];
             let mut scripts = many(
-                1025,
+                MANY,
                 &start,
                 |lease| vec![lease.acquire(LONG), lease.release()],
                 &[FIRST.release()],
@@ -258,7 +258,7 @@ pub fn only_the_token_of_the_holder_is_valid(property: &mut PropertyRunner<Scrip
         });
         let tokens = wrong_tokens(|lock, _, token| is_valid(lock, token), &FIRST.validate());
         let large = many(
-            257,
+            PAST_U8,
             &[FIRST.acquire(LONG)],
             |lease| vec![lease.acquire(LONG), lease.validate()],
             &[FIRST.validate()],

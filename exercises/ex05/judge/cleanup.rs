@@ -6,8 +6,19 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, each, expired, many, with_ticks};
 use crate::judge::{
-    Aspect, LOCKS, after, check_aspects, client, lock, long, script, short, slot, some_expired, waiting,
+    Aspect, LOCKS, MANY, PAST_U8, after, check_aspects, client, lock, long, script, short, slot, some_expired, waiting,
 };
+
+// Cleanup intervals, in milliseconds.
+const EVERY_TICK: u64 = 0;
+const OFTEN: u64 = 1;
+const SELDOM: u64 = 5000;
+
+// Renewal margins, in millionths of the lease.
+const NO_MARGIN: u32 = 0;
+const HALF: u32 = 500_000;
+const ALMOST_WHOLE: u32 = 999_999;
+const WHOLE: u32 = 1_000_000;
 
 /// Generates acquisitions of locks outside [`LOCKS`], to make the table larger.
 fn more() -> impl Strategy<Value = Vec<Step>> {
@@ -44,7 +55,7 @@ fn many_expired(steps: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec
 pub fn a_cleanup_reports_each_expired_lock_once(property: &mut PropertyRunner<Script>) -> Verdict {
     waiting(property, many_expired(Just(cleanup())), &[Aspect::Cleanup]).and_then(|| {
         let mut scripts = expiries(cleanup);
-        scripts.push([vec![configure_ticks(5000, 500_000)], expired(&[cleanup()])].concat());
+        scripts.push([vec![configure_ticks(SELDOM, HALF)], expired(&[cleanup()])].concat());
         each(property, scripts, &[Aspect::Cleanup])
     })
 }
@@ -68,7 +79,7 @@ pub fn tick_reports_each_expiry_once(property: &mut PropertyRunner<Script>) -> V
         let mut scripts = expiries(tick_expired);
         // Frequent calls must not postpone the sweep.
         let start = [
-            configure_ticks(16, 500_000),
+            configure_ticks(16, HALF),
             FIRST.acquire(SHORT),
             OTHER.acquire(Term::Millis(36)),
         ];
@@ -93,7 +104,7 @@ pub fn tick_reports_no_expiry_for_held_or_released_locks(property: &mut Property
 pub fn tick_reports_expiring_soon_within_the_renewal_margin(property: &mut PropertyRunner<Script>) -> Verdict {
     // The margin begins 3.6 ms into a lease of one hour, and 11 ms into one of three hours.
     let settings = Settings {
-        margin_ppm: 999_999,
+        margin_ppm: ALMOST_WHOLE,
         ..Settings::default()
     };
     let leases = vec((client(), 1..4_u8, any::<bool>()), LOCKS.len());
@@ -110,7 +121,7 @@ pub fn tick_reports_expiring_soon_within_the_renewal_margin(property: &mut Prope
     waiting(property, scripts, &[Aspect::Warning]).and_then(|| {
         let mut scripts = margins();
         let start = [
-            configure_ticks(5000, 999_999),
+            configure_ticks(SELDOM, ALMOST_WHOLE),
             FIRST.acquire(LONG),
             pause(8),
             tick_soon(),
@@ -123,15 +134,15 @@ pub fn tick_reports_expiring_soon_within_the_renewal_margin(property: &mut Prope
             .concat()
         }));
         scripts.extend(many(
-            257,
-            &[configure_ticks(1, 1_000_000)],
+            PAST_U8,
+            &[configure_ticks(OFTEN, WHOLE)],
             |lease| vec![lease.acquire(LONG)],
             &[pause(4), tick_soon()],
         ));
         // One tick has both an expiry and a warning to report.
         scripts.push(
             [
-                vec![configure_ticks(1, 1_000_000), OTHER.acquire(LONG)],
+                vec![configure_ticks(OFTEN, WHOLE), OTHER.acquire(LONG)],
                 expired(&[tick_soon()]),
             ]
             .concat(),
@@ -165,7 +176,7 @@ pub fn tick_reports_no_expiring_soon_outside_the_renewal_margin(property: &mut P
         let mut scripts = margins();
         scripts.push(released_in_time(tick_soon));
         scripts.push(with_ticks(
-            &[configure_ticks(5000, 0), FIRST.acquire(Term::Exact(24))],
+            &[configure_ticks(SELDOM, NO_MARGIN), FIRST.acquire(Term::Exact(24))],
             tick_soon,
             28,
             &[],
@@ -198,7 +209,7 @@ fn expiries(sweep: fn() -> Step) -> Vec<Vec<Step>> {
             ],
             // An interval of 0 does not disable the sweep, and warnings do not replace expiries.
             vec![
-                configure_ticks(0, 1_000_000),
+                configure_ticks(EVERY_TICK, WHOLE),
                 OTHER.acquire(LONG),
                 FIRST.acquire(SHORT),
                 sweep(),
@@ -214,7 +225,7 @@ fn expiries(sweep: fn() -> Step) -> Vec<Vec<Step>> {
     );
     // Releasing a lock must not cancel the deadlines of its neighbours.
     let end = [&[FIRST.acquire(Term::Millis(30)), FIRST.release()], &end[..]].concat();
-    scripts.extend(many(1025, &[], |lease| vec![lease.acquire(Term::Millis(30))], &end));
+    scripts.extend(many(MANY, &[], |lease| vec![lease.acquire(Term::Millis(30))], &end));
     scripts
 }
 
@@ -240,7 +251,7 @@ fn margins() -> Vec<Vec<Step>> {
         .map(|margin| {
             with_ticks(
                 &[
-                    configure_ticks(5000, margin),
+                    configure_ticks(SELDOM, margin),
                     OTHER.acquire(LONG),
                     FIRST.acquire(Term::Exact(48)),
                 ],

@@ -20,7 +20,7 @@ pub fn an_expired_lock_is_free(property: &mut PropertyRunner<Script>) -> Verdict
     })
 }
 
-/// R5, R6: the token of an expired lease is not valid.
+/// R6, R5: the token of an expired lease is not valid.
 pub fn an_expired_token_is_not_valid(property: &mut PropertyRunner<Script>) -> Verdict {
     let asking = (0..3_u8).prop_map(|t| is_valid(LOCKS[usize::from(t)].to_owned(), Token::Of(t)));
     waiting(property, after(some_expired(), script(asking, 8)), &[Aspect::Invalid]).and_then(|| {

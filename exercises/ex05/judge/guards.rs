@@ -49,7 +49,7 @@ pub fn a_guard_holds_its_lock(property: &mut PropertyRunner<Script>) -> Verdict 
         })
 }
 
-/// R2, R5, R10: a guard acquires a free lock, and reports that lock and its own token.
+/// R10, R2, R5: a guard acquires a free lock, and reports that lock and its own token.
 pub fn guard_returns_its_lock_id_and_token(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => guard_slot().prop_map(guard_token),
@@ -64,14 +64,14 @@ pub fn guard_returns_its_lock_id_and_token(property: &mut PropertyRunner<Script>
         .and_then(|| {
             let script = vec![
                 FIRST.guard(LONG),
-                guard_token(0),
+                guard_token(FIRST.slot),
                 FIRST.release(),
                 AGAIN.acquire(LONG),
-                guard_token(0),
+                guard_token(FIRST.slot),
                 FIRST.validate(),
             ];
             let renewed = with_ticks(
-                &[FIRST.guard(Term::Exact(40)), guard_token(0)],
+                &[FIRST.guard(Term::Exact(40)), guard_token(FIRST.slot)],
                 tick_expired,
                 28,
                 &[FIRST.info()],
@@ -88,10 +88,10 @@ pub fn guard_returns_its_lock_id_and_token(property: &mut PropertyRunner<Script>
 pub fn guard_time_remaining_matches_the_lease(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (lock(), client(), long(), 8..16_u8).prop_map(|(lock, client, term, millis)| {
         vec![
-            guard(10, lock.clone(), client, term),
+            guard(FIRST.slot, lock.clone(), client, term),
             pause(millis),
             info(lock.clone()),
-            remaining(10),
+            remaining(FIRST.slot),
             info(lock),
         ]
     });
@@ -126,24 +126,29 @@ pub fn a_dropped_guard_frees_its_lock(property: &mut PropertyRunner<Script>) -> 
                 &start,
                 tick_expired,
                 48,
-                &[drop_guard(0), tick_expired(), FIRST.contend()],
+                &[drop_guard(FIRST.slot), tick_expired(), FIRST.contend()],
             );
             let both = vec![
                 FIRST.guard(LONG),
                 OTHER.guard(LONG),
-                drop_guard(0),
+                drop_guard(FIRST.slot),
                 drop_guard(OTHER.slot),
                 tick_expired(),
                 FIRST.contend(),
                 OTHER.contend(),
             ];
-            let start = [FIRST.guard(SHORT), drop_guard(0), tick_expired(), AGAIN.acquire(SHORT)];
+            let start = [
+                FIRST.guard(SHORT),
+                drop_guard(FIRST.slot),
+                tick_expired(),
+                AGAIN.acquire(SHORT),
+            ];
             let successor = with_ticks(&start, tick_expired, 20, &[FIRST.contend()]);
             each(property, [both, renewed, successor], &[Aspect::Grant])
         })
         .and_then(|| {
             // A live guard neither takes a released lock back nor renews a later lease.
-            let released = [FIRST.guard(Term::Exact(20)), guard_token(0), FIRST.release()];
+            let released = [FIRST.guard(Term::Exact(20)), guard_token(FIRST.slot), FIRST.release()];
             let later = |next: Lease<'_>| vec![next.acquire(Term::Exact(32))];
             let scripts = [vec![], later(AGAIN), later(NEXT)]
                 .map(|rest| with_ticks(&[&released[..], &rest].concat(), tick_expired, 36, &[FIRST.contend()]));

@@ -7,7 +7,7 @@ use judge::{PropertyRunner, Verdict};
 use proptest::{collection::btree_map, prelude::*, sample::select};
 
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, each, expired, many, related};
-use crate::judge::{Aspect, FEWER, acquiring, check_aspects, client, lock, releasing, script, slot};
+use crate::judge::{Aspect, FEWER, MANY, acquiring, check_aspects, client, lock, releasing, script, slot};
 
 fn among_acquisitions(question: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
     script(prop_oneof![4 => acquiring(), 2 => releasing(), 3 => question], 20)
@@ -50,7 +50,7 @@ pub fn lock_keeps_the_metadata_of_its_holder(property: &mut PropertyRunner<Scrip
             .map(|number| (format!("Key {number}"), " ".repeat(number * 5)))
             .collect();
         let mut scripts = vec![vec![
-            try_acquire_with(0, FIRST.lock.into(), FIRST.client.into(), large),
+            try_acquire_with(FIRST.slot, FIRST.lock.into(), FIRST.client.into(), large),
             query(),
         ]];
         for next in [AGAIN, NEXT] {
@@ -70,7 +70,7 @@ pub fn lock_keeps_the_metadata_of_its_holder(property: &mut PropertyRunner<Scrip
 pub fn list_locks_returns_every_held_lock(property: &mut PropertyRunner<Script>) -> Verdict {
     check_aspects(property.cases(FEWER), among_acquisitions(Just(list())), &[Aspect::List]).and_then(|| {
         let names = related(|_, b| vec![b.acquire_with("pid"), list()]);
-        let large = many(1025, &[], |lease| vec![lease.acquire(LONG)], &[list()]);
+        let large = many(MANY, &[], |lease| vec![lease.acquire(LONG)], &[list()]);
         each(property, [names, large].concat(), &[Aspect::List])
     })
 }
@@ -86,7 +86,7 @@ pub fn list_client_locks_returns_the_locks_of_the_client(property: &mut Property
         let query = || list_client(FIRST.client.into());
         let mut scripts = related(|a, b| vec![b.acquire(LONG), list_client(a.client.into())]);
         scripts.push(vec![FIRST.acquire_with("pid"), pause(6), query()]);
-        scripts.extend(many(1025, &[], |lease| vec![lease.acquire(LONG)], &[query()]));
+        scripts.extend(many(MANY, &[], |lease| vec![lease.acquire(LONG)], &[query()]));
         each(property, scripts, &[Aspect::ClientList])
     })
 }

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, each, many, related, wrong_tokens};
 use crate::judge::{
-    Aspect, FEWER, after, check_aspects, client, everything_held, lock, long, releasing, script, slot, token,
+    Aspect, FEWER, PAST_U8, after, check_aspects, client, everything_held, lock, long, releasing, script, slot, token,
 };
 
 fn held_for_hours() -> impl Strategy<Value = Vec<Step>> {
@@ -45,7 +45,7 @@ pub fn a_renewal_prolongs_the_lease(property: &mut PropertyRunner<Script>) -> Ve
     )
     .and_then(|| {
         let mut scripts = many(
-            257,
+            PAST_U8,
             &[FIRST.acquire(LONG)],
             |_| vec![FIRST.renew(LONG)],
             &[FIRST.info()],

@@ -2,19 +2,25 @@
 //! service makes some progress.
 
 use ex05_protocol::{Answer, At, Response, Script, Step, Term, Token, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, Hang, PropertyRunner, Verdict, Violation, ensure, shrink};
 use runner::Protocol;
 
-use crate::judge::FEWER;
 use crate::judge::histories::{stale_handles, successions};
 use crate::judge::progress::require_grant;
 use crate::judge::safety_model::{Rule, holds};
 use crate::judge::scenarios::{
     AGAIN, FIRST, LONG, Lease, NEXT, OTHER, SHORT, expired, many, related, with_ticks, wrong_tokens,
 };
+use crate::judge::{FEWER, MANY, PAST_U8};
 
 /// The number of random scripts in which leases expire.
 const SLEEPING: u32 = 16;
+
+/// More locks than a bounded table is likely to hold.
+const LARGE_TABLE: u32 = 17_000;
+
+/// A duration far above the maximum.
+const TOO_LONG_MS: u64 = 1 << 40;
 
 /// Checks `rule` on `scripts`, then on generated histories.
 fn check(property: &mut PropertyRunner<Script>, rule: Rule, scripts: Vec<Vec<Step>>) -> Verdict {
@@ -41,13 +47,40 @@ pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<
         ]
     }));
     scripts.extend(many(
-        1025,
+        MANY,
         &[FIRST.acquire(LONG)],
         |lease| vec![lease.acquire(LONG)],
         &[FIRST.contend()],
     ));
-    let too_long = try_acquire_for(FIRST.lock.into(), FIRST.client.into(), 1 << 40);
-    scripts.push(vec![FIRST.acquire(LONG), too_long, FIRST.contend()]);
+    let too_long = try_acquire_for(FIRST.lock.into(), FIRST.client.into(), TOO_LONG_MS);
+    let overextended = renew_for(
+        FIRST.lock.into(),
+        FIRST.client.into(),
+        Token::Of(FIRST.slot),
+        TOO_LONG_MS,
+    );
+    // A refused call neither frees the lock nor shortens its lease.
+    let brief = Term::Millis(1);
+    let after_brief_lease = [wait(), pause(4), tick_expired(), cleanup(), FIRST.contend()];
+    for refused in [
+        too_long,
+        overextended,
+        NEXT.acquire(brief),
+        NEXT.guard(brief),
+        FIRST.by(NEXT).renew(brief),
+        AGAIN.renew(brief),
+    ] {
+        scripts.push([&[FIRST.acquire(LONG), refused][..], &after_brief_lease].concat());
+    }
+    // Without a duration too, a lease lasts until the end that was returned.
+    scripts.push([&[FIRST.acquire(Term::Default)][..], &after_brief_lease].concat());
+    scripts.push(
+        [
+            &[FIRST.acquire(SHORT), FIRST.renew(Term::Default)][..],
+            &after_brief_lease,
+        ]
+        .concat(),
+    );
     for next in [AGAIN, NEXT] {
         // An earlier deadline belongs to a released, expired, extended or unrelated lease.
         let end = [next.acquire(LONG), wait(), tick_expired(), cleanup(), next.contend()];
@@ -60,7 +93,7 @@ pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<
             scripts.push([&start[..], &end].concat());
         }
         // While it lives, a stale guard must not apply its short lease to the successor.
-        let end = [drop_guard(0), pause(24), tick_expired(), next.contend()];
+        let end = [drop_guard(FIRST.slot), pause(24), tick_expired(), next.contend()];
         scripts.push(with_ticks(&after_stale_guard(next, LONG), tick_expired, 16, &end));
     }
     for millis in [30, 120] {
@@ -81,14 +114,32 @@ pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<
         let start = [FIRST.acquire(Term::Exact(40))];
         scripts.push(with_ticks(&start, sweep, 28, &[FIRST.contend()]));
     }
-    check(property, Rule::Exclusion, scripts)
+    check(property, Rule::Exclusion, scripts).and_then(|| check_large_table(property))
+}
+
+/// Helper: requires that no lock is evicted from a large table. Code that is too slow for it loses
+/// the points of the budgets instead.
+fn check_large_table(property: &mut PropertyRunner<Script>) -> Verdict {
+    let verdict = property.every(shrink::never([[contend_for_many(LARGE_TABLE)]]), |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::contend_for_many(shared) = response {
+                let actual = "a held lock is granted to a second client";
+                ensure!(*shared == 0, Violation::new(at, "a refusal of each held lock", actual));
+            }
+        }
+        Ok(())
+    });
+    match verdict {
+        Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
+        other => other,
+    }
 }
 
 /// Releases a guard's lock by hand, and grants it to `next` while the guard lives.
 fn after_stale_guard(next: Lease<'_>, term: Term) -> [Step; 4] {
     [
         FIRST.guard(Term::Exact(20)),
-        guard_token(0),
+        guard_token(FIRST.slot),
         FIRST.release(),
         next.acquire(term),
     ]
@@ -97,8 +148,8 @@ fn after_stale_guard(next: Lease<'_>, term: Term) -> [Step; 4] {
 /// R2: each grant of a free lock has a greater token than all earlier grants, after any releases,
 /// expiries and cleanups, with or without a guard.
 pub fn tokens_increase_in_every_history(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut scripts = many(257, &[], |lease| vec![lease.acquire(LONG)], &[]);
-    scripts.extend(many(1025, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]));
+    let mut scripts = many(PAST_U8, &[], |lease| vec![lease.acquire(LONG)], &[]);
+    scripts.extend(many(MANY, &[], |_| vec![FIRST.acquire(LONG), FIRST.release()], &[]));
     for next in [AGAIN, NEXT] {
         scripts.push(expired(&[next.acquire(LONG), OTHER.acquire(LONG)]));
         scripts.push(expired(&[
@@ -135,10 +186,13 @@ pub fn stale_token_is_never_accepted(property: &mut PropertyRunner<Script>) -> V
     let renewed = [FIRST.acquire(Term::Exact(20)), FIRST.renew(Term::Exact(20))];
     scripts.push(with_ticks(&renewed, || FIRST.validate(), 48, &[]));
     scripts.push(expired(&[FIRST.renew(Term::Default), cleanup(), FIRST.renew(LONG)]));
+    // A refused guard does not renew the holder's lease.
+    let contested = [FIRST.acquire(Term::Exact(20)), NEXT.guard(Term::Exact(20))];
+    scripts.push(with_ticks(&contested, tick_expired, 28, &[FIRST.validate()]));
     // A guard that has lost its lease neither revives it nor renews a later one.
     let lapsed = [
         FIRST.guard(SHORT),
-        guard_token(0),
+        guard_token(FIRST.slot),
         wait(),
         FIRST.validate(),
         tick_expired(),
@@ -174,7 +228,7 @@ pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Scr
         OTHER.validate(),
     ];
     // The lock may stay held until the guard's last lease expires.
-    let dropped = [FIRST.guard(Term::Exact(100)), drop_guard(0)];
+    let dropped = [FIRST.guard(Term::Exact(100)), drop_guard(FIRST.slot)];
     let scripts = [
         [&released[..], &reuse].concat(),
         both.to_vec(),

@@ -41,9 +41,9 @@ pub const OTHER: Lease<'_> = Lease {
 };
 /// Tokens that differ from that of [`FIRST`].
 pub const WRONG_TOKENS: [Token; 5] = [
-    Token::Above(0),
-    Token::Below(0),
-    Token::Wrapped(0),
+    Token::Above(FIRST.slot),
+    Token::Below(FIRST.slot),
+    Token::Wrapped(FIRST.slot),
     Token::Literal(0),
     Token::Literal(u64::MAX),
 ];
