@@ -280,6 +280,12 @@ impl Registry for Driver {
         }
     }
 
+    fn map_remove_present(&mut self, c: Slot, key: String) {
+        if self.map_get(c, key.clone()).is_some() {
+            self.map_remove(c, key);
+        }
+    }
+
     fn map_get(&mut self, c: Slot, key: String) -> Option<u32> {
         self.maps.get(c, LWWMap::new).get(&Key(key)).copied()
     }
@@ -364,5 +370,25 @@ impl Registry for Driver {
 
     fn map_count(&mut self, c: Slot, count: u32) -> usize {
         (0..count).filter_map(|i| self.map_get(c, i.to_string())).count()
+    }
+
+    fn set_churn(&mut self, c: Slot, count: u32) {
+        if let Some(set) = self.sets.writer(c, ORSet::new) {
+            for i in 0..count {
+                let value = Key(format!("t{i}"));
+                set.insert(value.clone());
+                set.remove(&value);
+            }
+        }
+    }
+
+    fn map_churn(&mut self, c: Slot, count: u32) {
+        if let Some(map) = self.maps.writer(c, LWWMap::new) {
+            for i in 0..count {
+                let key = Key(format!("t{i}"));
+                map.insert(key.clone(), i);
+                map.remove(&key);
+            }
+        }
     }
 }

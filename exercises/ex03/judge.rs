@@ -13,10 +13,23 @@ mod progress;
 mod register;
 mod set;
 mod timestamps;
+mod tombstones;
 
-use ex03_protocol::{SIMILAR, Script};
+use ex03_protocol::{SIMILAR, Script, Slot};
 use judge::replicas::histories::Histories;
 
 judge::main!(crate::driver::Driver);
 
 const HISTORIES: Histories = Histories { similar: SIMILAR };
+
+// The replicas of fixed scripts, by their IDs.
+const A: Slot = 0;
+const B: Slot = 1;
+const C: Slot = 2;
+
+// The two IDs under which a counter counts.
+const OWN_ID: u8 = 0;
+const SECOND_ID: u8 = 1;
+
+/// More entries than a buffer of 1024 holds.
+const MANY: u32 = 1030;

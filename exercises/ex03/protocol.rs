@@ -175,6 +175,10 @@ runner::protocol! {
         };
         /// Removes a key.
         fn map_remove(c: Slot, key: String) => { format!("m{c}.remove(&{});", element(key)) };
+        /// Removes a key if it has a value.
+        fn map_remove_present(c: Slot, key: String) => {
+            format!("if m{c}.get(&{0}).is_some() {{ m{c}.remove(&{0}); }}", element(key))
+        };
         /// Reads a key.
         fn map_get(c: Slot, key: String) -> Option<u32> => { format!("m{c}.get(&{})", element(key)) };
         /// Whether a key has a value.
@@ -214,6 +218,12 @@ runner::protocol! {
         fn map_remove_many(c: Slot, count: u32) => "for i in 0..{count} {{ m{c}.remove(&i.to_string()); }}";
         /// Counts the numbered keys that have a value.
         fn map_count(c: Slot, count: u32) -> usize => "(0..{count}).filter_map(|i| m{c}.get(&i.to_string())).count()";
+        /// Inserts and removes `count` other values, one at a time.
+        fn set_churn(c: Slot, count: u32) =>
+            "for i in 0..{count} {{ let value = format!(\"t{{i}}\"); s{c}.insert(value.clone()); s{c}.remove(&value); }}";
+        /// Inserts and removes `count` other keys, one at a time.
+        fn map_churn(c: Slot, count: u32) =>
+            "for i in 0..{count} {{ let key = format!(\"t{{i}}\"); m{c}.insert(key.clone(), i); m{c}.remove(&key); }}";
     }
     setup = declare_variables;
 }

@@ -10,8 +10,8 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::HISTORIES;
 use crate::judge::progress::non_empty_after;
+use crate::judge::{A, B, HISTORIES, MANY, OWN_ID, SECOND_ID};
 
 const GCOUNTER: Replicas<Script> = Replicas {
     copy: gcounter_copy,
@@ -26,13 +26,21 @@ const PNCOUNTER: Replicas<Script> = Replicas {
 
 /// Writes that leave a `GCounter` non-zero.
 const COUNTED: [Step; 2] = [
-    Step::gcounter_increment { c: 0, name: 0 },
-    Step::gcounter_increment_by { c: 0, name: 0, n: 1 },
+    Step::gcounter_increment { c: A, name: OWN_ID },
+    Step::gcounter_increment_by {
+        c: A,
+        name: OWN_ID,
+        n: 1,
+    },
 ];
 /// Writes that leave a `PNCounter` non-zero.
 const MOVED: [Step; 2] = [
-    Step::pncounter_increment { c: 0, name: 0 },
-    Step::pncounter_decrement_by { c: 0, name: 0, n: 2 },
+    Step::pncounter_increment { c: A, name: OWN_ID },
+    Step::pncounter_decrement_by {
+        c: A,
+        name: OWN_ID,
+        n: 2,
+    },
 ];
 
 /// Each slot uses two replica IDs.
@@ -63,10 +71,10 @@ pub fn gcounter_value_is_the_sum(property: &mut PropertyRunner<Script>) -> Verdi
         .and_then(|| {
             check_amounts(property, u64::MAX - 2, |n| {
                 vec![
-                    gcounter_increment_by(0, 0, n),
-                    gcounter_increment(0, 0),
-                    gcounter_increment(0, 1),
-                    gcounter_value(0),
+                    gcounter_increment_by(A, OWN_ID, n),
+                    gcounter_increment(A, OWN_ID),
+                    gcounter_increment(A, SECOND_ID),
+                    gcounter_value(A),
                 ]
             })
         })
@@ -80,15 +88,18 @@ pub fn gcounter_replica_value_counts_one_replica(property: &mut PropertyRunner<S
         .forall(some(prop_oneof![updates(0..2), read]), matches_reference)
         .and_then(|| {
             check_amounts(property, u64::MAX, |n| {
-                vec![gcounter_increment_by(0, 0, n), gcounter_replica_value(0, 0, 0)]
+                vec![
+                    gcounter_increment_by(A, OWN_ID, n),
+                    gcounter_replica_value(A, A, OWN_ID),
+                ]
             })
         })
         .and_then(|| {
             let script = |c| {
                 vec![
-                    gcounter_increment(c, 0),
-                    gcounter_replica_value(c, c, 0),
-                    gcounter_replica_value(c, c ^ 1, 0),
+                    gcounter_increment(c, OWN_ID),
+                    gcounter_replica_value(c, c, OWN_ID),
+                    gcounter_replica_value(c, c ^ 1, OWN_ID),
                 ]
             };
             property.every(SIMILAR.map(script), matches_reference)
@@ -107,8 +118,8 @@ pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Scri
                 property,
                 GCOUNTER,
                 [
-                    |c, _, _| gcounter_increment(c, 0),
-                    |c, n, _| gcounter_increment_by(c, 0, n as u64),
+                    |c, _, _| gcounter_increment(c, OWN_ID),
+                    |c, n, _| gcounter_increment_by(c, OWN_ID, n as u64),
                 ],
                 matches_reference,
             )
@@ -116,29 +127,29 @@ pub fn gcounter_merge_takes_the_larger_counts(property: &mut PropertyRunner<Scri
         .and_then(|| {
             check_amounts(property, u64::MAX - 2, |n| {
                 vec![
-                    gcounter_increment(0, 0),
-                    gcounter_copy(0, OLD),
-                    gcounter_increment_by(0, 0, n),
-                    gcounter_merge(1, OLD),
-                    gcounter_merge(1, 0),
-                    gcounter_value(1),
-                    gcounter_increment(0, 0),
-                    gcounter_merge(1, 0),
-                    gcounter_merge(1, OLD),
-                    gcounter_value(1),
+                    gcounter_increment(A, OWN_ID),
+                    gcounter_copy(A, OLD),
+                    gcounter_increment_by(A, OWN_ID, n),
+                    gcounter_merge(B, OLD),
+                    gcounter_merge(B, A),
+                    gcounter_value(B),
+                    gcounter_increment(A, OWN_ID),
+                    gcounter_merge(B, A),
+                    gcounter_merge(B, OLD),
+                    gcounter_value(B),
                 ]
             })
         })
         .and_then(|| {
             let script = vec![
-                gcounter_increment_many(0, 1030),
-                gcounter_increment_many(1, 70),
-                gcounter_merge(1, 0),
-                gcounter_increment_many(1, 70),
-                gcounter_increment_many(0, 300),
-                gcounter_merge(0, 1),
-                gcounter_value(0),
-                gcounter_value(1),
+                gcounter_increment_many(A, MANY),
+                gcounter_increment_many(B, 70),
+                gcounter_merge(B, A),
+                gcounter_increment_many(B, 70),
+                gcounter_increment_many(A, 300),
+                gcounter_merge(A, B),
+                gcounter_value(A),
+                gcounter_value(B),
             ];
             property.every(shrink::by_steps([script]), matches_reference)
         })
@@ -180,11 +191,11 @@ pub fn pncounter_value_is_the_signed_sum(property: &mut PropertyRunner<Script>) 
         .and_then(|| {
             check_amounts(property, (1 << 63) - 2, |n| {
                 vec![
-                    pncounter_decrement_by(0, 0, n),
-                    pncounter_value(0),
-                    pncounter_increment_by(0, 1, n),
-                    pncounter_increment(0, 1),
-                    pncounter_value(0),
+                    pncounter_decrement_by(A, OWN_ID, n),
+                    pncounter_value(A),
+                    pncounter_increment_by(A, SECOND_ID, n),
+                    pncounter_increment(A, SECOND_ID),
+                    pncounter_value(A),
                 ]
             })
         })
@@ -205,27 +216,30 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
             HISTORIES.check(
                 property,
                 PNCOUNTER,
-                [|c, _, _| pncounter_increment(c, 0), |c, _, _| pncounter_decrement(c, 0)],
+                [
+                    |c, _, _| pncounter_increment(c, OWN_ID),
+                    |c, _, _| pncounter_decrement(c, OWN_ID),
+                ],
                 matches_reference,
             )
         })
         .and_then(|| {
             check_amounts(property, 1 << 62, |n| {
                 vec![
-                    pncounter_decrement_by(0, 0, n),
-                    pncounter_merge(1, 0),
-                    pncounter_decrement(0, 0),
-                    pncounter_merge(1, 0),
-                    pncounter_value(1),
+                    pncounter_decrement_by(A, OWN_ID, n),
+                    pncounter_merge(B, A),
+                    pncounter_decrement(A, OWN_ID),
+                    pncounter_merge(B, A),
+                    pncounter_value(B),
                 ]
             })
         })
         .and_then(|| {
-            let mut script = vec![pncounter_decrement_many(1, 300)];
+            let mut script = vec![pncounter_decrement_many(B, 300)];
             for count in [200, 60, 65_280, 1] {
-                script.extend([pncounter_repeat(0, count), pncounter_merge(1, 0), pncounter_value(1)]);
+                script.extend([pncounter_repeat(A, count), pncounter_merge(B, A), pncounter_value(B)]);
             }
-            script.extend([pncounter_merge(0, 1), pncounter_value(0)]);
+            script.extend([pncounter_merge(A, B), pncounter_value(A)]);
             property.every(shrink::never([&script]), matches_reference)
         })
 }

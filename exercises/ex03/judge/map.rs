@@ -4,14 +4,15 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ex03_protocol::{Response, Script, Slot, Step, steps::*};
-use judge::replicas::histories::{self, OLD, illustrated};
+use judge::replicas::histories::{self, OLD, Writer, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::HISTORIES;
 use crate::judge::progress::non_empty_after;
+use crate::judge::tombstones::{CHURN, REMOVED, require_none_restored};
+use crate::judge::{A, B, C, HISTORIES, MANY};
 
 const KEYS: [&str; 2] = ["x", "y"];
 const MAP: Replicas<Script> = Replicas {
@@ -24,10 +25,25 @@ fn key() -> impl Strategy<Value = String> {
     select(KEYS.to_vec()).prop_map(str::to_owned)
 }
 
-fn writing(maps: Range<Slot>) -> impl Strategy<Value = Step> {
-    (maps, key(), 0..5_u8).prop_map(|(c, key, kind)| match kind {
+/// Builds the step that removes a key.
+type Remove = fn(Slot, String) -> Step;
+
+/// Returns whether removing a key without a value returns. A panic there loses no write, so the
+/// critical checks then leave such removals out.
+fn removes_absent_keys(property: &mut PropertyRunner<Script>) -> bool {
+    let remove = || map_remove(A, "x".into());
+    let script = [remove(), map_insert(A, "x".into(), 1), remove(), remove()];
+    property.every(shrink::never([&script]), |_| Ok(())) == Verdict::Passed
+}
+
+fn removal(of_absent_keys: bool) -> Remove {
+    if of_absent_keys { map_remove } else { map_remove_present }
+}
+
+fn writing(maps: Range<Slot>, remove: Remove) -> impl Strategy<Value = Step> {
+    (maps, key(), 0..5_u8).prop_map(move |(c, key, kind)| match kind {
         0..3 => map_insert(c, key, 0),
-        _ => map_remove(c, key),
+        _ => remove(c, key),
     })
 }
 
@@ -41,8 +57,11 @@ fn numbered(mut script: Vec<Step>) -> Vec<Step> {
     script
 }
 
-fn updates(maps: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {
-    some(MAP.among(maps.clone(), writing(maps))).prop_map(numbered)
+/// Generates writes and merges among `maps`.
+fn updates(maps: Range<Slot>, remove: Remove) -> impl Strategy<Value = Vec<Step>> {
+    let write = writing(maps.clone(), remove);
+    let write_or_merge = MAP.among(maps, write);
+    some(write_or_merge).prop_map(numbered)
 }
 
 fn reading(maps: impl Strategy<Value = Slot>) -> impl Strategy<Value = Step> {
@@ -51,7 +70,7 @@ fn reading(maps: impl Strategy<Value = Slot>) -> impl Strategy<Value = Step> {
 
 /// R9: `get` returns the last value inserted under a key, unless the key was removed since.
 pub fn map_get_returns_the_last_value_inserted(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = some(prop_oneof![writing(0..2), reading(0..2_u8)]);
+    let script = some(prop_oneof![writing(0..2, map_remove), reading(0..2_u8)]);
     property.cases(128).forall(script.prop_map(numbered), matches_reference)
 }
 
@@ -63,10 +82,10 @@ pub fn map_keys_excludes_removed_keys(property: &mut PropertyRunner<Script>) -> 
     ];
     property
         .cases(128)
-        .forall(some(prop_oneof![writing(0..2), read]), matches_reference)
+        .forall(some(prop_oneof![writing(0..2, map_remove), read]), matches_reference)
         .and_then(|| {
             property.every(
-                shrink::never([[map_insert_many(0, 1100, 1030), map_remove_many(0, 2), map_keys(0)]]),
+                shrink::never([[map_insert_many(A, 1100, MANY), map_remove_many(A, 2), map_keys(A)]]),
                 matches_reference,
             )
         })
@@ -75,8 +94,14 @@ pub fn map_keys_excludes_removed_keys(property: &mut PropertyRunner<Script>) -> 
 /// R10: an insertion or removal overrides the writes that its replica has observed, and all
 /// replicas pick the same winner.
 pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Script>) -> Verdict {
+    let of_absent_keys = removes_absent_keys(property);
+    let remove_key: Writer<Script> = if of_absent_keys {
+        |c, key, _| map_remove(c, histories::KEYS[key].into())
+    } else {
+        |c, key, _| map_remove_present(c, histories::KEYS[key].into())
+    };
     let step = prop_oneof![
-        3 => MAP.among(REPLICAS, writing(REPLICAS)),
+        3 => MAP.among(REPLICAS, writing(REPLICAS, removal(of_absent_keys))),
         1 => reading(prop_oneof![3 => REPLICAS, 1 => MESSAGES]),
     ];
     let look = |c| map_get(c, KEYS[0].to_owned());
@@ -93,17 +118,34 @@ pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Scrip
                 },
                 [
                     |c, key, value| map_insert(c, histories::KEYS[key].into(), value),
-                    |c, key, _| map_remove(c, histories::KEYS[key].into()),
+                    remove_key,
                 ],
                 explained_by_one_order,
             )
         })
         .and_then(|| property.every(shrink::never([long_history()]), illustrated(MAP, matches_reference)))
+        .and_then(|| {
+            let removed = [
+                map_insert_many(A, REMOVED, REMOVED),
+                map_copy(A, OLD),
+                map_remove_many(A, REMOVED),
+            ];
+            // Tombstones may be collected in a removal or in a merge.
+            let later = [
+                map_churn(A, CHURN),
+                map_merge(A, B),
+                map_merge(A, OLD),
+                map_count(A, REMOVED),
+            ];
+            require_none_restored(property, &[&removed[..], &later].concat())
+        })
 }
 
 fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
     let written = |step: &Step| match step {
-        Step::map_insert { c, .. } | Step::map_remove { c, .. } => Some((*c, false)),
+        Step::map_insert { c, .. } | Step::map_remove { c, .. } | Step::map_remove_present { c, .. } => {
+            Some((*c, false))
+        }
         Step::map_copy { copy, .. } => Some((*copy, true)),
         _ => None,
     };
@@ -119,7 +161,7 @@ fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
                     return Ok(());
                 }
             }
-            (Step::map_remove { c, key }, _) => writes.removal(at, *c, key),
+            (Step::map_remove { c, key } | Step::map_remove_present { c, key }, _) => writes.removal(at, *c, key),
             (Step::map_merge { c, other }, _) => writes.merge(*c, *other),
             (Step::map_copy { c, copy }, _) => writes.copy(*c, *copy),
             (Step::map_get { c, key }, Response::map_get(shown)) => writes.read(at, *c, key, *shown)?,
@@ -138,7 +180,7 @@ pub fn map_keys_agrees_with_get_after_merges(property: &mut PropertyRunner<Scrip
     let ending: Vec<Step> = REPLICAS.chain(MESSAGES).flat_map(queries).collect();
     let verdict = property
         .cases(128)
-        .forall(with_suffix(updates(REPLICAS), &ending), |case| {
+        .forall(with_suffix(updates(REPLICAS, map_remove), &ending), |case| {
             let mut has_value = BTreeMap::new();
             for (at, step, response) in case.steps() {
                 match (step, response) {
@@ -171,11 +213,11 @@ pub fn map_keys_agrees_with_get_after_merges(property: &mut PropertyRunner<Scrip
             Ok(())
         });
     property
-        .require_progress(verdict, non_empty_after(&MAP, &[map_insert(0, "x".to_owned(), 1)]))
+        .require_progress(verdict, non_empty_after(&MAP, &[map_insert(A, "x".to_owned(), 1)]))
         .and_then(|| {
-            let mut script = vec![map_insert(0, "x".into(), 1)];
+            let mut script = vec![map_insert(A, "x".into(), 1)];
             script.extend(vec![pause(); 5]);
-            script.extend([map_insert(1, "x".into(), 2), map_merge(0, 1), map_get(0, "x".into())]);
+            script.extend([map_insert(B, "x".into(), 2), map_merge(A, B), map_get(A, "x".into())]);
             let rule = "If new replicas A and then B write a key ten milliseconds apart, B wins.";
             property.every(shrink::never([&script]), |case| {
                 matches_reference(case).map_err(|violation| violation.rule(rule))
@@ -185,14 +227,16 @@ pub fn map_keys_agrees_with_get_after_merges(property: &mut PropertyRunner<Scrip
 
 /// R11: the merge of two `LWWMap` is commutative, associative and idempotent.
 pub fn map_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = replicas::laws(property.cases(96), &MAP, updates(REPLICAS));
-    property.require_progress(verdict, non_empty_after(&MAP, &[map_insert(0, "x".to_owned(), 1)]))
+    let remove = removal(removes_absent_keys(property));
+    let verdict = replicas::laws(property.cases(96), &MAP, updates(REPLICAS, remove));
+    property.require_progress(verdict, non_empty_after(&MAP, &[map_insert(A, "x".to_owned(), 1)]))
 }
 
 /// R11: `LWWMap` replicas that have observed each other's writes have the same keys and values.
 pub fn maps_converge(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = replicas::converges(property.cases(96), &MAP, |count| updates(0..count));
-    property.require_progress(verdict, non_empty_after(&MAP, &[map_insert(0, "x".to_owned(), 1)]))
+    let remove = removal(removes_absent_keys(property));
+    let verdict = replicas::converges(property.cases(96), &MAP, |count| updates(0..count, remove));
+    property.require_progress(verdict, non_empty_after(&MAP, &[map_insert(A, "x".to_owned(), 1)]))
 }
 
 /// Returns a script with many keys, removals and overwrites. No writes of a key are concurrent, so
@@ -200,23 +244,23 @@ pub fn maps_converge(property: &mut PropertyRunner<Script>) -> Verdict {
 fn long_history() -> Vec<Step> {
     let key = || "0".to_owned();
     vec![
-        map_insert_many(1, 1030, 1030),
-        map_copy(1, OLD),
-        map_merge(0, 1),
-        map_count(0, 1030),
-        map_remove_many(0, 1028),
-        map_merge(2, 0),
-        map_merge(2, OLD),
-        map_count(2, 1030),
-        map_merge(1, 2),
-        map_count(1, 1030),
-        map_insert_many(1, 4100, 1),
-        map_merge(0, 1),
-        map_get(0, key()),
-        map_insert(0, key(), 7),
-        map_merge(1, 0),
-        map_get(1, key()),
-        map_merge(1, OLD),
-        map_count(1, 1030),
+        map_insert_many(B, MANY, MANY),
+        map_copy(B, OLD),
+        map_merge(A, B),
+        map_count(A, MANY),
+        map_remove_many(A, MANY - 2),
+        map_merge(C, A),
+        map_merge(C, OLD),
+        map_count(C, MANY),
+        map_merge(B, C),
+        map_count(B, MANY),
+        map_insert_many(B, 4100, 1),
+        map_merge(A, B),
+        map_get(A, key()),
+        map_insert(A, key(), 7),
+        map_merge(B, A),
+        map_get(B, key()),
+        map_merge(B, OLD),
+        map_count(B, MANY),
     ]
 }

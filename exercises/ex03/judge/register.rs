@@ -10,8 +10,8 @@ use judge::replicas::{self, Replicas, Writes};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::prelude::*;
 
-use crate::judge::HISTORIES;
 use crate::judge::progress::non_empty_after;
+use crate::judge::{A, B, C, HISTORIES};
 
 const REGISTER: Replicas<Script> = Replicas {
     copy: register_copy,
@@ -261,12 +261,12 @@ pub fn merging_an_empty_register_keeps_the_value(property: &mut PropertyRunner<S
             register_set(written, 1),
             pause(),
             register_merge(into, 1 - into),
-            register_get(0),
-            register_get(1),
+            register_get(A),
+            register_get(B),
         ]
     };
     property.every(
-        [(0, 0), (0, 1), (1, 0), (1, 1)].map(script).to_vec(),
+        [(A, A), (A, B), (B, A), (B, B)].map(script).to_vec(),
         explained_by_one_order,
     )
 }
@@ -297,15 +297,15 @@ pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunne
             // that.
             let round = |count| {
                 [
-                    register_set_many(1, count),
-                    register_copy(1, OLD),
-                    register_merge(2, 1),
-                    register_merge(0, 2),
-                    register_get(0),
-                    register_set(0, 7),
-                    register_merge(0, OLD),
-                    register_merge(1, 0),
-                    register_get(1),
+                    register_set_many(B, count),
+                    register_copy(B, OLD),
+                    register_merge(C, B),
+                    register_merge(A, C),
+                    register_get(A),
+                    register_set(A, 7),
+                    register_merge(A, OLD),
+                    register_merge(B, A),
+                    register_get(B),
                 ]
             };
             property.every(
@@ -318,11 +318,11 @@ pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunne
 /// R11: the merge of two `LWWRegister` is commutative, associative and idempotent.
 pub fn register_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(property.cases(96), &REGISTER, updates(REPLICAS));
-    property.require_progress(verdict, non_empty_after(&REGISTER, &[register_set(0, 1)]))
+    property.require_progress(verdict, non_empty_after(&REGISTER, &[register_set(A, 1)]))
 }
 
 /// R11: `LWWRegister` replicas that have observed each other's writes hold the same value.
 pub fn registers_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(96), &REGISTER, |count| updates(0..count));
-    property.require_progress(verdict, non_empty_after(&REGISTER, &[register_set(0, 1)]))
+    property.require_progress(verdict, non_empty_after(&REGISTER, &[register_set(A, 1)]))
 }

@@ -9,8 +9,9 @@ use judge::replicas::{self, Presence, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::HISTORIES;
 use crate::judge::progress::non_empty_after;
+use crate::judge::tombstones::{CHURN, REMOVED, require_none_restored};
+use crate::judge::{A, B, C, HISTORIES, MANY};
 
 const SET: Replicas<Script> = Replicas {
     copy: set_copy,
@@ -83,10 +84,10 @@ pub fn a_set_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Ver
         .and_then(|| {
             property.every(
                 shrink::never([[
-                    set_insert_many(0, 300),
-                    set_insert_many(0, 70),
-                    set_len(0),
-                    set_values(0),
+                    set_insert_many(A, 300),
+                    set_insert_many(A, 70),
+                    set_len(A),
+                    set_values(A),
                 ]]),
                 matches_reference,
             )
@@ -106,15 +107,15 @@ pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
         .forall(some_meetings(step, meetings()), illustrated(SET, observed_remove))
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, [insert_key, remove_key], observed_remove))
         .and_then(|| {
-            let mut script = vec![insert_key(0, 0, 0); 260];
+            let mut script = vec![insert_key(A, 0, 0); 260];
             script.extend([
-                set_merge(1, 0),
-                remove_key(1, 0, 0),
-                set_merge(1, 0),
-                set_contains(1, "x".into()),
-                insert_key(0, 0, 0),
-                set_merge(1, 0),
-                set_contains(1, "x".into()),
+                set_merge(B, A),
+                remove_key(B, 0, 0),
+                set_merge(B, A),
+                set_contains(B, "x".into()),
+                insert_key(A, 0, 0),
+                set_merge(B, A),
+                set_contains(B, "x".into()),
             ]);
             property.every(vec![script], illustrated(SET, observed_remove))
         })
@@ -135,8 +136,23 @@ pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut Propert
         )
         .and_then(|| HISTORIES.check(property, MEMBERSHIP, [insert_key, remove_key], observed_remove))
         .and_then(|| {
-            let script = long_history(|c| set_count(c, 1030));
+            let script = long_history(|c| set_count(c, MANY));
             property.every(shrink::never([&script]), illustrated(SET, matches_reference))
+        })
+        .and_then(|| {
+            let removed = [
+                set_insert_many(A, REMOVED),
+                set_copy(A, OLD),
+                set_remove_many(A, REMOVED),
+            ];
+            // Tombstones may be collected in a removal or in a merge.
+            let later = [
+                set_churn(A, CHURN),
+                set_merge(A, B),
+                set_merge(A, OLD),
+                set_count(A, REMOVED),
+            ];
+            require_none_restored(property, &[&removed[..], &later].concat())
         })
 }
 
@@ -174,17 +190,17 @@ pub fn set_queries_are_correct_after_merges(property: &mut PropertyRunner<Script
 /// Returns a script in which an old state arrives after the removal of many values.
 fn long_history(read: fn(Slot) -> Step) -> Vec<Step> {
     vec![
-        set_insert_many(0, 1030),
-        set_copy(0, OLD),
-        set_merge(1, 0),
+        set_insert_many(A, MANY),
+        set_copy(A, OLD),
+        set_merge(B, A),
         read(1),
-        set_remove_many(1, 1028),
-        set_merge(2, 1),
-        set_merge(2, OLD),
+        set_remove_many(B, MANY - 2),
+        set_merge(C, B),
+        set_merge(C, OLD),
         read(2),
-        set_insert_many(0, 2),
-        set_merge(0, 2),
-        set_merge(0, OLD),
+        set_insert_many(A, 2),
+        set_merge(A, C),
+        set_merge(A, OLD),
         read(0),
     ]
 }
@@ -227,7 +243,7 @@ fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R11: the merge of two `ORSet` is commutative, associative and idempotent.
 pub fn set_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::laws(property.cases(96), &SET, some(SET.among(REPLICAS, writing(REPLICAS))));
-    property.require_progress(verdict, non_empty_after(&SET, &[set_insert(0, "x".to_owned())]))
+    property.require_progress(verdict, non_empty_after(&SET, &[set_insert(A, "x".to_owned())]))
 }
 
 /// R11: `ORSet` replicas that have observed each other's changes have the same values.
@@ -235,7 +251,7 @@ pub fn sets_converge(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = replicas::converges(property.cases(96), &SET, |count| {
         some(SET.among(0..count, writing(0..count)))
     });
-    property.require_progress(verdict, non_empty_after(&SET, &[set_insert(0, "x".to_owned())]))
+    property.require_progress(verdict, non_empty_after(&SET, &[set_insert(A, "x".to_owned())]))
 }
 
 fn insert_key(c: Slot, key: usize, _: u32) -> Step {
