@@ -260,6 +260,14 @@ impl Clusters for Driver {
         }
         self.trace_states(single_leader::snapshot);
     }
+    fn put_often(&mut self, key: Slot, count: u16) {
+        single_leader::put_often(self, key, count);
+    }
+
+    fn store_often(&mut self, key: Slot, count: u16) {
+        leaderless::store_often(self, key, count);
+    }
+
     fn put_keys_at(&mut self, count: Slot) {
         trace::note(format_args!("write {count} keys"));
         for key in 0..count {

@@ -350,6 +350,10 @@ runner::protocol! {
         fn put_keys_at(count: Slot) => "for i in 0..{count} {{ cluster.write(\"l0\", format!(\"k{{i}}\"), \"v\".into()).await; }}";
         /// Writes `count` keys to the leaderless cluster. Returns whether all were accepted.
         fn store_keys(count: Slot) -> bool => "for i in 0..{count} {{ cluster.write(format!(\"k{{i}}\"), \"v\".into()).await; }} // whether all succeed";
+        /// Writes one key of the single-leader cluster `count` times.
+        fn put_often(key: Slot, count: u16) => "for _ in 0..{count} {{ cluster.write(\"k{key}\".into(), \"v\".into()).await; }}";
+        /// Writes one key of the leaderless cluster `count` times.
+        fn store_often(key: Slot, count: u16) => "for _ in 0..{count} {{ cluster.write(\"k{key}\".into(), \"v\".into()).await; }}";
         /// Counts the keys on each node of the single-leader cluster.
         fn replica_sizes() -> BTreeMap<String, usize> => "cluster.nodes().await // number of keys";
         /// Counts the keys on each leader.

@@ -90,6 +90,16 @@ pub(super) fn store(driver: &mut Driver, key: Slot, value: String) -> Option<Wri
     Some(answer(driver.run(cluster.write(name('k', key), value))))
 }
 
+pub(super) fn store_often(driver: &mut Driver, key: Slot, count: u16) {
+    let Some(cluster) = &driver.ring.cluster else { return };
+    let key = name('k', key);
+    driver.run(async {
+        for _ in 0..count {
+            let _ = cluster.write(key.clone(), "v".into()).await;
+        }
+    });
+}
+
 pub(super) fn load(driver: &mut Driver, key: Slot) -> Option<String> {
     let cluster = driver.ring.cluster.as_ref()?;
     driver.run(cluster.read(&name('k', key)))

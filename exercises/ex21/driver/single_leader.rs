@@ -110,6 +110,16 @@ pub(super) fn put_timed(driver: &mut Driver, key: Slot, value: String) -> Option
     }))
 }
 
+pub(super) fn put_often(driver: &mut Driver, key: Slot, count: u16) {
+    let Some(cluster) = &driver.single.cluster else { return };
+    let key = name('k', key);
+    driver.run(async {
+        for _ in 0..count {
+            let _ = cluster.write(key.clone(), "v".into()).await;
+        }
+    });
+}
+
 pub(super) fn get(driver: &mut Driver, key: Slot) -> Option<String> {
     let cluster = driver.single.cluster.as_ref()?;
     driver.run(cluster.read_from_leader(&name('k', key)))

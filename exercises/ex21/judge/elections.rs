@@ -7,15 +7,15 @@ use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::scripts::*;
-use crate::judge::single_leader_model::require_writes;
-use crate::judge::{Case, after};
+use crate::judge::single_leader_model::{refusals, require_writes};
+use crate::judge::{Case, after, excuse_panic};
 
 /// R1: the nodes are those that were added and not removed, each with its lag.
 pub fn nodes_lists_current_members_and_lags(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = related_pairs().map(|(one, other)| {
         vec![
             single_leader(Mode::Asynchronous, vec![]),
-            join(one, 70_000),
+            join(one, OVER_A_MINUTE),
             join(other, 5),
             lags(),
             set_lag(one, 0),
@@ -31,7 +31,7 @@ pub fn nodes_lists_current_members_and_lags(property: &mut PropertyRunner<Script
         2 => (node(), 0..9_u32).prop_map(|(node, lag)| set_lag(node, lag)),
         3 => Just(lags()),
     ];
-    let beginning = vec![single_leader(Mode::Asynchronous, vec![25, 0, 75])];
+    let beginning = vec![single_leader(Mode::Asynchronous, vec![FAST, 0, 75])];
     property
         .cases(32)
         .forall(numbered(after(beginning, steps, 8)), matches_reference)
@@ -106,26 +106,26 @@ pub fn write_and_read_fail_without_a_leader(property: &mut PropertyRunner<Script
             join(other, 0),
             join(2, 0),
             remove_node(other),
-            put(0),
+            put(KEY),
             remove_node(one),
-            get(0),
-            put(0),
+            get(KEY),
+            put(KEY),
             join(3, 0),
-            put(0),
+            put(KEY),
             elect(),
-            put(0),
+            put(KEY),
         ]
     });
     let steps = prop_oneof![
-        2 => (0..2_u16).prop_map(|node| join(node, 25)),
+        2 => (0..2_u16).prop_map(|node| join(node, FAST)),
         1 => (0..2_u16).prop_map(remove_node),
         1 => Just(elect()),
-        3 => Just(put(0)),
-        1 => Just(get(0)),
+        3 => Just(put(KEY)),
+        1 => Just(get(KEY)),
     ];
     // Removing both nodes removes the leader, whichever was elected.
     let beginning = vec![empty_cluster(Mode::Asynchronous)];
-    let ending = [remove_node(0), remove_node(1), put(0), get(0), elect(), put(0)];
+    let ending = [remove_node(0), remove_node(1), put(KEY), get(KEY), elect(), put(KEY)];
     property
         .cases(64)
         .forall(
@@ -142,15 +142,15 @@ pub fn election_marks_exactly_one_leader(property: &mut PropertyRunner<Script>) 
 
 /// R2, R22: no two nodes have `is_leader` at the same time.
 pub fn at_most_one_node_leads(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_elections(property, |case| {
+    let verdict = check_elections(property, |case| {
         case.steps().try_for_each(|(at, _, response)| match response {
             Response::leaders(marked) if marked.len() > 1 => {
                 Err(Violation::new(at, "at most one leader", format!("{marked:?}")))
             }
             _ => Ok(()),
         })
-    })
-    .and_then(|| require_writes(property))
+    });
+    excuse_panic(property, verdict, &refusals(), require_writes)
 }
 
 /// Checks elections among nodes that come and go.
@@ -158,7 +158,7 @@ fn check_elections(property: &mut PropertyRunner<Script>, predicate: Property) -
     let fixed = related_pairs().map(|(one, other)| {
         vec![
             empty_cluster(Mode::Asynchronous),
-            join(one, 25),
+            join(one, FAST),
             elect(),
             join(other, 0),
             leaders(),
@@ -167,7 +167,7 @@ fn check_elections(property: &mut PropertyRunner<Script>, predicate: Property) -
         ]
     });
     let steps = prop_oneof![
-        4 => (0..8_u16).prop_map(|node| join(node, 25)),
+        4 => (0..8_u16).prop_map(|node| join(node, FAST)),
         1 => (0..8_u16).prop_map(remove_node),
         3 => Just(elect()),
         2 => Just(leaders()),

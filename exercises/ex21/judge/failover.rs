@@ -11,7 +11,7 @@ use crate::judge::single_leader_model::{keeps_confirmed_writes, require_failover
 
 /// Generates follower lags that differ widely, in any order.
 fn uneven_lags() -> impl Strategy<Value = Vec<u32>> {
-    Just(vec![25, 225, 425]).prop_shuffle()
+    Just(vec![FAST, 225, 425]).prop_shuffle()
 }
 
 fn writes() -> impl Strategy<Value = Vec<Step>> {
@@ -21,26 +21,26 @@ fn writes() -> impl Strategy<Value = Vec<Step>> {
 /// R9: a write confirmed by k followers survives the loss of k nodes, including the leader.
 pub fn an_election_keeps_confirmed_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = Vec::new();
-    for lags in [vec![25, 425], vec![425, 25]] {
+    for lags in [vec![FAST, 425], vec![425, FAST]] {
         fixed.push(vec![
             single_leader(Mode::SemiSynchronous(1), lags.clone()),
-            put(0),
-            put(0),
-            put(1),
+            put(KEY),
+            put(KEY),
+            put(OTHER_KEY),
             wait(LONG),
-            with(put(1), ""),
-            remove_node(0),
+            with(put(OTHER_KEY), ""),
+            remove_node(FIRST_LEADER),
             elect(),
-            get(1),
+            get(OTHER_KEY),
         ]);
         fixed.extend([1, 2].map(|lost| {
             vec![
                 single_leader(Mode::Synchronous, lags.clone()),
-                put(0),
-                remove_node(0),
+                put(KEY),
+                remove_node(FIRST_LEADER),
                 remove_node(lost),
                 elect(),
-                get(0),
+                get(KEY),
             ]
         }));
     }
@@ -52,37 +52,43 @@ pub fn an_election_keeps_confirmed_writes(property: &mut PropertyRunner<Script>)
         let lost = subsequence(vec![1_u16, 2, 3], 0..acks);
         (uneven_lags(), writes(), lost).prop_map(move |(lags, writes, lost)| {
             let losses = lost.into_iter().map(remove_node).collect();
-            [vec![single_leader(mode, lags)], writes, vec![remove_node(0)], losses].concat()
+            [
+                vec![single_leader(mode, lags)],
+                writes,
+                vec![remove_node(FIRST_LEADER)],
+                losses,
+            ]
+            .concat()
         })
     });
     property
         .cases(64)
         .forall(
-            with_suffix(numbered(script), &[elect(), get(0), get(1)]),
+            with_suffix(numbered(script), &[elect(), get(KEY), get(OTHER_KEY)]),
             keeps_confirmed_writes,
         )
         .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_failover(property))
 }
 
-/// R7, R9: a new leader has every surviving write and accepts new ones, and all followers converge
+/// R9, R7: a new leader has every surviving write and accepts new ones, and all followers converge
 /// on its data.
 pub fn new_leader_keeps_data_and_accepts_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any_mode(), uneven_lags(), writes(), writes()).prop_map(|(mode, lags, before, afterwards)| {
-        let change = vec![drain_and_remove(0), elect()];
+        let change = vec![drain_and_remove(FIRST_LEADER), elect()];
         [
             vec![single_leader(mode, lags)],
             before,
             change,
             afterwards,
-            vec![get(0), get(1)],
+            vec![get(KEY), get(OTHER_KEY)],
         ]
         .concat()
     });
     property
         .cases(64)
         .forall(
-            with_suffix(numbered(script), &[wait(LONG), copies(0), copies(1)]),
+            with_suffix(numbered(script), &[wait(LONG), copies(KEY), copies(OTHER_KEY)]),
             keeps_confirmed_writes,
         )
         .and_then(|| property.every(numbered_list(failovers()), keeps_confirmed_writes))
@@ -95,21 +101,21 @@ pub fn nodes_that_join_later_catch_up(property: &mut PropertyRunner<Script>) -> 
         .map(|(one, other)| {
             vec![
                 empty_cluster(Mode::Asynchronous),
-                join(one, 25),
+                join(one, FAST),
                 elect(),
-                join(2, 525),
-                put(0),
-                with(put(1), ""),
+                join(2, SLOW),
+                put(KEY),
+                with(put(OTHER_KEY), ""),
                 join(other, 0),
                 wait(LONG),
-                copies(0),
-                copies(1),
+                copies(KEY),
+                copies(OTHER_KEY),
             ]
         })
         .collect();
     fixed.push(vec![
         single_leader(Mode::Asynchronous, vec![]),
-        put_keys(1_025),
+        put_keys(MANY_KEYS),
         join(1, 5),
         wait(5 * LONG),
         replica_sizes(),
@@ -127,7 +133,7 @@ pub fn nodes_that_join_later_catch_up(property: &mut PropertyRunner<Script>) -> 
     property
         .cases(48)
         .forall(
-            with_suffix(numbered(script), &[wait(LONG), copies(0), copies(1)]),
+            with_suffix(numbered(script), &[wait(LONG), copies(KEY), copies(OTHER_KEY)]),
             keeps_confirmed_writes,
         )
         .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
@@ -138,55 +144,86 @@ pub fn nodes_that_join_later_catch_up(property: &mut PropertyRunner<Script>) -> 
 pub fn failovers() -> Vec<Vec<Step>> {
     let (none, one, all) = (Mode::Asynchronous, Mode::SemiSynchronous(1), Mode::Synchronous);
     let mut scripts = Vec::new();
-    for (fast, slow, lags) in [(1, 2, vec![25, 525]), (2, 1, vec![525, 25])] {
+    for (fast, slow, lags) in [(1, 2, vec![FAST, SLOW]), (2, 1, vec![SLOW, FAST])] {
         for (mode, steps) in [
             // Writes of the old leader are still in flight.
-            (none, vec![put(0), put(0), remove_node(0), elect(), put(0)]),
-            (one, vec![put(0), put(1), remove_node(0), elect()]),
+            (
+                none,
+                vec![put(KEY), put(KEY), remove_node(FIRST_LEADER), elect(), put(KEY)],
+            ),
+            (one, vec![put(KEY), put(OTHER_KEY), remove_node(FIRST_LEADER), elect()]),
             // The slow follower has older data: it lacks a key, or only a version.
-            (one, vec![put(0), wait(LONG), put(1), remove_node(0), elect()]),
-            (one, vec![put(0), put(1), wait(LONG), put(0), remove_node(0), elect()]),
+            (
+                one,
+                vec![put(KEY), wait(LONG), put(OTHER_KEY), remove_node(FIRST_LEADER), elect()],
+            ),
+            (
+                one,
+                vec![
+                    put(KEY),
+                    put(OTHER_KEY),
+                    wait(LONG),
+                    put(KEY),
+                    remove_node(FIRST_LEADER),
+                    elect(),
+                ],
+            ),
             // The leader is still present, and alone has the write.
-            (none, vec![put(0), elect()]),
-            (none, vec![drain_and_remove(0), elect(), put(0), elect()]),
+            (none, vec![put(KEY), elect()]),
+            (none, vec![drain_and_remove(FIRST_LEADER), elect(), put(KEY), elect()]),
             // The node with the shortest lag is behind.
             (
                 one,
-                vec![put(0), set_lag(fast, 725), set_lag(slow, 0), remove_node(0), elect()],
+                vec![
+                    put(KEY),
+                    set_lag(fast, 725),
+                    set_lag(slow, 0),
+                    remove_node(FIRST_LEADER),
+                    elect(),
+                ],
             ),
-            (one, vec![put(0), remove_node(0), join(3, 0), elect()]),
-            (one, vec![put(0), join(3, 225), remove_node(0), elect(), put(1)]),
+            (one, vec![put(KEY), remove_node(FIRST_LEADER), join(3, 0), elect()]),
+            (
+                one,
+                vec![
+                    put(KEY),
+                    join(3, 225),
+                    remove_node(FIRST_LEADER),
+                    elect(),
+                    put(OTHER_KEY),
+                ],
+            ),
             // The second write may overtake the first on one follower.
             (
                 none,
                 vec![
-                    set_lag(slow, 4_525),
-                    put(0),
-                    set_lag(slow, 25),
-                    put(1),
+                    set_lag(slow, VERY_SLOW),
+                    put(KEY),
+                    set_lag(slow, FAST),
+                    put(OTHER_KEY),
                     wait(2_000),
-                    copies(0),
-                    copies(1),
-                    remove_node(0),
+                    copies(KEY),
+                    copies(OTHER_KEY),
+                    remove_node(FIRST_LEADER),
                     elect(),
                 ],
             ),
-            (none, vec![put(0), remove_node(fast), put(1)]),
+            (none, vec![put(KEY), remove_node(fast), put(OTHER_KEY)]),
             (
                 all,
                 vec![
-                    put(0),
-                    remove_node(0),
+                    put(KEY),
+                    remove_node(FIRST_LEADER),
                     elect(),
-                    put(1),
-                    copies(1),
+                    put(OTHER_KEY),
+                    copies(OTHER_KEY),
                     remove_node(fast),
                     elect(),
-                    put(0),
-                    join(3, 25),
+                    put(KEY),
+                    join(3, FAST),
                     drain_and_remove(slow),
                     elect(),
-                    put(1),
+                    put(OTHER_KEY),
                 ],
             ),
         ] {
@@ -194,7 +231,7 @@ pub fn failovers() -> Vec<Vec<Step>> {
                 [
                     vec![single_leader(mode, lags.clone())],
                     steps,
-                    vec![get(0), get(1), wait(2 * LONG), copies(0), copies(1)],
+                    vec![get(KEY), get(OTHER_KEY), wait(2 * LONG), copies(KEY), copies(OTHER_KEY)],
                 ]
                 .concat(),
             );
@@ -203,7 +240,7 @@ pub fn failovers() -> Vec<Vec<Step>> {
     scripts.push(vec![
         single_leader(none, vec![5]),
         put_keys(257),
-        drain_and_remove(0),
+        drain_and_remove(FIRST_LEADER),
         join(2, 5),
         elect(),
         wait(LONG),

@@ -17,7 +17,7 @@ fn below_quorum(steps: BoxedStrategy<Step>) -> impl Strategy<Value = Vec<Step>> 
     quorums().prop_flat_map(move |(n, r, w)| {
         let nodes = some_of(n, n - w + 1, n - 1);
         (nodes, vec(steps.clone(), 1..6)).prop_map(move |(nodes, steps)| {
-            let beginning = vec![ring(n, r, w, n), set_unavailable(nodes)];
+            let beginning = vec![ring(N(n), R(r), W(w), Present(n)), set_unavailable(nodes)];
             [beginning, steps].concat()
         })
     })
@@ -25,15 +25,16 @@ fn below_quorum(steps: BoxedStrategy<Step>) -> impl Strategy<Value = Vec<Step>> 
 
 /// R17: a write is rejected only if no node is available.
 pub fn sloppy_write_needs_only_one_available_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![Just(store(0)), some_of(3, 1, 3).prop_map(set_unavailable)];
-    property
-        .cases(48)
-        .forall(numbered(after(vec![ring(3, 2, 2, 3)], steps, 8)), matches_reference)
+    let steps = prop_oneof![Just(store(KEY)), some_of(3, 1, 3).prop_map(set_unavailable)];
+    property.cases(48).forall(
+        numbered(after(vec![ring(N(3), R(2), W(2), Present(3))], steps, 8)),
+        matches_reference,
+    )
 }
 
 /// R17: every available node stores a sloppy write.
 pub fn sloppy_write_reaches_every_available_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = unusual_writes(&[ring(3, 1, 3, 3), leave(0)], store, &[], held);
+    let fixed = unusual_writes(&[ring(N(3), R(1), W(3), Present(3)), leave(0)], store, &[], held);
     let steps = prop_oneof![writing(), (0..2_u16).prop_map(held)];
     property
         .cases(48)
@@ -45,21 +46,21 @@ pub fn sloppy_write_reaches_every_available_node(property: &mut PropertyRunner<S
 /// target are both available.
 pub fn hints_are_kept_for_unavailable_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![vec![
-        ring(3, 2, 2, 3),
+        ring(N(3), R(2), W(2), Present(3)),
         set_unavailable(vec![1, 2]),
-        store(0),
+        store(KEY),
         leave(1),
         recover(0),
         hints(),
         leave(0),
         recover(1),
-        held(0),
+        held(KEY),
         recover(0),
         hints(),
         recover(2),
         hints(),
         set_unavailable(vec![1, 2]),
-        store(1),
+        store(OTHER_KEY),
         hints(),
     ]];
     let script = (below_quorum(writing()), vec(0..5_u16, 0..3))
@@ -72,7 +73,7 @@ pub fn hints_are_kept_for_unavailable_nodes(property: &mut PropertyRunner<Script
 
 /// R18: a hint is delivered as soon as its holder and target are both available.
 pub fn hints_are_delivered_on_recovery(property: &mut PropertyRunner<Script>) -> Verdict {
-    let ending = [set_unavailable(Vec::new()), held(0), held(1)];
+    let ending = [set_unavailable(Vec::new()), held(KEY), held(OTHER_KEY)];
     property
         .cases(64)
         .forall(
@@ -82,33 +83,33 @@ pub fn hints_are_delivered_on_recovery(property: &mut PropertyRunner<Script>) ->
         .and_then(|| property.every(numbered_list(handoffs()), matches_reference))
 }
 
-/// R3, R18: a late hint does not overwrite a newer value, and once all nodes are back they have the
+/// R18, R3: a late hint does not overwrite a newer value, and once all nodes are back they have the
 /// last accepted write.
 pub fn stale_hint_does_not_overwrite_a_newer_value(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = Vec::new();
     for (one, other) in [(0, 1), (1, 0)] {
         let start = [
-            ring(2, 1, 2, 2),
-            with(store(0), "a"),
+            ring(N(2), R(1), W(2), Present(2)),
+            with(store(KEY), "a"),
             leave(other),
-            store(0),
-            store(0),
+            store(KEY),
+            store(KEY),
             set_unavailable(vec![one]),
         ];
         for middle in [
-            vec![store(0)],
-            vec![with(store(0), "a")],
-            vec![repair(), load(0), store(0)],
-            vec![recover(one), leave(one), store(0), repair(), load(0)],
+            vec![store(KEY)],
+            vec![with(store(KEY), "a")],
+            vec![repair(), load(KEY), store(KEY)],
+            vec![recover(one), leave(one), store(KEY), repair(), load(KEY)],
         ] {
-            fixed.push([&start[..], &middle, &[recover(one), held(0)]].concat());
+            fixed.push([&start[..], &middle, &[recover(one), held(KEY)]].concat());
         }
     }
-    let ending = [set_unavailable(Vec::new()), load(0), held(0)];
+    let ending = [set_unavailable(Vec::new()), load(KEY), held(KEY)];
     property
         .cases(80)
         .forall(
-            with_suffix(numbered(with_outages((3, 2, 2), 3, Just(store(0)))), &ending),
+            with_suffix(numbered(with_outages((3, 2, 2), 3, Just(store(KEY)))), &ending),
             matches_reference,
         )
         .and_then(|| property.every(numbered_list(fixed), copies_match))
@@ -116,23 +117,28 @@ pub fn stale_hint_does_not_overwrite_a_newer_value(property: &mut PropertyRunner
 
 /// Returns handoffs with one possible holder: in either order of recovery, repeated, and large.
 pub fn handoffs() -> Vec<Vec<Step>> {
-    let mut scripts = unusual_writes(&[ring(2, 1, 2, 2), leave(1)], store, &[recover(1), leave(1)], held);
+    let mut scripts = unusual_writes(
+        &[ring(N(2), R(1), W(2), Present(2)), leave(1)],
+        store,
+        &[recover(1), leave(1)],
+        held,
+    );
     for (holder, target) in [(0, 1), (1, 0)] {
         for middle in [
             vec![leave(holder), recover(target), recover(holder)],
             vec![leave(holder), recover(holder), recover(target)],
-            vec![store(0), with(store(0), "a"), wait(61_000), recover(target)],
+            vec![store(KEY), with(store(KEY), "a"), wait(61_000), recover(target)],
         ] {
             scripts.push(
                 [
                     vec![
-                        ring(2, 1, 2, 2),
+                        ring(N(2), R(1), W(2), Present(2)),
                         leave(target),
-                        with(store(0), "a"),
-                        with(store(1), "a"),
+                        with(store(KEY), "a"),
+                        with(store(OTHER_KEY), "a"),
                     ],
                     middle,
-                    vec![held(0), held(1)],
+                    vec![held(KEY), held(OTHER_KEY)],
                 ]
                 .concat(),
             );
@@ -140,21 +146,21 @@ pub fn handoffs() -> Vec<Vec<Step>> {
     }
     scripts.extend(related_pairs().map(|(one, other)| {
         vec![
-            ring(4, 3, 2, 2),
+            ring(N(4), R(3), W(2), Present(2)),
             join_ring(one),
             join_ring(other),
             set_unavailable(vec![one, other]),
-            store(0),
+            store(KEY),
             recover(one),
-            held(0),
+            held(KEY),
             recover(other),
-            held(0),
+            held(KEY),
         ]
     }));
     scripts.push(vec![
-        ring(2, 1, 2, 2),
+        ring(N(2), R(1), W(2), Present(2)),
         leave(1),
-        store_keys(1_025),
+        store_keys(MANY_KEYS),
         recover(1),
         ring_sizes(),
     ]);

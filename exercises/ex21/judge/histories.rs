@@ -11,24 +11,24 @@ use crate::judge::modes::{any_mode, some_lags};
 use crate::judge::quorums::{quorum_reads, quorums, some_of};
 use crate::judge::repair::stale_node;
 use crate::judge::scripts::*;
-use crate::judge::single_leader_model::{answers_exactly, keeps_confirmed_writes, require_failover};
-use crate::judge::{LONG, UNUSED};
+use crate::judge::single_leader_model::{answers_exactly, keeps_confirmed_writes, refusals, require_failover};
+use crate::judge::{BURST, LONG, UNUSED, check_burst, excuse_panic};
 
 /// Generates writes between failovers, elections, lost nodes and new ones. Lags stay the same, so
 /// that followers receive writes in order in every design.
 fn with_failovers() -> impl Strategy<Value = Vec<Step>> {
     let round = prop_oneof![
         7 => (0..2_u16).prop_map(|key| vec![put(key), copies(key)]),
-        2 => Just(vec![remove_leader(), get(0), elect(), get(0), get(1)]),
+        2 => Just(vec![remove_leader(), get(KEY), elect(), get(KEY), get(OTHER_KEY)]),
         1 => (0..2_u16, any::<bool>()).prop_map(|(key, joins_first)| {
-            let mut change = [elect(), join(0, 25)];
+            let mut change = [elect(), join(0, FAST)];
             change.rotate_left(joins_first.into());
             [[put(key), remove_leader()], change].concat()
         }),
-        1 => Just(vec![elect(), get(0), get(1)]),
-        1 => (0..6_u16).prop_map(|node| vec![remove_node(node), get(0)]),
+        1 => Just(vec![elect(), get(KEY), get(OTHER_KEY)]),
+        1 => (0..6_u16).prop_map(|node| vec![remove_node(node), get(KEY)]),
         2 => (0..5_u32).prop_map(|lag| vec![join(0, 25 + 50 * lag)]),
-        2 => (1..4_u32).prop_map(|some| vec![wait(50 * some), copies(0), copies(1)]),
+        2 => (1..4_u32).prop_map(|some| vec![wait(50 * some), copies(KEY), copies(OTHER_KEY)]),
     ];
     (any_mode(), some_lags(2..5), vec(round, 4..16)).prop_map(|(mode, lags, rounds)| {
         let mut last = lags.len() as Slot;
@@ -46,32 +46,32 @@ fn with_failovers() -> impl Strategy<Value = Vec<Step>> {
 /// R9, R7: through any sequence of failovers, a confirmed write stays on as many nodes as the mode
 /// promises, the leader returns it, and every follower eventually has the leader's data.
 pub fn failovers_lose_no_confirmed_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let ending = [wait(2 * LONG), copies(0), copies(1), get(0), get(1)];
+    let ending = [wait(2 * LONG), copies(KEY), copies(OTHER_KEY), get(KEY), get(OTHER_KEY)];
     let without_leader = [Mode::Asynchronous, Mode::SemiSynchronous(1), Mode::Synchronous].map(|mode| {
-        let (start, write) = (single_leader(mode, vec![225, 25]), [put(0), copies(0)]);
+        let (start, write) = (single_leader(mode, vec![225, FAST]), [put(KEY), copies(KEY)]);
         [
-            &[start, put(0), wait(LONG)][..],
+            &[start, put(KEY), wait(LONG)][..],
             &write,
-            &[remove_leader(), get(0)],
+            &[remove_leader(), get(KEY)],
             &write,
-            &[elect(), get(0)],
+            &[elect(), get(KEY)],
         ]
         .concat()
     });
-    let in_flight = [[elect(), join(3, 25)], [join(3, 25), elect()]].map(|change| {
+    let in_flight = [[elect(), join(3, FAST)], [join(3, FAST), elect()]].map(|change| {
         let start = [
             single_leader(Mode::Asynchronous, vec![75, 125]),
-            put(0),
+            put(KEY),
             remove_leader(),
         ];
         [&start[..], &change, &ending].concat()
     });
-    property
+    let verdict = property
         .cases(96)
         .forall(with_suffix(numbered(with_failovers()), &ending), keeps_confirmed_writes)
         .and_then(|| property.every(numbered_list(in_flight.into()), keeps_confirmed_writes))
-        .and_then(|| property.every(numbered_list(without_leader.into()), keeps_confirmed_writes))
-        .and_then(|| require_failover(property))
+        .and_then(|| property.every(numbered_list(without_leader.into()), keeps_confirmed_writes));
+    excuse_panic(property, verdict, &refusals(), require_failover)
 }
 
 /// R6, R2, R22: `write` succeeds whenever there is a leader with enough followers, and otherwise
@@ -80,7 +80,7 @@ pub fn writes_succeed_with_a_leader_and_enough_followers(property: &mut Property
     let mut fixed = failovers();
     fixed.extend(
         [Mode::Synchronous, Mode::SemiSynchronous(2)]
-            .map(|mode| vec![single_leader(mode, vec![1, 70_000]), put(0), put(0)]),
+            .map(|mode| vec![single_leader(mode, vec![1, OVER_A_MINUTE]), put(KEY), put(KEY)]),
     );
     // A submission may elect any node, for example by hash order, and fail only for some choices.
     property
@@ -99,13 +99,14 @@ fn with_any_outages() -> impl Strategy<Value = Vec<Step>> {
             5 => key().prop_map(|key| vec![store(key), held(key)]),
             3 => key().prop_map(|key| vec![load(key), held(key)]),
             4 => some_of(n, 0, n).prop_map(|nodes| vec![set_unavailable(nodes)]),
-            2 => (0..n).prop_map(|node| vec![recover(node), held(0)]),
-            1 => Just(vec![set_unavailable(Vec::new()), load(UNUSED), held(0), held(1)]),
-            1 => Just(vec![repair(), held(0), held(1)]),
+            2 => (0..n).prop_map(|node| vec![recover(node), held(KEY)]),
+            1 => Just(vec![set_unavailable(Vec::new()), load(UNUSED), held(KEY), held(OTHER_KEY)]),
+            1 => Just(vec![repair(), held(KEY), held(OTHER_KEY)]),
             1 => Just(vec![join_ring(n - 1)]),
         ];
         let nodes = if is_complete { n } else { w.max(n - 1) };
-        vec(round, 6..24).prop_map(move |rounds| [vec![ring(n, r, w, nodes)], rounds.concat()].concat())
+        vec(round, 6..24)
+            .prop_map(move |rounds| [vec![ring(N(n), R(r), W(w), Present(nodes))], rounds.concat()].concat())
     })
 }
 
@@ -115,26 +116,48 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
     let ending = [
         set_unavailable(Vec::new()),
         load(UNUSED),
-        held(0),
-        held(1),
-        load(0),
-        load(1),
+        held(KEY),
+        held(OTHER_KEY),
+        load(KEY),
+        load(OTHER_KEY),
     ];
     let deliver_first = |step| match step {
         Step::held { .. } | Step::ring_sizes {} => vec![load(UNUSED), step],
         _ => vec![step],
     };
-    let mut fixed = [quorum_reads(), stale_node(3, 2, &[load(0), held(0)])].concat();
-    fixed.extend(unusual_writes(&[ring(1, 1, 1, 1), store_keys(253)], store, &[], held));
+    let mut fixed = [quorum_reads(), stale_node(3, 2, &[load(KEY), held(KEY)])].concat();
+    fixed.extend(unusual_writes(
+        &[ring(N(1), R(1), W(1), Present(1)), store_keys(ALMOST_A_BYTE)],
+        store,
+        &[],
+        held,
+    ));
     for script in handoffs() {
         fixed.push(script.into_iter().flat_map(deliver_first).collect());
     }
-    property
+    // A full list of hints drops its oldest one or its newest.
+    let burst = [
+        ring(N(2), R(1), W(2), Present(2)),
+        leave(1),
+        with(store(KEY), "first"),
+        store_often(BUSY_KEY, BURST),
+        with(store(OTHER_KEY), "last"),
+    ];
+    let refused = [
+        ring(N(1), R(1), W(1), Present(1)),
+        leave(0),
+        with(store(KEY), "v1"),
+        load(KEY),
+        repair(),
+    ];
+
+    let verdict = property
         .cases(96)
         .forall(
             with_suffix(numbered(with_any_outages()), &ending),
             keeps_accepted_writes,
         )
-        .and_then(|| property.every(numbered_list(fixed), keeps_accepted_writes))
-        .and_then(|| require_reads(property))
+        .and_then(|| property.every(numbered_list(fixed), keeps_accepted_writes));
+    excuse_panic(property, verdict, &refused, require_reads)
+        .and_then(|| check_burst(property, &[&burst[..], &ending].concat(), keeps_accepted_writes))
 }

@@ -36,7 +36,7 @@ pub fn keeps_accepted_writes(case: &Case<'_>) -> Result<(), Violation> {
 
 /// Helper: checks that a healthy cluster stores a value and returns it.
 pub fn require_reads(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = [ring(3, 2, 2, 3), with(store(0), "v1"), load(0)];
+    let script = [ring(N(3), R(2), W(2), Present(3)), with(store(KEY), "v1"), load(KEY)];
     let progress = Progress::new(&script, "the value cannot be read", |response| {
         matches!(response, Response::load(Some(_)))
     });

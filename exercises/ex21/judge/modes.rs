@@ -7,8 +7,8 @@ use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
-use crate::judge::single_leader_model::{acks, keeps_confirmed_writes, require_writes};
-use crate::judge::{Case, LONG};
+use crate::judge::single_leader_model::{acks, keeps_confirmed_writes, refusals, require_writes};
+use crate::judge::{BURST, Case, LONG, check_burst, excuse_panic};
 
 /// Generates lags halfway between multiples of 50 ms, at which scripts observe.
 pub fn some_lags(followers: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u32>> {
@@ -37,15 +37,15 @@ fn on_cluster(
 
 /// R4: when a synchronous write returns, every node has it.
 pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed = unusual_writes(&[single_leader(Mode::Synchronous, vec![75, 0, 25])], put, &[], copies);
-    for lags in [vec![1, 70_000], (1..=65).collect()] {
+    let mut fixed = unusual_writes(&[single_leader(Mode::Synchronous, vec![75, 0, FAST])], put, &[], copies);
+    for lags in [vec![1, OVER_A_MINUTE], (1..=65).collect()] {
         fixed.push(vec![
             single_leader(Mode::Synchronous, lags),
-            put(0),
-            copies(0),
-            join(100, 525),
-            put(0),
-            copies(0),
+            put(KEY),
+            copies(KEY),
+            join(100, SLOW),
+            put(KEY),
+            copies(KEY),
         ]);
     }
     fixed.extend(related_pairs().map(|(one, other)| {
@@ -53,9 +53,9 @@ pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script
             empty_cluster(Mode::Synchronous),
             join(one, 0),
             elect(),
-            join(other, 25),
-            put(0),
-            copies(0),
+            join(other, FAST),
+            put(KEY),
+            copies(KEY),
         ]
     }));
     let key = || 0..2_u16;
@@ -71,12 +71,12 @@ pub fn synchronous_write_reaches_every_node(property: &mut PropertyRunner<Script
 /// R5: an asynchronous write returns before any follower has it.
 pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![vec![
-        single_leader(Mode::Asynchronous, vec![525]),
+        single_leader(Mode::Asynchronous, vec![SLOW]),
         put_keys(256),
-        put_timed(0),
-        put_timed(0),
+        put_timed(KEY),
+        put_timed(KEY),
     ]];
-    let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), Just(put_timed(0)), 4);
+    let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), Just(put_timed(KEY)), 4);
     property
         .cases(16)
         .forall(numbered(script), waits_only_for_required_acks)
@@ -85,17 +85,17 @@ pub fn asynchronous_writes_do_not_wait(property: &mut PropertyRunner<Script>) ->
 
 /// R6, R22: a semi-synchronous write returns when `min_acks` followers have it, not when all have.
 pub fn semi_synchronous_write_waits_only_for_min_acks(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [0, 25].map(|lag| {
+    let fixed = [0, FAST].map(|lag| {
         vec![
-            single_leader(Mode::SemiSynchronous(2), vec![4_525, lag, lag]),
-            put_timed(0),
-            put_timed(0),
+            single_leader(Mode::SemiSynchronous(2), vec![VERY_SLOW, lag, lag]),
+            put_timed(KEY),
+            put_timed(KEY),
         ]
     });
     // The lags are far apart, because a write may arrive some time after its lag.
-    let lags = Just(vec![25, 525, 1525, 4525]).prop_shuffle();
+    let lags = Just(vec![FAST, SLOW, 1525, VERY_SLOW]).prop_shuffle();
     let mode = (0..4_u16).prop_map(Mode::SemiSynchronous);
-    let script = on_cluster(mode, lags, Just(put_timed(0)), 3);
+    let script = on_cluster(mode, lags, Just(put_timed(KEY)), 3);
     property
         .cases(32)
         .forall(numbered(script), waits_only_for_required_acks)
@@ -134,48 +134,53 @@ fn waits_only_for_required_acks(case: &Case<'_>) -> Result<(), Violation> {
 
 /// R6, R22: when a semi-synchronous write succeeds, at least `min_acks` followers have it.
 pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [(2, vec![70_000, 0]), (2, vec![25, 525, 4_525]), (17, (1..20).collect())].map(|(acks, lags)| {
+    let fixed = [
+        (2, vec![OVER_A_MINUTE, 0]),
+        (2, vec![FAST, SLOW, VERY_SLOW]),
+        (17, (1..20).collect()),
+    ]
+    .map(|(acks, lags)| {
         vec![
             single_leader(Mode::SemiSynchronous(acks), lags),
-            put(0),
-            copies(0),
-            put(0),
-            copies(0),
+            put(KEY),
+            copies(KEY),
+            put(KEY),
+            copies(KEY),
         ]
     });
     let shrinking = [1, 2, 257].map(|acks| {
-        let start = single_leader(Mode::SemiSynchronous(acks), vec![25, 75]);
-        vec![start, put(0), remove_node(1), put(0), remove_node(2), put(0)]
+        let start = single_leader(Mode::SemiSynchronous(acks), vec![FAST, 75]);
+        vec![start, put(KEY), remove_node(1), put(KEY), remove_node(2), put(KEY)]
     });
     let script = (1..4_u16, some_lags(0..5), 1..4_usize).prop_map(|(acks, lags, writes)| {
-        let writes = vec![[put(0), copies(0)]; writes].concat();
+        let writes = vec![[put(KEY), copies(KEY)]; writes].concat();
         [vec![single_leader(Mode::SemiSynchronous(acks), lags)], writes].concat()
     });
-    property
+    let verdict = property
         .cases(48)
         .forall(numbered(script), keeps_confirmed_writes)
-        .and_then(|| property.every(numbered_list([fixed, shrinking].concat()), keeps_confirmed_writes))
-        .and_then(|| require_writes(property))
+        .and_then(|| property.every(numbered_list([fixed, shrinking].concat()), keeps_confirmed_writes));
+    excuse_panic(property, verdict, &refusals(), require_writes)
 }
 
 /// R6, R22: a semi-synchronous write is refused if there are fewer than `min_acks` followers.
 pub fn write_fails_with_fewer_than_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = [0, 1, 2, 257].map(|acks| {
         vec![
-            single_leader(Mode::SemiSynchronous(acks), vec![25]),
-            put(0),
+            single_leader(Mode::SemiSynchronous(acks), vec![FAST]),
+            put(KEY),
             remove_node(1),
-            put(0),
+            put(KEY),
             join(2, 0),
-            join(3, 25),
-            put(0),
+            join(3, FAST),
+            put(KEY),
         ]
     });
     let follower = || 1..4_u16;
     let steps = prop_oneof![
-        3 => Just(put(0)),
+        3 => Just(put(KEY)),
         2 => follower().prop_map(remove_node),
-        1 => follower().prop_map(|node| join(node, 25)),
+        1 => follower().prop_map(|node| join(node, FAST)),
     ];
     let mode = (1..4_u16).prop_map(Mode::SemiSynchronous);
     property
@@ -192,27 +197,27 @@ pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunn
     let mut fixed = Vec::new();
     for mode in [Mode::Asynchronous, Mode::SemiSynchronous(1), Mode::Synchronous] {
         fixed.push(vec![
-            single_leader(mode, vec![1_500, 5, 70_000]),
-            put_timed(0),
-            copies(0),
+            single_leader(mode, vec![1_500, 5, OVER_A_MINUTE]),
+            put_timed(KEY),
+            copies(KEY),
             wait(1_470),
-            copies(0),
-            put_timed(0),
+            copies(KEY),
+            put_timed(KEY),
             wait(50),
-            copies(0),
+            copies(KEY),
             wait(68_400),
-            copies(0),
+            copies(KEY),
         ]);
     }
     fixed.push(vec![
-        single_leader(Mode::Asynchronous, vec![525]),
-        put_timed(0),
+        single_leader(Mode::Asynchronous, vec![SLOW]),
+        put_timed(KEY),
         put_keys(257),
-        copies(0),
+        copies(KEY),
     ]);
     let steps = prop_oneof![
-        2 => Just(put_timed(0)), 2 => (1..4_u32).prop_map(|some| wait(50 * some)),
-        3 => Just(copies(0)),
+        2 => Just(put_timed(KEY)), 2 => (1..4_u32).prop_map(|some| wait(50 * some)),
+        3 => Just(copies(KEY)),
     ];
     let script = on_cluster(Just(Mode::Asynchronous), some_lags(1..4), steps, 14);
     property
@@ -263,32 +268,32 @@ fn respects_lags(case: &Case<'_>) -> Result<(), Violation> {
 /// R7: every follower eventually has every write, even if `write` did not wait for it.
 pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = unusual_writes(
-        &[single_leader(Mode::SemiSynchronous(1), vec![25, 75])],
+        &[single_leader(Mode::SemiSynchronous(1), vec![FAST, 75])],
         put,
         &[wait(LONG)],
         copies,
     );
     fixed.push(vec![
-        single_leader(Mode::Asynchronous, vec![0, 70_000]),
-        put(0),
+        single_leader(Mode::Asynchronous, vec![0, OVER_A_MINUTE]),
+        put(KEY),
         // The write may queue behind the follower's initial snapshot, which has the same lag.
         wait(20 * LONG),
-        copies(0),
+        copies(KEY),
     ]);
     fixed.push(vec![
-        single_leader(Mode::Asynchronous, vec![25]),
-        with(put(0), "a"),
+        single_leader(Mode::Asynchronous, vec![FAST]),
+        with(put(KEY), "a"),
         wait(LONG),
-        put(0),
-        with(put(0), "a"),
-        with(put(1), "a"),
+        put(KEY),
+        with(put(KEY), "a"),
+        with(put(OTHER_KEY), "a"),
         wait(LONG),
-        copies(0),
-        copies(1),
+        copies(KEY),
+        copies(OTHER_KEY),
     ]);
     fixed.push(vec![
         single_leader(Mode::Asynchronous, vec![5]),
-        put_keys(1_025),
+        put_keys(MANY_KEYS),
         wait(5 * LONG),
         replica_sizes(),
     ]);
@@ -296,30 +301,41 @@ pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
         3 => (0..2_u16).prop_map(put),
         1 => (1..4_u32).prop_map(|some| wait(50 * some)),
     ];
-    let ending = [wait(LONG), copies(0), copies(1)];
+    let ending = [wait(LONG), copies(KEY), copies(OTHER_KEY)];
     let script = on_cluster(any_mode(), some_lags(2..4), steps, 8);
+    // A full queue drops its oldest write or its newest. A follower may take 40 ms for each.
+    let burst = [
+        single_leader(Mode::Asynchronous, vec![1]),
+        with(put(KEY), "first"),
+        put_often(BUSY_KEY, BURST),
+        with(put(OTHER_KEY), "last"),
+        wait(40 * u32::from(BURST)),
+        copies(KEY),
+        copies(OTHER_KEY),
+    ];
     property
         .cases(64)
         .forall(with_suffix(numbered(script), &ending), keeps_confirmed_writes)
         .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
+        .and_then(|| check_burst(property, &burst, keeps_confirmed_writes))
 }
 
 /// R1, R7: `set_lag` changes the lag of later writes, and not of those already sent.
 pub fn lag_changes_apply_to_later_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let early = [(25, 525), (525, 0)].map(|(old, new)| {
+    let early = [(FAST, SLOW), (SLOW, 0)].map(|(old, new)| {
         vec![
             single_leader(Mode::Asynchronous, vec![old]),
-            put_timed(0),
+            put_timed(KEY),
             set_lag(1, new),
-            put_timed(1),
+            put_timed(OTHER_KEY),
             wait(300),
-            copies(0),
-            copies(1),
+            copies(KEY),
+            copies(OTHER_KEY),
         ]
     });
-    let late = [(25, 70_000), (70_000, 25)].map(|(old, new)| {
-        let mut middle = [put(0), set_lag(1, new)];
+    let late = [(FAST, OVER_A_MINUTE), (OVER_A_MINUTE, FAST)].map(|(old, new)| {
+        let mut middle = [put(KEY), set_lag(1, new)];
         if new < old {
             middle.reverse();
         }
@@ -327,7 +343,7 @@ pub fn lag_changes_apply_to_later_writes(property: &mut PropertyRunner<Script>) 
         [
             &[single_leader(Mode::Asynchronous, vec![old]), wait(10 * LONG)][..],
             &middle,
-            &[wait(LONG), copies(0)],
+            &[wait(LONG), copies(KEY)],
         ]
         .concat()
     });

@@ -5,7 +5,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, wit
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
-use crate::judge::{Case, after};
+use crate::judge::{Case, after, excuse_panic};
 
 fn writing(leaders: u16) -> impl Strategy<Value = Step> {
     (0..leaders, 0..2_u16).prop_map(|(l, key)| put_at(l, key))
@@ -13,7 +13,7 @@ fn writing(leaders: u16) -> impl Strategy<Value = Step> {
 
 /// Returns steps that replicate and read every leader.
 fn replicate_and_read() -> [Step; 3] {
-    [replicate(), views(0), views(1)]
+    [replicate(), views(KEY), views(OTHER_KEY)]
 }
 
 /// Checks the leaders' data right after each `replicate`, which the accepted writes determine.
@@ -51,9 +51,9 @@ fn replicates_like_reference(case: &Case<'_>) -> Result<(), Violation> {
 fn require_replication(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [
         regions(Resolver::LastWrite, 2),
-        with(put_at(0, 0), "v1"),
+        with(put_at(0, KEY), "v1"),
         replicate(),
-        views(0),
+        views(KEY),
     ];
     let progress = Progress::new(
         &script,
@@ -61,6 +61,11 @@ fn require_replication(property: &mut PropertyRunner<Script>) -> Verdict {
         |response| matches!(response, Response::views(views) if views.len() == 2),
     );
     property.require_progress(Verdict::Passed, progress)
+}
+
+/// Returns a write that must be refused, because its leader does not exist.
+fn unknown_leader() -> [Step; 2] {
+    [regions(Resolver::LastWrite, 1), with(put_at(1, KEY), "v1")]
 }
 
 /// R10: the leaders are those that were added, each in its region.
@@ -80,21 +85,21 @@ pub fn write_stays_on_its_leader_until_replicate(property: &mut PropertyRunner<S
             vec![
                 regions(Resolver::LastWrite, 0),
                 join_region(one),
-                put_at(other, 0),
+                put_at(other, KEY),
                 join_region(other),
-                views(0),
-                put_at(other, 0),
+                views(KEY),
+                put_at(other, KEY),
                 join_region(2),
-                views(0),
+                views(KEY),
             ]
         })
         .collect();
     fixed.push(vec![
         regions(Resolver::Union, 5),
-        put_at(0, 0),
-        put_at(0, 0),
-        put_at(4, 0),
-        views(0),
+        put_at(0, KEY),
+        put_at(0, KEY),
+        put_at(4, KEY),
+        views(KEY),
         put_keys_at(257),
         leader_sizes(),
     ]);
@@ -111,23 +116,23 @@ pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) ->
     let start = || regions(Resolver::LastWrite, 2);
     let mut fixed = unusual_writes(&[start()], |key| put_at(1, key), &[replicate()], views);
     for (one, other) in [(0, 1), (1, 0)] {
-        for step in [replicate(), views(0)] {
+        for step in [replicate(), views(KEY)] {
             fixed.push(vec![
                 start(),
-                with(put_at(one, 0), "a"),
+                with(put_at(one, KEY), "a"),
                 step,
-                put_at(other, 0),
-                put_at(other, 0),
-                with(put_at(one, 0), "a"),
-                views(0),
+                put_at(other, KEY),
+                put_at(other, KEY),
+                with(put_at(one, KEY), "a"),
+                views(KEY),
                 replicate(),
-                views(0),
+                views(KEY),
             ]);
         }
     }
     fixed.push(vec![
         regions(Resolver::LastWrite, 1),
-        put_keys_at(1_025),
+        put_keys_at(MANY_KEYS),
         replicate(),
         join_region(1),
         replicate(),
@@ -139,14 +144,14 @@ pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) ->
         1 => (3..5_u16).prop_map(join_region),
     ];
     let beginning = vec![regions(Resolver::LastWrite, 3)];
-    property
+    let verdict = property
         .cases(64)
         .forall(
             with_suffix(numbered(after(beginning, steps, 12)), &replicate_and_read()),
             replicates_like_reference,
         )
-        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
-        .and_then(|| require_replication(property))
+        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference));
+    excuse_panic(property, verdict, &unknown_leader(), require_replication)
 }
 
 /// R11, R13: after `replicate`, all leaders hold the merge of each leader's last write of a key.
@@ -154,7 +159,7 @@ pub fn conflicting_writes_are_merged(property: &mut PropertyRunner<Script>) -> V
     let fixed = vec![
         [regions(Resolver::Union, 17)]
             .into_iter()
-            .chain((0..17).map(|leader| put_at(leader, 0)))
+            .chain((0..17).map(|leader| put_at(leader, KEY)))
             .chain(replicate_and_read())
             .collect(),
     ];
@@ -173,12 +178,12 @@ pub fn conflicting_writes_are_merged(property: &mut PropertyRunner<Script>) -> V
 pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![vec![
         regions(Resolver::Sum, 1),
-        put_at(0, 0),
+        put_at(0, KEY),
         replicate(),
         join_region(1),
-        put_at(1, 0),
+        put_at(1, KEY),
         replicate(),
-        views(0),
+        views(KEY),
     ]];
     let operations = prop_oneof![3 => writing(4), 3 => repeating(), 2 => Just(replicate()), 1 => Just(join_region(3))];
     let rounds = after(vec![regions(Resolver::Sum, 3)], operations, 20);
@@ -186,7 +191,7 @@ pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Scr
         let rounds = writes.into_iter().flat_map(|write| [write, replicate()]);
         [vec![regions(Resolver::Union, 3)], rounds.collect()].concat()
     });
-    property
+    let verdict = property
         .cases(48)
         .forall(
             with_suffix(numbered(script), &replicate_and_read()),
@@ -198,11 +203,11 @@ pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Scr
                 replicates_like_reference,
             )
         })
-        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
-        .and_then(|| require_replication(property))
+        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference));
+    excuse_panic(property, verdict, &unknown_leader(), require_replication)
 }
 
 /// Generates writes that often repeat a value.
 fn repeating() -> impl Strategy<Value = Step> {
-    (0..3_u16, prop::sample::select(vec!["a", "b"])).prop_map(|(leader, value)| with(put_at(leader, 0), value))
+    (0..3_u16, prop::sample::select(vec!["a", "b"])).prop_map(|(leader, value)| with(put_at(leader, KEY), value))
 }

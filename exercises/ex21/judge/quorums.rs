@@ -32,7 +32,7 @@ pub fn with_outages(
     let rounds = vec((some_of(n, 0, most).prop_map(set_unavailable), steps), 2..7);
     rounds.prop_map(move |rounds| {
         let steps = rounds.into_iter().flat_map(|(outage, step)| [outage, step]);
-        [ring(n, r, w, n)].into_iter().chain(steps).collect()
+        [ring(N(n), R(r), W(w), Present(n))].into_iter().chain(steps).collect()
     })
 }
 
@@ -92,13 +92,20 @@ pub fn new_rejects_exactly_the_invalid_quorum_sizes(property: &mut PropertyRunne
 /// R15: a write reaches all available nodes, not only `W` of them.
 pub fn quorum_write_reaches_every_available_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![
-        vec![ring(65, 33, 33, 65), leave(64), store(0), held(0)],
-        vec![ring(3, 3, 1, 1), store(0), join_ring(1), held(0), store(0), held(0)],
+        vec![ring(N(65), R(33), W(33), Present(65)), leave(64), store(KEY), held(KEY)],
+        vec![
+            ring(N(3), R(3), W(1), Present(1)),
+            store(KEY),
+            join_ring(1),
+            held(KEY),
+            store(KEY),
+            held(KEY),
+        ],
     ];
     let script = quorums().prop_flat_map(|(n, r, w)| {
         let steps = prop_oneof![(0..2_u16).prop_map(store), (0..2_u16).prop_map(held)];
         (some_of(n, 0, n - w), vec(steps, 1..8)).prop_map(move |(nodes, steps)| {
-            let beginning = vec![ring(n, r, w, n), set_unavailable(nodes)];
+            let beginning = vec![ring(N(n), R(r), W(w), Present(n)), set_unavailable(nodes)];
             [beginning, steps].concat()
         })
     });
@@ -112,7 +119,7 @@ pub fn quorum_write_reaches_every_available_node(property: &mut PropertyRunner<S
 pub fn nodes_lists_the_availability_of_each_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = related_pairs().map(|(one, other)| {
         vec![
-            ring(3, 3, 1, 1),
+            ring(N(3), R(3), W(1), Present(1)),
             leave(0),
             join_ring(one),
             join_ring(other),
@@ -128,43 +135,51 @@ pub fn nodes_lists_the_availability_of_each_node(property: &mut PropertyRunner<S
     let steps = prop_oneof![some_of(3, 0, 3).prop_map(set_unavailable), Just(present())];
     property
         .cases(16)
-        .forall(numbered(after(vec![ring(3, 2, 2, 3)], steps, 6)), matches_reference)
+        .forall(
+            numbered(after(vec![ring(N(3), R(2), W(2), Present(3))], steps, 6)),
+            matches_reference,
+        )
         .and_then(|| property.every(numbered_list(fixed.collect()), matches_reference))
 }
 
 /// R15: each write of a key has a greater version than all earlier ones, even those on unavailable
 /// nodes.
 pub fn leaderless_write_increases_the_version(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed = unusual_writes(&[ring(1, 1, 1, 1), store_keys(253)], store, &[], held_version);
+    let mut fixed = unusual_writes(
+        &[ring(N(1), R(1), W(1), Present(1)), store_keys(ALMOST_A_BYTE)],
+        store,
+        &[],
+        held_version,
+    );
     fixed.push(vec![
-        ring(3, 3, 1, 2),
+        ring(N(3), R(3), W(1), Present(2)),
         leave(1),
-        store(0),
-        store(0),
-        held_version(0),
+        store(KEY),
+        store(KEY),
+        held_version(KEY),
         set_unavailable(vec![0, 1]),
-        store(0),
+        store(KEY),
         join_ring(2),
-        store(0),
-        held_version(0),
+        store(KEY),
+        held_version(KEY),
     ]);
-    let steps = prop_oneof![2 => Just(store(0)), 1 => Just(held_version(0))];
+    let steps = prop_oneof![2 => Just(store(KEY)), 1 => Just(held_version(KEY))];
     let script = with_outages((3, 2, 2), 2, steps);
     property
         .cases(64)
-        .forall(with_suffix(numbered(script), &[held_version(0)]), versions_increase)
+        .forall(with_suffix(numbered(script), &[held_version(KEY)]), versions_increase)
         .and_then(|| property.every(numbered_list(fixed), versions_increase))
 }
 
 /// Returns reads of unusual values, and reads that share only one node with the write.
 pub fn quorum_reads() -> Vec<Vec<Step>> {
-    let mut scripts = unusual_writes(&[ring(3, 2, 2, 3)], store, &[], load);
+    let mut scripts = unusual_writes(&[ring(N(3), R(2), W(2), Present(3))], store, &[], load);
     scripts.extend(
         [(1, 1, 1), (3, 1, 3), (5, 5, 1), (5, 2, 4), (20, 18, 3)].map(|(n, r, w)| {
-            [ring(n, r, w, w), store(0)]
+            [ring(N(n), R(r), W(w), Present(w)), store(KEY)]
                 .into_iter()
                 .chain((w..n).map(join_ring))
-                .chain([set_unavailable((0..n - r).collect()), load(0), load(1)])
+                .chain([set_unavailable((0..n - r).collect()), load(KEY), load(OTHER_KEY)])
                 .collect()
         }),
     );
@@ -174,7 +189,7 @@ pub fn quorum_reads() -> Vec<Vec<Step>> {
 /// R16: if writes reach `W` nodes and `R` are available, `read` returns the last accepted write.
 pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = quorums().prop_flat_map(|(n, r, w)| {
-        let steps = prop_oneof![2 => Just(store(0)), 1 => Just(load(0))];
+        let steps = prop_oneof![2 => Just(store(KEY)), 1 => Just(load(KEY))];
         with_outages((n, r, w), n - r.max(w), steps)
     });
     property
@@ -186,16 +201,16 @@ pub fn quorum_read_returns_the_last_quorum_write(property: &mut PropertyRunner<S
 /// R16: `read` returns a value only if at least `R` nodes are available.
 pub fn read_fails_with_fewer_than_r_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![vec![
-        ring(3, 3, 1, 2),
-        store(0),
-        load(0),
+        ring(N(3), R(3), W(1), Present(2)),
+        store(KEY),
+        load(KEY),
         join_ring(2),
-        load(0),
+        load(KEY),
         leave(0),
-        load(0),
+        load(KEY),
     ]];
     let script = (3..6_u16).prop_flat_map(|n| {
-        let steps = prop_oneof![1 => Just(store(0)), 2 => Just(load(0))];
+        let steps = prop_oneof![1 => Just(store(KEY)), 2 => Just(load(KEY))];
         with_outages((n, n, 1), n - 1, steps)
     });
     property

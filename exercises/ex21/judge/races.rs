@@ -14,9 +14,9 @@ use crate::judge::{Case, UNUSED};
 pub fn concurrent_calls_keep_one_leader_and_equal_copies(property: &mut PropertyRunner<Script>) -> Verdict {
     use LeaderOp::{Elect, Join, Read, Remove, Write};
     let (none, one, all) = (Mode::Asynchronous, Mode::SemiSynchronous(1), Mode::Synchronous);
-    let setup = |mode| vec![single_leader(mode, vec![5, 10]), with(put(0), "v1"), wait(100)];
+    let setup = |mode| vec![single_leader(mode, vec![5, 10]), with(put(KEY), "v1"), wait(100)];
     let race = |a, b| race_leader(a, b, Schedule::default());
-    let ending = [wait(1_000), replica_sizes(), copies(0)];
+    let ending = [wait(1_000), replica_sizes(), copies(KEY)];
     let with_leader = [
         (none, Write(1), Write(2)),
         (all, Write(1), Write(2)),
@@ -27,7 +27,7 @@ pub fn concurrent_calls_keep_one_leader_and_equal_copies(property: &mut Property
     ]
     .map(|(mode, a, b)| [&setup(mode)[..], &[race(a, b), leaders()], &ending].concat());
     let without_leader = [Elect, Join(3), Remove(2)].map(|other| {
-        let middle = [remove_node(0), race(Elect, other), leaders(), elect()];
+        let middle = [remove_node(FIRST_LEADER), race(Elect, other), leaders(), elect()];
         [&setup(all)[..], &middle, &ending].concat()
     });
     property
@@ -42,11 +42,11 @@ pub fn concurrent_replication_loses_no_write(property: &mut PropertyRunner<Scrip
     let script = |(a, b)| {
         vec![
             regions(Resolver::LastWrite, 2),
-            with(put_at(0, 0), "v1"),
+            with(put_at(0, KEY), "v1"),
             race_regions(a, b, Schedule::default()),
             replicate(),
             leader_sizes(),
-            views(0),
+            views(KEY),
         ]
     };
     let pairs = [
@@ -63,12 +63,12 @@ pub fn concurrent_replication_loses_no_write(property: &mut PropertyRunner<Scrip
 /// `W` nodes.
 pub fn concurrent_calls_keep_a_write_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     use RingOp::{Read, Recover, Repair, Write};
-    let write = |value| with(store(0), value);
+    let write = |value| with(store(KEY), value);
     // With W = N, one node that goes back to an older value breaks the quorum.
-    let healthy = [ring(2, 1, 2, 2), write("v1")];
-    let hinted = [ring(2, 1, 2, 2), leave(1), write("v1")];
+    let healthy = [ring(N(2), R(1), W(2), Present(2)), write("v1")];
+    let hinted = [ring(N(2), R(1), W(2), Present(2)), leave(1), write("v1")];
     let stale = [
-        ring(3, 2, 2, 3),
+        ring(N(3), R(2), W(2), Present(3)),
         write("v1"),
         leave(2),
         write("v2"),
@@ -76,7 +76,7 @@ pub fn concurrent_calls_keep_a_write_quorum(property: &mut PropertyRunner<Script
         leave(0),
     ];
     let script = |(setup, a, b): (&[Step], _, _)| {
-        let ending = [set_unavailable(Vec::new()), load(UNUSED), held(0)];
+        let ending = [set_unavailable(Vec::new()), load(UNUSED), held(KEY)];
         [setup, &[race_ring(a, b, Schedule::default())], &ending].concat()
     };
     let cases = [

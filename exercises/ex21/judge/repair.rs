@@ -15,9 +15,15 @@ fn writing() -> impl Strategy<Value = Step> {
 
 /// R19: after a read, every available node has the value that was returned.
 pub fn read_repair_updates_stale_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [3, 5].map(|n| stale_node(n, 2, &[load(0), held(0)]));
+    let fixed = [3, 5].map(|n| stale_node(n, 2, &[load(KEY), held(KEY)]));
     let script = quorums().prop_flat_map(|(n, r, w)| with_outages((n, r, w), n - w, writing()));
-    let ending = [set_unavailable(Vec::new()), load(0), held(0), load(1), held(1)];
+    let ending = [
+        set_unavailable(Vec::new()),
+        load(KEY),
+        held(KEY),
+        load(OTHER_KEY),
+        held(OTHER_KEY),
+    ];
     property
         .cases(64)
         .forall(with_suffix(numbered(script), &ending), matches_if_strict)
@@ -27,18 +33,19 @@ pub fn read_repair_updates_stale_nodes(property: &mut PropertyRunner<Script>) ->
 /// R19: a read gives the value to nodes that never had the key, too.
 pub fn read_repair_updates_nodes_without_the_key(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![vec![
-        ring(5, 4, 2, 2),
-        store(0),
+        ring(N(5), R(4), W(2), Present(2)),
+        store(KEY),
         join_ring(2),
         join_ring(3),
-        load(0),
-        held(0),
+        load(KEY),
+        held(KEY),
         join_ring(4),
-        load(0),
-        held(0),
+        load(KEY),
+        held(KEY),
     ]];
-    let script = after(vec![ring(3, 2, 2, 2)], writing(), 4).prop_map(|script| [script, vec![join_ring(2)]].concat());
-    let ending = [load(0), held(0), load(1), held(1)];
+    let script = after(vec![ring(N(3), R(2), W(2), Present(2))], writing(), 4)
+        .prop_map(|script| [script, vec![join_ring(2)]].concat());
+    let ending = [load(KEY), held(KEY), load(OTHER_KEY), held(OTHER_KEY)];
     property
         .cases(16)
         .forall(with_suffix(numbered(script), &ending), matches_reference)
@@ -48,13 +55,13 @@ pub fn read_repair_updates_nodes_without_the_key(property: &mut PropertyRunner<S
 /// R20: after `anti_entropy`, every available node has the latest value that any of them held for
 /// each key.
 pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut fixed = [3, 5].map(|n| stale_node(n, n, &[repair(), held(0)])).concat();
+    let mut fixed = [3, 5].map(|n| stale_node(n, n, &[repair(), held(KEY)])).concat();
     fixed.push(vec![
-        ring(3, 3, 1, 1),
-        store(0),
+        ring(N(3), R(3), W(1), Present(1)),
+        store(KEY),
         leave(0),
         join_ring(1),
-        store(1),
+        store(OTHER_KEY),
         leave(1),
         join_ring(2),
         store(2),
@@ -64,32 +71,33 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
         ring_sizes(),
     ]);
     fixed.push(vec![
-        ring(3, 3, 1, 1),
-        store(0),
+        ring(N(3), R(3), W(1), Present(1)),
+        store(KEY),
         repair(),
         join_ring(1),
         leave(1),
         repair(),
         recover(1),
         repair(),
-        held(0),
+        held(KEY),
     ]);
     fixed.push(vec![
-        ring(2, 2, 1, 1),
-        store_keys(1_025),
+        ring(N(2), R(2), W(1), Present(1)),
+        store_keys(MANY_KEYS),
         join_ring(1),
         repair(),
         ring_sizes(),
     ]);
     let writing = || (0..4_u16).prop_map(store);
     let outages = quorums().prop_flat_map(move |(n, r, w)| with_outages((n, r, w), n - w, writing()));
-    let newcomer = after(vec![ring(3, 2, 2, 2)], writing(), 6).prop_map(|script| [script, vec![join_ring(2)]].concat());
+    let newcomer = after(vec![ring(N(3), R(2), W(2), Present(2))], writing(), 6)
+        .prop_map(|script| [script, vec![join_ring(2)]].concat());
     let script = prop_oneof![3 => outages, 1 => newcomer];
     let ending = [
         set_unavailable(Vec::new()),
         repair(),
-        held(0),
-        held(1),
+        held(KEY),
+        held(OTHER_KEY),
         held(2),
         held(3),
     ];
@@ -104,30 +112,30 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
 pub fn unavailable_nodes_are_not_written_or_repaired(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![
         vec![
-            ring(3, 2, 2, 3),
-            store(0),
+            ring(N(3), R(2), W(2), Present(3)),
+            store(KEY),
             leave(0),
-            store(0),
-            load(0),
+            store(KEY),
+            load(KEY),
             repair(),
-            held(0),
+            held(KEY),
         ],
         vec![
-            ring(3, 2, 2, 3),
+            ring(N(3), R(2), W(2), Present(3)),
             set_unavailable(vec![1, 2]),
-            store(0),
+            store(KEY),
             set_unavailable(vec![0]),
             repair(),
-            held(0),
+            held(KEY),
         ],
     ];
     let steps = prop_oneof![
-        2 => Just(store(0)),
-        1 => Just(load(0)),
+        2 => Just(store(KEY)),
+        1 => Just(load(KEY)),
         1 => Just(repair()),
-        2 => Just(held(0)),
+        2 => Just(held(KEY)),
     ];
-    let beginning = vec![ring(3, 2, 2, 3), leave(2)];
+    let beginning = vec![ring(N(3), R(2), W(2), Present(3)), leave(2)];
     property
         .cases(32)
         .forall(numbered(after(beginning, steps, 10)), matches_reference)
@@ -144,11 +152,11 @@ pub fn stale_node(n: u16, r: u16, ending: &[Step]) -> Vec<Vec<Step>> {
             let others = (0..n).filter(|node| *node != holder).collect();
             // The padding puts the two versions on either side of 10.
             let setup = [
-                ring(n, r, n - 1, n),
+                ring(N(n), R(r), W(n - 1), Present(n)),
                 store_keys(8),
-                with(store(0), old),
+                with(store(KEY), old),
                 set_unavailable(others),
-                with(store(0), new),
+                with(store(KEY), new),
                 set_unavailable(vec![stale]),
                 set_unavailable(vec![holder]),
             ];

@@ -11,6 +11,41 @@ use crate::judge::Case;
 /// The placeholder that [`number_values`] replaces.
 const NEXT: &str = "next";
 
+/// The keys of most scripts.
+pub const KEY: Slot = 0;
+pub const OTHER_KEY: Slot = 1;
+
+/// The key of a burst. Scripts never read it, and the models ignore it.
+pub const BUSY_KEY: Slot = 2;
+
+/// A number of keys that exceeds common batch sizes.
+pub const MANY_KEYS: Slot = 1_025;
+
+/// A number of writes after which the next few overflow a version of one byte.
+pub const ALMOST_A_BYTE: Slot = 253;
+
+/// The node that leads a cluster from [`single_leader`].
+pub const FIRST_LEADER: Slot = 0;
+
+/// Lags in milliseconds.
+pub const FAST: u32 = 25;
+pub const SLOW: u32 = 525;
+pub const VERY_SLOW: u32 = 4_525;
+pub const OVER_A_MINUTE: u32 = 70_000;
+
+/// The size of a leaderless cluster.
+pub struct N(pub u16);
+/// Its read quorum.
+pub struct R(pub u16);
+/// Its write quorum.
+pub struct W(pub u16);
+/// The number of nodes that it starts with.
+pub struct Present(pub u16);
+
+pub fn ring(N(n): N, R(r): R, W(w): W, Present(nodes): Present) -> Step {
+    steps::ring(n, r, w, nodes)
+}
+
 pub fn put(key: Slot) -> Step {
     steps::put(key, NEXT.into())
 }

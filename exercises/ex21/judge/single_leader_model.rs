@@ -36,7 +36,10 @@ pub fn require_writes(property: &mut PropertyRunner<Script>) -> Verdict {
 
 /// Helper: checks that a cluster stores a write in each mode after it has replaced its leader.
 pub fn require_failover(property: &mut PropertyRunner<Script>) -> Verdict {
-    require_last_write(property, &[with(put(0), "v1"), wait(100), remove_node(0), elect()])
+    require_last_write(
+        property,
+        &[with(put(KEY), "v1"), wait(100), remove_node(FIRST_LEADER), elect()],
+    )
 }
 
 fn require_last_write(property: &mut PropertyRunner<Script>, steps: &[Step]) -> Verdict {
@@ -45,7 +48,7 @@ fn require_last_write(property: &mut PropertyRunner<Script>, steps: &[Step]) -> 
         let script = [
             &[single_leader(mode, vec![5; 4])][..],
             steps,
-            &[with(put(0), "v2"), get(0)],
+            &[with(put(KEY), "v2"), get(KEY)],
         ]
         .concat();
         let progress = Progress::new(
@@ -55,6 +58,21 @@ fn require_last_write(property: &mut PropertyRunner<Script>, steps: &[Step]) -> 
         );
         property.require_progress(verdict, progress)
     })
+}
+
+/// Returns calls that a single-leader cluster must refuse: without nodes, without a leader, and
+/// with too few followers.
+pub fn refusals() -> Vec<Step> {
+    let write = || with(put(KEY), "v1");
+    vec![
+        empty_cluster(Mode::SemiSynchronous(2)),
+        elect(),
+        write(),
+        get(KEY),
+        join(0, 0),
+        elect(),
+        write(),
+    ]
 }
 
 /// Returns the number of followers that must confirm a write.

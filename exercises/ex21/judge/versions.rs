@@ -39,14 +39,14 @@ pub fn versions_increase(case: &Case<'_>) -> Result<(), Violation> {
 /// R3: each write of a key has a larger version than the one before.
 pub fn leader_write_increases_the_version(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = unusual_writes(
-        &[single_leader(Mode::Asynchronous, vec![25]), put_keys(253)],
+        &[single_leader(Mode::Asynchronous, vec![FAST]), put_keys(ALMOST_A_BYTE)],
         put,
         &[],
         version,
     );
     let key = || 0..2_u16;
     let steps = prop_oneof![1 => key().prop_map(put), 1 => key().prop_map(version)];
-    let beginning = vec![single_leader(Mode::Synchronous, vec![25])];
+    let beginning = vec![single_leader(Mode::Synchronous, vec![FAST])];
     property
         .cases(48)
         .forall(numbered(after(beginning, steps, 12)), versions_increase)
@@ -55,24 +55,28 @@ pub fn leader_write_increases_the_version(property: &mut PropertyRunner<Script>)
 
 /// R3: a delayed write does not replace a newer one.
 pub fn delayed_write_does_not_overwrite_a_newer_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [vec![put(0)], vec![put(0), put(1), join(2, 525), set_lag(2, 0)]].map(|writes| {
+    let fixed = [
+        vec![put(KEY)],
+        vec![put(KEY), put(OTHER_KEY), join(2, SLOW), set_lag(2, 0)],
+    ]
+    .map(|writes| {
         [
-            vec![single_leader(Mode::Asynchronous, vec![525])],
+            vec![single_leader(Mode::Asynchronous, vec![SLOW])],
             writes,
-            vec![set_lag(1, 0), put(0), wait(LONG), copies(0), copies(1)],
+            vec![set_lag(1, 0), put(KEY), wait(LONG), copies(KEY), copies(OTHER_KEY)],
         ]
         .concat()
     });
     let steps = prop_oneof![
-        3 => Just(put(0)),
+        3 => Just(put(KEY)),
         2 => (1..3_u16, 0..10_u32).prop_map(|(node, lag)| set_lag(node, 25 + 50 * lag)),
         1 => (1..4_u32).prop_map(|some| wait(50 * some)),
     ];
-    let beginning = vec![single_leader(Mode::Asynchronous, vec![525, 25]), put(0)];
+    let beginning = vec![single_leader(Mode::Asynchronous, vec![SLOW, FAST]), put(KEY)];
     property
         .cases(64)
         .forall(
-            with_suffix(numbered(after(beginning, steps, 10)), &[wait(LONG), copies(0)]),
+            with_suffix(numbered(after(beginning, steps, 10)), &[wait(LONG), copies(KEY)]),
             keeps_confirmed_writes,
         )
         .and_then(|| property.every(numbered_list(fixed.into()), keeps_confirmed_writes))
@@ -81,7 +85,7 @@ pub fn delayed_write_does_not_overwrite_a_newer_value(property: &mut PropertyRun
 
 /// R8: `read_from_leader` returns the last accepted write of the key.
 pub fn read_from_leader_returns_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let setup = [single_leader(Mode::Asynchronous, vec![25]), put_keys(253)];
+    let setup = [single_leader(Mode::Asynchronous, vec![FAST]), put_keys(ALMOST_A_BYTE)];
     let fixed = unusual_writes(&setup, put, &[], get);
     let key = || 0..3_u16;
     let steps = prop_oneof![1 => key().prop_map(put), 1 => key().prop_map(get)];
