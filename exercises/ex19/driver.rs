@@ -252,6 +252,10 @@ impl Telemetry for Driver {
         self.meters.percentile(meter, &histogram, p)
     }
 
+    fn count_recorded(&mut self, count: u32) -> usize {
+        self.meters.count_recorded(count)
+    }
+
     fn record_many(&mut self, count: u16) {
         for n in (1..=count).rev() {
             self.meters.record(0, "a", n.into());
@@ -274,8 +278,16 @@ impl Telemetry for Driver {
         exports::export_after_errors(errors)
     }
 
-    fn exported_copies(&mut self) -> Vec<(bool, Vec<(String, String)>)> {
-        exports::exported_copies()
+    fn exported_copies(&mut self, others: u16) -> Vec<(bool, Vec<(String, String)>)> {
+        exports::exported_copies(others)
+    }
+
+    fn exported_burst(&mut self, spans: u32) -> usize {
+        exports::exported_burst(spans)
+    }
+
+    fn exported_beside_failure(&mut self, spans: u16) -> [usize; 2] {
+        exports::exported_beside_failure(spans)
     }
 
     fn race_ids(&mut self, schedule: Schedule) -> Raced<(String, String)> {

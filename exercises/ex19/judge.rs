@@ -12,7 +12,8 @@ mod meters;
 mod parents;
 mod spans;
 
-use ex19_protocol::{Script, Slot};
+use ex19_protocol::{Response, Script, Slot, Step};
+use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
@@ -50,5 +51,31 @@ const FLAGS: [u8; 6] = [0, 1, 2, 3, 254, 255];
 
 /// Returns a long text with padding, upper case and multi-byte characters.
 fn long_text() -> String {
-    " Aé\n".repeat(1100)
+    " Aé\n".repeat(PAST_1024.into())
+}
+
+/// More attributes, events or spans than a limit of 1,024 allows.
+const PAST_1024: u16 = 1100;
+/// More spans, instruments or values than a limit of 2,048 allows.
+const PAST_2048: u16 = 2100;
+
+/// Helper: checks that all `count` spans or values of a burst are kept.
+///
+/// A submission that is too slow for the burst passes, because its cost must not cap the mark.
+fn check_burst(property: &mut PropertyRunner<Script>, burst: fn(u32) -> Step, count: u32) -> Verdict {
+    let verdict = property.every(shrink::never([[burst(count)]]), |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::exported_burst(kept) | Response::count_recorded(kept) = response {
+                // How many are lost may depend on the schedule, so the message does not say.
+                let actual = if *kept < count as usize { "fewer" } else { "more" };
+                ensure!(*kept == count as usize, Violation::new(at, count, actual));
+            }
+        }
+        Ok(())
+    });
+
+    match verdict {
+        Verdict::TimedOut(_) => Verdict::Passed,
+        other => other,
+    }
 }

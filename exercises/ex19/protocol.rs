@@ -310,7 +310,13 @@ runner::protocol! {
         fn exported_contents(about: Record) -> Vec<(Record, bool)> => "span.end(); // with {about:?}; (exported contents, name, IDs and times are intact)";
         /// For each export of one span, returns whether it has the span's name and IDs, and its
         /// attributes.
-        fn exported_copies() -> Vec<(bool, Vec<(String, String)>)> => "span.set_attribute(\"user\", \"x\"); span.end(); provider.force_flush(); // each export: (has the same name and IDs, attributes)";
+        fn exported_copies(others: u16) -> Vec<(bool, Vec<(String, String)>)> => "span.set_attribute(\"user\", \"x\"); /* and {others} others */ span.end(); provider.force_flush(); // each export: (has the same name and IDs, attributes)";
+        /// Ends many spans while an exporter that runs on another thread lags. Returns how many it
+        /// has after a flush.
+        fn exported_burst(spans: u32) -> usize => "tracer.start(\"n\").end(); /* {spans} spans, while the exporter lags */ provider.force_flush(); exporter.names().len()";
+        /// Ends spans and drops the provider. Returns how many spans the two exporters have, between
+        /// which a third one fails.
+        fn exported_beside_failure(spans: u16) -> [usize; 2] => "/* exporters that work: [true, false, true] */ tracer.start(\"n\").end(); /* {spans} spans */ drop(provider); [exporter0.names().len(), exporter2.names().len()]";
         /// Makes calls on two threads. A thread that flushes returns the names that the first
         /// exporter then has.
         fn race_exports(a: ExportCall, b: ExportCall, schedule: Schedule) -> Raced<Vec<String>> => "race(|| {a}, || {b}) // exporter0.names() after each flush";
@@ -359,6 +365,8 @@ runner::protocol! {
         fn percentile(meter: Slot, histogram: String, p: f64) -> Option<f64> => "meter{meter}.histogram({histogram:?}).percentile({p:?}).await";
         /// Records the values from `count` down to 1.
         fn record_many(count: u16) => "for n in (1..={count}).rev() {{ meter0.histogram(\"a\").record(n as f64).await; }}";
+        /// Records many rising values, and returns how many the histogram has.
+        fn count_recorded(count: u32) -> usize => "let h = meter0.histogram(\"a\"); for n in 0..{count} {{ h.record(n as f64).await; }} h.values().await.len()";
         /// Records in one histogram on two threads.
         fn race_records(a: f64, b: f64, schedule: Schedule) -> Raced<()> => "race(|| meter0.histogram(\"a\").record({a:?}), || meter0.histogram(\"a\").record({b:?}));";
         /// Records a value while another thread computes a percentile.

@@ -5,7 +5,8 @@ use ex19::{ExportError, JaegerExporter, OtlpExporter, Span, SpanExporter, Tracer
 use ex19_protocol::{ExportCall, Record, name};
 use runner::schedule::{self, Raced, Schedule};
 use runner::sorting::sort;
-use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
+use std::mem;
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
@@ -154,7 +155,7 @@ fn essentials(span: &Span) -> (String, Vec<(String, String)>) {
     (format!("{ids:?}"), spans::attributes(span))
 }
 
-pub(super) fn exported_copies() -> Vec<(bool, Vec<(String, String)>)> {
+pub(super) fn exported_copies(others: u16) -> Vec<(bool, Vec<(String, String)>)> {
     let kept = Arc::new(Kept::default());
     let sink = Sink {
         kept: Arc::clone(&kept),
@@ -164,6 +165,9 @@ pub(super) fn exported_copies() -> Vec<(bool, Vec<(String, String)>)> {
     let provider = TracerProvider::builder().with_exporter(sink).build();
     let mut span = provider.tracer("t").start_with_context("work", &headers::caller(1));
     span.set_attribute("user", "x");
+    for number in 0..others {
+        span.set_attribute(&format!("key-{number}"), "x");
+    }
     span.end();
     provider.force_flush();
     let (expected, _) = essentials(&span);
@@ -227,6 +231,55 @@ pub(super) fn exported_on_drop(spans: u16, flushed: u16) -> Vec<String> {
     }
     drop(provider);
     kept.names()
+}
+
+pub(super) fn exported_beside_failure(spans: u16) -> [usize; 2] {
+    let [first, failing, last] = [true, false, true].map(sink);
+    let kept = [&first, &last].map(|sink| Arc::clone(&sink.kept));
+    let provider = TracerProvider::builder()
+        .with_exporter(first)
+        .with_exporter(failing)
+        .with_exporter(last)
+        .build();
+
+    for _ in 0..spans {
+        provider.tracer("t").start("n").end();
+    }
+    drop(provider);
+    kept.map(|kept| kept.all().len())
+}
+
+/// How often a lagging exporter gives way to a thread that waits for it, before it stops lagging.
+const STALLS: u32 = 16;
+
+pub(super) fn exported_burst(spans: u32) -> usize {
+    let ending_thread = thread::current().id();
+    let ended = Arc::new(AtomicU32::new(0));
+    let progress = Arc::clone(&ended);
+    let stalls = AtomicU32::new(0);
+
+    // The exporter waits while spans keep ending, so that a queue in front of it fills up. If they
+    // stop, `end` may be waiting for room in that queue, which is correct.
+    let (provider, kept) = hooked(move || {
+        let mut seen = progress.load(SeqCst);
+        while thread::current().id() != ending_thread && seen < spans && stalls.load(SeqCst) < STALLS {
+            thread::sleep(HOLD);
+            let before = mem::replace(&mut seen, progress.load(SeqCst));
+            if seen == before {
+                stalls.fetch_add(1, SeqCst);
+                break;
+            }
+        }
+        true
+    });
+
+    let tracer = provider.tracer("t");
+    for _ in 0..spans {
+        tracer.start("n").end();
+        ended.fetch_add(1, SeqCst);
+    }
+    provider.force_flush();
+    kept.all().len()
 }
 
 /// How long the slow exporter blocks. A correct flush waits for it, whatever the load.

@@ -74,6 +74,16 @@ impl Meters {
         values
     }
 
+    pub(super) fn count_recorded(&mut self, count: u32) -> usize {
+        let histogram = self.histogram(0, "a");
+        self.runtime().block_on(async {
+            for value in 0..count {
+                histogram.record(value.into()).await;
+            }
+            histogram.values().await.len()
+        })
+    }
+
     pub(super) fn percentile(&mut self, m: Slot, h: &str, p: f64) -> Option<f64> {
         let histogram = self.histogram(m, h);
         self.runtime().block_on(async { histogram.percentile(p).await })

@@ -1,10 +1,15 @@
 //! Checks of span export.
 
-use crate::judge::{FLAGS, flags, long_text, one_of, slot};
+use crate::judge::{FLAGS, PAST_1024, PAST_2048, check_burst, flags, long_text, one_of, slot};
 use ex19_protocol::{ExportCall, KEYS, Operation, Record, Response, Script, Status, Step, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::btree_map, collection::vec, prelude::*};
 use runner::schedule::Schedule;
+
+/// More spans than a queue of 10,000, 16,384 or 32,768 holds.
+const BURST: u32 = 34_000;
+/// More attributes or events than the 128 of `opentelemetry_sdk`, and than a `u8` counts.
+const PAST_U8: u16 = 300;
 
 /// Generates starts and ends of spans. Some spans end twice, and some never.
 fn lifecycles() -> impl Strategy<Value = Vec<Step>> {
@@ -25,7 +30,7 @@ pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> V
         .and_then(|| {
             let scripts = vec![
                 vec![start(0), end(0), exported(0), end(0), exported(0)],
-                vec![exported_copies()],
+                vec![exported_copies(0)],
                 vec![two_providers()],
                 vec![exported_after(vec![
                     Operation::Start(0),
@@ -37,9 +42,13 @@ pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> V
             property.every(scripts, matches_reference)
         })
         .and_then(|| {
-            let script = [vec![[start(0), end(0)]; 2100].concat(), vec![exported(0)]].concat();
-            property.every(shrink::never([&script]), matches_reference)
+            let batches = [vec![[start(0), end(0)]; PAST_2048.into()].concat(), vec![exported(0)]].concat();
+            property.every(
+                shrink::never([batches, vec![exported_copies(PAST_U8)]]),
+                matches_reference,
+            )
         })
+        .and_then(|| check_burst(property, exported_burst, BURST))
 }
 
 /// R8: an export error affects neither other exporters nor later spans.
@@ -85,11 +94,11 @@ pub fn exported_spans_are_complete(property: &mut PropertyRunner<Script>) -> Ver
         .forall(scripts_with_contents, matches_reference)
         .and_then(|| {
             let large = exported_contents(Record {
-                attributes: (0..300)
+                attributes: (0..PAST_U8)
                     .map(|n| (format!("key-{n}"), n.to_string()))
                     .chain([("user".into(), long_text())])
                     .collect(),
-                events: (0..300).map(|n| n.to_string()).collect(),
+                events: (0..PAST_U8).map(|n| n.to_string()).collect(),
                 status: Status::Error(long_text()),
             });
             let unsampled = [
@@ -184,8 +193,12 @@ fn check_flushes(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn dropping_the_provider_exports_every_ended_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..6_u16, 0..6_u16).prop_map(|(spans, flushed)| vec![exported_on_drop(spans, flushed)]);
     property.cases(16).forall(script, matches_reference).and_then(|| {
-        let script = [exported_on_drop(1100, 3)];
-        property.every(shrink::never([&script]), matches_reference)
+        let scripts = [
+            exported_on_drop(PAST_1024, 3),
+            exported_beside_failure(1),
+            exported_beside_failure(PAST_1024),
+        ];
+        property.every(shrink::never(scripts.map(|step| [step])), matches_reference)
     })
 }
 
@@ -196,14 +209,12 @@ pub fn exporters_accept_any_batch(property: &mut PropertyRunner<Script>) -> Verd
         .flat_map(|spans| [vec![otlp(spans)], vec![jaeger(spans)]]);
     property.every(scripts, matches_reference).and_then(|| {
         // Not compared with the reference, which would print every span.
-        property.every(shrink::never([[otlp(1030), jaeger(1030)]]), |case| {
-            match case
-                .steps()
-                .find(|(_, _, seen)| matches!(seen, Response::otlp(false) | Response::jaeger(false)))
-            {
-                Some((at, _, _)) => Err(Violation::wrong_value(at, true, false)),
-                None => Ok(()),
-            }
+        property.every(shrink::never([[otlp(PAST_1024), jaeger(PAST_1024)]]), |case| match case
+            .steps()
+            .find(|(_, _, seen)| matches!(seen, Response::otlp(false) | Response::jaeger(false)))
+        {
+            Some((at, _, _)) => Err(Violation::wrong_value(at, true, false)),
+            None => Ok(()),
         })
     })
 }

@@ -6,6 +6,9 @@ use ex19_protocol::{CALLER, Context, Response, Script, Step, caller_state, steps
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
+/// The length of a `traceparent` of version 00, in bytes.
+const LENGTH: usize = 55;
+
 /// `tracestate` lists that are valid in both levels of the standard, and that need no
 /// normalization.
 const STATES: [&str; 7] = [
@@ -162,7 +165,7 @@ pub fn extract_rejects_malformed_fields(property: &mut PropertyRunner<Script>) -
         // Replaces each byte in turn, keeping the length.
         let mut script = read(example("ff"));
         for bad in ["A", "g", "+", "_", "-", "é"] {
-            for at in 0..=55 - bad.len() {
+            for at in 0..=LENGTH - bad.len() {
                 let mut header = example("00");
                 header.replace_range(at..at + bad.len(), bad);
                 script.extend(read(header));
@@ -187,14 +190,14 @@ pub fn extract_rejects_a_wrong_number_of_fields(property: &mut PropertyRunner<Sc
     });
     let more = one_of(&["-what-the-future-will-be-like", "-00", ".", "0", "-é"]);
     let beyond = (fields(), more).prop_map(|(fields, more)| fields.join("-") + &more);
-    let cut = (fields(), 0..55_usize).prop_map(|(fields, keep)| fields.join("-")[..keep].to_owned());
+    let cut = (fields(), 0..LENGTH).prop_map(|(fields, keep)| fields.join("-")[..keep].to_owned());
     // The lengths around 55 bytes are those where cutting by bytes goes wrong.
     let garbage = vec(one_of(&["a", "0", "é", "🦀", ".", "f"]), 0..60).prop_map(|parts| parts.concat());
     let texts = prop_oneof![without, beyond, cut, garbage];
     let verdict = property.cases(96).forall(texts.prop_map(read), matches_reference);
     require_acceptance(property, verdict).and_then(|| {
         let good = example("00");
-        let cut = (0..55).flat_map(|keep| [good[..keep].to_owned(), format!("{}é", &good[..keep])]);
+        let cut = (0..LENGTH).flat_map(|keep| [good[..keep].to_owned(), format!("{}é", &good[..keep])]);
         let other = [
             format!("{good}-"),
             format!("-{good}"),
@@ -255,15 +258,15 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
     let header = prop_oneof![fields().prop_map(|fields| fields.join("-")), spoiled];
     let script = (contexts(), header).prop_map(|(context, header)| [vec![inject(context)], read(header)].concat());
     let good = example("00");
-    let cut = (0..55).flat_map(|keep| {
+    let cut = (0..LENGTH).flat_map(|keep| {
         [
             good[..keep].to_owned(),
             format!("{}é{}", &good[..keep], &good[keep + 1..]),
         ]
     });
-    let wide = (0..54).map(|at| format!("{}é{}", &good[..at], &good[at + 2..]));
+    let wide = (0..LENGTH - 1).map(|at| format!("{}é{}", &good[..at], &good[at + 2..]));
     let zero = [CALLER.0, CALLER.1].map(|id| good.replace(id, &"0".repeat(id.len())));
-    let usual = ["00", "01"].map(|flags| read(format!("{}{flags}", &good[..53])));
+    let usual = ["00", "01"].map(|flags| read(format!("{}{flags}", &good[..LENGTH - 2])));
     property
         .cases(64)
         .forall(script, is_not_corrupted)

@@ -6,6 +6,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use runner::schedule::Schedule;
 use std::collections::BTreeSet;
 
+/// More IDs than a pool of 4,096 holds.
+const PAST_A_POOL: u16 = 4200;
+
 type Mismatch = (String, &'static str);
 
 /// Checks samples of trace and span IDs. The predicate gets the number of digits and returns the
@@ -18,7 +21,7 @@ fn check_samples(
     let scripts = vec![
         vec![trace_ids(4, each)],
         vec![span_ids(4, each)],
-        vec![span_ids(1, 4200)],
+        vec![span_ids(1, PAST_A_POOL)],
     ];
     property.every(scripts, |case: &Case<'_, Script>| {
         for (at, _, seen) in case.steps() {

@@ -6,6 +6,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
+/// More layers than a mask of 64 bits holds.
+const MANY_LAYERS: u8 = 70;
+
 /// Generates a step that creates a span with `Span::new` or `info_span!`, or ends one. Slots start
 /// at `first`.
 fn lifecycles(first: Slot) -> impl Strategy<Value = Step> {
@@ -26,7 +29,13 @@ pub fn each_layer_is_notified_once_per_span(property: &mut PropertyRunner<Script
     property.cases(64).forall(script, matches_reference).and_then(|| {
         let scripts = vec![
             vec![layer_sees_child()],
-            vec![watch(70), make(0), end(0), layer_calls(0), layer_calls(69)],
+            vec![
+                watch(MANY_LAYERS),
+                make(0),
+                end(0),
+                layer_calls(0),
+                layer_calls(MANY_LAYERS - 1),
+            ],
         ];
         property.every(scripts, matches_reference)
     })

@@ -1,5 +1,6 @@
 //! Counters and histograms.
 
+use crate::judge::{PAST_2048, check_burst};
 use ex19_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::generators::related_names;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
@@ -7,6 +8,9 @@ use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
+
+/// More values than a histogram of 65,536 or 100,000 keeps.
+const BURST: u32 = 110_000;
 
 /// Generates a meter and an instrument name from small sets, so that steps often reuse them.
 fn instrument() -> impl Strategy<Value = (Slot, String)> {
@@ -49,8 +53,8 @@ pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
         })
         .and_then(|| {
             let script = [
-                (0..2100).map(|n| add(0, n.to_string(), 1)).collect(),
-                vec![count(0, "0".into()), count(0, "2099".into())],
+                (0..PAST_2048).map(|n| add(0, n.to_string(), 1)).collect(),
+                vec![count(0, "0".into()), count(0, (PAST_2048 - 1).to_string())],
             ]
             .concat();
             property.every(shrink::never([&script]), matches_reference)
@@ -113,10 +117,10 @@ pub fn histograms_keep_all_values(property: &mut PropertyRunner<Script>) -> Verd
             property.every(shrink::by_steps([script]), matches_reference)
         })
         .and_then(|| {
-            // Whether `NaN` is kept is open, so no read follows it.
-            let script = [record_many(4200), values(0, "a".into()), record_nan(0, "a".into())];
+            let script = [record_many(PAST_2048), values(0, "a".into())];
             property.every(shrink::never([&script]), matches_reference)
         })
+        .and_then(|| check_burst(property, count_recorded, BURST))
 }
 
 /// R14: a histogram keeps tiny, huge and infinite values.
@@ -150,7 +154,7 @@ pub fn percentile_returns_a_value_near_its_rank(property: &mut PropertyRunner<Sc
         .forall(with_suffix(vec(step, 0..40), &ending), near_the_rank)
         .and_then(|| {
             property.every(
-                shrink::never([[&ending[..], &[record_many(2100)], &ending].concat()]),
+                shrink::never([[&ending[..], &[record_many(PAST_2048)], &ending].concat()]),
                 near_the_rank,
             )
         })

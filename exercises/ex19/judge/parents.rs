@@ -36,7 +36,7 @@ fn nested(making: impl Strategy<Value = Operation>) -> impl Strategy<Value = Vec
     })
 }
 
-/// R3, R4: `info_span!` makes a child of the current span, or a root span if there is none.
+/// R4, R3: `info_span!` makes a child of the current span, or a root span if there is none.
 pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let operations = nested(slot().prop_map(Open));
     property

@@ -1,6 +1,6 @@
 //! Span contents, and the root of a trace.
 
-use crate::judge::{long_text, one_of, slot, span, trace};
+use crate::judge::{PAST_1024, long_text, one_of, slot, span, trace};
 use ex19_protocol::{KEYS, Response, Script, Slot, Status, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
@@ -33,7 +33,7 @@ pub fn attributes_keep_the_last_value(property: &mut PropertyRunner<Script>) -> 
         .and_then(|| {
             let script = [
                 vec![make(0)],
-                (0..1100)
+                (0..PAST_1024)
                     .map(|n| set_attribute(0, format!("key-{n}"), n.to_string()))
                     .collect(),
                 vec![set_attribute(0, "key-0".into(), long_text()), end(0), attributes(0)],
@@ -55,7 +55,7 @@ pub fn events_are_kept_in_order(property: &mut PropertyRunner<Script>) -> Verdic
         .and_then(|| {
             let script = [
                 vec![make(0), add_event(0, String::new())],
-                (0..1100).map(|n| add_event(0, n.to_string())).collect(),
+                (0..PAST_1024).map(|n| add_event(0, n.to_string())).collect(),
                 vec![add_event(0, long_text()), end(0), events(0)],
             ]
             .concat();
