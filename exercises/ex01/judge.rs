@@ -15,6 +15,7 @@
 
 mod concurrency;
 mod distribution;
+mod edge_calls;
 mod hashing;
 mod key_movement;
 mod lookup;
@@ -37,6 +38,14 @@ judge::main!(crate::driver::Driver);
 const FEW_CASES: u32 = 64;
 /// The slot of the ring in most scripts.
 const RING: Slot = 0;
+/// The slot of a ring that is compared with it.
+const OTHER_RING: Slot = 1;
+// Replication factors.
+const ONE_COPY: u8 = 1;
+const TWO_COPIES: u8 = 2;
+const THREE_COPIES: u8 = 3;
+/// More copies than a bit mask of 64 nodes can describe.
+const MANY_COPIES: u8 = 70;
 /// The nodes of most scripts; `NODES.end` is never among them. Their IDs have equal lengths, so
 /// that ambiguous labels fail only the checks about labels.
 const NODES: std::ops::Range<u16> = 0..10;
@@ -81,7 +90,7 @@ fn membership_changes(
 ) -> impl Strategy<Value = Vec<Step>> {
     let change = (rings.clone(), 0..4_u16, prop::bool::weighted(0.3));
     (virtual_nodes(), prop::collection::vec(change, 1..24)).prop_map(move |(virtual_nodes, changes)| {
-        let mut script: Vec<Step> = rings.clone().map(|r| create(r, virtual_nodes, 1)).collect();
+        let mut script: Vec<Step> = rings.clone().map(|r| create(r, virtual_nodes, ONE_COPY)).collect();
         let mut present = BTreeSet::new();
         for (r, n, asks) in changes {
             script.push(if asks {

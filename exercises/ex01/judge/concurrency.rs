@@ -7,12 +7,12 @@ use judge::{PropertyRunner, Verdict};
 use runner::schedule::Schedule;
 
 use crate::judge::progress::require_an_owner;
-use crate::judge::{RING, ring};
+use crate::judge::{RING, TWO_COPIES, ring};
 
 /// Returns a script that runs `steps` on a ring of five nodes, and then looks up `keys` again.
 fn script(steps: &[Step], keys: [u16; 2]) -> Vec<Step> {
     [
-        ring(RING, 2, 2, &[0, 1, 2, 3, 4]),
+        ring(RING, 2, TWO_COPIES, &[0, 1, 2, 3, 4]),
         steps.to_vec(),
         keys.map(|i| holders(RING, key(i))).into(),
     ]

@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
 use crate::judge::{
-    FEW_CASES, RING,
+    FEW_CASES, ONE_COPY, RING, TWO_COPIES,
     model::{Ring, Rings},
     nodes,
     progress::{MANY_POINTS, forall_with_progress, require_result},
@@ -22,7 +22,7 @@ const LOADED: [&[u16]; 3] = [&[0, 2], &[0, 1, 2], &[0, 3, 6, 9]];
 
 /// R8: a node's share of the keys is close to its share of the total weight.
 pub fn loads_are_proportional_to_weights(property: &mut PropertyRunner<Script>) -> Verdict {
-    let loaded = |(r, nodes): (Slot, &&[u16])| [ring(r, 512, 1, nodes), vec![count_owners(r, 8000)]].concat();
+    let loaded = |(r, nodes): (Slot, &&[u16])| [ring(r, 512, ONE_COPY, nodes), vec![count_owners(r, 8000)]].concat();
     let script: Vec<Step> = (RING..).zip(&LOADED).flat_map(loaded).collect();
     property.cases(1).forall(Just(script), |case: &Case<'_, Script>| {
         let mut rings = Rings::default();
@@ -212,7 +212,7 @@ pub fn deviation_is_zero_without_keys_or_a_second_node(property: &mut PropertyRu
         nodes().prop_map(|nodes| (nodes, 0)),
     ];
     let script = (1..=8_u16, degenerate).prop_map(|(virtual_nodes, (nodes, keys))| {
-        let mut script = ring(RING, virtual_nodes, 1, &nodes);
+        let mut script = ring(RING, virtual_nodes, ONE_COPY, &nodes);
         script.extend([standard_deviation(RING, keys), coefficient_of_variation(RING, keys)]);
         script
     });
@@ -235,7 +235,7 @@ pub fn deviation_is_zero_without_keys_or_a_second_node(property: &mut PropertyRu
     });
     // An odd number of keys is never shared evenly.
     let questions = vec![standard_deviation(RING, 101), coefficient_of_variation(RING, 101)];
-    let uneven = [ring(RING, MANY_POINTS, 1, &[0, 3]), questions].concat();
+    let uneven = [ring(RING, MANY_POINTS, ONE_COPY, &[0, 3]), questions].concat();
     require_result(
         property,
         verdict,
@@ -247,8 +247,8 @@ pub fn deviation_is_zero_without_keys_or_a_second_node(property: &mut PropertyRu
 /// Returns scripts that compute `statistic` after membership changes, and on large inputs.
 fn fixed_scripts(statistic: fn(Slot, u16) -> Step) -> Vec<Vec<Step>> {
     let queries = |keys| vec![count_owners(RING, keys), statistic(RING, keys)];
-    let mut scripts = scenarios::small(2, &[queries(1), queries(12)].concat());
-    scripts.push([ring(RING, 8, 1, &[0, 2]), queries(1100)].concat());
-    scripts.push([ring(RING, 1, 1, &Vec::from_iter(0..70)), queries(200)].concat());
+    let mut scripts = scenarios::small(TWO_COPIES, &[queries(1), queries(12)].concat());
+    scripts.push([ring(RING, 8, ONE_COPY, &[0, 2]), queries(1100)].concat());
+    scripts.push([ring(RING, 1, ONE_COPY, &Vec::from_iter(0..70)), queries(200)].concat());
     scripts
 }

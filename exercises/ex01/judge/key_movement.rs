@@ -7,7 +7,8 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
 use crate::judge::{
-    FEW_CASES, RING,
+    FEW_CASES, ONE_COPY, OTHER_RING, RING, TWO_COPIES,
+    edge_calls::EdgeCalls,
     model::{Ring, Rings},
     nodes,
     progress::{MANY_POINTS, forall_with_progress, require_result},
@@ -25,7 +26,7 @@ pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Scri
         [created].into_iter().chain(joining).collect::<Vec<Step>>()
     });
     forall_with_progress(property.cases(FEW_CASES), script, only_affected_keys_move).and_then(|| {
-        let mut script = ring(RING, 3, 2, &[]);
+        let mut script = ring(RING, 3, TWO_COPIES, &[]);
         script.extend(
             (0..20)
                 .chain(SIMILAR)
@@ -47,8 +48,10 @@ pub fn removing_moves_only_the_keys_of_the_node(property: &mut PropertyRunner<Sc
         script.extend(leaving);
         script
     });
+    let edge_calls = EdgeCalls::probe(property);
+    let fixed = edge_calls.filter_all(scenarios::small(TWO_COPIES, &[owners(RING, KEYS)]));
     forall_with_progress(property.cases(FEW_CASES), script, only_affected_keys_move)
-        .and_then(|| property.every(scenarios::small(2, &[owners(RING, KEYS)]), only_affected_keys_move))
+        .and_then(|| property.every(fixed, only_affected_keys_move))
 }
 
 /// Requires that a key moves only from a node that has left, or to a node that has joined, since
@@ -98,7 +101,7 @@ pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRu
             let before = [simulate_add(RING, *n, keys), owners(RING, keys)];
             before.into_iter().chain([add_node(RING, *n), owners(RING, keys)])
         });
-        let start = ring(RING, virtual_nodes, 1, &nodes[..1]);
+        let start = ring(RING, virtual_nodes, ONE_COPY, &nodes[..1]);
         start.into_iter().chain(joining).collect::<Vec<Step>>()
     });
     forall_with_progress(property.cases(FEW_CASES), script, predictions_match)
@@ -114,7 +117,7 @@ pub fn simulate_add_returns_the_fraction_of_moved_keys(property: &mut PropertyRu
 pub fn simulate_remove_returns_the_fraction_of_moved_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let script =
         (virtual_nodes(), nodes(), 1..=KEYS, any::<bool>()).prop_map(|(virtual_nodes, nodes, keys, absent)| {
-            let mut script = ring(RING, virtual_nodes, 1, &nodes);
+            let mut script = ring(RING, virtual_nodes, ONE_COPY, &nodes);
             script.push(owners(RING, keys));
             if absent {
                 script.push(simulate_remove(RING, crate::judge::NODES.end, keys));
@@ -137,7 +140,7 @@ pub fn simulate_remove_returns_the_fraction_of_moved_keys(property: &mut Propert
 /// after it has left.
 fn simulations(simulate: fn(Slot, u16, u16) -> Step) -> Vec<Vec<Step>> {
     let script = |members: &[u16], nodes: &[u16], keys| {
-        let mut script = ring(RING, 1, 1, members);
+        let mut script = ring(RING, 1, ONE_COPY, members);
         script.push(owners(RING, keys));
         for change in [add_node, remove_node] {
             for &n in nodes {
@@ -228,11 +231,11 @@ fn predictions_match(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R7: simulating a change with an empty sample returns 0.0.
 pub fn simulating_without_keys_is_zero(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (virtual_nodes(), nodes()).prop_map(|(virtual_nodes, nodes)| {
-        let mut script = ring(RING, virtual_nodes, 1, &nodes);
+        let mut script = ring(RING, virtual_nodes, ONE_COPY, &nodes);
         script.extend([
-            create(RING + 1, 1, 1),
-            simulate_add(RING + 1, 0, 0),
-            simulate_remove(RING + 1, 0, 0),
+            create(OTHER_RING, 1, ONE_COPY),
+            simulate_add(OTHER_RING, 0, 0),
+            simulate_remove(OTHER_RING, 0, 0),
         ]);
         script.push(simulate_add(RING, crate::judge::NODES.end, 0));
         script.push(simulate_remove(RING, nodes[0], 0));
@@ -257,6 +260,6 @@ pub fn simulating_without_keys_is_zero(property: &mut PropertyRunner<Script>) ->
         simulate_remove(RING, 0, KEYS),
         simulate_remove(RING, 3, KEYS),
     ];
-    let moving = [ring(RING, MANY_POINTS, 1, &[0, 3]), changes].concat();
+    let moving = [ring(RING, MANY_POINTS, ONE_COPY, &[0, 3]), changes].concat();
     require_result(property, verdict, &moving, "every simulation returns 0.0")
 }

@@ -7,7 +7,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{
-    FEW_CASES, NODES, RING, membership_changes,
+    FEW_CASES, NODES, ONE_COPY, OTHER_RING, RING, THREE_COPIES, TWO_COPIES,
+    edge_calls::EdgeCalls,
+    membership_changes,
     model::{Circle, Direction, Ring, Rings},
     nodes,
     points::KnownPoints,
@@ -18,15 +20,20 @@ use crate::judge::{
     scenarios, some_key, virtual_nodes,
 };
 
-/// R3: `lookup` returns `None` on an empty ring, and otherwise a primary that is a current member.
+/// R3: `lookup` returns a primary that is a current member, and none on an empty ring.
 pub fn lookup_returns_a_member_or_none_if_empty(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = membership_changes(RING..RING + 1, |r| owner(r, "key".to_owned()));
+    let edge_calls = EdgeCalls::probe(property);
+    let script = script.prop_map(move |script| edge_calls.filter(script));
     property
         .cases(FEW_CASES)
         .forall(script, owner_is_a_member)
         .and_then(|| {
             let queries = ["key", ""].map(|key| owner(RING, key.into()));
-            property.every(scenarios::small(2, &queries), owner_is_a_member)
+            property.every(
+                edge_calls.filter_all(scenarios::small(TWO_COPIES, &queries)),
+                owner_is_a_member,
+            )
         })
 }
 
@@ -59,13 +66,13 @@ fn owner_is_a_member(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn a_key_belongs_to_the_next_point(property: &mut PropertyRunner<Script>) -> Verdict {
     let questions = vec(position().prop_map(|hash| owner_of_hash(RING, hash)), 1..12);
     let script = (virtual_nodes(), nodes(), questions).prop_map(|(virtual_nodes, nodes, questions)| {
-        let setup = scenarios::read_points(virtual_nodes, 1, &nodes);
-        [setup, ring(RING, virtual_nodes, 1, &nodes), questions].concat()
+        let setup = scenarios::read_points(virtual_nodes, ONE_COPY, &nodes);
+        [setup, ring(RING, virtual_nodes, ONE_COPY, &nodes), questions].concat()
     });
     property.cases(FEW_CASES).forall(script, one_direction).and_then(|| {
         let mut queries = scenarios::around(|hash| owner_of_hash(RING, hash));
         queries.push(owners_near_points(RING));
-        property.every(scenarios::with_points(2, &queries), one_direction)
+        property.every(scenarios::with_points(TWO_COPIES, &queries), one_direction)
     })
 }
 
@@ -125,12 +132,12 @@ pub fn lookup_agrees_with_lookup_hash(property: &mut PropertyRunner<Script>) -> 
     let script = (virtual_nodes(), nodes(), key).prop_map(|(virtual_nodes, nodes, keys)| {
         let both = |key: String| [owner(RING, key.clone()), owner_of_hashed_key(RING, key)];
         let questions: Vec<Step> = keys.into_iter().flat_map(both).collect();
-        [ring(RING, virtual_nodes, 1, &nodes), questions].concat()
+        [ring(RING, virtual_nodes, ONE_COPY, &nodes), questions].concat()
     });
     forall_with_progress(property, script, same_ring_same_owner).and_then(|| {
         let keys = unusual_keys().into_iter().chain(["k".repeat(1100)]);
         let queries: Vec<_> = keys.map(|key| lookup_both(RING, key)).collect();
-        property.every(scenarios::small(3, &queries), |case| {
+        property.every(scenarios::small(THREE_COPIES, &queries), |case| {
             for (at, _, response) in case.steps() {
                 if let Response::lookup_both([by_key, by_hash]) = response
                     && format!("{by_key:?}") != format!("{by_hash:?}")
@@ -149,15 +156,17 @@ pub fn lookup_agrees_with_lookup_hash(property: &mut PropertyRunner<Script>) -> 
 
 /// R4: rings with the same members give the same answers, whichever nodes joined or left before.
 pub fn lookup_does_not_depend_on_join_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = membership_changes(0..2, |r| owners(r, 16));
+    let script = membership_changes(RING..OTHER_RING + 1, |r| owners(r, 16));
+    let edge_calls = EdgeCalls::probe(property);
+    let script = script.prop_map(move |script| edge_calls.filter(script));
     forall_with_progress(property.cases(FEW_CASES), script, same_ring_same_owner).and_then(|| {
-        let built = |r, nodes: &[u16]| [ring(r, 2, 1, nodes), vec![owners(r, 32)]].concat();
-        let mut scripts = vec![[built(0, &[0, 1, 2, 3]), built(1, &[3, 2, 1, 0])].concat()];
+        let built = |r, nodes: &[u16]| [ring(r, 2, ONE_COPY, nodes), vec![owners(r, 32)]].concat();
+        let mut scripts = vec![[built(RING, &[0, 1, 2, 3]), built(OTHER_RING, &[3, 2, 1, 0])].concat()];
         // With ambiguous labels, points of `n1` and `n11` collide, and the later node takes them.
-        let colliding = |r, nodes: &[u16]| [ring(r, 12, 1, nodes), vec![owners(r, 96)]].concat();
-        scripts.push([colliding(0, &[1, 11]), colliding(1, &[11, 1])].concat());
-        scripts.extend(scenarios::small(2, &[owners(RING, 24)]));
-        property.every(scripts, same_ring_same_owner)
+        let colliding = |r, nodes: &[u16]| [ring(r, 12, ONE_COPY, nodes), vec![owners(r, 96)]].concat();
+        scripts.push([colliding(RING, &[1, 11]), colliding(OTHER_RING, &[11, 1])].concat());
+        scripts.extend(scenarios::small(TWO_COPIES, &[owners(RING, 24)]));
+        property.every(edge_calls.filter_all(scripts), same_ring_same_owner)
     })
 }
 
@@ -205,7 +214,7 @@ pub fn ring_position_is_between_zero_and_one(property: &mut PropertyRunner<Scrip
     let script = (NODES, vec(position(), 1..6)).prop_map(|(n, positions)| {
         let both = positions.into_iter().flat_map(|hash| [hash, opposite(hash)]);
         let questions = both.map(|hash| ring_position(RING, hash)).collect();
-        [ring(RING, MANY_POINTS, 1, &[n]), questions].concat()
+        [ring(RING, MANY_POINTS, ONE_COPY, &[n]), questions].concat()
     });
     property.cases(FEW_CASES).forall(script, |case: &Case<'_, Script>| {
         let mut rings = Rings::default();

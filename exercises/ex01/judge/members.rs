@@ -5,7 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{
-    FEW_CASES, RING, lookup::same_ring_same_owner, membership_changes, model::Rings, nodes,
+    FEW_CASES, ONE_COPY, OTHER_RING, RING, lookup::same_ring_same_owner, membership_changes, model::Rings, nodes,
     progress::forall_with_progress, ring, scenarios,
 };
 
@@ -14,7 +14,7 @@ pub fn nodes_lists_the_current_members(property: &mut PropertyRunner<Script>) ->
     property
         .cases(FEW_CASES)
         .forall(membership_changes(RING..RING + 1, steps::nodes), matches_reference)
-        .and_then(|| property.every(scenarios::all(1, &[steps::nodes(RING)]), matches_reference))
+        .and_then(|| property.every(scenarios::all(ONE_COPY, &[steps::nodes(RING)]), matches_reference))
 }
 
 /// R10: `node_count` is the number of current members.
@@ -25,11 +25,11 @@ pub fn node_count_counts_the_members(property: &mut PropertyRunner<Script>) -> V
         (0..4_u16).prop_map(|n| remove_node(RING, n)),
         Just(node_count(RING)),
     ];
-    let script = vec(step, 1..24).prop_map(|steps| [ring(RING, 4, 1, &[]), steps].concat());
+    let script = vec(step, 1..24).prop_map(|steps| [ring(RING, 4, ONE_COPY, &[]), steps].concat());
     property
         .cases(FEW_CASES)
         .forall(script, matches_reference)
-        .and_then(|| property.every(scenarios::all(1, &[node_count(RING)]), matches_reference))
+        .and_then(|| property.every(scenarios::all(ONE_COPY, &[node_count(RING)]), matches_reference))
 }
 
 /// R10: adding a member again or removing an unknown ID moves no key.
@@ -39,7 +39,7 @@ pub fn duplicate_add_and_unknown_remove_move_no_key(property: &mut PropertyRunne
         Just(None), // Removes an unknown ID.
     ];
     let script = (1..=8_u16, nodes(), vec(change, 1..4)).prop_map(|(virtual_nodes, nodes, changes)| {
-        let mut script = ring(RING, virtual_nodes, 1, &nodes);
+        let mut script = ring(RING, virtual_nodes, ONE_COPY, &nodes);
         script.push(owners(RING, 24));
         for change in changes {
             script.push(match change {
@@ -50,8 +50,8 @@ pub fn duplicate_add_and_unknown_remove_move_no_key(property: &mut PropertyRunne
         }
         // A node that was added twice leaves once.
         script.extend([remove_node(RING, nodes[0]), owners(RING, 24)]);
-        script.extend(ring(RING + 1, virtual_nodes, 1, &nodes[1..]));
-        script.push(owners(RING + 1, 24));
+        script.extend(ring(OTHER_RING, virtual_nodes, ONE_COPY, &nodes[1..]));
+        script.push(owners(OTHER_RING, 24));
         script
     });
     forall_with_progress(property.cases(FEW_CASES), script, same_ring_same_owner)
@@ -62,7 +62,7 @@ pub fn removing_an_unknown_node_returns_an_empty_set(property: &mut PropertyRunn
     let script =
         (1..=8_u16, nodes(), vec(0..=crate::judge::NODES.end, 1..4)).prop_map(|(virtual_nodes, nodes, leaving)| {
             let leaving = leaving.into_iter().map(|n| keys_released(RING, n));
-            ring(RING, virtual_nodes, 1, &nodes)
+            ring(RING, virtual_nodes, ONE_COPY, &nodes)
                 .into_iter()
                 .chain(leaving)
                 .collect::<Vec<Step>>()
@@ -71,7 +71,7 @@ pub fn removing_an_unknown_node_returns_an_empty_set(property: &mut PropertyRunn
         let script = |member| {
             let removals = SIMILAR.filter(|n| *n != member).chain([member, member]);
             [
-                ring(RING, 1, 1, &[member]),
+                ring(RING, 1, ONE_COPY, &[member]),
                 removals.map(|n| keys_released(RING, n)).collect(),
             ]
             .concat()

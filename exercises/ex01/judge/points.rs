@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 
 use crate::judge::{
-    FEW_CASES, RING,
+    FEW_CASES, ONE_COPY, RING, TWO_COPIES,
     model::{Circle, Ring, Rings},
     nodes, ring, scenarios, some_of, virtual_nodes,
 };
@@ -17,7 +17,7 @@ pub fn points_are_virtual_nodes_times_weight(property: &mut PropertyRunner<Scrip
     // Ambiguous labels make points of `n1` collide with those of `n11`.
     let nodes = some_of(vec![0, 1, 2, 10, 11]);
     let script = (1..=40_u16, nodes, any::<bool>()).prop_map(|(virtual_nodes, nodes, leaves)| {
-        let mut script = ring(RING, virtual_nodes, 1, &nodes);
+        let mut script = ring(RING, virtual_nodes, ONE_COPY, &nodes);
         if leaves {
             script.push(remove_node(RING, nodes[0]));
         }
@@ -28,10 +28,10 @@ pub fn points_are_virtual_nodes_times_weight(property: &mut PropertyRunner<Scrip
         .cases(FEW_CASES)
         .forall(script, point_count_matches)
         .and_then(|| {
-            let mut scripts = scenarios::all(2, &[points(RING)]);
+            let mut scripts = scenarios::all(TWO_COPIES, &[points(RING)]);
             scripts.extend([12, 1030].map(|count| {
                 [
-                    ring(RING, count, 1, &[1, 11]),
+                    ring(RING, count, ONE_COPY, &[1, 11]),
                     vec![points(RING), remove_node(RING, 1), points(RING)],
                 ]
                 .concat()
@@ -58,11 +58,11 @@ fn point_count_matches(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R2: `ring_debug` lists positions in ascending order, each once.
 pub fn points_are_sorted(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (virtual_nodes(), nodes())
-        .prop_map(|(virtual_nodes, nodes)| [ring(RING, virtual_nodes, 1, &nodes), vec![points(RING)]].concat());
+        .prop_map(|(virtual_nodes, nodes)| [ring(RING, virtual_nodes, ONE_COPY, &nodes), vec![points(RING)]].concat());
     property
         .cases(FEW_CASES)
         .forall(script, is_sorted)
-        .and_then(|| property.every(scenarios::small(1, &[points(RING)]), is_sorted))
+        .and_then(|| property.every(scenarios::small(ONE_COPY, &[points(RING)]), is_sorted))
 }
 
 fn is_sorted(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -83,13 +83,13 @@ fn is_sorted(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R2: a node's points do not depend on the other nodes.
 pub fn points_of_a_node_do_not_depend_on_other_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (virtual_nodes(), nodes()).prop_map(|(virtual_nodes, nodes)| {
-        let together = [ring(RING, virtual_nodes, 1, &nodes), vec![points(RING)]].concat();
-        [scenarios::read_points(virtual_nodes, 1, &nodes), together].concat()
+        let together = [ring(RING, virtual_nodes, ONE_COPY, &nodes), vec![points(RING)]].concat();
+        [scenarios::read_points(virtual_nodes, ONE_COPY, &nodes), together].concat()
     });
     property
         .cases(FEW_CASES)
         .forall(script, is_union_of_nodes)
-        .and_then(|| property.every(scenarios::with_points(1, &[points(RING)]), is_union_of_nodes))
+        .and_then(|| property.every(scenarios::with_points(ONE_COPY, &[points(RING)]), is_union_of_nodes))
 }
 
 fn is_union_of_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {

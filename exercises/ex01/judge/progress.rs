@@ -4,7 +4,7 @@ use ex01_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::prelude::*;
 
-use crate::judge::{RING, ring};
+use crate::judge::{ONE_COPY, RING, ring};
 
 /// With this many points, both halves of the circle have some under any labelling.
 pub const MANY_POINTS: u16 = 64;
@@ -21,7 +21,7 @@ pub fn forall_with_progress(
 
 /// Fails a passing `verdict` if no key has an owner.
 pub fn require_an_owner(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let held = [ring(RING, MANY_POINTS, 1, &[0]), vec![owners(RING, 8)]].concat();
+    let held = [ring(RING, MANY_POINTS, ONE_COPY, &[0]), vec![owners(RING, 8)]].concat();
     require_result(
         property,
         verdict,

@@ -7,8 +7,8 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{
-    FEW_CASES, RING, lookup::one_direction, model::Rings, nodes, position, progress::forall_with_progress, ring,
-    scenarios, some_key, virtual_nodes,
+    FEW_CASES, MANY_COPIES, OTHER_RING, RING, THREE_COPIES, edge_calls::EdgeCalls, lookup::one_direction, model::Rings,
+    nodes, position, progress::forall_with_progress, ring, scenarios, some_key, virtual_nodes,
 };
 
 /// Generates a ring followed by queries. The replication factor may be below, at or above the
@@ -30,7 +30,7 @@ pub fn lookup_returns_replication_factor_distinct_nodes(property: &mut PropertyR
         )
         .and_then(|| {
             let queries = [0, 1 << 63].map(|hash| holders_of_hash(RING, hash));
-            property.every(scenarios::all(70, &queries), holders_are_distinct)
+            property.every(scenarios::all(MANY_COPIES, &queries), holders_are_distinct)
         })
 }
 
@@ -70,18 +70,26 @@ pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script
             script.extend([key(0), key(i)].map(|key| holders(RING, key)));
             asked.push(key(i));
         }
-        script.extend(ring(RING + 1, virtual_nodes, replication, &Vec::from_iter(members)));
+        script.extend(ring(OTHER_RING, virtual_nodes, replication, &Vec::from_iter(members)));
         script.extend(
             asked
                 .into_iter()
-                .flat_map(|key| [RING, RING + 1].map(|r| holders(r, key.clone()))),
+                .flat_map(|key| [RING, OTHER_RING].map(|r| holders(r, key.clone()))),
         );
         script
     });
+    let edge_calls = EdgeCalls::probe(property);
+    let script = script.prop_map(move |script| edge_calls.filter(script));
     forall_with_progress(property.cases(FEW_CASES), script, holders_suffice).and_then(|| {
         let queries = [0, 1].map(|i| holders(RING, key(i)));
         property.every(
-            [scenarios::small(3, &queries), scenarios::all(70, &queries)].concat(),
+            edge_calls.filter_all(
+                [
+                    scenarios::small(THREE_COPIES, &queries),
+                    scenarios::all(MANY_COPIES, &queries),
+                ]
+                .concat(),
+            ),
             holders_suffice,
         )
     })
@@ -141,7 +149,7 @@ pub fn replicas_are_the_next_distinct_nodes(property: &mut PropertyRunner<Script
         });
     property.cases(128).forall(script, one_direction).and_then(|| {
         let queries = scenarios::around(|hash| holders_of_hash(RING, hash));
-        property.every(scenarios::with_points(3, &queries), one_direction)
+        property.every(scenarios::with_points(THREE_COPIES, &queries), one_direction)
     })
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ex01_protocol::{Response, Script, Step, node, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, generators::related_names, shrink};
 
-use crate::judge::{RING, ring};
+use crate::judge::{ONE_COPY, RING, ring};
 
 /// Returns keys that trimming, case folding, truncation or parsing would alter.
 pub fn unusual_keys() -> Vec<String> {
@@ -21,7 +21,7 @@ pub fn check(property: &mut PropertyRunner<Script>, queries: impl Fn(Vec<String>
     [repeated, unusual_keys()]
         .into_iter()
         .fold(Verdict::Passed, |verdict, keys| {
-            let mut script = ring(RING, 16, 1, &[0, 3]);
+            let mut script = ring(RING, 16, ONE_COPY, &[0, 3]);
             script.extend(keys.iter().map(|key| owner(RING, key.clone())));
             script.extend(queries(keys));
             verdict.and_then(|| property.every(shrink::never([&script]), agrees_with_lookups))
