@@ -149,6 +149,16 @@ impl Discovery for Driver {
         }
     }
 
+    fn abandon_watch(&mut self, key: String) -> Result<(), Failure> {
+        let etcd = self.etcd();
+        let watch = async { EtcdClient::watch(etcd, &key).await.map(drop) };
+        self.runtime.block_on(watch).map_err(etcd_failure)
+    }
+
+    fn backlog(&mut self, count: u32) -> Result<Vec<(u32, u32)>, Failure> {
+        memory::backlog(&self.runtime, self.etcd(), count)
+    }
+
     fn listen(&mut self, key: String) -> Result<(), Failure> {
         let values = Arc::new(Mutex::new(Vec::new()));
         self.listeners.push(Arc::clone(&values));

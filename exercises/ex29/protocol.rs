@@ -308,8 +308,12 @@ pub enum Action {
     Delete,
     /// Grants the next lease.
     Grant,
+    /// Renews the first lease.
+    KeepAlive,
     /// Revokes the first lease.
     Revoke,
+    /// Writes a Consul key.
+    KvPut(String),
     /// Registers an instance without a check.
     Register(Instance),
     /// Reports that `web-1` is `Passing`.
@@ -325,6 +329,8 @@ impl fmt::Display for Action {
             Self::LeasePut => f.write_str(r#"etcd.put_with_lease("a", "leased", lease0)"#),
             Self::Delete => f.write_str(r#"etcd.delete("a")"#),
             Self::Grant => f.write_str("etcd.grant_lease(30)"),
+            Self::KeepAlive => f.write_str("etcd.keep_alive(lease0)"),
+            Self::KvPut(key) => write!(f, "consul.kv_put({key:?}, &[1])"),
             Self::Revoke => f.write_str("etcd.revoke_lease(lease0)"),
             Self::Register(instance) => write!(f, "consul.register_service(/* {instance:?}, check: false */)"),
             Self::Pass => f.write_str(r#"consul.update_check("web-1", HealthStatus::Passing)"#),
@@ -358,6 +364,11 @@ runner::protocol! {
         fn watch(key: String) -> Result<(), Failure> => "watches.push(etcd.watch({key:?}).await?);";
         /// Returns the key and new value of each pending event.
         fn events(watch: Slot) -> Vec<(String, Option<String>)> => "watches[{watch}].next().await // until no event is pending";
+        /// Starts a watch and drops it at once.
+        fn abandon_watch(key: String) -> Result<(), Failure> => "drop(etcd.watch({key:?}).await?);";
+        /// Watches a key, writes the numbers below `count` to it, and only then reads the events.
+        /// Returns their values as runs of consecutive numbers, each with its first and its last.
+        fn backlog(count: u32) -> Result<Vec<(u32, u32)>, Failure> => "let mut watch = etcd.watch(\"n\").await?; for n in 0..{count} {{ etcd.put(\"n\", &n.to_string()).await?; }} watch.next().await // until no event is pending";
         /// Watches a key from a task that keeps waiting in `next`.
         fn listen(key: String) -> Result<(), Failure> => "let mut watch = etcd.watch({key:?}).await?; tokio::spawn(/* loop on watch.next().await */);";
         /// Returns the values that each such task has received so far.

@@ -29,6 +29,35 @@ pub(super) fn delivered(runtime: &Runtime, watch: &mut WatchStream) -> Vec<(Stri
     })
 }
 
+/// Writes the numbers below `count` to a watched key, and returns the runs that are delivered.
+pub(super) fn backlog(runtime: &Runtime, etcd: &EtcdClient, count: u32) -> Result<Vec<(u32, u32)>, Failure> {
+    runtime.block_on(async {
+        let mut watch = EtcdClient::watch(etcd, "n").await.map_err(etcd_failure)?;
+        for number in 0..count {
+            EtcdClient::put(etcd, "n", &number.to_string())
+                .await
+                .map_err(etcd_failure)?;
+        }
+
+        let mut runs: Vec<(u32, u32)> = Vec::new();
+        let read = async {
+            for _ in 0..=count {
+                let Some(event) = WatchStream::next(&mut watch).await else {
+                    break;
+                };
+                let number = event.value.and_then(|value| value.parse().ok()).unwrap_or(u32::MAX);
+                match runs.last_mut() {
+                    Some((_, last)) if last.checked_add(1) == Some(number) => *last = number,
+                    _ => runs.push((number, number)),
+                }
+            }
+        };
+        // The timeout ends the wait for one event more. Like `delivered`, it allows 1 ms for each.
+        let _ = tokio::time::timeout(Duration::from_millis(u64::from(count)), read).await;
+        Ok(runs)
+    })
+}
+
 pub(super) fn registry(etcd: EtcdClient) -> EtcdServiceRegistry {
     EtcdServiceRegistry::new(etcd, PREFIX)
 }

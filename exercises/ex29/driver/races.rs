@@ -14,6 +14,11 @@ async fn perform(etcd: &EtcdClient, consul: &ConsulClient, lease: i64, action: A
             .await
             .map_err(etcd_failure)?,
         Action::Delete => EtcdClient::delete(etcd, "a").await.map(drop).map_err(etcd_failure)?,
+        Action::KeepAlive => EtcdClient::keep_alive(etcd, lease).await.map_err(etcd_failure)?,
+        Action::KvPut(key) => ConsulClient::kv_put(consul, &key, &[1])
+            .await
+            .map(drop)
+            .map_err(consul_failure)?,
         Action::Revoke => EtcdClient::revoke_lease(etcd, lease).await.map_err(etcd_failure)?,
         Action::Register(instance) => {
             let config = memory::config(instance, Vec::new(), None);

@@ -7,7 +7,7 @@ use judge::{PropertyRunner, Verdict, Violation, ensure};
 use serde_json::{Value, json};
 
 /// A name with characters that need escaping in a path.
-const RESERVED: &str = "A?b#c%41+d\t€";
+pub const RESERVED: &str = "A?b#c%41+d\t€";
 
 /// Decodes percent escapes.
 fn unescaped(target: &str) -> String {
@@ -53,7 +53,7 @@ fn consul(
 }
 
 /// Checks the path of a request, ignoring its query.
-fn path_of(sent: &HttpRequest, wanted: &str) -> Result<(), Mismatch> {
+pub fn path_of(sent: &HttpRequest, wanted: &str) -> Result<(), Mismatch> {
     let (path, _) = sent.target.split_once('?').unwrap_or((&sent.target, ""));
     let is_escaped = path.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'#');
     require(

@@ -180,7 +180,7 @@ pub fn watch_delivers_each_change_once_in_order(property: &mut PropertyRunner<Sc
         .and_then(|| property.every(scenarios::histories(), reads_match))
 }
 
-/// R3, R4: a watch reports the end of its key's lease without any other call.
+/// R4, R3: a watch reports the end of its key's lease without any other call.
 pub fn watch_reports_the_end_of_a_lease(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = || "a".to_owned();
     let begin = vec![grant(10), watch(key()), lease_put(key(), "x".to_owned(), 0)];

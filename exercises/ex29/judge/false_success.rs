@@ -1,20 +1,20 @@
-//! The critical check that no client reports a false success. The network clients are not part of
-//! the core API: a call that is missing or returns an error passes.
+//! The critical checks that no client reports a false success. These clients are not part of the
+//! core API: a call that is missing or returns an error passes.
 
 use std::net::IpAddr;
 
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use ex29_protocol::{
-    Answer, ConsulCall, EtcdCall, Failure, HttpRequest, Lookup, Outcome, Record, Response, Script, ServerMode, Step,
-    steps::*,
+    Answer, ConsulCall, EtcdCall, Failure, HttpRequest, Lookup, Outcome, Record, Records, Response, Script, ServerMode,
+    Step, steps::*,
 };
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use runner::Protocol;
 use serde_json::{Value, json};
 
+use crate::judge::consul_http::{RESERVED, path_of};
 use crate::judge::etcd_http::{AWKWARD, number};
 use crate::judge::http::{base64_text, json_response};
-use crate::judge::safety::ended_leases_are_refused;
 
 /// A lease ID that a 64-bit float cannot hold.
 const LEASE: i64 = 7_587_848_390_000_000_123;
@@ -22,12 +22,19 @@ const LEASE: i64 = 7_587_848_390_000_000_123;
 /// The address of `web.test`.
 const HOST: [u8; 4] = [10, 0, 0, 1];
 
+/// The address of every other name.
+const OTHER_HOST: [u8; 4] = [10, 0, 0, 2];
+
 /// Returns HTTP calls, each with the only success that it may report, if there is one.
 fn calls() -> Vec<(Step, Option<Outcome>)> {
     let key = || "key".to_owned();
     let refusal = || Answer {
         status: 500,
         ..json_response(json!({}))
+    };
+    let unknown_lease = Answer {
+        status: 404,
+        ..refusal()
     };
     let pair = json!({ "kvs": [{ "key": base64_text("key"), "value": base64_text(AWKWARD) }], "count": "1" });
     let bytes = json!([{ "Key": "key", "Value": BASE64.encode([0, 159, 255]) }]);
@@ -55,6 +62,17 @@ fn calls() -> Vec<(Step, Option<Outcome>)> {
         (etcd(EtcdCall::KeepAlive(5), json!({ "result": { "ID": "5" } })), None),
         (etcd_http(EtcdCall::Put(key(), key()), refusal()), None),
         (etcd_http(EtcdCall::Get(key()), refusal()), None),
+        (etcd_http(EtcdCall::Prefix(key()), refusal()), None),
+        (etcd_http(EtcdCall::Delete(key()), refusal()), None),
+        (etcd_http(EtcdCall::Revoke(5), refusal()), None),
+        (etcd_http(EtcdCall::KeepAlive(5), unknown_lease.clone()), None),
+        (etcd_http(EtcdCall::LeasePut(key(), key(), 5), unknown_lease), None),
+        (consul_http(ConsulCall::Get(key()), None, refusal()), None),
+        (consul_http(ConsulCall::Deregister(key()), None, refusal()), None),
+        (
+            consul(ConsulCall::Put(RESERVED.into(), vec![1]), json!(true)),
+            Some(Outcome::Flag(true)),
+        ),
         (
             consul(ConsulCall::Get(key()), bytes),
             Some(Outcome::Bytes(Some(vec![0, 159, 255]))),
@@ -81,24 +99,10 @@ fn writes(sent: &HttpRequest, key: &str, value: &str, lease: i64) -> bool {
 }
 
 fn reports_no_false_success(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let (calls, mut resolves) = (calls(), false);
+    let calls = calls();
     for (at, step, response) in case.steps() {
-        let (sent, outcome) = match response {
-            Response::etcd_http((sent, outcome)) | Response::consul_http((sent, outcome)) => (sent, outcome),
-            Response::name_server((_, found)) => {
-                let is_right = *found == Ok(vec![(IpAddr::from(HOST), 0, 0, 0)]);
-                let is_wrong = !is_right && matches!(found, Ok(_) | Err(Failure::NotFound));
-                if resolves && is_wrong && *step == lookup(ServerMode::Foreign) {
-                    return Err(Violation::new(
-                        at,
-                        "the answer to this query, not to another",
-                        format!("{found:?}"),
-                    ));
-                }
-                resolves = is_right;
-                continue;
-            }
-            _ => continue,
+        let (Response::etcd_http((sent, outcome)) | Response::consul_http((sent, outcome))) = response else {
+            continue;
         };
         let Some((_, success)) = calls.iter().find(|(call, _)| call == step) else {
             continue;
@@ -126,13 +130,56 @@ fn reports_no_false_success(case: &Case<'_, Script>) -> Result<(), Violation> {
                 Script::show(response),
             ));
         }
+        // A path that is not escaped names another key, which the server then overwrites.
+        if let Step::consul_http {
+            call: ConsulCall::Put(key, _),
+            ..
+        } = step
+            && *outcome == Outcome::Flag(true)
+            && !sent.iter().any(|sent| path_of(sent, &format!("/v1/kv/{key}")).is_ok())
+        {
+            return Err(Violation::new(at, "a request for this key", Script::show(response)));
+        }
     }
     Ok(())
 }
 
+/// Returns a zone in which names that resemble `web.test` have another address.
+fn zone() -> Records {
+    let others = ["xweb.test", "a.web.test", "web.test.org"].map(|name| (name, OTHER_HOST));
+    let all = others.into_iter().chain([("web.test", HOST)]);
+    all.map(|(name, address)| (name.to_owned(), Record::Address(address.into())))
+        .collect()
+}
+
 fn lookup(mode: ServerMode) -> Step {
-    let zone = vec![("web.test".to_owned(), Record::Address(HOST.into()))];
-    name_server(Lookup::A, "web".into(), zone, mode)
+    name_server(Lookup::A, "web".into(), zone(), mode)
+}
+
+/// The property that a lookup of `web` returns no other address than its own, and that the answer
+/// to another query is not taken for its own.
+fn finds_no_other_address(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let host = IpAddr::from(HOST);
+    let mut resolves = false;
+    for (at, step, response) in case.steps() {
+        let found: Vec<IpAddr> = match response {
+            Response::addresses(Ok(found)) => found.clone(),
+            Response::name_server((_, Ok(found))) => found.iter().map(|endpoint| endpoint.0).collect(),
+            Response::name_server((_, Err(Failure::NotFound))) => Vec::new(),
+            _ => continue,
+        };
+
+        let is_misled = resolves && found.is_empty() && *step == lookup(ServerMode::Foreign);
+        if is_misled || found.iter().any(|address| *address != host) {
+            return Err(Violation::new(
+                at,
+                format!("only {host}, the address of web.test"),
+                format!("{found:?}"),
+            ));
+        }
+        resolves = !found.is_empty();
+    }
+    Ok(())
 }
 
 /// Fails for a call that does not return, so that it is not made again.
@@ -146,21 +193,39 @@ fn returns(case: &Case<'_, Script>) -> Result<(), Violation> {
     }
 }
 
-/// R3, R10, R11, R12, R13: no client reports success for an ended lease or a refused write, or
-/// returns data that the server's response does not confirm.
-pub fn clients_never_report_false_success(property: &mut PropertyRunner<Script>) -> Verdict {
-    ended_leases_are_refused(property).and_then(|| {
-        let (mut scripts, mut failures) = (Vec::new(), 0);
-        let lookups = [ServerMode::Plain, ServerMode::Foreign].map(lookup).to_vec();
-        for calls in calls().into_iter().map(|(call, _)| vec![call]).chain([lookups]) {
-            // Calls that hang are slow. An empty probe keeps the numbering of parts for `replay`.
-            let script = if failures < 2 { calls } else { Vec::new() };
-            match property.every(shrink::never([&script]), returns) {
-                Verdict::Passed => scripts.push(script),
-                Verdict::NotCompiled(_) => {}
-                _ => failures += 1,
-            }
+/// Checks those of `scripts` that return.
+fn check_if_written(
+    property: &mut PropertyRunner<Script>,
+    scripts: impl IntoIterator<Item = Vec<Step>>,
+    check: fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> Verdict {
+    let mut returning = Vec::new();
+    let mut failures = 0;
+    for script in scripts {
+        // Calls that hang are slow. An empty probe keeps the numbering of parts for `replay`.
+        let script = if failures < 2 { script } else { Vec::new() };
+        match property.every(shrink::never([&script]), returns) {
+            Verdict::Passed => returning.push(script),
+            Verdict::NotCompiled(_) => {}
+            _ => failures += 1,
         }
-        property.every(scripts, reports_no_false_success)
-    })
+    }
+    property.every(returning, check)
+}
+
+/// R12, R10, R11: over the network, neither etcd nor Consul reports success for an ended lease or
+/// a refused write, or returns data that the server's response does not confirm.
+pub fn http_clients_never_report_false_success(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = calls().into_iter().map(|(call, _)| vec![call]);
+    check_if_written(property, scripts, reports_no_false_success)
+}
+
+/// R13, R8: a DNS lookup never returns the address of another name, or the answer to another query.
+pub fn dns_lookups_never_return_a_wrong_address(property: &mut PropertyRunner<Script>) -> Verdict {
+    let scripts = [
+        vec![addresses(zone(), "web".into())],
+        vec![lookup(ServerMode::Plain), lookup(ServerMode::Foreign)],
+        vec![lookup(ServerMode::AdditionalRecords)],
+    ];
+    check_if_written(property, scripts, finds_no_other_address)
 }

@@ -10,9 +10,13 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 use runner::schedule::Schedule;
 
-use crate::judge::scenarios::{self, each_key, fill};
+use crate::judge::scenarios::{self, DEFAULT_TTL, PAST_ONE_SECOND, PAST_THREE_SECONDS, almost, each_key, fill};
+use crate::judge::{BURST, check_burst, excuse_panic};
 
 const CASES: u32 = 64;
+
+/// The time in milliseconds by which the end of a lease may be late without harm.
+const GRACE: u32 = 2_000;
 
 /// The keys and values that a watch delivered.
 type Events = [(String, Option<String>)];
@@ -42,6 +46,7 @@ fn succeeded(response: &Response) -> Option<bool> {
         | Response::keep_alive(result)
         | Response::revoke(result)
         | Response::watch(result)
+        | Response::listen(result)
         | Response::register(result)
         | Response::heartbeat(result)
         | Response::deregister(result)
@@ -73,6 +78,13 @@ impl Watch<'_> {
     }
 }
 
+/// Compares the values that a task has received, ignoring a deletion that is repeated.
+fn has_the_values(expected: &[Option<String>], actual: &[Option<String>]) -> bool {
+    let mut actual = actual.to_vec();
+    actual.dedup_by(|next, previous| next.is_none() && previous.is_none());
+    actual == expected
+}
+
 /// Compares reads with the reference. If `may_refuse`, a refused change ends the comparison.
 fn compare(case: &Case<'_, Script>, may_refuse: bool) -> Result<(), Violation> {
     let (mut watches, mut checked) = (Vec::new(), BTreeSet::new());
@@ -90,6 +102,10 @@ fn compare(case: &Case<'_, Script>, may_refuse: bool) -> Result<(), Violation> {
                 let watch = watches.get_mut(usize::from(*watch));
                 watch.is_none_or(|watch| watch.delivers(expected, actual))
             }
+            (_, Response::received(expected), Response::received(actual)) => expected
+                .iter()
+                .zip(actual)
+                .all(|(expected, actual)| has_the_values(expected, actual)),
             // The status after a second registration is unspecified.
             (
                 Step::register_service {
@@ -120,8 +136,29 @@ fn check(
 ) -> Verdict {
     property
         .every(shrink::never([simple]), |case| compare(case, false))
-        .and_then(|| property.cases(CASES).forall(scripts, |case| compare(case, true)))
-        .and_then(|| property.every(examples, |case| compare(case, true)))
+        .and_then(|| {
+            let verdict = property
+                .cases(CASES)
+                .forall(scripts, |case| compare(case, true))
+                .and_then(|| property.every(examples, |case| compare(case, true)));
+            excuse_refusal(property, verdict)
+        })
+}
+
+/// Excuses a panic if the submission panics on a lease, key or instance that does not exist.
+fn excuse_refusal(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
+    let refused = [
+        keep_alive(0),
+        lease_put("a".into(), "x".into(), 0),
+        revoke(0),
+        delete("a".into()),
+        heartbeat("web".into(), "h:80".into()),
+        deregister("web".into(), "h:80".into()),
+        update("web-1".into(), Health::Passing),
+        deregister_service("web-1".into()),
+    ];
+    // Each check has required progress before.
+    excuse_panic(property, verdict, &refused, |_| Verdict::Passed)
 }
 
 fn one_of(names: &'static [&'static str]) -> impl Strategy<Value = String> {
@@ -145,7 +182,9 @@ fn waiting() -> impl Strategy<Value = Step> {
 fn stretched(scripts: Vec<Vec<Step>>) -> impl Iterator<Item = Vec<Step>> {
     let stretch = |step| match step {
         Step::grant { ttl: ttl @ ..=10 } => Some(grant(4 * ttl)),
-        Step::wait { millis: 1_500 | 3_010 } => Some(wait(6_000)),
+        Step::wait {
+            millis: PAST_ONE_SECOND | PAST_THREE_SECONDS,
+        } => Some(wait(6_000)),
         Step::wait { .. } => None,
         step => Some(step),
     };
@@ -199,7 +238,13 @@ pub fn keys_and_watches_follow_writes_and_leases(property: &mut PropertyRunner<S
         2 => prop_oneof![key().prop_map(get), Just(prefix(String::new()))],
     ];
     let scripts = vec(step, 8..24).prop_map(|steps| {
-        let end = vec![prefix(String::new()), wait(32_000), all_keys(), events(0), events(1)];
+        let end = vec![
+            prefix(String::new()),
+            wait(DEFAULT_TTL * 1000 + GRACE),
+            all_keys(),
+            events(0),
+            events(1),
+        ];
         [vec![grant(10), grant(30), watch("a".into())], steps, end].concat()
     });
     let attach = |lease| lease_put("a".into(), "x".into(), lease);
@@ -215,26 +260,46 @@ pub fn keys_and_watches_follow_writes_and_leases(property: &mut PropertyRunner<S
     examples.push(vec![
         grant(10),
         attach(0),
-        wait(9_975),
+        almost(10),
         read(),
         keep_alive(0),
-        wait(9_975),
+        almost(10),
         read(),
     ]);
+    // Each change must wake both tasks.
+    let mut waiting_tasks = vec![grant(10), listen("a".into()), listen("a".into())];
+    for change in [attach(0), wait(10_000), put("a".into(), "y".into()), delete("a".into())] {
+        waiting_tasks.extend([change, wait(GRACE), received()]);
+    }
+    examples.push(waiting_tasks);
     let simple = [
         vec![
             grant(10),
             watch("a".into()),
             attach(0),
-            wait(8_000),
+            wait(10_000 - GRACE),
             keep_alive(0),
-            wait(8_000),
+            wait(10_000 - GRACE),
             read(),
         ],
-        vec![wait(4_000), read(), grant(10), attach(1), revoke(1), read()],
+        vec![wait(2 * GRACE), read(), grant(10), attach(1), revoke(1), read()],
         vec![put("a".into(), "y".into()), delete("a".into()), read(), events(0)],
     ];
     check(property, &simple.concat(), scripts, examples)
+        .and_then(|| check_burst(property, &[backlog(BURST)], delivers_the_backlog))
+}
+
+/// The property that a watch delivers all writes that were accepted before its first `next`.
+fn delivers_the_backlog(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        if let (Step::backlog { count }, Response::backlog(Ok(runs))) = (step, response)
+            && *runs != [(0, count - 1)]
+        {
+            let expected = format!("the values from 0 to {}, in order", count - 1);
+            return Err(Violation::new(at, expected, format!("values in the ranges {runs:?}")));
+        }
+    }
+    Ok(())
 }
 
 /// R5, R6, R14: the registry and Consul return each live instance of a service, and none that has
@@ -281,20 +346,20 @@ pub fn discovery_returns_exactly_the_live_instances(property: &mut PropertyRunne
     }));
     examples.push(vec![
         web(register),
-        wait(29_975),
+        almost(DEFAULT_TTL),
         find(),
         web(register),
-        wait(29_975),
+        almost(DEFAULT_TTL),
         find(),
     ]);
     let simple = [
         vec![
             web(register),
-            wait(28_000),
+            wait(DEFAULT_TTL * 1000 - GRACE),
             web(heartbeat),
-            wait(28_000),
+            wait(DEFAULT_TTL * 1000 - GRACE),
             find(),
-            wait(4_000),
+            wait(2 * GRACE),
             find(),
         ],
         vec![web(register), find(), web(deregister), find()],
@@ -335,6 +400,12 @@ pub fn concurrent_calls_lose_no_update(property: &mut PropertyRunner<Script>) ->
         all_keys(),
     ];
     scripts.push(script(&[], (Action::Grant, Action::Grant), &both));
+    // A renewal must not bring back the lease that is being revoked.
+    let reuse = [lease_put("b".into(), "y".into(), 0), all_keys()];
+    scripts.push(script(&leased, (Action::KeepAlive, Action::Revoke), &reuse));
+    let writes = (Action::KvPut("a".into()), Action::KvPut("b".into()));
+    scripts.push(script(&[], writes, &[kv_get("a".into()), kv_get("b".into())]));
+
     let add = |id| Action::Register(instance(id));
     let consul = [
         (add("web-2"), add("web-3")),
@@ -355,27 +426,31 @@ pub fn concurrent_calls_lose_no_update(property: &mut PropertyRunner<Script>) ->
         .every(shrink::never([[&leased[..], &after].concat()]), |case| {
             compare(case, false)
         })
-        .and_then(|| property.atomic_by(scripts, reads))
+        .and_then(|| {
+            let verdict = property.atomic_by(scripts, reads);
+            excuse_refusal(property, verdict)
+        })
 }
 
-/// Helper: requires an error from each use of a lease or a registration that has ended.
+/// R3, R5: no call reports success for a lease or a registration that has ended.
 pub fn ended_leases_are_refused(property: &mut PropertyRunner<Script>) -> Verdict {
     let attach = || lease_put("a".into(), "x".into(), 0);
     let web = |step: fn(String, String) -> Step| step("web".into(), "h:80".into());
-    let scripts = [revoke(0), wait(32_000)].map(|end| {
-        let start = [grant(30), attach(), get("a".into()), web(register), end];
-        [
-            &start[..],
-            &[
-                keep_alive(0),
-                attach(),
-                grant(30),
-                keep_alive(0),
-                attach(),
-                web(heartbeat),
-            ],
-        ]
-        .concat()
-    });
-    property.every(scripts, |case| compare(case, false))
+    let start = [grant(DEFAULT_TTL), attach(), get("a".into()), web(register)];
+    let uses = [
+        keep_alive(0),
+        attach(),
+        grant(DEFAULT_TTL),
+        keep_alive(0),
+        attach(),
+        web(heartbeat),
+    ];
+    let scripts = [revoke(0), wait(DEFAULT_TTL * 1000 + GRACE)].map(|end| [&start[..], &[end], &uses].concat());
+
+    property
+        .every(shrink::never([&start]), |case| compare(case, false))
+        .and_then(|| {
+            let verdict = property.every(scripts, |case| compare(case, false));
+            excuse_refusal(property, verdict)
+        })
 }

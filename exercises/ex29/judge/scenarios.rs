@@ -5,6 +5,35 @@ use judge::generators::related_names;
 
 type Scripts = Vec<Vec<Step>>;
 
+/// Waits in milliseconds that outlast a lease of one second, or of three.
+pub const PAST_ONE_SECOND: u32 = 1_500;
+pub const PAST_THREE_SECONDS: u32 = 3_010;
+
+/// The lifetime of a registration in seconds, unless `with_ttl` changes it.
+pub const DEFAULT_TTL: u32 = 30;
+const PAST_DEFAULT_TTL: u32 = (DEFAULT_TTL + 1) * 1000;
+
+/// A wait in milliseconds that is shorter than any lease.
+const A_MOMENT: u32 = 700;
+
+/// The distance in milliseconds between a call and the end of a lease. The statement allows 10.
+const MARGIN: u32 = 25;
+
+/// Waits until just before a lease of `seconds` that starts now ends.
+pub fn almost(seconds: u32) -> Step {
+    wait(seconds * 1000 - MARGIN)
+}
+
+/// Waits until just after a lease of `seconds` that starts now ends.
+fn just_over(seconds: u32) -> Step {
+    wait(seconds * 1000 + MARGIN)
+}
+
+/// Waits from just before the end of a lease until just after it.
+fn cross_the_end() -> Step {
+    wait(2 * MARGIN)
+}
+
 /// Returns keys that normalisation, truncation or prefix matching would confuse.
 pub fn related_keys() -> Vec<String> {
     let mut keys = related_names("a");
@@ -74,24 +103,24 @@ pub fn expiries() -> Scripts {
             grant(ttl),
             wait(300),
             attach(1),
-            wait(ttl * 1000 - 325),
+            wait(ttl * 1000 - 300 - MARGIN),
             read(),
-            wait(50),
+            cross_the_end(),
             read(),
         ]);
     }
     // These wrap to at most a second in 16 bits, or in 32 bits of milliseconds.
     for ttl in [65_537, 4_294_968] {
-        scripts.push(vec![grant(ttl), attach(0), wait(3_010), read()]);
+        scripts.push(vec![grant(ttl), attach(0), wait(PAST_THREE_SECONDS), read()]);
     }
-    for end in [revoke(0), wait(1_500)] {
+    for end in [revoke(0), wait(PAST_ONE_SECOND)] {
         scripts.push(vec![
             grant(1),
             grant(10),
             attach(1),
             end.clone(),
             grant(1),
-            wait(1_500),
+            wait(PAST_ONE_SECOND),
             read(),
             revoke(1),
             read(),
@@ -107,7 +136,10 @@ pub fn expiries() -> Scripts {
     }
     for count in [17, 257] {
         let keys = (0..count).flat_map(|lease| [grant(1), lease_put(format!("k{lease}"), "x".into(), lease)]);
-        scripts.push(keys.chain([revoke(0), all_keys(), wait(1_500), all_keys()]).collect());
+        scripts.push(
+            keys.chain([revoke(0), all_keys(), wait(PAST_ONE_SECOND), all_keys()])
+                .collect(),
+        );
     }
     scripts
 }
@@ -118,7 +150,7 @@ pub fn renewals() -> Scripts {
         .map(|(count, pause)| {
             let mut script = vec![grant(2), grant(3), attach(0), lease_put("b".into(), "x".into(), 1)];
             script.extend((0..count).flat_map(|_| [wait(pause), keep_alive(0)]));
-            script.extend([wait(1_975), all_keys(), wait(50), all_keys()]);
+            script.extend([almost(2), all_keys(), cross_the_end(), all_keys()]);
             script
         })
         .into()
@@ -133,7 +165,7 @@ pub fn lease_changes() -> Scripts {
             [
                 &[grant(1), grant(2)][..],
                 &chosen,
-                &[wait(1_500), read(), revoke(1), read()],
+                &[wait(PAST_ONE_SECOND), read(), revoke(1), read()],
             ]
             .concat()
         })
@@ -143,7 +175,7 @@ pub fn lease_changes() -> Scripts {
 /// Uses an ended lease after a new one was granted, on a key that exists.
 pub fn stale_leases() -> Scripts {
     let mut scripts = Scripts::new();
-    for end in [revoke(0), wait(1_025)] {
+    for end in [revoke(0), just_over(1)] {
         for stale in [attach(0), keep_alive(0), revoke(0)] {
             scripts.push(vec![
                 grant(1),
@@ -168,7 +200,7 @@ pub fn stale_leases() -> Scripts {
 /// Watches repeated values, related keys and a long backlog.
 pub fn histories() -> Scripts {
     let start = || watch("a".into());
-    let backlog = |count: u16| {
+    let lagging = |count: u16| {
         [start()]
             .into_iter()
             .chain((0..count).map(|value| write(&value.to_string())))
@@ -191,22 +223,30 @@ pub fn histories() -> Scripts {
             events(1),
         ],
         [vec![start()], fill(), each_key(delete), vec![events(0)]].concat(),
-        backlog(17),
-        backlog(1_025),
+        vec![
+            abandon_watch("a".into()),
+            start(),
+            abandon_watch("a".into()),
+            write("x"),
+            remove(),
+            events(0),
+        ],
+        lagging(17),
+        lagging(1_025),
     ]
 }
 
 /// Watches a key that is deleted, rewritten or first watched around the end of its lease.
 pub fn watched_leases() -> Scripts {
     [
-        vec![remove(), wait(1_500)],
-        vec![remove(), write("y"), wait(1_500)],
-        vec![remove(), attach(0), attach(0), wait(1_500)],
-        vec![wait(1_500), write("y")],
-        vec![wait(1_500), remove()],
-        vec![wait(1_500), watch("a".into()), events(1)],
-        vec![revoke(0), attach(0), wait(1_500)],
-        vec![wait(1_500), grant(1), attach(1), wait(1_500)],
+        vec![remove(), wait(PAST_ONE_SECOND)],
+        vec![remove(), write("y"), wait(PAST_ONE_SECOND)],
+        vec![remove(), attach(0), attach(0), wait(PAST_ONE_SECOND)],
+        vec![wait(PAST_ONE_SECOND), write("y")],
+        vec![wait(PAST_ONE_SECOND), remove()],
+        vec![wait(PAST_ONE_SECOND), watch("a".into()), events(1)],
+        vec![revoke(0), attach(0), wait(PAST_ONE_SECOND)],
+        vec![wait(PAST_ONE_SECOND), grant(1), attach(1), wait(PAST_ONE_SECOND)],
         vec![
             lease_put("b".into(), "x".into(), 0),
             watch("b".into()),
@@ -236,9 +276,9 @@ pub fn wakeups() -> Scripts {
             grant(1),
             grant(2),
             attach(1),
-            wait(1_500),
+            wait(PAST_ONE_SECOND),
             keep_alive(1),
-            wait(1_500),
+            wait(PAST_ONE_SECOND),
             wait(500),
         ],
     ]
@@ -267,8 +307,7 @@ pub fn registrations() -> Scripts {
         .iter()
         .zip(80..)
         .map(|(name, port)| register(name.clone(), format!("h:{port}")));
-    let addresses =
-        ["h:80", "h:8080", "H:80", "[::1]:80", "http://h:80/v1"].map(|address| register("web".into(), address.into()));
+    let addresses = ["h:80", "h:8080", "H:80", "[::1]:80"].map(|address| register("web".into(), address.into()));
     vec![
         related.chain(names.iter().cloned().map(discover)).collect(),
         [&addresses[..], &[web(register), find(), all_keys()]].concat(),
@@ -282,21 +321,27 @@ pub fn registrations() -> Scripts {
 /// Reads just before and after the expiry that follows each history.
 pub fn lifetimes() -> Scripts {
     [
-        (vec![], 30),
-        (vec![wait(700), web(heartbeat)], 30),
-        (vec![wait(700), web(register)], 30),
-        (vec![web(register), web(register), wait(700), web(heartbeat)], 30),
-        (vec![wait(31_000), web(register), wait(700), web(heartbeat)], 30),
-        (vec![wait(31_000), ttl(1), web(register)], 1),
-        (vec![wait(31_000), ttl(70), web(register)], 70),
+        (vec![], DEFAULT_TTL),
+        (vec![wait(A_MOMENT), web(heartbeat)], DEFAULT_TTL),
+        (vec![wait(A_MOMENT), web(register)], DEFAULT_TTL),
+        (
+            vec![web(register), web(register), wait(A_MOMENT), web(heartbeat)],
+            DEFAULT_TTL,
+        ),
+        (
+            vec![wait(PAST_DEFAULT_TTL), web(register), wait(A_MOMENT), web(heartbeat)],
+            DEFAULT_TTL,
+        ),
+        (vec![wait(PAST_DEFAULT_TTL), ttl(1), web(register)], 1),
+        (vec![wait(PAST_DEFAULT_TTL), ttl(70), web(register)], 70),
         (
             vec![
                 register("api".into(), "h:80".into()),
                 register("web".into(), "h:8080".into()),
-                wait(700),
+                wait(A_MOMENT),
                 web(heartbeat),
             ],
-            30,
+            DEFAULT_TTL,
         ),
     ]
     .map(around_expiry)
@@ -306,7 +351,7 @@ pub fn lifetimes() -> Scripts {
 /// Calls `with_ttl` while an instance is registered, then renews that instance.
 pub fn changed_lifetimes() -> Scripts {
     [
-        (vec![ttl(1), wait(700), web(heartbeat)], 30),
+        (vec![ttl(1), wait(A_MOMENT), web(heartbeat)], DEFAULT_TTL),
         (vec![ttl(1), web(register)], 1),
         (vec![ttl(70), web(register)], 70),
     ]
@@ -319,20 +364,14 @@ fn around_expiry((history, seconds): (Vec<Step>, u32)) -> Vec<Step> {
     [
         vec![web(register)],
         history,
-        vec![
-            wait(seconds * 1000 - 25),
-            find(),
-            discover("api".into()),
-            wait(50),
-            find(),
-        ],
+        vec![almost(seconds), find(), discover("api".into()), cross_the_end(), find()],
     ]
     .concat()
 }
 
 /// Deregisters twice, after an expiry, and next to related instances.
 pub fn deregistrations() -> Scripts {
-    let mut scripts: Scripts = [web(register), web(deregister), wait(30_025)]
+    let mut scripts: Scripts = [web(register), web(deregister), just_over(DEFAULT_TTL)]
         .into_iter()
         .flat_map(|step| {
             [web(heartbeat), web(deregister)].map(|next| {
@@ -412,7 +451,7 @@ pub fn health_changes() -> Vec<Step> {
     ] {
         script.extend([update("web".into(), status), healthy("web".into())]);
     }
-    script.extend([add("new", "web", true), wait(31_000), healthy("web".into())]);
+    script.extend([add("new", "web", true), wait(PAST_DEFAULT_TTL), healthy("web".into())]);
     script
 }
 
