@@ -131,5 +131,6 @@ impl Command {
 /// Returns the definition of the command line.
 pub fn command() -> clap::Command {
     let width = output::width().map_or(100, |width| width.min(MAX_HELP_COLUMNS));
-    help::group_commands(Cli::command(), session::handout_root().is_some(), width)
+    let program = help::lay_out_commands(Cli::command());
+    help::group_commands(program, session::handout_root().is_some(), width)
 }

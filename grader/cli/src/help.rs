@@ -1,6 +1,9 @@
-//! The top-level help, which groups the commands by role. clap can only print a single list.
+//! Lays out the help. That of the program groups the commands by role, since clap can only print a
+//! single list. That of a command starts with examples, and only names the global options.
 
-use clap::Command;
+use clap::{Arg, Command};
+
+mod examples;
 
 /// The commands of each role, in order of first use. A handout lists only those of the first role.
 pub const ROLES: [(&str, &[&str]); 3] = [
@@ -85,9 +88,57 @@ fn describe_command(program: &Command, name: &str, width: usize) -> String {
     format!("  {literal}{name:name_width$}{literal:#}{description}\n")
 }
 
+/// Starts the help of each command with its examples, and shortens its list of global options.
+pub(super) fn lay_out_commands(program: Command) -> Command {
+    let globals: Vec<Arg> = program
+        .get_arguments()
+        .filter(|option| option.is_global_set() && !option.is_hide_set())
+        .cloned()
+        .collect();
+    program.mut_subcommands(|command| lay_out(command, "", &globals))
+}
+
+/// Lays out the help of `command` and of its subcommands. `parent` is empty at the top level.
+fn lay_out(mut command: Command, parent: &str, globals: &[Arg]) -> Command {
+    let path = format!("{parent} {}", command.get_name());
+    let path = path.trim_start();
+    let header = *command.get_styles().get_header();
+
+    // clap does not wrap the text of a template, so an example can always be pasted.
+    let examples: Vec<&str> = examples::of(path).collect();
+    let plural = if examples.len() > 1 { "s" } else { "" };
+    let mut template = format!("{{about-with-newline}}\n{header}Example{plural}:{header:#}\n");
+    for arguments in examples {
+        template += &format!("  moulinette {arguments}\n");
+    }
+    template += "\n{usage-heading} {usage}\n\n{all-args}{after-help}";
+
+    // clap passes a global option down only to a command that has none with its ID. So a hidden
+    // copy takes its place, unless the command has an option of its own.
+    let mut names = Vec::new();
+    for option in globals {
+        let is_replaced = command
+            .get_arguments()
+            .any(|own| own.get_id() == option.get_id());
+        if !is_replaced {
+            names.extend(option.get_long().map(|name| format!("--{name}")));
+            command = command.arg(option.clone().hide(true));
+        }
+    }
+    let footer = format!(
+        "{header}Global options:{header:#}\n  {}\n  See `moulinette --help` for their meaning.",
+        names.join(", ")
+    );
+
+    command
+        .help_template(template)
+        .after_help(footer)
+        .mut_subcommands(|subcommand| lay_out(subcommand, path, globals))
+}
+
 #[cfg(test)]
 mod tests {
-    use clap::CommandFactory;
+    use clap::{CommandFactory, FromArgMatches};
 
     use super::*;
     use crate::{Cli, Program};
@@ -119,6 +170,53 @@ mod tests {
         visible.sort_unstable();
         grouped.sort_unstable();
         assert_eq!(grouped, visible);
+    }
+
+    /// Returns the path of each visible command below `parent`, such as `["kit", "build"]`.
+    fn paths(parent: &Command) -> Vec<Vec<&str>> {
+        let mut all = Vec::new();
+        for command in parent.get_subcommands().filter(|it| !it.is_hide_set()) {
+            let name = vec![command.get_name()];
+            for rest in paths(command) {
+                all.push([name.clone(), rest].concat());
+            }
+            all.push(name);
+        }
+        all
+    }
+
+    #[test]
+    fn the_help_of_every_command_starts_with_valid_examples() {
+        let program = lay_out_commands(command_line());
+        for path in paths(&program) {
+            let asking = [&["moulinette"], &path[..], &["--help"]].concat();
+            let answer = program.clone().try_get_matches_from(asking);
+            let help = answer.unwrap_err().to_string();
+
+            let (start, _) = help.split_once("\nUsage: ").unwrap();
+            let examples: Vec<&str> = start.lines().filter(|it| it.starts_with("  ")).collect();
+            assert!(!examples.is_empty(), "{help}");
+
+            for example in examples {
+                let words = example.split_whitespace().take_while(|word| *word != ">");
+                let parsed = program.clone().try_get_matches_from(words);
+                assert!(parsed.is_ok(), "{example}: {parsed:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_global_option_is_read_before_within_and_after_a_command() {
+        for line in [
+            "moulinette --course c --color never kit build",
+            "moulinette kit --course c --color never build",
+            "moulinette kit build --course c --color never",
+        ] {
+            let matches = lay_out_commands(command_line()).get_matches_from(line.split(' '));
+            let common = Cli::from_arg_matches(&matches).unwrap().common;
+            assert_eq!(common.course, Some("c".into()), "{line}");
+            assert_eq!(common.color, crate::Color::Never, "{line}");
+        }
     }
 
     #[test]
