@@ -58,10 +58,10 @@ fn show(named: &[ExerciseId], common: &Common) -> Result<String, CliError> {
 
     let mut tables = Vec::new();
     for (id, package) in &packages {
-        let title = package.exercise.title.base();
+        let name = report::id_and_title(id, package.exercise.title.base());
         let weight = rules.weight(id).number();
         let rubric = describe(&package.rubric);
-        tables.push(format!("{id} {title} (weight {weight})\n{rubric}"));
+        tables.push(format!("{name} (weight {weight})\n{rubric}"));
     }
     Ok(format!(
         "{}\n{}",

@@ -52,7 +52,7 @@ pub mod watch;
 mod tests;
 
 pub use explain::{explain, find_checks};
-pub use view::count;
+pub use view::{count, id_and_title};
 
 /// The output format of a report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]

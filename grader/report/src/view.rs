@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::exact::Exact;
-use moulinette_model::ids::CheckId;
+use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::locale::{decimal, tr, translate_stored};
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::scorecard::{ConceptScore, ExerciseScore, Scorecard, State};
@@ -51,12 +51,18 @@ pub(crate) fn ungraded_reason(exercise: &ExerciseScore) -> String {
         .unwrap_or_default()
 }
 
-/// Returns the escaped ID and title of an exercise. An adopted exercise may have its ID as a title.
+/// Returns the escaped ID and title of an exercise.
 pub fn name(exercise: &ExerciseScore) -> String {
-    if exercise.title == exercise.id.as_str() {
-        return exercise.id.to_string();
+    id_and_title(&exercise.id, &exercise.title)
+}
+
+/// Joins an ID and an escaped title. An adopted exercise may have its ID as a title, which is then
+/// not repeated.
+pub fn id_and_title(id: &ExerciseId, title: &str) -> String {
+    if title == id.as_str() {
+        return id.to_string();
     }
-    format!("{} {}", exercise.id, escape::line(&exercise.title))
+    format!("{id} {}", escape::line(title))
 }
 
 /// Returns the "Checks passed" cell of an exercise.

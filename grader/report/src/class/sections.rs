@@ -8,6 +8,7 @@ use super::checks::{ExerciseStats, Group};
 use super::layout::{self, column, share, text};
 use super::{ClassPage, Ratio, distribution, drafts, heat_map, uploads};
 use crate::markup::prose;
+use crate::view;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::scorecard::State;
 
@@ -103,7 +104,7 @@ fn exercise_failures(page: &ClassPage, id: &ExerciseId, stats: &ExerciseStats) -
     let students: usize = stats.groups.values().map(|group| group.rows.len()).sum();
     html! {
         details open[page.exercises.len() <= SHOWN] {
-            summary { (id) " " (text(&stats.title)) " " span.faint { "(" (students) " with failures)" } }
+            summary { (text(&view::id_and_title(id, &stats.title))) " " span.faint { "(" (students) " with failures)" } }
             @for ((state, failed), group) in shared {
                 details.check {
                     summary { (group.rows.len()) " students: " (group_title(stats, *state, failed)) }
