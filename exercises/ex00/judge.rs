@@ -37,6 +37,23 @@ const CLOCKS: Range<Slot> = 0..3;
 /// The node names of most scripts. With so few, clocks share some nodes and lack others.
 const NODES: [&str; 4] = ["A", "B", "C", "D"];
 
+// The clocks and events of fixed scripts.
+const FIRST: Slot = 0;
+const SECOND: Slot = 1;
+const THIRD: Slot = 2;
+const EVENT_A: Slot = 0;
+const EVENT_B: Slot = 1;
+const EVENT_C: Slot = 2;
+
+/// A payload that does not matter.
+const PAYLOAD: u32 = 0;
+/// More nodes than one byte can count.
+const NODES_PAST_U8: u16 = 300;
+/// More nodes than a buffer of 1024 holds.
+const MANY_NODES: u16 = 1030;
+/// More events than two bytes can count.
+const PAST_U16: u32 = 66_000;
+
 fn clock() -> impl Strategy<Value = Slot> {
     CLOCKS
 }
@@ -116,23 +133,23 @@ fn tick_increments_only_its_node(property: &mut PropertyRunner<Script>) -> Verdi
         .and_then(|| {
             scenarios::check_names(property, |a, b| {
                 vec![
-                    tick(0, a.into()),
-                    get(0, b.into()),
-                    tick(0, b.into()),
-                    tick(0, a.into()),
-                    get(0, a.into()),
-                    get(0, b.into()),
+                    tick(FIRST, a.into()),
+                    get(FIRST, b.into()),
+                    tick(FIRST, b.into()),
+                    tick(FIRST, a.into()),
+                    get(FIRST, a.into()),
+                    get(FIRST, b.into()),
                 ]
             })
         })
         .and_then(|| {
-            let scripts = vec![vec![tick_all(0, 1, 66_000), get(0, "n0".into())]];
+            let scripts = vec![vec![tick_all(FIRST, 1, PAST_U16), get(FIRST, "n0".into())]];
             property.every(scripts, matches_reference)
         })
         .and_then(|| {
-            let reads = (0..1030).map(|node| get(0, format!("n{node}")));
+            let reads = (0..MANY_NODES).map(|node| get(FIRST, format!("n{node}")));
             property.every(
-                vec![[tick_all(0, 1030, 1)].into_iter().chain(reads).collect()],
+                vec![[tick_all(FIRST, MANY_NODES, 1)].into_iter().chain(reads).collect()],
                 matches_reference,
             )
         })
@@ -151,28 +168,28 @@ fn merge_takes_the_maximum_then_ticks(property: &mut PropertyRunner<Script>) -> 
         .and_then(|| {
             let scripts = vec![
                 vec![
-                    tick_all(0, 2, 1),
-                    tick_all(1, 2, 3),
-                    merge(0, 1, "n0".into()),
-                    get(0, "n0".into()),
-                    merge(0, 1, "n0".into()),
-                    get(0, "n0".into()),
-                    get(0, "n1".into()),
+                    tick_all(FIRST, 2, 1),
+                    tick_all(SECOND, 2, 3),
+                    merge(FIRST, SECOND, "n0".into()),
+                    get(FIRST, "n0".into()),
+                    merge(FIRST, SECOND, "n0".into()),
+                    get(FIRST, "n0".into()),
+                    get(FIRST, "n1".into()),
                 ],
                 vec![
-                    tick_all(0, 2, 200),
-                    tick_all(1, 2, 1100),
-                    merge(0, 1, "n0".into()),
-                    get(0, "n0".into()),
-                    merge(0, 1, "n0".into()),
-                    get(0, "n0".into()),
-                    get(0, "n1".into()),
+                    tick_all(FIRST, 2, 200),
+                    tick_all(SECOND, 2, 1100),
+                    merge(FIRST, SECOND, "n0".into()),
+                    get(FIRST, "n0".into()),
+                    merge(FIRST, SECOND, "n0".into()),
+                    get(FIRST, "n0".into()),
+                    get(FIRST, "n1".into()),
                 ],
                 vec![
-                    tick_all(0, 1, 600),
-                    tick_all(1, 1, 66_000),
-                    merge(0, 1, "n0".into()),
-                    get(0, "n0".into()),
+                    tick_all(FIRST, 1, 600),
+                    tick_all(SECOND, 1, PAST_U16),
+                    merge(FIRST, SECOND, "n0".into()),
+                    get(FIRST, "n0".into()),
                 ],
             ];
             property.every(scripts, matches_reference)
@@ -185,32 +202,43 @@ fn merge_handles_nodes_missing_from_one_clock(property: &mut PropertyRunner<Scri
         .cases(CASES)
         .forall(with_queries(prop_oneof![merging(), get_query()]), matches_reference)
         .and_then(|| {
-            let steps = [merge(0, 1, "A".into()), get(0, "A".into()), get(0, "B".into())];
+            let steps = [
+                merge(FIRST, SECOND, "A".into()),
+                get(FIRST, "A".into()),
+                get(FIRST, "B".into()),
+            ];
             property.every(scenarios::small_pairs(&steps), matches_reference)
         })
         .and_then(|| {
             scenarios::check_names(property, |a, b| {
                 vec![
-                    tick(0, a.into()),
-                    tick(1, b.into()),
-                    merge(0, 1, a.into()),
-                    get(0, a.into()),
-                    get(0, b.into()),
-                    merge(1, 0, b.into()),
-                    get(1, a.into()),
-                    get(1, b.into()),
+                    tick(FIRST, a.into()),
+                    tick(SECOND, b.into()),
+                    merge(FIRST, SECOND, a.into()),
+                    get(FIRST, a.into()),
+                    get(FIRST, b.into()),
+                    merge(SECOND, FIRST, b.into()),
+                    get(SECOND, a.into()),
+                    get(SECOND, b.into()),
                 ]
             })
         })
         .and_then(|| {
             let script = |(c, other)| {
-                let setup = [tick_all(0, 20, 2), tick_all(1, 300, 1), merge(c, other, "n7".into())];
+                let setup = [
+                    tick_all(FIRST, 20, 2),
+                    tick_all(SECOND, NODES_PAST_U8, 1),
+                    merge(c, other, "n7".into()),
+                ];
                 setup
                     .into_iter()
-                    .chain((0..300).map(|node| get(c, format!("n{node}"))))
+                    .chain((0..NODES_PAST_U8).map(|node| get(c, format!("n{node}"))))
                     .collect()
             };
-            property.every([(0, 1), (1, 0)].map(script).to_vec(), matches_reference)
+            property.every(
+                [(FIRST, SECOND), (SECOND, FIRST)].map(script).to_vec(),
+                matches_reference,
+            )
         })
 }
 
@@ -221,7 +249,12 @@ fn known_nodes_lists_the_nodes_that_ticked(property: &mut PropertyRunner<Script>
         .forall(with_queries(clock().prop_map(known_nodes)), matches_reference)
         .and_then(|| {
             scenarios::check_names(property, |a, b| {
-                vec![tick(0, a.into()), tick(0, b.into()), tick(0, a.into()), known_nodes(0)]
+                vec![
+                    tick(FIRST, a.into()),
+                    tick(FIRST, b.into()),
+                    tick(FIRST, a.into()),
+                    known_nodes(FIRST),
+                ]
             })
         })
 }
@@ -237,20 +270,20 @@ fn known_nodes_includes_merged_nodes(property: &mut PropertyRunner<Script>) -> V
         .and_then(|| {
             scenarios::check_names(property, |a, b| {
                 vec![
-                    tick(0, a.into()),
-                    tick(1, b.into()),
-                    tick(1, a.into()),
-                    merge(0, 1, a.into()),
-                    known_nodes(0),
+                    tick(FIRST, a.into()),
+                    tick(SECOND, b.into()),
+                    tick(SECOND, a.into()),
+                    merge(FIRST, SECOND, a.into()),
+                    known_nodes(FIRST),
                 ]
             })
         })
         .and_then(|| {
             let scripts = vec![vec![
-                tick_all(0, 20, 1),
-                tick_all(1, 1030, 1),
-                merge(0, 1, "n0".into()),
-                known_nodes(0),
+                tick_all(FIRST, 20, 1),
+                tick_all(SECOND, MANY_NODES, 1),
+                merge(FIRST, SECOND, "n0".into()),
+                known_nodes(FIRST),
             ]];
             property.every(scripts, matches_reference)
         })

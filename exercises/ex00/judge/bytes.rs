@@ -5,14 +5,14 @@ use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{CASES, clock, scenarios, unusual_node, with_queries};
+use crate::judge::{CASES, FIRST, SECOND, THIRD, clock, scenarios, unusual_node, with_queries};
 
 /// R5: encoding and decoding a clock preserves its counters, for any node names.
 pub fn byte_round_trip_preserves_a_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (vec(unusual_node(), 0..6), unusual_node()).prop_map(|(ticking, other)| {
-        let ticks = ticking.iter().map(|node| tick(0, node.clone()));
-        let queries = ticking.iter().chain([&other]).map(|node| get(1, node.clone()));
-        ticks.chain([transport(0, 1)]).chain(queries).collect()
+        let ticks = ticking.iter().map(|node| tick(FIRST, node.clone()));
+        let queries = ticking.iter().chain([&other]).map(|node| get(SECOND, node.clone()));
+        ticks.chain([transport(FIRST, SECOND)]).chain(queries).collect()
     });
     property
         .cases(CASES)
@@ -20,20 +20,20 @@ pub fn byte_round_trip_preserves_a_clock(property: &mut PropertyRunner<Script>) 
         .and_then(|| {
             scenarios::check_names(property, |a, b| {
                 vec![
-                    tick(0, a.into()),
-                    tick(0, b.into()),
-                    transport(0, 1),
-                    tick(1, a.into()),
-                    transport(1, 2),
-                    get(2, a.into()),
-                    get(2, b.into()),
+                    tick(FIRST, a.into()),
+                    tick(FIRST, b.into()),
+                    transport(FIRST, SECOND),
+                    tick(SECOND, a.into()),
+                    transport(SECOND, THIRD),
+                    get(THIRD, a.into()),
+                    get(THIRD, b.into()),
                 ]
             })
         })
         .and_then(|| {
             let script = |length| {
                 let name = "x".repeat(length);
-                vec![tick(0, name.clone()), transport(0, 1), get(1, name)]
+                vec![tick(FIRST, name.clone()), transport(FIRST, SECOND), get(SECOND, name)]
             };
             property.every([127, 128, 255, 256, 66_000].map(script).to_vec(), matches_reference)
         })
@@ -43,14 +43,18 @@ pub fn byte_round_trip_preserves_a_clock(property: &mut PropertyRunner<Script>) 
 pub fn byte_round_trip_preserves_a_large_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     let size = prop_oneof![(1..=300_u16, Just(1)), (1..=2_u16, 1..=600_u32)];
     let script = size.prop_map(|(nodes, rounds)| {
-        let asked = [0, nodes / 2, nodes - 1].map(|node| get(1, format!("n{node}")));
-        [vec![tick_all(0, nodes, rounds), transport(0, 1)], asked.to_vec()].concat()
+        let asked = [0, nodes / 2, nodes - 1].map(|node| get(SECOND, format!("n{node}")));
+        [
+            vec![tick_all(FIRST, nodes, rounds), transport(FIRST, SECOND)],
+            asked.to_vec(),
+        ]
+        .concat()
     });
     property.cases(48).forall(script, matches_reference).and_then(|| {
         let sizes = [(1, 128), (1, 256), (1, 65_537), (256, 1), (1030, 1)];
         let script = |(nodes, rounds)| {
-            let reads = [0, 999, nodes - 1].map(|node| get(1, format!("n{node}")));
-            [&[tick_all(0, nodes, rounds), transport(0, 1)][..], &reads].concat()
+            let reads = [0, 999, nodes - 1].map(|node| get(SECOND, format!("n{node}")));
+            [&[tick_all(FIRST, nodes, rounds), transport(FIRST, SECOND)][..], &reads].concat()
         };
         let mut scripts = sizes.map(script).to_vec();
         scripts.push(
@@ -75,8 +79,8 @@ pub fn truncated_bytes_are_refused(property: &mut PropertyRunner<Script>) -> Ver
         .forall(with_queries(reading), matches_reference)
         .and_then(|| {
             let script = |names: &[&str]| {
-                let ticks = names.iter().map(|name| tick(0, (*name).into()));
-                ticks.chain((0..100).map(|keep| transport_cut(0, keep))).collect()
+                let ticks = names.iter().map(|name| tick(FIRST, (*name).into()));
+                ticks.chain((0..100).map(|keep| transport_cut(FIRST, keep))).collect()
             };
             property.every(
                 vec![script(&[]), script(&[""]), script(&["é🦀", "}\n"])],
@@ -94,8 +98,8 @@ pub fn from_bytes_rejects_invalid_input(property: &mut PropertyRunner<Script>) -
         .forall(vec(bytes.prop_map(from_bytes), 1..4), refused)
         .and_then(|| {
             let script = |width| {
-                let corruptions = (0..48).map(|at| transport_corrupted(0, at, width));
-                [tick(0, "node".into())].into_iter().chain(corruptions).collect()
+                let corruptions = (0..48).map(|at| transport_corrupted(FIRST, at, width));
+                [tick(FIRST, "node".into())].into_iter().chain(corruptions).collect()
             };
             property.every([1, 4, 8].map(script).to_vec(), rejects_invalid_names)
         })
@@ -125,13 +129,16 @@ fn rejects_invalid_names(case: &Case<'_, Script>) -> Result<(), Violation> {
             continue;
         };
         let actual = match result {
-            Ok(bytes) if bytes.windows(3).any(|window| window == "\u{fffd}".as_bytes()) => {
-                "a clock with U+FFFD in place of invalid UTF-8"
-            }
+            Ok(bytes) if has_replacement_character(bytes) => "a clock with U+FFFD in place of invalid UTF-8",
             Ok(_) | Err(Refusal::Deserialization) => continue,
             Err(_) => "another error",
         };
         return Err(Violation::new(at, "Err(DeserializationError(..))", actual));
     }
     Ok(())
+}
+
+/// Returns whether an encoding contains U+FFFD, which a lossy conversion puts for invalid UTF-8.
+pub fn has_replacement_character(bytes: &[u8]) -> bool {
+    bytes.windows(3).any(|window| window == "\u{fffd}".as_bytes())
 }

@@ -8,9 +8,12 @@ use judge::generators::boundary_values;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
 
+use crate::judge::bytes::has_replacement_character;
 use crate::judge::model::Model;
 use crate::judge::scenarios::{diverging, name_pairs, order_cases};
-use crate::judge::{clock, node, two_clocks, with_queries};
+use crate::judge::{
+    EVENT_A, EVENT_B, FIRST, MANY_NODES, NODES_PAST_U8, PAYLOAD, SECOND, clock, node, two_clocks, with_queries,
+};
 
 /// The slot of the first timestamp. Processes have lower slots.
 const STAMPS: Slot = 100;
@@ -28,10 +31,10 @@ type Carry = fn(Slot, Slot) -> Step;
 
 /// R8, R3: `compare` orders two timestamps exactly when a chain of events and messages joins them.
 pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>) -> Verdict {
-    let queries = [compare(0, 1), compare(1, 0)];
+    let queries = [compare(FIRST, SECOND), compare(SECOND, FIRST)];
     let scripts = [
         order_cases(&queries),
-        vec![diverging(1030, 1, ["n0", "n999"], &queries)],
+        vec![diverging(MANY_NODES, 1, ["n0", "n999"], &queries)],
         name_pairs(|a, b| exchange(a, b, clone_to)),
         long_histories(clone_to),
     ];
@@ -59,7 +62,7 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
         .cases(32)
         .forall(history(ticked, transport), is_causal)
         .and_then(|| property.every(scripts.concat(), is_causal));
-    let script = [tick(0, "A".into()), transport(0, 1)];
+    let script = [tick(FIRST, "A".into()), transport(FIRST, SECOND)];
     let progress = Progress::new(&script, "its own bytes are refused", |response| {
         *response == Response::transport(Ok(()))
     });
@@ -69,19 +72,19 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
 /// R5: `from_bytes` never panics, and never reads truncated or meaningless bytes as another clock.
 pub fn damaged_bytes_never_give_another_clock(property: &mut PropertyRunner<Script>) -> Verdict {
     let prefixes = |names: [&str; 2]| {
-        let ticks = names.map(|name| tick(0, name.into()));
+        let ticks = names.map(|name| tick(FIRST, name.into()));
         ticks
             .into_iter()
-            .chain((0..100).map(|keep| decode_prefix(0, keep)))
+            .chain((0..100).map(|keep| decode_prefix(FIRST, keep)))
             .collect()
     };
     let corruptions = [1, 4, 8]
         .into_iter()
-        .flat_map(|width| (0..48).map(move |at| transport_corrupted(0, at, width)));
+        .flat_map(|width| (0..48).map(move |at| transport_corrupted(FIRST, at, width)));
     let scripts = vec![
         prefixes(["A", "B"]),
         prefixes(["é🦀", "}\n"]),
-        [tick(0, "node".into())].into_iter().chain(corruptions).collect(),
+        [tick(FIRST, "node".into())].into_iter().chain(corruptions).collect(),
         [1, 3, 8, 9, 40].map(|length| from_bytes(vec![0xff; length])).into(),
     ];
     let cut = (clock(), any::<u8>()).prop_map(|(c, keep)| decode_prefix(c, keep));
@@ -89,7 +92,7 @@ pub fn damaged_bytes_never_give_another_clock(property: &mut PropertyRunner<Scri
         .cases(64)
         .forall(with_queries(cut), rejects_damage)
         .and_then(|| property.every(scripts, rejects_damage));
-    let script = [tick(0, "A".into()), compare(1, 0)];
+    let script = [tick(FIRST, "A".into()), compare(SECOND, FIRST)];
     let progress = Progress::new(&script, "a tick changes nothing", |response| {
         *response == Response::compare(Order::Before)
     });
@@ -103,15 +106,17 @@ pub fn event_stamps_follow_the_causal_history(property: &mut PropertyRunner<Scri
         let (earlier, stamped) = (STAMPS - 2, STAMPS - 1);
         vec![
             clone_to(c, earlier),
-            stamp(0, c, node.into(), 0),
-            event_through_json(0, 0),
-            clock_of(0, stamped),
+            stamp(EVENT_A, c, node.into(), PAYLOAD),
+            event_through_json(EVENT_A, EVENT_A),
+            clock_of(EVENT_A, stamped),
             compare(earlier, stamped),
             compare(stamped, c),
+            // The process goes on with the clock that was read back.
+            clock_of(EVENT_A, c),
         ]
     };
-    let large = [vec![tick_all(0, 300, 1)], stamped(0, "n7")].concat();
-    let mut scripts = name_pairs(|a, b| [stamped(0, a), stamped(1, b), vec![compare(0, 1)]].concat());
+    let large = [vec![tick_all(FIRST, NODES_PAST_U8, 1)], stamped(FIRST, "n7")].concat();
+    let mut scripts = name_pairs(|a, b| [stamped(FIRST, a), stamped(SECOND, b), vec![compare(FIRST, SECOND)]].concat());
     scripts.push(large);
     property
         .cases(32)
@@ -126,15 +131,19 @@ pub fn order_predicates_never_hide_concurrency(property: &mut PropertyRunner<Scr
         vec![
             try_happened_before(c, other),
             try_is_concurrent_with(c, other),
-            assemble(0, c, origins[0].into(), 0),
-            assemble(1, other, origins[1].into(), 0),
-            try_caused(0, 1),
+            assemble(EVENT_A, c, origins[0].into(), PAYLOAD),
+            assemble(EVENT_B, other, origins[1].into(), PAYLOAD),
+            try_caused(EVENT_A, EVENT_B),
         ]
     }
     let ticking = (clock(), node()).prop_map(|(c, node)| vec![tick(c, node)]);
     let asked = (two_clocks(), node(), node()).prop_map(|((c, other), a, b)| questions(c, other, [&a, &b]));
     let script = vec(prop_oneof![3 => ticking, 1 => asked], 1..24).prop_map(|steps| steps.concat());
-    let queries = [questions(0, 1, ["A", "A"]), questions(1, 0, ["A", "B"])].concat();
+    let queries = [
+        questions(FIRST, SECOND, ["A", "A"]),
+        questions(SECOND, FIRST, ["A", "B"]),
+    ]
+    .concat();
     property
         .cases(32)
         .forall(script, hides_no_conflict)
@@ -149,8 +158,9 @@ fn compare_all(slots: &[Slot]) -> impl Iterator<Item = Step> {
     slots.iter().flat_map(|a| slots.iter().map(|b| compare(*a, *b)))
 }
 
-/// Generates local events, receptions of any earlier timestamp, and restarts in which a process
-/// receives its own last timestamp into a new clock. All timestamps are then compared.
+/// Generates local events, receptions of any earlier timestamp, and restarts. A process restarts
+/// from a copy of its clock, or receives its own last timestamp into a new one. All timestamps are
+/// then compared.
 fn history(record: Record, send: Carry) -> impl Strategy<Value = Vec<Step>> {
     let events = (2..=8_usize).prop_flat_map(|processes| vec((0..processes, 0..10_u8, any::<Index>()), 2..14));
     (select(NAMES.to_vec()), events).prop_map(move |(names, events)| {
@@ -166,6 +176,10 @@ fn history(record: Record, send: Carry) -> impl Strategy<Value = Vec<Step>> {
                 }
                 (1, _) => script.push(merge(*c, *c, name.into())),
                 (2..6, _) if !stamps.is_empty() => script.push(merge(*c, *message.get(&stamps), name.into())),
+                (6..8, _) => {
+                    script.push(send(*c, *c));
+                    script.extend(record(*c, name));
+                }
                 _ => script.extend(record(*c, name)),
             }
             script.push(send(*c, slot));
@@ -177,16 +191,23 @@ fn history(record: Record, send: Carry) -> impl Strategy<Value = Vec<Step>> {
     })
 }
 
-/// Returns a script in which two nodes have concurrent events, and then hear from each other.
+/// Returns a script in which two nodes have concurrent events, and then hear from each other. The
+/// first then restarts from a copy of its clock.
 fn exchange(a: &str, b: &str, send: Carry) -> Vec<Step> {
-    let mut script = vec![tick(0, a.into()), tick(1, b.into()), send(0, 2), send(1, 3)];
+    let [from_a, from_b, reply] = [STAMPS, STAMPS + 1, STAMPS + 2];
+    let mut script = vec![
+        tick(FIRST, a.into()),
+        tick(SECOND, b.into()),
+        send(FIRST, from_a),
+        send(SECOND, from_b),
+    ];
     script.extend([
-        merge(0, 3, a.into()),
-        send(0, 4),
-        merge(1, 4, b.into()),
-        tick(0, a.into()),
+        merge(FIRST, from_b, a.into()),
+        send(FIRST, reply),
+        merge(SECOND, reply, b.into()),
     ]);
-    script.extend(compare_all(&[0, 1, 2, 3, 4]));
+    script.extend([send(FIRST, FIRST), tick(FIRST, a.into())]);
+    script.extend(compare_all(&[FIRST, SECOND, from_a, from_b, reply]));
     script
 }
 
@@ -197,22 +218,23 @@ fn long_histories(send: Carry) -> Vec<Vec<Step>> {
         let (mut script, mut slots) = (Vec::new(), vec![0]);
         for (&(nodes, rounds), slot) in growth.iter().zip((STAMPS..).step_by(2)) {
             script.extend([
-                tick_all(0, nodes, rounds),
-                send(0, slot),
-                merge(1, slot, "z".into()),
-                clone_to(1, slot + 1),
+                tick_all(FIRST, nodes, rounds),
+                send(FIRST, slot),
+                merge(SECOND, slot, "z".into()),
+                clone_to(SECOND, slot + 1),
             ]);
             slots.extend([slot, slot + 1]);
         }
-        script.extend([tick(0, "n0".into()), merge(1, 1, "z".into())]);
+        script.extend([tick(FIRST, "n0".into()), merge(SECOND, SECOND, "z".into())]);
         slots.push(1);
         script.extend(compare_all(&slots));
         script
     };
-    vec![
-        script(&[(1, 9), (1, 1), (1, 245), (1, 1), (1, 65_279), (1, 1), (1, 1)]),
-        script(&[(60, 1), (256, 1), (1030, 1)]),
-    ]
+    // The counter stops on both sides of 10, 2^8 and 2^16.
+    let counts = [0, 9, 10, 255, 256, 65_535, 65_536, 65_537];
+    let one_node: Vec<_> = counts.windows(2).map(|pair| (1, pair[1] - pair[0])).collect();
+    let more_nodes = [60, 256, MANY_NODES].map(|nodes| (nodes, 1));
+    vec![script(&one_node), script(&more_nodes)]
 }
 
 /// Requires the true order. Equal clocks may be `Concurrent`, which only costs a needless merge.
@@ -268,7 +290,8 @@ fn hides_no_conflict(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// Accepts any error. Overwritten bytes may encode another clock, so they only must not panic.
+/// Accepts any error. Overwritten bytes may encode another clock, but not by a lossy reading of a
+/// name, which can make two nodes one.
 fn rejects_damage(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         match (step, response) {
@@ -277,6 +300,13 @@ fn rejects_damage(case: &Case<'_, Script>) -> Result<(), Violation> {
                     at,
                     "an error",
                     format!("another clock, which compares as {order:?}"),
+                ));
+            }
+            (_, Response::transport_corrupted(Ok(bytes))) if has_replacement_character(bytes) => {
+                return Err(Violation::new(
+                    at,
+                    "an error",
+                    "a clock with U+FFFD in place of invalid UTF-8",
                 ));
             }
             (Step::from_bytes { bytes }, Response::from_bytes(Ok(written)))

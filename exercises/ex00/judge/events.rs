@@ -4,7 +4,10 @@ use ex00_protocol::{Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{CASES, among, clock, get_query, nested_ticks_with, node, scenarios, unusual_node};
+use crate::judge::{
+    CASES, EVENT_A, EVENT_B, EVENT_C, FIRST, NODES_PAST_U8, PAYLOAD, SECOND, among, clock, get_query,
+    nested_ticks_with, node, scenarios, unusual_node,
+};
 
 /// Generates the slot of an event.
 fn event() -> impl Strategy<Value = Slot> {
@@ -18,7 +21,7 @@ fn stamping(origin: impl Strategy<Value = String>) -> impl Strategy<Value = Step
 
 /// Builds events field by field, so that a faulty `new` does not affect the check.
 fn assembling() -> impl Strategy<Value = Step> {
-    (event(), clock(), node()).prop_map(|(e, c, origin)| assemble(e, c, origin, 0))
+    (event(), clock(), node()).prop_map(|(e, c, origin)| assemble(e, c, origin, PAYLOAD))
 }
 
 /// R6: `TimestampedEvent::new` ticks the origin in the caller's clock, then stores a copy of that
@@ -34,22 +37,22 @@ pub fn an_event_ticks_its_origin(property: &mut PropertyRunner<Script>) -> Verdi
         .and_then(|| {
             scenarios::check_names(property, |a, b| {
                 vec![
-                    stamp(0, 0, a.into(), 0),
-                    stamp(1, 0, b.into(), 0),
-                    get_stamped(0, a.into()),
-                    get_stamped(1, a.into()),
-                    get_stamped(1, b.into()),
-                    get(0, b.into()),
+                    stamp(EVENT_A, FIRST, a.into(), PAYLOAD),
+                    stamp(EVENT_B, FIRST, b.into(), PAYLOAD),
+                    get_stamped(EVENT_A, a.into()),
+                    get_stamped(EVENT_B, a.into()),
+                    get_stamped(EVENT_B, b.into()),
+                    get(FIRST, b.into()),
                 ]
             })
         })
         .and_then(|| {
             let scripts = vec![vec![
-                tick_all(0, 300, 1),
-                stamp(0, 0, "n7".into(), 0),
-                get_stamped(0, "n0".into()),
-                get_stamped(0, "n7".into()),
-                get_stamped(0, "n99".into()),
+                tick_all(FIRST, NODES_PAST_U8, 1),
+                stamp(EVENT_A, FIRST, "n7".into(), PAYLOAD),
+                get_stamped(EVENT_A, "n0".into()),
+                get_stamped(EVENT_A, "n7".into()),
+                get_stamped(EVENT_A, "n99".into()),
             ]];
             property.every(scripts, matches_reference)
         })
@@ -64,10 +67,10 @@ pub fn an_event_keeps_its_origin_and_payload(property: &mut PropertyRunner<Scrip
         .and_then(|| {
             scenarios::check_names(property, |a, b| {
                 vec![
-                    stamp(0, 0, a.into(), 0),
-                    stamp(1, 0, b.into(), u32::MAX),
-                    origin_of(1),
-                    payload_of(1),
+                    stamp(EVENT_A, FIRST, a.into(), PAYLOAD),
+                    stamp(EVENT_B, FIRST, b.into(), u32::MAX),
+                    origin_of(EVENT_B),
+                    payload_of(EVENT_B),
                 ]
             })
         })
@@ -81,11 +84,11 @@ pub fn caused_agrees_with_the_event_clocks(property: &mut PropertyRunner<Script>
         .forall(nested_ticks_with(query), matches_reference)
         .and_then(|| {
             let queries = [
-                assemble(0, 0, "A".into(), 0),
-                assemble(1, 1, "A".into(), 0),
-                assemble(2, 1, "B".into(), 0),
-                caused(1, 0),
-                caused(0, 2),
+                assemble(EVENT_A, FIRST, "A".into(), PAYLOAD),
+                assemble(EVENT_B, SECOND, "A".into(), PAYLOAD),
+                assemble(EVENT_C, SECOND, "B".into(), PAYLOAD),
+                caused(EVENT_B, EVENT_A),
+                caused(EVENT_A, EVENT_C),
             ];
             scenarios::check_order(property, &queries)
         })
@@ -95,26 +98,26 @@ pub fn caused_agrees_with_the_event_clocks(property: &mut PropertyRunner<Script>
 pub fn json_round_trip_preserves_an_event(property: &mut PropertyRunner<Script>) -> Verdict {
     let event = (vec(unusual_node(), 0..6), unusual_node(), any::<u32>());
     let script = event.prop_map(|(ticking, origin, payload)| {
-        let ticks = ticking.iter().map(|node| tick(0, node.clone()));
+        let ticks = ticking.iter().map(|node| tick(FIRST, node.clone()));
         let sent = [
-            assemble(0, 0, origin, payload),
-            event_through_json(0, 1),
-            origin_of(1),
-            payload_of(1),
+            assemble(EVENT_A, FIRST, origin, payload),
+            event_through_json(EVENT_A, EVENT_B),
+            origin_of(EVENT_B),
+            payload_of(EVENT_B),
         ];
-        let questions = ticking.iter().map(|node| get_stamped(1, node.clone()));
+        let questions = ticking.iter().map(|node| get_stamped(EVENT_B, node.clone()));
         ticks.chain(sent).chain(questions).collect()
     });
     property.cases(CASES).forall(script, matches_reference).and_then(|| {
         scenarios::check_names(property, |a, b| {
             vec![
-                tick(0, a.into()),
-                tick(0, b.into()),
-                assemble(0, 0, a.into(), 0),
-                event_through_json(0, 1),
-                origin_of(1),
-                get_stamped(1, a.into()),
-                get_stamped(1, b.into()),
+                tick(FIRST, a.into()),
+                tick(FIRST, b.into()),
+                assemble(EVENT_A, FIRST, a.into(), PAYLOAD),
+                event_through_json(EVENT_A, EVENT_B),
+                origin_of(EVENT_B),
+                get_stamped(EVENT_B, a.into()),
+                get_stamped(EVENT_B, b.into()),
             ]
         })
     })

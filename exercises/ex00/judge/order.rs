@@ -6,7 +6,9 @@ use ex00_protocol::{Order, Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{CASES, CLOCKS, clock, nested_tick, nested_ticks_with, scenarios, tick_every_node};
+use crate::judge::{
+    CASES, CLOCKS, FIRST, MANY_NODES, SECOND, clock, nested_tick, nested_ticks_with, scenarios, tick_every_node,
+};
 
 /// Generates nested ticks mixed with `query` on two clocks, which may be the same.
 fn with_queries(query: fn(Slot, Slot) -> Step) -> impl Strategy<Value = Vec<Step>> {
@@ -22,11 +24,15 @@ pub fn compare_is_componentwise(property: &mut PropertyRunner<Script>) -> Verdic
             matches_reference,
         )
         .and_then(|| {
-            let queries = [compare(0, 1)];
+            let queries = [compare(FIRST, SECOND)];
             let scripts = vec![
                 scenarios::diverging(2, 1, ["n0", "n1"], &queries),
-                scenarios::diverging(1030, 1, ["n0", "n999"], &queries),
-                vec![tick_all(0, 1, 65_537), tick_all(1, 1, 2), compare(0, 1)],
+                scenarios::diverging(MANY_NODES, 1, ["n0", "n999"], &queries),
+                vec![
+                    tick_all(FIRST, 1, 65_537),
+                    tick_all(SECOND, 1, 2),
+                    compare(FIRST, SECOND),
+                ],
             ];
             property.every(scripts, matches_reference)
         })
@@ -37,7 +43,7 @@ pub fn compare_treats_a_missing_node_as_zero(property: &mut PropertyRunner<Scrip
     property
         .cases(CASES)
         .forall(with_queries(compare), matches_reference)
-        .and_then(|| scenarios::check_order(property, &[compare(0, 1), compare(1, 0)]))
+        .and_then(|| scenarios::check_order(property, &[compare(FIRST, SECOND), compare(SECOND, FIRST)]))
 }
 
 /// R3: `happened_before` is true exactly when no counter is larger and one is smaller.
@@ -45,7 +51,12 @@ pub fn happened_before_agrees_with_the_counters(property: &mut PropertyRunner<Sc
     property
         .cases(CASES)
         .forall(with_queries(happened_before), matches_reference)
-        .and_then(|| scenarios::check_order(property, &[happened_before(0, 1), happened_before(1, 0)]))
+        .and_then(|| {
+            scenarios::check_order(
+                property,
+                &[happened_before(FIRST, SECOND), happened_before(SECOND, FIRST)],
+            )
+        })
 }
 
 /// R3: `is_concurrent_with` is true exactly when one counter is larger and one is smaller.
@@ -53,7 +64,12 @@ pub fn concurrency_agrees_with_the_counters(property: &mut PropertyRunner<Script
     property
         .cases(CASES)
         .forall(with_queries(is_concurrent_with), matches_reference)
-        .and_then(|| scenarios::check_order(property, &[is_concurrent_with(0, 1), is_concurrent_with(1, 0)]))
+        .and_then(|| {
+            scenarios::check_order(
+                property,
+                &[is_concurrent_with(FIRST, SECOND), is_concurrent_with(SECOND, FIRST)],
+            )
+        })
 }
 
 /// R7: `==` is true exactly when all counters are equal.
@@ -61,7 +77,7 @@ pub fn equality_agrees_with_the_counters(property: &mut PropertyRunner<Script>) 
     property
         .cases(CASES)
         .forall(with_queries(equals), matches_reference)
-        .and_then(|| scenarios::check_order(property, &[equals(0, 1), equals(1, 0)]))
+        .and_then(|| scenarios::check_order(property, &[equals(FIRST, SECOND), equals(SECOND, FIRST)]))
 }
 
 /// R3: `compare` is a partial order: reflexive, antisymmetric and transitive.
@@ -75,7 +91,7 @@ pub fn compare_is_a_partial_order(property: &mut PropertyRunner<Script>) -> Verd
         return verdict;
     }
     let event = |c: Slot| tick(c, "A".to_owned());
-    let apart = [event(0), event(1), event(1), compare(0, 1)];
+    let apart = [event(0), event(1), event(1), compare(FIRST, SECOND)];
     property.every(shrink::never([&apart]), distinguishes_clocks)
 }
 

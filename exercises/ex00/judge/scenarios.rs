@@ -4,6 +4,8 @@
 use ex00_protocol::{Script, Slot, Step, steps::*};
 use judge::{PropertyRunner, Verdict, generators::related_names, matches_reference};
 
+use crate::judge::{FIRST, SECOND};
+
 /// Compares `script` with the reference for each of the [`name_pairs`].
 pub fn check_names(property: &mut PropertyRunner<Script>, script: impl Fn(&str, &str) -> Vec<Step>) -> Verdict {
     property.every(name_pairs(script), matches_reference)
@@ -53,13 +55,13 @@ pub fn small_pairs(steps: &[Step]) -> Vec<Vec<Step>> {
 /// Returns a script that runs `queries` while clocks 0 and 1 are in turn equal, ordered, concurrent
 /// and equal again. Both start with `rounds` events of each of `nodes` nodes.
 pub fn diverging(nodes: u16, rounds: u32, [a, b]: [&str; 2], queries: &[Step]) -> Vec<Step> {
-    let mut script = vec![tick_all(0, nodes, rounds)];
+    let mut script = vec![tick_all(FIRST, nodes, rounds)];
     for step in [
-        tick_all(1, nodes, rounds),
-        tick(0, a.into()),
-        tick(1, b.into()),
-        tick(1, a.into()),
-        tick(0, b.into()),
+        tick_all(SECOND, nodes, rounds),
+        tick(FIRST, a.into()),
+        tick(SECOND, b.into()),
+        tick(SECOND, a.into()),
+        tick(FIRST, b.into()),
     ] {
         script.push(step);
         script.extend_from_slice(queries);
@@ -77,7 +79,7 @@ pub fn order_cases(queries: &[Step]) -> Vec<Vec<Step>> {
     let mut scripts = small_pairs(queries);
     scripts.push(diverging(2, 255, ["n0", "n1"], queries));
     scripts.push(diverging(260, 1, ["n99", "z"], queries));
-    scripts.push([&[tick_all(0, 70, 1), tick_all(1, 1, 300)], queries].concat());
+    scripts.push([&[tick_all(FIRST, 70, 1), tick_all(SECOND, 1, 300)], queries].concat());
     scripts.extend(name_pairs(|a, b| diverging(1, 1, [a, b], queries)));
     scripts
 }
