@@ -7,7 +7,7 @@ mod scenarios;
 
 use ex10::{ChaosConfig, ChaosRunner, ClockSimulator, FailpointRegistry, NetworkSimulator, SimulationMode};
 use ex10_protocol::{
-    Action, Chaos, Condition, Delay, Event, Kind, Lifetime, Node, Op, Outcome, Plan, Reading, Report, Sent,
+    Action, Chaos, Condition, Delay, Event, EventKind, Kind, Lifetime, Node, Op, Outcome, Plan, Reading, Report, Sent,
     ViolationFields,
 };
 use runner::aio::{Flavor, Runtime};
@@ -15,6 +15,7 @@ use runner::schedule::{Raced, Schedule};
 use runner::trace;
 use std::any::Any;
 use std::cell::OnceCell;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -142,6 +143,13 @@ impl Chaos for Driver {
         self.partition(vec![0], vec![1], Kind::Bidirectional, Lifetime::Millis(900));
         self.heal_expired();
         self.blocked_links().is_empty() && start.elapsed() < Duration::from_millis(890)
+    }
+
+    fn leaks_early(&mut self) -> bool {
+        let start = Instant::now();
+        self.partition(vec![0], vec![1], Kind::Bidirectional, Lifetime::Millis(900));
+        self.heal_expired();
+        self.traffic(0, 1, 1) == [Sent::Arrived] && start.elapsed() < Duration::from_millis(890)
     }
 
     fn failures(&mut self, name: String, times: u16) -> u32 {
@@ -278,6 +286,18 @@ impl Chaos for Driver {
 
     fn run(&mut self, name: String, plan: Vec<Plan>) -> Option<Report> {
         scenarios::run(self, name, plan)
+    }
+
+    fn try_remove(&mut self, id: String) {
+        let plan = vec![Plan::RemoveFault(id)];
+        let _ = catch_unwind(AssertUnwindSafe(|| scenarios::run(self, "removes".into(), plan)));
+    }
+
+    fn count_actions(&mut self, times: u32) -> Option<(usize, usize)> {
+        let plan = vec![Plan::Loop(times, vec![Plan::Action("act1".into())])];
+        let report = scenarios::run(self, "repeats".into(), plan)?;
+        let count = |events: &[Event]| events.iter().filter(|event| event.0 == EventKind::StepExecuted).count();
+        Some((count(&report.events), count(&scenarios::log(self))))
     }
 
     fn run_seeded(&mut self, seed: u64, plan: Vec<Plan>) -> Option<Report> {

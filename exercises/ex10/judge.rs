@@ -39,6 +39,21 @@ fn node() -> impl Strategy<Value = u8> {
 /// Seeds that sentinel values and truncation mishandle.
 const SEEDS: [u64; 6] = [0, 1, 2, 1 << 32, (1 << 63) + 1, u64::MAX];
 
+/// The seed of a script that needs no particular one.
+const SEED: u64 = 7;
+/// A count that a `u8` would wrap to 1.
+const PAST_U8: u32 = 257;
+/// A count that a `u16` would wrap to 1.
+const PAST_U16: u32 = 65_537;
+/// Nanoseconds that are no whole number of microseconds.
+const ODD_NANOS: u64 = 1_500_001;
+/// The first number of nanoseconds that an `f64` cannot hold.
+const PAST_F64: u64 = (1 << 53) + 1;
+/// A probability of 1, in percent.
+const CERTAIN: u8 = 100;
+/// More nodes than a mask of 64 bits holds.
+const MANY_NODES: u8 = 70;
+
 type Predicate = fn(&Case<'_, Script>) -> Result<(), Violation>;
 
 /// Checks each script without shrinking, which could make its results unspecified.

@@ -297,6 +297,8 @@ runner::protocol! {
         fn blocked_links() -> Vec<(Node, Node)> => "/* all (from, to) with */ !network.can_communicate(&from, &to).await";
         /// Returns whether a new partition of 900 ms stops blocking before its end.
         fn heals_early() -> bool => "/* partition n0 from n1 for 900 ms, heal_expired(), then at once */ network.can_communicate(&n0, &n1).await";
+        /// Returns whether a message crosses a new partition of 900 ms before its end.
+        fn leaks_early() -> bool => "/* partition n0 from n1 for 900 ms, heal_expired(), then at once */ network.send(&n0, &n1, message).await.is_ok()";
         /// Adds a latency rule.
         fn delay(from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) => "network.add_latency(LatencyRule {{ from: /* {from:?} */, to: /* {to:?} */, latency: /* {delay:?} µs */, probability: {percent} as f64 / 100.0 }}).await;";
         /// Adds a loss rule.
@@ -334,6 +336,10 @@ runner::protocol! {
         fn check_all() -> Option<ViolationFields> => "runner.check_all_invariants().await";
         /// Runs a scenario.
         fn run(name: String, plan: Vec<Plan>) -> Option<Report> => "runner.run(ChaosScenario {{ name: {name:?}.into(), steps: /* {plan:?} */ }}).await?";
+        /// Runs a scenario that removes a fault. Ignores its result, and a panic.
+        fn try_remove(id: String) => "let _ = runner.run(/* RemoveFault({id:?}) */).await; // may panic";
+        /// Runs an action many times. Returns how many of them the report and `event_log` list.
+        fn count_actions(times: u32) -> Option<(usize, usize)> => "runner.run(/* Loop({times}, [Action]) */).await? /* actions in (report.events, runner.event_log()) */";
         /// Runs a scenario on a new runner with this seed.
         fn run_seeded(seed: u64, plan: Vec<Plan>) -> Option<Report> => "/* a new runner with seed {seed} */ runner.run(/* {plan:?} */).await?";
         /// How long a scenario makes its caller wait, in milliseconds.

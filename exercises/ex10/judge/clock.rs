@@ -1,7 +1,8 @@
 //! Checks of `ClockSimulator`.
 
-use crate::judge::{compare, node};
+use crate::judge::{ODD_NANOS, PAST_F64, compare, node};
 use ex10_protocol::{Op, Reading, Response, Script, Step, steps::*};
+use judge::generators::RELATED_IDS;
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
@@ -23,7 +24,7 @@ pub fn advance_and_sleep_add_to_the_clock(property: &mut PropertyRunner<Script>)
         .and_then(|| {
             compare(
                 property,
-                &[0, 1, 1_500_001, (1 << 53) + 1].map(|nanos| vec![advance(nanos), now(), sleep(nanos), now()]),
+                &[0, 1, ODD_NANOS, PAST_F64].map(|nanos| vec![advance(nanos), now(), sleep(nanos), now()]),
             )
         })
         .and_then(|| property.atomic(vec![vec![race(Op::Advance, Op::Advance, Schedule::default()), now()]]))
@@ -44,15 +45,18 @@ pub fn now_for_node_adds_the_clock_skew(property: &mut PropertyRunner<Script>) -
             compare(
                 property,
                 &[1, -1, -2, 1 << 32, -(1 << 32), i64::MIN].map(|millis| {
+                    // The name of one node is a prefix of the other's.
+                    let (node, similar) = RELATED_IDS[0];
+                    let other_millis = 7;
                     vec![
-                        advance(1_500_001),
-                        skew(1, millis),
-                        now_of(1),
-                        now_of(10),
-                        skew(10, 7),
-                        skew(1, 0),
-                        now_of(1),
-                        now_of(10),
+                        advance(ODD_NANOS),
+                        skew(node, millis),
+                        now_of(node),
+                        now_of(similar),
+                        skew(similar, other_millis),
+                        skew(node, 0),
+                        now_of(node),
+                        now_of(similar),
                     ]
                 }),
             )

@@ -1,6 +1,6 @@
 //! Checks of `FailpointRegistry`.
 
-use crate::judge::{check_each, check_rate, compare, named, same_delays};
+use crate::judge::{PAST_U8, PAST_U16, check_each, check_rate, compare, named, same_delays};
 use ex10_protocol::{Action, Condition, Op, Response, Script, Step, Window, steps::*};
 use judge::generators::related_names;
 use judge::{Case, PropertyRunner, Verdict, matches_reference, shrink};
@@ -14,6 +14,14 @@ fn point() -> impl Strategy<Value = String> {
 
 /// The failpoint of fixed scripts.
 const POINT: &str = "disk";
+/// Enough hits to use up a count of [`PAST_U8`].
+const LONG_RUN: u16 = 260;
+/// Enough hits to detect a rate that is off by 0.1.
+const DRAWS: u16 = 3000;
+/// The depth of the most deeply nested action.
+const DEPTH: usize = 17;
+const MINUTE_MS: u32 = 60_000;
+const HOUR_MS: u32 = 60 * MINUTE_MS;
 
 fn error() -> Action {
     Action::Return("e".into())
@@ -113,11 +121,11 @@ pub fn failpoint_actions_can_be_nested(property: &mut PropertyRunner<Script>) ->
         .and_then(|| {
             let counted = |times, action| Action::CountedAction(times, Box::new(action));
             let pair = || Action::Sequence(vec![Action::Callback(0), error()]);
-            let long = || Action::Sequence(vec![Action::Callback(0); 257]);
+            let long = || Action::Sequence(vec![Action::Callback(0); PAST_U8 as usize]);
             let actions = [
                 counted(0, error()),
-                counted(257, error()),
-                counted(65_537, error()),
+                counted(PAST_U8, error()),
+                counted(PAST_U16, error()),
                 counted(3, counted(2, pair())),
                 counted(1, long()),
                 Action::Sequence(vec![
@@ -133,7 +141,7 @@ pub fn failpoint_actions_can_be_nested(property: &mut PropertyRunner<Script>) ->
                     counted(1, error()),
                 ]),
                 Action::Probability(50, Box::new(counted(20, error()))),
-                (0..17).fold(error(), |inner, _| counted(2, inner)),
+                (0..DEPTH).fold(error(), |inner, _| counted(2, inner)),
             ];
             // Setting the action again restarts its counters, but resetting the hits does not.
             compare(
@@ -141,12 +149,12 @@ pub fn failpoint_actions_can_be_nested(property: &mut PropertyRunner<Script>) ->
                 &actions.map(|action| {
                     vec![
                         set(POINT.into(), action.clone()),
-                        errors(260),
+                        errors(LONG_RUN),
                         calls(),
                         reset(),
                         errors(2),
                         set(POINT.into(), action),
-                        errors(260),
+                        errors(LONG_RUN),
                     ]
                 }),
             )
@@ -179,9 +187,9 @@ pub fn failpoint_fires_when_its_condition_holds(property: &mut PropertyRunner<Sc
     });
     property.cases(96).forall(script, matches_reference).and_then(|| {
         let mut scripts = Vec::new();
-        for count in [0, 2, 257, 65_537, u32::MAX] {
+        for count in [0, 2, PAST_U8, PAST_U16, u32::MAX] {
             for when in [Condition::AfterCount(count), Condition::BeforeCount(count)] {
-                scripts.push(vec![failing(Some(when), None), errors(260), reset(), errors(3)]);
+                scripts.push(vec![failing(Some(when), None), errors(LONG_RUN), reset(), errors(3)]);
             }
         }
         for window in [Window::StartsIn3Ms, Window::EndsIn3Ms] {
@@ -216,10 +224,10 @@ pub fn failpoint_fires_only_count_times(property: &mut PropertyRunner<Script>) -
         script
     });
     property.cases(64).forall(script, matches_reference).and_then(|| {
-        let mut scripts = Vec::from([0, 2, 257, 65_537].map(|count| {
+        let mut scripts = Vec::from([0, 2, PAST_U8, PAST_U16].map(|count| {
             vec![
                 failing(Some(Condition::AfterCount(2)), Some(count)),
-                errors(300),
+                errors(LONG_RUN + 2),
                 reset(),
                 errors(5),
             ]
@@ -276,7 +284,7 @@ pub fn hit_count_includes_every_call(property: &mut PropertyRunner<Script>) -> V
                 ],
                 vec![
                     failing(None, None),
-                    errors(1025),
+                    errors(DRAWS),
                     set(POINT.into(), Action::Sequence(vec![Action::Off, error()])),
                     errors(1),
                     hits(POINT.into()),
@@ -304,13 +312,17 @@ pub fn failpoint_fires_with_its_probability(property: &mut PropertyRunner<Script
     cases
         .into_iter()
         .fold(Verdict::Passed, |verdict, (action, condition, percent)| {
-            let script = [register(POINT.into(), action, condition, None), errors(3000)];
+            let script = [register(POINT.into(), action, condition, None), errors(DRAWS)];
             verdict.and_then(|| {
                 property.every(shrink::never([&script]), |case| {
                     case.steps().try_for_each(|(at, _, response)| match response {
-                        Response::failures(count) => {
-                            check_rate(at, "calls fail", *count as usize, 3000, f64::from(percent) / 100.0)
-                        }
+                        Response::failures(count) => check_rate(
+                            at,
+                            "calls fail",
+                            *count as usize,
+                            DRAWS.into(),
+                            f64::from(percent) / 100.0,
+                        ),
                         _ => Ok(()),
                     })
                 })
@@ -318,13 +330,13 @@ pub fn failpoint_fires_with_its_probability(property: &mut PropertyRunner<Script
         })
 }
 
-/// R1, R13: a sleeping failpoint delays its caller by the given time, and no other task.
+/// R13, R1: a sleeping failpoint delays its caller by the given time, and no other task.
 pub fn sleep_action_delays_only_its_caller(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..100_u32).prop_map(|tens| {
         vec![
             register("sleeper".to_owned(), Action::Sleep(tens * 10), None, None),
-            time_check("sleeper".to_owned(), 60_000),
-            set("sleeper".to_owned(), Action::Sleep(3_600_000)),
+            time_check("sleeper".to_owned(), MINUTE_MS),
+            set("sleeper".to_owned(), Action::Sleep(HOUR_MS)),
             register("other".to_owned(), Action::Return("e".to_owned()), None, None),
             check_beside("sleeper".to_owned(), "other".to_owned()),
         ]
@@ -344,7 +356,7 @@ pub fn sleep_action_delays_only_its_caller(property: &mut PropertyRunner<Script>
             &actions.map(|action| {
                 vec![
                     set(POINT.into(), action),
-                    time_check(POINT.into(), 100_000),
+                    time_check(POINT.into(), 2 * MINUTE_MS),
                     check_together(POINT.into(), 4),
                 ]
             }),

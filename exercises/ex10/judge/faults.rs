@@ -2,12 +2,19 @@
 
 use crate::judge::network::{check_losses, network_fault, separate};
 use crate::judge::scenarios::{action, reports, run_plan};
-use crate::judge::{check_each, check_rate, compare, named, node, same_delays, same_view};
+use crate::judge::{CERTAIN, SEED, check_each, check_rate, compare, named, node, same_delays, same_view};
 use ex10_protocol::{Action, Delay, EventKind, Fault, Kind, Lifetime, Plan, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::Protocol;
 use std::collections::BTreeSet;
+
+/// The latency of a fault, and of the rule beside it.
+const DELAY_MICROS: u32 = 1500;
+/// A skew that is set directly, without a fault.
+const SKEW_MS: i64 = 40;
+/// Longer than any slow disk sleeps.
+const TIMEOUT_MS: u32 = 10_000;
 
 /// Generates injections and removals that use each ID at most once.
 fn fault_plan(
@@ -23,7 +30,7 @@ fn fault_plan(
                 plan.push(Plan::RemoveFault(id));
             } else if !injected.contains(&id) {
                 injected.push(id.clone());
-                plan.push(Plan::InjectFault(id, fault, life, 100));
+                plan.push(Plan::InjectFault(id, fault, life, CERTAIN));
             }
             if wait > 3000 {
                 plan.push(Plan::Wait(wait));
@@ -63,7 +70,7 @@ fn if_deterministic(
     move |case: &Case<'_, Script>| {
         let mut ids = BTreeSet::new();
         let mut certain = |step: &Plan| match step {
-            Plan::InjectFault(id, _, _, percent) => *percent == 100 && ids.insert(id.clone()),
+            Plan::InjectFault(id, _, _, percent) => *percent == CERTAIN && ids.insert(id.clone()),
             _ => true,
         };
         if reports(case).all(|(_, plan, _)| plan.iter().all(&mut certain)) {
@@ -80,7 +87,7 @@ pub fn network_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verd
     // Simultaneous skews of one node are unspecified, so there is only one.
     let plan = (fault_plan(network_fault(), Just(None)), option::of(skew), any::<bool>()).prop_map(
         |(mut plan, skew, removed)| {
-            plan.extend(skew.map(|skew| Plan::InjectFault("skew".to_owned(), skew, None, 100)));
+            plan.extend(skew.map(|skew| Plan::InjectFault("skew".to_owned(), skew, None, CERTAIN)));
             if removed {
                 plan.push(Plan::RemoveFault("skew".to_owned()));
             }
@@ -106,10 +113,10 @@ pub fn local_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdic
         Fault::MemoryPressure,
     ]);
     let slow = (1..50_u32).prop_map(|tens| {
-        let inject = Plan::InjectFault("slow".to_owned(), Fault::DiskSlow(tens * 10), None, 100);
+        let inject = Plan::InjectFault("slow".to_owned(), Fault::DiskSlow(tens * 10), None, CERTAIN);
         vec![
             run("slows".to_owned(), vec![inject]),
-            time_check("slow".to_owned(), 10_000),
+            time_check("slow".to_owned(), TIMEOUT_MS),
         ]
     });
     let script =
@@ -133,7 +140,7 @@ pub fn local_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdic
                             [
                                 run_plan(&[step]),
                                 failures("f1".into(), 3),
-                                time_check("f1".into(), 10_000),
+                                time_check("f1".into(), TIMEOUT_MS),
                             ]
                         })
                         .concat(),
@@ -142,7 +149,7 @@ pub fn local_faults_take_effect(property: &mut PropertyRunner<Script>) -> Verdic
             // Removing an absent fault, or a network fault, leaves a failpoint of that name alone.
             let plan = [
                 remove("f1"),
-                inject("f1", &Fault::NetworkDrop(100, vec![0]), None),
+                inject("f1", &Fault::NetworkDrop(CERTAIN, vec![0]), None),
                 remove("f1"),
             ];
             scripts.push(vec![
@@ -193,7 +200,7 @@ pub fn injection_follows_its_probability(property: &mut PropertyRunner<Script>) 
     let scripts = [0, 30, 70, 100].map(|percent| {
         let inject = Plan::InjectFault("f0".to_owned(), Fault::ProcessCrash, None, percent);
         vec![run_seeded(
-            7,
+            SEED,
             vec![Plan::Loop(500, vec![inject, Plan::RemoveFault("f0".to_owned())])],
         )]
     });
@@ -231,7 +238,7 @@ pub fn injection_follows_its_probability(property: &mut PropertyRunner<Script>) 
 }
 
 fn inject(id: &str, fault: &Fault, millis: Option<u32>) -> Plan {
-    Plan::InjectFault(id.into(), fault.clone(), millis, 100)
+    Plan::InjectFault(id.into(), fault.clone(), millis, CERTAIN)
 }
 
 fn remove(id: &str) -> Plan {
@@ -242,8 +249,8 @@ fn remove(id: &str) -> Plan {
 fn sample_faults() -> [Fault; 5] {
     [
         Fault::NetworkPartition(Kind::Bidirectional, vec![1, 2]),
-        Fault::NetworkLatency(1500, vec![1, 2]),
-        Fault::NetworkDrop(100, vec![1, 2]),
+        Fault::NetworkLatency(DELAY_MICROS, vec![1, 2]),
+        Fault::NetworkDrop(CERTAIN, vec![1, 2]),
         Fault::ClockSkew(1 << 32, vec![1, 2]),
         Fault::ProcessCrash,
     ]
@@ -283,9 +290,9 @@ fn overlapping_faults() -> Vec<Vec<Step>> {
         }
         let rules = vec![
             separate(1, 2, Lifetime::Forever),
-            delay(Some(2), None, Delay::Fixed(1500), 100),
-            lose(Some(2), None, 100, 0),
-            skew(2, 40),
+            delay(Some(2), None, Delay::Fixed(DELAY_MICROS), CERTAIN),
+            lose(Some(2), None, CERTAIN, 0),
+            skew(2, SKEW_MS),
         ];
         scripts.push([rules, observed(&[start.clone(), end.clone()])].concat());
         scripts.push(
@@ -295,7 +302,12 @@ fn overlapping_faults() -> Vec<Vec<Step>> {
             ]
             .concat(),
         );
-        scripts.push(vec![skew(3, 40), start.clone(), run_plan(&[remove("f1")]), now_of(3)]);
+        scripts.push(vec![
+            skew(3, SKEW_MS),
+            start.clone(),
+            run_plan(&[remove("f1")]),
+            now_of(3),
+        ]);
         scripts.push(vec![
             start,
             traffic(10, 2, 1),
@@ -312,9 +324,11 @@ fn overlapping_faults() -> Vec<Vec<Step>> {
 fn deadlines() -> Vec<Vec<Step>> {
     let wait = |millis| Plan::Loop(1, vec![Plan::Wait(millis), action(1)]);
     let crash = |id, millis| inject(id, &Fault::ProcessCrash, millis);
+    let start_ms = 700;
+    let life_ms = 1500;
     let mut scripts = Vec::from(sample_faults().map(|fault| {
         observed(&[
-            run_plan(&[wait(700), inject("f1", &fault, Some(1500)), wait(1499)]),
+            run_plan(&[wait(start_ms), inject("f1", &fault, Some(life_ms)), wait(life_ms - 1)]),
             run_plan(&[wait(1)]),
         ])
     }));

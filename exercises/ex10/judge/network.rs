@@ -1,6 +1,6 @@
 //! Checks of `NetworkSimulator`.
 
-use crate::judge::{SEEDS, check_each, check_rate, compare, node, same_view};
+use crate::judge::{CERTAIN, MANY_NODES, SEED, SEEDS, check_each, check_rate, compare, node, same_view};
 use ex10_protocol::{Delay, Fault, Kind, Lifetime, Node, Response, Script, Sent, Step, steps::*};
 use judge::generators::RELATED_IDS;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
@@ -9,6 +9,8 @@ use runner::Protocol;
 
 /// Enough draws to detect a rate that is off by 0.1.
 const DRAWS: u16 = 2000;
+/// A latency of over a minute, which is no whole number of milliseconds.
+const LONG_DELAY_MICROS: u32 = 90_000_001;
 
 fn kind() -> impl Strategy<Value = Kind> {
     select(vec![Kind::Bidirectional, Kind::AsymmetricAtoB, Kind::AsymmetricBtoA])
@@ -67,7 +69,7 @@ pub fn partition_blocks_exactly_its_links(property: &mut PropertyRunner<Script>)
                 }
             }
             scripts.push(
-                (1..70)
+                (1..MANY_NODES)
                     .map(|node| separate(0, node, Lifetime::Forever))
                     .chain([
                         separate(1, 2, Lifetime::Forever),
@@ -136,8 +138,13 @@ pub fn send_fails_across_a_partition(property: &mut PropertyRunner<Script>) -> V
                 ]
             }));
             scripts.push(vec![
-                partition((0..70).collect(), vec![99], Kind::Bidirectional, Lifetime::Forever),
-                traffic(69, 99, 1),
+                partition(
+                    (0..MANY_NODES).collect(),
+                    vec![MANY_NODES],
+                    Kind::Bidirectional,
+                    Lifetime::Forever,
+                ),
+                traffic(MANY_NODES - 1, MANY_NODES, 1),
             ]);
             check_each(property, &scripts, same_arrivals)
         })
@@ -160,7 +167,7 @@ pub fn latency_rules_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
         script
     });
     property.cases(64).forall(script, matches_reference).and_then(|| {
-        let rule = |from, to| delay(from, to, Delay::Fixed(90_000_001), 100);
+        let rule = |from, to| delay(from, to, Delay::Fixed(LONG_DELAY_MICROS), CERTAIN);
         let mut scripts = Vec::from(RELATED_IDS.map(|(a, b)| {
             vec![
                 rule(Some(a), None),
@@ -181,7 +188,7 @@ pub fn latency_rules_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
 pub fn jitter_stays_in_bounds(property: &mut PropertyRunner<Script>) -> Verdict {
     // The last two have more jitter than base latency.
     let settings = [(1000, 100), (5000, 900), (3_000_000, 1_500_000), (100, 5000), (0, 500)];
-    let scripts = settings.map(|(base, jitter)| vec![network(7, 0, base, jitter), latencies(0, 1, 500)]);
+    let scripts = settings.map(|(base, jitter)| vec![network(SEED, 0, base, jitter), latencies(0, 1, 500)]);
     property.every(scripts, |case: &Case<'_, Script>| {
         let (mut low, mut high, mut varies) = (0, 0, false);
         for (at, step, seen) in case.steps() {
@@ -248,7 +255,7 @@ pub fn latencies_follow_their_distribution(property: &mut PropertyRunner<Script>
     ];
     let scripts = rules.map(|(rule, percent)| {
         vec![
-            network(7, 0, 0, 0),
+            network(SEED, 0, 0, 0),
             delay(None, None, rule, percent),
             latencies(0, 1, DRAWS),
         ]
@@ -330,7 +337,7 @@ pub fn losses_follow_their_rates(property: &mut PropertyRunner<Script>) -> Verdi
         (0, &[(0, 50), (0, 50)]),
     ];
     cases.into_iter().fold(Verdict::Passed, |verdict, (base, rules)| {
-        let mut script = vec![network(7, base, 0, 0)];
+        let mut script = vec![network(SEED, base, 0, 0)];
         script.extend(
             rules
                 .iter()
@@ -383,8 +390,8 @@ pub fn loss_rule_applies_only_to_matching_messages(property: &mut PropertyRunner
         .and_then(|| {
             let mut scripts = Vec::from(RELATED_IDS.map(|(a, b)| {
                 vec![
-                    lose(Some(a), None, 100, 0),
-                    lose(None, Some(a), 0, 100),
+                    lose(Some(a), None, CERTAIN, 0),
+                    lose(None, Some(a), 0, CERTAIN),
                     traffic(b, 0, 1),
                     traffic(0, b, 1),
                     heal_all(),
@@ -394,8 +401,8 @@ pub fn loss_rule_applies_only_to_matching_messages(property: &mut PropertyRunner
                 ]
             }));
             scripts.push(vec![
-                network(1, 100, 0, 0),
-                lose(None, None, 100, 0),
+                network(SEED, CERTAIN, 0, 0),
+                lose(None, None, CERTAIN, 0),
                 separate(0, 1, Lifetime::Forever),
                 traffic(0, 1, 1),
                 traffic(1, 0, 1),
@@ -447,8 +454,11 @@ pub fn different_seeds_give_different_results(property: &mut PropertyRunner<Scri
 
 /// Creates a network and uses each of its sources of randomness.
 fn draws(seed: u64) -> Vec<Step> {
+    let loss_percent = 30;
+    let base_micros = 5000;
+    let jitter_micros = 4000;
     let mut script = vec![
-        network(seed, 30, 5000, 4000),
+        network(seed, loss_percent, base_micros, jitter_micros),
         lose(None, None, 20, 20),
         lose(Some(0), None, 10, 30),
     ];

@@ -4,17 +4,24 @@
 //! exact extent of faults is left to other checks.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use ex10_protocol::{
-    Action, EventKind, Fault, Kind, Lifetime, Node, Op, Outcome, Plan, Response, Script, Sent, Step, steps::*,
+    Action, Condition, EventKind, Fault, Kind, Lifetime, Node, Op, Outcome, Plan, Response, Script, Sent, Step,
+    steps::*,
 };
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
 use crate::judge::network::{any_partition, network_fault, separate};
 use crate::judge::scenarios::run_plan;
-use crate::judge::{check_each, named};
+use crate::judge::{CERTAIN, MANY_NODES, SEED, check_each, named};
+
+/// The lifetimes of generated faults. They are long, so that real time never reaches one.
+const LIFETIME_MS: Range<u32> = 30_000..90_000;
+/// The longest generated wait.
+const LONGEST_WAIT_MS: u32 = 60_000;
 
 fn error() -> Action {
     Action::Return("e".into())
@@ -29,7 +36,10 @@ struct Point {
 
 fn limit(action: &Action) -> u32 {
     match action {
-        Action::CountedAction(times, _) => *times,
+        Action::CountedAction(times, inner) => limit(inner).min(*times),
+        Action::Probability(_, inner) => limit(inner),
+        // Only the first action of a generated sequence can fail.
+        Action::Sequence(actions) => actions.first().map_or(0, limit),
         _ => u32::MAX,
     }
 }
@@ -40,7 +50,10 @@ fn respects_limits(case: &Case<'_, Script>) -> Result<(), Violation> {
         let (name, hits, errors) = match (step, seen) {
             (
                 Step::register {
-                    name, action, count, ..
+                    name,
+                    action,
+                    condition,
+                    count,
                 },
                 _,
             ) => {
@@ -49,7 +62,7 @@ fn respects_limits(case: &Case<'_, Script>) -> Result<(), Violation> {
                     name,
                     Point {
                         left,
-                        must_fire: left == u32::MAX,
+                        must_fire: left == u32::MAX && condition.is_none(),
                     },
                 );
                 continue;
@@ -101,17 +114,27 @@ fn respects_limits(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// whose count has run out, never does.
 pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -> Verdict {
     let point = || named(&["disk", "disk", "disk::write"]);
+    let counted = |times, action| Action::CountedAction(times, Box::new(action));
     let action = || {
-        option::of(0..3_u32)
-            .prop_map(|times| times.map_or_else(error, |times| Action::CountedAction(times, Box::new(error()))))
+        prop_oneof![
+                    4 => Just(error()),
+                    1 => Just(Action::Callback(u8::MAX)),
+                    1 => Just(Action::Sequence(vec![error(), Action::Off])),
+                    3 => (0..3_u32).prop_map(move |times| counted(times, error())),
+                    1 => (0..3_u32).prop_map(move |times| counted(times + 1, counted(times, error()))),
+                    1 => (0..3_u32).prop_map(move |times| Action::Sequence(vec![counted(times, error())])),
+                    1 => (0..3_u32).prop_map(move |times| Action::Probability(CERTAIN, Box::new(counted(times, error())))),
+        ]
     };
+    let condition = option::weighted(0.25, select(vec![Condition::Always, Condition::AfterCount(1)]));
     let step = prop_oneof![
-        3 => (point(), action(), option::of(0..3_u32)).prop_map(|(name, action, count)| register(name, action, None, count)),
+        3 => (point(), action(), condition, option::of(0..3_u32))
+            .prop_map(|(name, action, condition, count)| register(name, action, condition, count)),
         1 => (point(), action()).prop_map(|(name, action)| set(name, action)),
         1 => point().prop_map(disable),
         10 => point().prop_map(check),
     ];
-    property.cases(96).forall(vec(step, 2..20), respects_limits)
+    property.cases(192).forall(vec(step, 2..20), respects_limits)
 }
 
 /// R13: concurrent hits never exceed a `count` or the `remaining` of a `CountedAction`.
@@ -158,10 +181,13 @@ fn stops_blocked_messages(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut losses: Vec<(Option<Node>, Option<Node>)> = Vec::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
-            (Step::network { loss: 100, .. }, _) => losses.push((None, None)),
+            (Step::network { loss: CERTAIN, .. }, _) => losses.push((None, None)),
             (
                 Step::lose {
-                    from, to, dropped: 100, ..
+                    from,
+                    to,
+                    dropped: CERTAIN,
+                    ..
                 },
                 _,
             ) => losses.push((*from, *to)),
@@ -169,6 +195,13 @@ fn stops_blocked_messages(case: &Case<'_, Script>) -> Result<(), Violation> {
                 links.extend(blocked(a, b, *kind))
             }
             (Step::heal_all {}, _) => links.clear(),
+            (_, Response::leaks_early(true)) => {
+                return Err(Violation::new(
+                    at,
+                    "an error, because the partition has not expired",
+                    "the message arrives",
+                ));
+            }
             (Step::race { a, b, .. }, _) => {
                 for op in [a, b] {
                     if let Op::Separate(node) = op {
@@ -200,7 +233,7 @@ pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> V
     let end = || option::weighted(0.7, 0..4_u8);
     let change = prop_oneof![
         6 => any_partition(select(vec![Lifetime::Forever, Lifetime::OneHour, Lifetime::Expired])),
-        1 => (end(), end(), select(vec![0, 100_u8])).prop_map(|(from, to, rate)| lose(from, to, rate, 0)),
+        1 => (end(), end(), select(vec![0, CERTAIN])).prop_map(|(from, to, rate)| lose(from, to, rate, 0)),
         2 => Just(heal_expired()),
         1 => Just(heal_all()),
     ];
@@ -212,10 +245,10 @@ pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> V
     });
     let between = |kind| partition(vec![0], vec![1], kind, Lifetime::OneHour);
     let fixed = vec![
-        vec![network(1, 100, 0, 0), traffic(0, 1, 1)],
+        vec![network(SEED, CERTAIN, 0, 0), traffic(0, 1, 1)],
         vec![
             lose(Some(0), None, 0, 0),
-            lose(None, Some(1), 100, 0),
+            lose(None, Some(1), CERTAIN, 0),
             heal_all(),
             traffic(0, 1, 1),
         ],
@@ -226,9 +259,22 @@ pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> V
             traffic(0, 1, 1),
             traffic(1, 0, 1),
         ],
+        vec![
+            separate(0, 1, Lifetime::OneHour),
+            separate(0, 1, Lifetime::Expired),
+            heal_expired(),
+            traffic(0, 1, 1),
+        ],
+        // A cast to `u32` turns this duration into 0.
+        vec![separate(0, 1, Lifetime::Millis(1 << u32::BITS)), traffic(0, 1, 1)],
+        vec![leaks_early()],
+        (1..=MANY_NODES)
+            .map(|node| separate(0, node, Lifetime::Forever))
+            .chain([traffic(0, 1, 1), traffic(0, MANY_NODES, 1)])
+            .collect(),
     ];
     let verdict = property
-        .every(fixed, stops_blocked_messages)
+        .every(shrink::by_steps(fixed), stops_blocked_messages)
         .and_then(|| property.cases(48).forall(scripts, stops_blocked_messages));
     let healed = [separate(0, 1, Lifetime::Forever), heal_all(), traffic(0, 1, 1)];
     let progress = Progress::new(&healed, "no message arrives after `heal_all`", |seen| {
@@ -237,7 +283,7 @@ pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> V
     property.require_progress(verdict, progress)
 }
 
-/// R4, R13: a partition holds even if another is added or expired ones are removed at the same time.
+/// R13, R4: a partition holds even if another is added or expired ones are removed at the same time.
 pub fn concurrent_calls_lose_no_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = |other| {
         vec![
@@ -253,18 +299,28 @@ pub fn concurrent_calls_lose_no_partition(property: &mut PropertyRunner<Script>)
     )
 }
 
-/// Requires the effect of each fault that a report shows as injected, until a step, its duration or
-/// an event ends it.
+/// Requires the effect of each injected fault until a step or its duration ends it. A run may also
+/// end a fault that it has injected itself, if its report says so.
 fn keeps_faults_active(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut in_force: BTreeMap<&str, (&Fault, Option<u32>)> = BTreeMap::new();
-    let (mut taken, mut now) = (BTreeSet::new(), 0);
+    let mut taken = BTreeSet::new();
+    let mut now = 0;
     for (at, step, seen) in case.steps() {
         let missing = match (step, seen) {
             (Step::run { plan, .. }, Response::run(Some(report))) => {
-                let shown = |wanted| report.events.iter().filter(move |(kind, ..)| *kind == wanted);
+                let is_removed = |id: &str| {
+                    report
+                        .events
+                        .iter()
+                        .any(|(kind, other, _)| *kind == EventKind::FaultRemoved && other == id)
+                };
                 for step in plan {
                     match step {
-                        Plan::Wait(millis) => now += millis,
+                        // A clock that runs ahead has its own checks.
+                        Plan::Wait(millis) => {
+                            let reported = u32::try_from(report.duration.as_millis()).unwrap_or(u32::MAX);
+                            now = reported.max(*millis).saturating_add(now);
+                        }
                         Plan::RemoveFault(id) => {
                             taken.remove(id);
                             in_force.remove(id.as_str());
@@ -272,16 +328,14 @@ fn keeps_faults_active(case: &Case<'_, Script>) -> Result<(), Violation> {
                         Plan::InjectFault(id, fault, life, _) => {
                             // Two simultaneous faults with one ID are unspecified.
                             in_force.remove(id.as_str());
-                            if taken.insert(id) && shown(EventKind::FaultInjected).next().is_some() {
-                                in_force.insert(id, (fault, life.map(|life| now + life)));
+                            if taken.insert(id) && !is_removed(id) {
+                                in_force.insert(id, (fault, life.map(|life| life.saturating_add(now))));
                             }
                         }
                         _ => {}
                     }
                 }
-                in_force.retain(|id, (_, end)| {
-                    end.is_none_or(|end| now < end) && shown(EventKind::FaultRemoved).all(|(_, other, _)| other != id)
-                });
+                in_force.retain(|_, (_, end)| end.is_none_or(|end| now < end));
                 None
             }
             (_, Response::run(None)) => return Ok(()),
@@ -290,7 +344,7 @@ fn keeps_faults_active(case: &Case<'_, Script>) -> Result<(), Violation> {
                     Fault::NetworkPartition(kind, nodes) => nodes
                         .split_at_checked(1)
                         .is_some_and(|(a, b)| blocked(a, b, *kind).contains(&(*from, *to))),
-                    Fault::NetworkDrop(100, nodes) => nodes.contains(from),
+                    Fault::NetworkDrop(CERTAIN, nodes) => nodes.contains(from),
                     _ => false,
                 })
             }
@@ -300,7 +354,7 @@ fn keeps_faults_active(case: &Case<'_, Script>) -> Result<(), Violation> {
             _ => None,
         };
         if let Some((id, _)) = missing {
-            let expected = format!("an error, because the reports show the fault {id:?} as in force");
+            let expected = format!("an error, because the fault {id:?} has neither expired nor been removed");
             return Err(Violation::new(at, expected, "Ok"));
         }
     }
@@ -316,46 +370,113 @@ fn local_faults() -> Vec<Fault> {
     ]
 }
 
-/// R12: a fault that is reported as injected blocks its messages or fails its failpoint until it
-/// ends, whichever other faults come and go.
+/// Drops the injections of an ID that is in use, and the removals of a fault that is not active.
+/// A panic at either does no harm.
+fn without_misuse(mut plan: Vec<Plan>) -> Vec<Plan> {
+    let mut ends = BTreeMap::new();
+    let mut now = 0;
+    plan.retain(|step| match step {
+        Plan::Wait(millis) => {
+            now += millis;
+            true
+        }
+        Plan::InjectFault(id, ..) if ends.contains_key(id) => false,
+        Plan::InjectFault(id, _, life, _) => {
+            ends.insert(id.clone(), life.map_or(u32::MAX, |life| now + life));
+            true
+        }
+        Plan::RemoveFault(id) => {
+            let is_active = ends.get(id).is_some_and(|end| now < *end);
+            if is_active {
+                ends.remove(id);
+            }
+            is_active
+        }
+        _ => true,
+    });
+    plan
+}
+
+const FAULT_IDS: [&str; 3] = ["f1", "f10", "f2"];
+
+/// Sends on each link, and hits the failpoint of each fault.
+fn probe_faults() -> Vec<Step> {
+    probe_links().chain(FAULT_IDS.map(|id| check(id.into()))).collect()
+}
+
+/// Runs each step as a scenario of its own, and probes the faults after it.
+fn probed(plan: Vec<Plan>) -> Vec<Step> {
+    let mut script = Vec::new();
+    for step in plan {
+        script.push(run_plan(&[step]));
+        script.extend(probe_faults());
+    }
+    script
+}
+
+fn inject(id: &str, fault: &Fault, life: Option<u32>) -> Plan {
+    Plan::InjectFault(id.into(), fault.clone(), life, CERTAIN)
+}
+
+/// Returns scripts in which `fault` must outlast a similar fault, and an earlier one with its ID.
+fn outlasting(fault: &Fault) -> [Vec<Step>; 2] {
+    let life = LIFETIME_MS.start;
+    let remove = || Plan::RemoveFault("f1".into());
+
+    let mut twins = probed(vec![inject("f10", fault, None), inject("f1", fault, None), remove()]);
+    twins.push(try_remove("absent".into()));
+    twins.extend(probe_faults());
+
+    let successor = [
+        inject("f1", fault, Some(life)),
+        Plan::Wait(life - 1),
+        remove(),
+        inject("f1", fault, Some(life)),
+        Plan::Wait(life - 1),
+    ];
+    let mut succession = successor.map(|step| run_plan(&[step])).to_vec();
+    succession.extend(probe_faults());
+
+    [twins, succession]
+}
+
+/// R12: a fault blocks its messages or fails its failpoint until it ends, whichever other faults
+/// come and go. Its removal leaves the partitions and rules that were added directly.
 pub fn injected_fault_stays_active_until_it_ends(property: &mut PropertyRunner<Script>) -> Verdict {
-    let id = || named(&["f1", "f10", "f2"]);
+    let id = || named(&FAULT_IDS);
     let fault = prop_oneof![2 => network_fault(), 1 => select(local_faults())];
     let step = prop_oneof![
-        4 => (id(), fault, option::of(500..3000_u32)).prop_map(|(id, fault, life)| Plan::InjectFault(id, fault, life, 100)),
-        2 => id().prop_map(Plan::RemoveFault),
-        1 => (0..2000_u32).prop_map(Plan::Wait),
+            4 => (id(), fault, option::of(LIFETIME_MS)).prop_map(|(id, fault, life)| inject(&id, &fault, life)),
+            3 => id().prop_map(Plan::RemoveFault),
+            1 => (0..LONGEST_WAIT_MS).prop_map(Plan::Wait),
     ];
-    let observed = |plan: Vec<Plan>| -> Vec<Step> {
-        let round = |step| {
-            [run_plan(&[step])]
-                .into_iter()
-                .chain(probe_links())
-                .chain(["f1", "f10", "f2"].map(|id| check(id.into())))
-        };
-        plan.into_iter().flat_map(round).collect()
-    };
-    let inject = |id: &str, fault: &Fault| Plan::InjectFault(id.into(), fault.clone(), None, 100);
+    let generated = vec(step, 2..10).prop_map(|plan| probed(without_misuse(plan)));
+
     let network = [
         Fault::NetworkPartition(Kind::Bidirectional, vec![0, 1]),
-        Fault::NetworkDrop(100, vec![0]),
+        Fault::NetworkDrop(CERTAIN, vec![0, 1]),
     ];
-    let twins = local_faults().into_iter().chain(network).map(|fault| {
-        observed(vec![
-            inject("f10", &fault),
-            inject("f1", &fault),
-            Plan::RemoveFault("f1".into()),
-        ])
+    let fixed = local_faults()
+        .iter()
+        .chain(&network)
+        .flat_map(outlasting)
+        .collect::<Vec<_>>();
+    let beside_rules = network.map(|fault| {
+        vec![
+            separate(0, 1, Lifetime::Forever),
+            lose(Some(0), Some(2), CERTAIN, 0),
+            run_plan(&[inject("f1", &fault, None), Plan::RemoveFault("f1".into())]),
+            traffic(0, 1, 1),
+            traffic(0, 2, 1),
+        ]
     });
-    let verdict = property.every(twins, keeps_faults_active).and_then(|| {
-        property
-            .cases(32)
-            .forall(vec(step, 2..8).prop_map(observed), keeps_faults_active)
-    });
-    let script = [run_plan(&[inject("f1", &Fault::ProcessCrash)])];
-    let progress = Progress::new(&script, "no fault is injected", |seen| {
-        matches!(seen, Response::run(Some(report))
-            if report.events.iter().any(|(kind, ..)| *kind == EventKind::FaultInjected))
-    });
+
+    let verdict = property
+        .every(shrink::by_steps(fixed), keeps_faults_active)
+        .and_then(|| property.every(shrink::by_steps(beside_rules), stops_blocked_messages))
+        .and_then(|| property.cases(32).forall(generated, keeps_faults_active));
+
+    let script = [run_plan(&[inject("f1", &Fault::ProcessCrash, None)])];
+    let progress = Progress::new(&script, "the run fails", |seen| matches!(seen, Response::run(Some(_))));
     property.require_progress(verdict, progress)
 }

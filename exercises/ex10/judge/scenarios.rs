@@ -1,13 +1,22 @@
 //! Checks of scenarios, events and invariants.
 
 use crate::judge::network::network_fault;
-use crate::judge::{SEEDS, check_each, compare, named, same_view};
+use crate::judge::{ODD_NANOS, PAST_F64, PAST_U16, SEEDS, check_each, compare, named, same_view};
 use ex10_protocol::{Event, EventKind, Fault, Plan, Report, Response, Script, Step, steps::*};
 use judge::generators::related_names;
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*};
 use runner::Protocol;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// More iterations than a table of 1,024 events holds.
+const LONG_LOOP: u32 = 1025;
+/// More events than a bounded log is likely to keep.
+const BURST: u32 = 20_000;
+/// So many draws at one half that two runs never agree by chance.
+const COIN_FLIPS: u32 = 40;
+/// The depth of the most deeply nested loop.
+const DEPTH: usize = 17;
 
 fn any_action() -> impl Strategy<Value = Plan> {
     named(&["act1", "act2", "act3"]).prop_map(Plan::Action)
@@ -37,12 +46,12 @@ pub fn steps_run_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
         .and_then(|| {
             let mut scripts = Vec::from(SEEDS.map(|seed| vec![run_seeded(seed, vec![])]));
             scripts.extend(
-                [0, 1_500_001, (1 << 53) + 1]
+                [0, ODD_NANOS, PAST_F64]
                     .map(|nanos| vec![advance(7), run_plan(&[Plan::WaitNanos(nanos), action(1)]), now()]),
             );
-            scripts.push(vec![run_plan(&[Plan::Loop(1025, vec![action(1), Plan::Wait(1)])])]);
+            scripts.push(vec![run_plan(&[Plan::Loop(LONG_LOOP, vec![action(1), Plan::Wait(1)])])]);
             scripts.push(vec![run_plan(&[
-                (0..17).fold(action(1), |inner, _| Plan::Loop(1, vec![inner]))
+                (0..DEPTH).fold(action(1), |inner, _| Plan::Loop(1, vec![inner]))
             ])]);
             scripts.push(vec![configure(false, false), run_plan(&[action(1)])]);
             compare(property, &scripts)
@@ -218,7 +227,8 @@ pub fn violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict
         ]
         .concat()
     });
-    let verdict = check_each(property, &violating_runs(), hides_no_violation)
+    let fixed = [violating_runs(), violating_branches()].concat();
+    let verdict = check_each(property, &fixed, hides_no_violation)
         .and_then(|| property.cases(16).forall(scripts, hides_no_violation));
     let holding = [
         invariant("one".into(), vec![true]),
@@ -279,6 +289,26 @@ fn violating_runs() -> Vec<Vec<Step>> {
         run_plan(&[check()]),
     ]);
     scripts
+}
+
+/// Returns scripts whose only violation is in one branch. The order of their events is unspecified.
+fn violating_branches() -> Vec<Vec<Step>> {
+    let check = |name: &str| vec![Plan::CheckInvariant(name.into())];
+    let steps = [
+        Plan::Parallel(vec![check("fails"), check("holds")]),
+        Plan::Parallel(vec![check("holds"), check("fails")]),
+        Plan::If("holds".into(), check("fails"), check("fails")),
+        Plan::If("fails".into(), check("fails"), check("fails")),
+    ];
+
+    let script = |step| {
+        vec![
+            invariant("holds".into(), vec![true]),
+            invariant("fails".into(), vec![false]),
+            run_plan(&[step]),
+        ]
+    };
+    steps.map(script).to_vec()
 }
 
 /// R11: if `check_invariants` is set, a report has the events of each check of that run, and each
@@ -426,16 +456,9 @@ pub fn simulated_waits_take_no_time(property: &mut PropertyRunner<Script>) -> Ve
 /// R7: two runners with the same seed run a scenario in the same way.
 pub fn same_seed_injects_the_same_faults(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = SEEDS.map(|seed| {
-        let inject = |id: &str| Plan::InjectFault(id.to_owned(), Fault::ProcessCrash, None, 50);
-        let plan = vec![Plan::Loop(
-            20,
-            vec![
-                inject("f0"),
-                inject("f1"),
-                Plan::RemoveFault("f0".to_owned()),
-                Plan::RemoveFault("f1".to_owned()),
-            ],
-        )];
+        // Nothing is removed, because a panic at a fault that was not injected does no harm.
+        let inject = |number| Plan::InjectFault(format!("f{number}"), Fault::ProcessCrash, None, 50);
+        let plan: Vec<Plan> = (0..COIN_FLIPS).map(inject).collect();
         vec![run_seeded(seed, plan.clone()), run_seeded(seed, plan)]
     });
     let verdict = check_each(property, &scripts, |case| {
@@ -512,12 +535,23 @@ pub fn event_log_holds_the_events_of_all_runs(property: &mut PropertyRunner<Scri
             compare(
                 property,
                 &[vec![
-                    run_plan(&[Plan::Loop(1025, vec![action(1)])]),
+                    run_plan(&[Plan::Loop(LONG_LOOP, vec![action(1)])]),
                     log(),
                     run_plan(&[]),
                     log(),
                 ]],
             )
+        })
+        .and_then(|| {
+            property.every(shrink::never([[count_actions(BURST)]]), |case| {
+                let all = Some((BURST as usize, BURST as usize));
+                for (at, _, response) in case.steps() {
+                    if let Response::count_actions(counts) = response {
+                        ensure!(*counts == all, Violation::wrong_value(at, all, counts));
+                    }
+                }
+                Ok(())
+            })
         })
 }
 
@@ -544,7 +578,7 @@ pub fn scenario_builder_adds_steps_in_order(property: &mut PropertyRunner<Script
                 &[vec![build(vec![
                     Plan::Wait(0),
                     Plan::WaitNanos(1),
-                    Plan::Loop(65_537, vec![action(1)]),
+                    Plan::Loop(PAST_U16, vec![action(1)]),
                     Plan::Parallel(vec![]),
                 ])]],
             )
