@@ -151,6 +151,17 @@ impl Systems for Driver {
         self.write_directly(key, value).map(|(acks, _)| acks)
     }
 
+    fn write_many(&mut self, count: u32) {
+        let Ok(system) = self.system() else {
+            return;
+        };
+        block_on(async {
+            for _ in 0..count {
+                let _ = system.write("filler", vec![0]).await;
+            }
+        });
+    }
+
     fn write_version(&mut self, key: String, value: Vec<u8>) -> Result<bool, Refusal> {
         self.write_directly(key, value).map(|(_, is_newest)| is_newest)
     }
@@ -229,6 +240,18 @@ impl Systems for Driver {
         let value = found.map(|found| found.value);
         self.trace_call("read", &key, &value);
         value
+    }
+
+    fn session_use_keys(&mut self, s: u8, count: u32) {
+        let Ok((session, system)) = self.session_of(s) else {
+            return;
+        };
+        block_on(async {
+            for key in (0..count).map(|number| number.to_string()) {
+                let _ = session.write(system, &key, vec![0]).await;
+                let _ = session.read(system, &key, ConsistencyLevel::Eventual).await;
+            }
+        });
     }
 
     fn overlaps(&mut self, n: u32, w: u32, r: u32) -> bool {

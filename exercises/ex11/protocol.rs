@@ -88,6 +88,8 @@ runner::protocol! {
         fn heal() => "sim.heal_partition().await;";
         /// Writes a value and returns `acks`.
         fn write(key: String, value: Vec<u8>) -> Result<u32, Refusal> => "sim.write({key:?}, vec!{value:?}).await.map(|done| done.acks)";
+        /// Writes the key `filler` many times, and ignores the results.
+        fn write_many(count: u32) => "for _ in 0..{count} {{ let _ = sim.write(\"filler\", vec![0]).await; }}";
         /// Writes a value and returns whether its version exceeds all earlier ones.
         fn write_version(key: String, value: Vec<u8>) -> Result<bool, Refusal> => "sim.write({key:?}, vec!{value:?}).await.map(|done| done.version > highest_version_so_far)";
         /// Reads a value.
@@ -108,6 +110,8 @@ runner::protocol! {
         /// Reads through a session.
         fn session_read(s: u8, key: String, level: Level) -> Result<Option<Vec<u8>>, Refusal> => "s{s}.read(&mut sim, {key:?}, ConsistencyLevel::{level:?}).await.map(|found| found.value)";
 
+        /// Writes and reads many numbered keys through a session, and ignores the results.
+        fn session_use_keys(s: u8, count: u32) => "for key in (0..{count}).map(|i| i.to_string()) {{ let _ = s{s}.write(&mut sim, &key, vec![0]).await; let _ = s{s}.read(&mut sim, &key, ConsistencyLevel::Eventual).await; }}";
         /// Returns whether the quorums overlap.
         fn overlaps(n: u32, w: u32, r: u32) -> bool => "QuorumConfig {{ n: {n}, w: {w}, r: {r} }}.is_strongly_consistent()";
         /// The strong quorums: n, w and r.

@@ -7,21 +7,28 @@ use proptest::prelude::*;
 
 use crate::judge::{Case, KINDS, LEVELS};
 
+/// Up to this number of nodes, all quorums are tried.
+const SMALL_CLUSTER: u32 = 8;
+/// Up to this number of nodes, `strong` is tried.
+const LARGE_CLUSTER: u32 = 64;
+
 /// R1: `is_strongly_consistent` is true exactly when `w + r > n`.
 pub fn is_strongly_consistent_when_w_plus_r_exceeds_n(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = |n| (0..=n).flat_map(|w| (0..=n).map(move |r| overlaps(n, w, r))).collect();
-    property.every((0..9).map(script), matches_reference)
+    property.every((0..=SMALL_CLUSTER).map(script), matches_reference)
 }
 
 /// R1: `is_strongly_consistent` is never true for quorums that can miss each other, and `strong`
 /// never returns such quorums.
 pub fn disjoint_quorums_are_never_strongly_consistent(property: &mut PropertyRunner<Script>) -> Verdict {
     let disjoint = |n| {
-        (0..=n)
-            .flat_map(|w| (0..=n - w).map(move |r| overlaps(n, w, r)))
+        (1..n)
+            .flat_map(|w| (1..=n - w).map(move |r| overlaps(n, w, r)))
             .collect()
     };
-    let scripts = (1..9).map(disjoint).chain((1..=64).map(|n| vec![strong(n)]));
+    let scripts = (2..=SMALL_CLUSTER)
+        .map(disjoint)
+        .chain((1..=LARGE_CLUSTER).map(|n| vec![strong(n)]));
     property.every(scripts, |case| {
         for (at, step, seen) in case.steps() {
             match (step, seen) {
@@ -58,7 +65,7 @@ pub fn quorum_arithmetic_does_not_overflow(property: &mut PropertyRunner<Script>
 
 /// R1: `strong(n)` gives overlapping quorums in which writes need a majority.
 pub fn strong_returns_overlapping_quorums(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every((1..=64).map(|n| vec![strong(n)]), strong_enough)
+    property.every((1..=LARGE_CLUSTER).map(|n| vec![strong(n)]), strong_enough)
 }
 
 fn strong_enough(case: &Case<'_>) -> Result<(), Violation> {

@@ -3,6 +3,15 @@
 use ex11_protocol::{Kind, Level, Step, steps::*};
 use judge::generators::{long_lengths, related_names};
 
+/// More writes than a bounded queue of missed writes is likely to keep.
+const BURST: u32 = 20_000;
+/// More keys than a bounded session is likely to remember.
+const SESSION_KEYS: u32 = 2100;
+/// More keys or writes than a batch of 1,024 holds.
+pub const PAST_A_BATCH: usize = 1025;
+/// The length of a prefix that two long keys share.
+const LONG_PREFIX: usize = 256;
+
 /// Writes a one-byte value.
 pub fn put(key: &str, byte: u8) -> Step {
     write(key.into(), vec![byte])
@@ -29,7 +38,7 @@ pub fn related_keys() -> Vec<[String; 2]> {
         .into_iter()
         .skip(1)
         .chain(["", "ké", "k:1", "k/1"].map(String::from));
-    let long = ["a", "b"].map(|end| "k".repeat(256) + end);
+    let long = ["a", "b"].map(|end| "k".repeat(LONG_PREFIX) + end);
     others
         .flat_map(|other| [["k".into(), other.clone()], [other, "k".into()]])
         .chain([long])
@@ -39,17 +48,18 @@ pub fn related_keys() -> Vec<[String; 2]> {
 /// Writes on both sides of partitions of small and large clusters, running `query` in each phase.
 pub fn cluster_sizes(kind: Kind, query: &Step) -> Vec<Vec<Step>> {
     let mut scripts = vec![vec![simulate(kind, 1, 1, 1), put("x", 1), heal(), query.clone()]];
-    for (n, side, other) in [
-        (3, vec![1], 2),
-        (3, vec![2, 2], 1),
-        (4, vec![4, 1], 2),
+    // Each case has the number of nodes, the listed side, and a node of the other side.
+    let small = [(3, vec![1], 2), (4, vec![4, 1], 2)];
+    let listed_twice = [(3, vec![2, 2], 1)];
+    let similar_names = [
         (12, vec![10], 1),
         (12, vec![1], 10),
         (12, vec![2], 12),
         (12, (6..=12).collect(), 1),
-        (65, vec![65], 1),
-        (258, vec![257], 1),
-    ] {
+    ];
+    let past_64_bits_and_a_byte = [(65, vec![65], 1), (258, vec![257], 1)];
+
+    for (n, side, other) in [&small[..], &listed_twice, &similar_names, &past_64_bits_and_a_byte].concat() {
         let mut script = vec![simulate(kind, n, n / 2 + 1, n / 2 + 1)];
         for step in [
             put("x", 1),
@@ -89,6 +99,35 @@ pub fn splits(kind: Kind) -> Vec<Vec<Step>> {
     scripts
 }
 
+/// Lets node 1 miss a write, runs `step` on a side with node 1, and then reads that node alone.
+pub fn missed_write(kind: Kind, step: Step) -> Vec<Step> {
+    vec![
+        three_nodes(kind),
+        put("x", 1),
+        partition(vec![2, 3]),
+        put("x", 2),
+        partition(vec![1, 2]),
+        step,
+        isolate(1),
+        get("x"),
+    ]
+}
+
+/// Lets node 1 miss a burst of writes, heals, and reads the first and the last one from it.
+pub fn missed_burst(kind: Kind) -> Vec<Step> {
+    vec![
+        three_nodes(kind),
+        partition(vec![2, 3]),
+        put("x", 1),
+        write_many(BURST),
+        put("y", 1),
+        heal(),
+        isolate(1),
+        get("x"),
+        get("y"),
+    ]
+}
+
 /// Writes conflicting values on both sides, heals, and reads from single replicas.
 pub fn conflicts() -> Vec<Vec<Step>> {
     let mut scripts = Vec::new();
@@ -107,7 +146,7 @@ pub fn conflicts() -> Vec<Vec<Step>> {
         }
         scripts.push(script);
     }
-    for length in long_lengths(1025) {
+    for length in long_lengths(PAST_A_BATCH) {
         let keys = || (0..length).map(|number| format!("k{number}"));
         let mut script = vec![three_nodes(Kind::AP), isolate(1)];
         script.extend(keys().map(|key| put(&key, 1)));
@@ -163,8 +202,9 @@ pub fn stale_replicas((own, reads, writes): (bool, bool, bool)) -> Vec<Vec<Step>
             load(&a),
         ]);
     }
-    // With monotonic writes, each write reads all earlier keys.
-    for length in long_lengths(if writes { 65 } else { 257 }) {
+    // With monotonic writes, each write reads all earlier keys, so there must be few.
+    let most_keys = if writes { 65 } else { 257 };
+    for length in long_lengths(most_keys) {
         let keys = || (0..length).map(|number| format!("k{number}"));
         let mut history = vec![store("x", 1), load("x")];
         history.extend(keys().flat_map(|key| [store(&key, 1), load(&key)]));
@@ -172,6 +212,12 @@ pub fn stale_replicas((own, reads, writes): (bool, bool, bool)) -> Vec<Vec<Step>
         history.extend(keys().flat_map(|key| [load(&key), put(&key, 2)]));
         histories.push(history);
     }
+    if !writes {
+        let mut history = vec![store("x", 1), load("x"), session_use_keys(0, SESSION_KEYS)];
+        history.extend([store("y", 1), load("y"), connect(2), load("y")]);
+        histories.push(history);
+    }
+
     let start = [
         three_nodes(Kind::AP),
         session(0, own, reads, writes),

@@ -8,6 +8,11 @@ use crate::judge::fixed::{stale_replicas, three_nodes};
 use crate::judge::safety::{check_each, is_safe, observe};
 use crate::judge::{LEVELS, compare, fit_to_cluster, key, network, same_responses, system, value, writes};
 
+/// The number of scripts of [`stale_replicas`] before those with similar or many keys.
+const BASIC_HISTORIES: usize = 9;
+/// The number of steps from which a script of [`stale_replicas`] is long.
+const LONG_SCRIPT: usize = 30;
+
 /// Read your writes, monotonic reads and monotonic writes.
 type Guarantees = (bool, bool, bool);
 
@@ -34,7 +39,7 @@ fn check_guarantees(property: &mut PropertyRunner<Script>, guarantees: Guarantee
         prop_oneof![Just(guarantees), more].boxed(),
     );
     let mut fixed = stale_replicas(guarantees);
-    fixed.extend(stale_replicas((true, true, true)).into_iter().take(9));
+    fixed.extend(stale_replicas((true, true, true)).into_iter().take(BASIC_HISTORIES));
     let verdict = property
         .cases(192)
         .forall(scripts.prop_map(observe), is_safe)
@@ -69,6 +74,12 @@ pub fn session_writes_are_monotonic(property: &mut PropertyRunner<Script>) -> Ve
     check_guarantees(property, (false, false, true))
 }
 
+/// Returns whether a script makes few calls.
+fn is_short(script: &[Step]) -> bool {
+    let has_burst = script.iter().any(|step| matches!(step, Step::session_use_keys { .. }));
+    script.len() < LONG_SCRIPT && !has_burst
+}
+
 /// R9: a session enforces all the requested guarantees and no others.
 pub fn session_enforces_only_the_requested_guarantees(property: &mut PropertyRunner<Script>) -> Verdict {
     let combinations = [
@@ -83,14 +94,14 @@ pub fn session_enforces_only_the_requested_guarantees(property: &mut PropertyRun
     let short = combinations
         .into_iter()
         .flat_map(stale_replicas)
-        .filter(|script| script.len() < 30);
+        .filter(|script| is_short(script));
     property
         .cases(160)
         .forall(clients(&[Kind::AP], any::<Guarantees>().boxed()), same_responses)
         .and_then(|| property.every(short, same_responses))
 }
 
-/// R4, R5, R9: a session refuses only what the system or a guarantee forbids, and a refused
+/// R9, R4, R5: a session refuses only what the system or a guarantee forbids, and a refused
 /// operation has no effect.
 pub fn session_refuses_only_forbidden_operations(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = clients(&[Kind::CP, Kind::CP, Kind::CP, Kind::CA], any::<Guarantees>().boxed());

@@ -4,7 +4,10 @@ use ex11_protocol::{Kind, Level, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
-use crate::judge::fixed::{cluster_sizes, conflicts, get, isolate, put, related_keys, splits, three_nodes};
+use crate::judge::fixed::{
+    PAST_A_BATCH, cluster_sizes, conflicts, get, isolate, missed_burst, missed_write, put, related_keys, splits,
+    three_nodes,
+};
 use crate::judge::safety::{check_each, is_safe, observe, stores_a_value};
 use crate::judge::{
     KINDS, LEVELS, history, key, network, same_outcomes, same_responses, shifting_sides, value, writes,
@@ -13,6 +16,9 @@ use crate::judge::{
 const STRONG: [Level; 2] = [Level::Sequential, Level::Linearizable];
 /// All kinds, weighted towards the one whose replicas diverge most.
 const MOSTLY_AP: [Kind; 6] = [Kind::AP, Kind::AP, Kind::AP, Kind::CP, Kind::CP, Kind::CA];
+
+/// More bytes than a page of 4 KiB holds.
+const PAST_A_PAGE: usize = 4097;
 
 fn reads(levels: &'static [Level]) -> BoxedStrategy<Step> {
     (key(), select(levels))
@@ -24,7 +30,7 @@ fn strong_read() -> Step {
     read("x".into(), Level::Linearizable)
 }
 
-/// R3, R4: a CP system accepts a write exactly if at least `w` nodes are reachable.
+/// R4, R3: a CP system accepts a write exactly if at least `w` nodes are reachable.
 pub fn a_cp_write_needs_its_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(128)
@@ -54,7 +60,7 @@ pub fn writes_report_the_reachable_nodes(property: &mut PropertyRunner<Script>) 
 pub fn keys_and_values_are_stored_exactly(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut scripts = Vec::new();
     for kind in KINDS {
-        for value in [vec![], vec![0, 255, 128, b' ', 0], vec![7; 4097]] {
+        for value in [vec![], vec![0, 255, 128, b' ', 0], vec![7; PAST_A_PAGE]] {
             scripts.push(vec![
                 three_nodes(kind),
                 put("x", 1),
@@ -79,10 +85,10 @@ pub fn keys_and_values_are_stored_exactly(property: &mut PropertyRunner<Script>)
     property.require_progress(verdict, stores_a_value(Kind::AP))
 }
 
-/// R4, R5, R7: a CP system acknowledges a write only with its quorum, and a strong read never
+/// R5, R4, R7: a CP system acknowledges a write only with its quorum, and a strong read never
 /// returns anything but the latest acknowledged write.
 pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> Verdict {
-    let step = prop_oneof![network(), writes(), reads(&STRONG)].boxed();
+    let step = prop_oneof![3 => network(), 3 => writes(), 3 => reads(&STRONG), 1 => reads(&LEVELS)].boxed();
     let mut scripts = cluster_sizes(Kind::CP, &strong_read());
     scripts.push(vec![
         three_nodes(Kind::CP),
@@ -93,6 +99,8 @@ pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> 
         strong_read(),
     ]);
     scripts.extend(splits(Kind::CP));
+    // The write quorum also holds if the quorums do not overlap.
+    scripts.push(vec![simulate(Kind::CP, 5, 4, 1), partition(vec![1, 2, 3]), put("x", 1)]);
     let shifting = shifting_sides(Kind::CP, prop_oneof![writes(), reads(&STRONG)].boxed());
     let histories = prop_oneof![history(&[Kind::CP], step), shifting];
     let verdict = property
@@ -108,21 +116,9 @@ pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> 
 /// refuses strong reads.
 pub fn cp_minorities_serve_weak_reads_only(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => network(), 2 => writes(), 3 => reads(&LEVELS)].boxed();
-    // A write of another key must not repair node-1, but healing must.
-    let stale = |step| {
-        vec![
-            three_nodes(Kind::CP),
-            put("x", 1),
-            partition(vec![2, 3]),
-            put("x", 2),
-            partition(vec![1, 2]),
-            step,
-            isolate(1),
-            get("x"),
-        ]
-    };
     let mut scripts = cluster_sizes(Kind::CP, &strong_read());
-    scripts.extend([put("y", 1), heal()].map(stale));
+    // A write of another key must not repair node-1, but healing must.
+    scripts.extend([put("y", 1), heal()].map(|step| missed_write(Kind::CP, step)));
     property
         .forall(history(&[Kind::CP], step), same_outcomes)
         .and_then(|| property.every(scripts, same_outcomes))
@@ -159,7 +155,7 @@ pub fn ap_always_answers(property: &mut PropertyRunner<Script>) -> Verdict {
         .and_then(|| property.every(scripts, same_responses))
 }
 
-/// R6, R7: after healing, every replica holds the latest write of each key, from either side.
+/// R7, R6: after healing, every replica holds the latest write of each key, from either side.
 pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => network(), 3 => writes(), 1 => reads(&LEVELS)].boxed();
     let histories = prop_oneof![history(&[Kind::AP], step), shifting_sides(Kind::AP, writes())];
@@ -172,10 +168,15 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
         isolate(2),
         get("x"),
     ]);
+    let mut scripts = conflicts();
+    scripts.extend(cluster_sizes(Kind::AP, &get("x")));
+    scripts.push(missed_write(Kind::CP, heal()));
+
     let verdict = property
         .cases(160)
         .forall(with_suffix(histories.prop_map(observe), &ending), is_safe)
-        .and_then(|| check_each(property, conflicts()));
+        .and_then(|| check_each(property, scripts))
+        .and_then(|| property.every(shrink::never([observe(missed_burst(Kind::AP))]), is_safe));
     property.require_progress(verdict, stores_a_value(Kind::AP))
 }
 
@@ -224,7 +225,7 @@ pub fn versions_rise_with_every_write(property: &mut PropertyRunner<Script>) -> 
     let reading = (key(), select(&LEVELS[..])).prop_map(|(key, level)| read_version(key, level));
     let step = prop_oneof![2 => network(), 3 => writing, 2 => reading].boxed();
     let mut long = vec![three_nodes(Kind::AP), put("y", 1)];
-    long.extend(vec![write_version("x".into(), vec![1]); 1025]);
+    long.extend(vec![write_version("x".into(), vec![1]); PAST_A_BATCH]);
     long.extend([heal(), write_version("x".into(), vec![])]);
     long.extend(["x", "y"].map(|key| read_version(key.into(), Level::Eventual)));
     property
