@@ -81,7 +81,7 @@ fn failure_timeout(nodes: u16) -> u64 {
     rounds(u64::from(nodes)) * INTERVAL
 }
 
-/// R9, R10: no running node is suspected in a cluster without message loss.
+/// R10, R9: no running node is suspected in a cluster without message loss.
 pub fn live_nodes_are_not_suspected_without_message_loss(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = sizes(&[3, 5, 8]);
     let script =
@@ -105,7 +105,7 @@ pub fn live_nodes_are_not_suspected_without_message_loss(property: &mut Property
     property.require_progress(verdict, About::Cluster.progress())
 }
 
-/// R9, R10: a stopped node becomes `Dead` for all other nodes.
+/// R10, R9: a stopped node becomes `Dead` for all other nodes.
 pub fn stopped_node_is_marked_dead_by_all(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = sizes(&[3, 5, 8]).prop_map(|(nodes, node)| {
         let mode = Mode::PushPull;

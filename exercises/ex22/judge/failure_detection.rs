@@ -2,7 +2,7 @@
 
 use crate::judge::fixed;
 use crate::judge::progress::About;
-use crate::judge::{alive, other, some_updates};
+use crate::judge::{PORT, alive, other, some_updates};
 use ex22_protocol::{Node, Response, Script, State, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
@@ -104,7 +104,7 @@ pub fn silent_members_become_suspect_then_dead(property: &mut PropertyRunner<Scr
 
 /// R9, R17: `detect_failures` leaves the node itself `Alive`.
 pub fn detect_failures_leaves_the_local_node_alive(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = vec![announce(7000), advance(9000), detect(1000), own()];
+    let script = vec![announce(PORT), advance(9000), detect(1000), own()];
     let verdict = property.every(shrink::by_steps([script]), |case: &Case<'_, Script>| {
         for (at, _, seen) in case.steps() {
             if let Response::own(Some(own)) = seen
@@ -118,7 +118,7 @@ pub fn detect_failures_leaves_the_local_node_alive(property: &mut PropertyRunner
     property.require_progress(verdict, About::Oneself.progress())
 }
 
-/// R3, R9, R17: only a higher heartbeat revives a member, and it restarts the timeout.
+/// R9, R3, R17: only a higher heartbeat revives a member, and it restarts the timeout.
 pub fn only_a_higher_heartbeat_revives_a_member(property: &mut PropertyRunner<Script>) -> Verdict {
     let beat = (1..3_u16, 3..9_u64).prop_map(|(node, heartbeat)| receive(vec![alive(node, heartbeat)]));
     let step = prop_oneof![3 => beat, 4 => delays(), 3 => detections(), 2 => Just(members())];

@@ -1,6 +1,6 @@
 //! Fixed scripts for cases that generated scripts rarely reach.
 
-use crate::judge::alive;
+use crate::judge::{PORT, alive};
 use ex22_protocol::State::{self, Alive, Dead, Suspect};
 use ex22_protocol::{Difference, Mode, Node, Pairs, Record, Replica, SELF, Step, Update, steps::*};
 use judge::generators::{boundary_values, related_names};
@@ -10,12 +10,19 @@ type Scripts = Vec<Vec<Step>>;
 /// All gossip modes.
 pub const MODES: [Mode; 3] = [Mode::Push, Mode::Pull, Mode::PushPull];
 
+/// Numbers of members or keys that exceed what a byte counts, and common batch sizes.
+const PAST_A_BYTE: Node = 257;
+const PAST_A_BATCH: Node = 1025;
+
+/// A time in milliseconds that 32 bits cannot hold.
+pub const PAST_32_BITS: u64 = 1 << 32;
+
 fn update(node: Node, heartbeat: u64, state: State) -> Update {
     Update { node, heartbeat, state }
 }
 
 /// Returns members that are in turn `Alive`, `Suspect` and `Dead`.
-fn many(count: Node) -> Vec<Update> {
+pub fn many(count: Node) -> Vec<Update> {
     (1..=count)
         .zip([Alive, Suspect, Dead].into_iter().cycle())
         .map(|(node, state)| update(node, 1, state))
@@ -66,9 +73,9 @@ pub fn higher_heartbeats() -> Scripts {
         .collect();
     let mut scripts = vec![
         rising.collect(),
-        vec![announce(7000), push_records(similar), records()],
+        vec![announce(PORT), push_records(similar), records()],
         vec![receive(vec![alive(1, 0), alive(1, u64::MAX)]), members()],
-        vec![receive(many(1025)), members()],
+        vec![receive(many(PAST_A_BATCH)), members()],
     ];
     for old in [Alive, Suspect, Dead] {
         for new in [Alive, Suspect, Dead] {
@@ -118,7 +125,7 @@ pub fn equal_heartbeats_with_other_content() -> Scripts {
 /// Updates that declare the node itself `Dead`, with low and high heartbeats.
 pub fn accusations() -> Scripts {
     [0, 1, 1 << 40]
-        .map(|heartbeat| vec![announce(7000), receive(vec![update(SELF, heartbeat, Dead)]), own()])
+        .map(|heartbeat| vec![announce(PORT), receive(vec![update(SELF, heartbeat, Dead)]), own()])
         .into()
 }
 
@@ -128,7 +135,7 @@ pub fn pulls() -> Scripts {
         vec![
             node(mode, 1),
             pull_has_own(),
-            announce(7000),
+            announce(PORT),
             pull_has_own(),
             push(many(4)),
             pull(),
@@ -137,11 +144,11 @@ pub fn pulls() -> Scripts {
     }));
     scripts.push(vec![receive(vec![alive(SELF, 9), alive(1, 1)]), pull()]);
     scripts.push(vec![
-        announce(7000),
+        announce(PORT),
         receive(vec![update(SELF, 9, Dead), alive(1, 1)]),
         pull(),
     ]);
-    scripts.push(vec![receive(many(1025)), pull()]);
+    scripts.push(vec![receive(many(PAST_A_BATCH)), pull()]);
     scripts
 }
 
@@ -149,7 +156,7 @@ pub fn pulls() -> Scripts {
 pub fn exchanges() -> Scripts {
     MODES
         .into_iter()
-        .zip([4, 4, 257])
+        .zip([4, 4, PAST_A_BYTE])
         .map(|(mode, count)| vec![node(mode, 1), push_pull(many(count)), push_pull(vec![])])
         .collect()
 }
@@ -204,7 +211,7 @@ pub fn fanouts() -> Scripts {
 /// Tiny populations, where an off-by-one bias is largest, and a large one.
 pub fn samples() -> Scripts {
     let sample =
-        |fanout, members, times| vec![node(Mode::Push, fanout), announce(7000), receive(members), draws(times)];
+        |fanout, members, times| vec![node(Mode::Push, fanout), announce(PORT), receive(members), draws(times)];
     let living = |count| (1..=count).map(|node| alive(node, 1)).collect();
     vec![
         sample(1, living(2), 1500),
@@ -224,19 +231,20 @@ pub fn rounds() -> Scripts {
         .collect();
     scripts.push(vec![
         node(Mode::Pull, 9),
-        announce(7000),
+        announce(PORT),
         push_records(similar),
         round(),
     ]);
     scripts.extend(
-        [Mode::Push, Mode::PushPull].map(|mode| vec![node(mode, 1), announce(7000), receive(many(257)), round()]),
+        [Mode::Push, Mode::PushPull]
+            .map(|mode| vec![node(mode, 1), announce(PORT), receive(many(PAST_A_BYTE)), round()]),
     );
     scripts
 }
 
 /// A round before the announcement, a fan-out of 0, and a long message for one live peer.
 pub fn addressed_rounds() -> Scripts {
-    let dead = (2..=257).map(|node| update(node, 1, Dead)).collect();
+    let dead = (2..=PAST_A_BYTE).map(|node| update(node, 1, Dead)).collect();
     vec![vec![
         receive(many(2)),
         addressed_round(),
@@ -253,7 +261,7 @@ pub fn long_uptime() -> Scripts {
         .map(|state| {
             vec![
                 receive(vec![alive(1, 1), alive(2, 1)]),
-                advance(1 << 32),
+                advance(PAST_32_BITS),
                 receive(vec![update(2, 2, state), update(3, 0, state)]),
                 advance(7),
                 receive(vec![update(1, 1, state), alive(4, 1)]),
@@ -265,7 +273,7 @@ pub fn long_uptime() -> Scripts {
 
 /// Exact boundaries, extreme timeouts, long silences, similar names and many members.
 pub fn timeouts() -> Scripts {
-    let mut scripts = Vec::from([1, 900, 70_000, (1 << 32) + 5].map(|timeout| {
+    let mut scripts = Vec::from([1, 900, 70_000, PAST_32_BITS + 5].map(|timeout| {
         let checks = [timeout - 1, 1, timeout - 1, 1, 1000]
             .into_iter()
             .flat_map(|ms| [advance(ms), detect(timeout), members()]);
@@ -273,8 +281,8 @@ pub fn timeouts() -> Scripts {
     }));
     scripts.push(vec![receive(many(3)), detect(0), members()]);
     scripts.push(vec![
-        receive(many(257)),
-        advance(1 << 32),
+        receive(many(PAST_A_BYTE)),
+        advance(PAST_32_BITS),
         detect(1),
         detect(1),
         members(),
@@ -285,7 +293,7 @@ pub fn timeouts() -> Scripts {
         .map(|id| record(id, 0, Alive, "127.0.0.1:7000", &[("a", "1")]))
         .collect();
     scripts.push(vec![
-        announce(7000),
+        announce(PORT),
         advance(5000),
         push_records(similar),
         detect(1000),
@@ -295,7 +303,7 @@ pub fn timeouts() -> Scripts {
         records(),
     ]);
     scripts.push(vec![
-        announce(7000),
+        announce(PORT),
         receive(many(1)),
         advance(1500),
         round(),
@@ -401,7 +409,7 @@ pub fn writes(read: fn(Replica) -> Step) -> Scripts {
             read(0),
         ]
     });
-    let many = (0..257).map(|key| set_text(0, key.to_string(), "v".to_owned()));
+    let many = (0..PAST_A_BYTE).map(|key| set_text(0, key.to_string(), "v".to_owned()));
     vec![
         keys.chain([read(0)]).collect(),
         values.collect(),
@@ -457,7 +465,7 @@ pub fn merges() -> Scripts {
         .into_iter()
         .rev()
         .flat_map(|value| [set_text(1, "k".to_owned(), value), merge(0, 1), keys(0)]);
-    let many_keys = (0..257).map(|key| (key.to_string(), "v".to_owned())).collect();
+    let many_keys = (0..PAST_A_BYTE).map(|key| (key.to_string(), "v".to_owned())).collect();
     vec![
         vec![
             state(0, &[]),

@@ -2,6 +2,7 @@
 
 use crate::judge::fixed;
 use crate::judge::progress::About;
+use crate::judge::{BURST, check_burst};
 use ex22_protocol::{KeyCall, Replica, Response, Script, Step, steps::*};
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
@@ -111,6 +112,17 @@ pub fn keys_are_never_lost_or_stale(property: &mut PropertyRunner<Script>) -> Ve
                 holds_the_latest_keys,
             )
         })
+        .and_then(|| check_burst(property, &large_merge(), holds_the_latest_keys))
+}
+
+/// Returns a merge of a burst of nodes, one of which has a burst of keys.
+fn large_merge() -> [Step; 2] {
+    let node = |node, keys| {
+        let pairs = (0..keys).map(|key| (format!("k{key}"), "v".to_owned()));
+        (format!("n{node}"), 1, pairs.collect())
+    };
+    let nodes = (2..BURST).map(|other| node(other, 1)).chain([node(1, BURST)]);
+    [merge_nodes(0, nodes.collect()), other_nodes(0)]
 }
 
 /// Compares the keys with the reference's. Versions, and nodes without keys, do not count.

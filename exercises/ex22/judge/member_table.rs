@@ -1,6 +1,6 @@
 //! The invariants of one node's member table. They accept late updates, but not wrong ones.
 
-use crate::judge::{alive, any_state, fixed};
+use crate::judge::{NEXT_PORT, PORT, alive, any_state, check_unless_panic, fixed};
 use ex22_protocol::State::{self, Alive, Dead, Suspect};
 use ex22_protocol::{MemberCall, Mode, Node, Own, Response, SELF, Script, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
@@ -159,7 +159,7 @@ fn check_histories(
     step: impl Strategy<Value = Step>,
     suffix: &[Step],
 ) -> Verdict {
-    let start = |mode| vec![node(mode, 3), announce(7000)];
+    let start = |mode| vec![node(mode, 3), announce(PORT)];
     let script =
         (select(fixed::MODES.to_vec()), vec(step, 2..16)).prop_map(move |(mode, steps)| [start(mode), steps].concat());
     // The empty history comes first, so that a missing method is reported whatever the seed.
@@ -182,7 +182,7 @@ pub fn member_entries_never_revert_to_older_updates(property: &mut PropertyRunne
     let step = prop_oneof![
         6 => messages(updates_about_others()),
         2 => Just(members()),
-        2 => select(vec![round(), pull(), announce(7001), advance(60_000), receive(vec![alive(SELF, 9)])]),
+        2 => select(vec![round(), pull(), announce(NEXT_PORT), advance(60_000), receive(vec![alive(SELF, 9)])]),
     ];
     check_histories(property.cases(48), step, &[round(), members()])
         .and_then(|| property.every(fixed::equal_heartbeats(), check_table))
@@ -220,7 +220,7 @@ pub fn detect_failures_marks_only_timed_out_members(property: &mut PropertyRunne
     let race = race_members(MemberCall::Detect(100), MemberCall::Push(after), Schedule::default());
     let claim = receive(vec![alive(SELF, 900)]);
     let addressed = [
-        vec![announce(7000), claim],
+        vec![announce(PORT), claim],
         vec![addressed_round(); GRACE_ROUNDS],
         vec![own()],
     ]
@@ -228,7 +228,22 @@ pub fn detect_failures_marks_only_timed_out_members(property: &mut PropertyRunne
     check_histories(property.cases(96), step, &[detect(1500), members(), own()])
         .and_then(|| property.every(shrink::by_steps([addressed]), check_table))
         .and_then(|| require_detection(property))
+        .and_then(|| check_unless_panic(property, long_silences(), check_table))
         .and_then(|| property.races(vec![vec![receive(before), advance(500), race, members()]], check_table))
+}
+
+/// Returns silences that end just before long timeouts, on a node that is new or has run for long.
+fn long_silences() -> Vec<Vec<Step>> {
+    let over_a_minute = 70_000;
+    let past_32_bits = fixed::PAST_32_BITS + 5;
+    let script = |(uptime, timeout): (u64, u64)| {
+        let wait = [advance(timeout - 10), detect(timeout), members()];
+        let start = [announce(PORT), advance(uptime), receive(vec![alive(1, 1)])];
+        [start, wait.clone(), wait].concat()
+    };
+    [(0, over_a_minute), (0, past_32_bits), (past_32_bits, 1000)]
+        .map(script)
+        .into()
 }
 
 /// Helper: stops the heartbeat of n1 twice, while other nodes keep repeating its last one.
@@ -257,11 +272,11 @@ pub fn concurrent_membership_calls_lose_nothing(property: &mut PropertyRunner<Sc
     let pairs = [
         (newer.clone(), older),
         (newer.clone(), MemberCall::Round),
-        (newer, MemberCall::Announce(7001)),
-        (MemberCall::Round, MemberCall::Announce(7001)),
+        (newer, MemberCall::Announce(NEXT_PORT)),
+        (MemberCall::Round, MemberCall::Announce(NEXT_PORT)),
     ];
     let scripts = pairs.map(|(a, b)| {
-        let start = [node(Mode::PushPull, 3), announce(7000), receive(vec![alive(1, 1)])];
+        let start = [node(Mode::PushPull, 3), announce(PORT), receive(vec![alive(1, 1)])];
         [&start[..], &[race_members(a, b, Schedule::default())], &final_reads()].concat()
     });
     property.races(scripts.into(), check_table)

@@ -2,7 +2,7 @@
 
 use crate::judge::fixed;
 use crate::judge::progress::About;
-use crate::judge::{alive, any_state, some_updates};
+use crate::judge::{BURST, PORT, alive, any_state, check_burst, some_updates};
 use ex22_protocol::{Difference, Mode, Own, Response, SELF, Script, State, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
@@ -92,6 +92,7 @@ pub fn update_with_a_higher_heartbeat_is_adopted(property: &mut PropertyRunner<S
         .cases(64)
         .forall(vec(step, 1..10), matches_reference)
         .and_then(|| property.every(fixed::higher_heartbeats(), matches_reference))
+        .and_then(|| check_burst(property, &[receive(fixed::many(BURST)), members()], matches_reference))
 }
 
 /// R3: at equal heartbeats, the worse state wins in any order of arrival.
@@ -186,7 +187,7 @@ pub fn own_heartbeat_exceeds_any_received_for_itself(property: &mut PropertyRunn
                 .flat_map(|heartbeat| {
                     [State::Alive, State::Dead].map(|state| {
                         [
-                            announce(7000),
+                            announce(PORT),
                             receive(vec![Update {
                                 node: SELF,
                                 heartbeat,
@@ -251,7 +252,7 @@ pub fn push_pull_is_merged_and_returns_all_members(property: &mut PropertyRunner
         .and_then(|| property.every(fixed::exchanges(), matches_reference))
 }
 
-/// R4, R8: two nodes have converged after a `PushPull` and its reply.
+/// R8, R4: two nodes have converged after a `PushPull` and its reply.
 pub fn two_nodes_converge_after_push_pull(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (some_updates(), some_updates()).prop_map(|(one, other)| vec![meet(one, other)]);
     property.cases(48).forall(script, matches_reference)

@@ -3,7 +3,7 @@
 use ex22_protocol::{Mode, Response, Script, Step, steps::*};
 use judge::Progress;
 
-use crate::judge::alive;
+use crate::judge::{PORT, alive};
 
 /// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
@@ -32,7 +32,7 @@ impl About {
     fn script(self) -> (Vec<Step>, &'static str) {
         match self {
             Self::Oneself => (
-                vec![announce(7000), own()],
+                vec![announce(PORT), own()],
                 "the announced node is not among its own members",
             ),
             Self::Others => (

@@ -1,7 +1,7 @@
 //! Peer selection and the messages of a round.
 
 use crate::judge::fixed;
-use crate::judge::{alive, some_updates};
+use crate::judge::{PORT, alive, some_updates};
 use ex22_protocol::{Mode, Node, Response, SELF, Script, State, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -56,7 +56,7 @@ pub fn select_peers_returns_other_alive_members(property: &mut PropertyRunner<Sc
     let step = prop_oneof![2 => some_updates().prop_map(receive), 3 => Just(peers())];
     let script = (0..6_u16, any::<bool>(), vec(step, 1..10)).prop_map(|(fanout, is_there, steps)| {
         let mut script = vec![node(Mode::PushPull, fanout)];
-        script.extend(is_there.then(|| announce(7000)));
+        script.extend(is_there.then(|| announce(PORT)));
         script.extend(steps);
         script
     });
@@ -133,7 +133,7 @@ fn check_uniform(case: &Case<'_, Script>) -> Result<(), Violation> {
 fn rounds(fanout: impl Strategy<Value = u16>, run_round: fn() -> Step) -> impl Strategy<Value = Vec<Step>> {
     let step = prop_oneof![2 => some_updates().prop_map(receive), 3 => Just(run_round())];
     (any_mode(), fanout, vec(step, 1..7)).prop_map(|(mode, fanout, steps)| {
-        let mut script = vec![node(mode, fanout), announce(7000)];
+        let mut script = vec![node(mode, fanout), announce(PORT)];
         script.extend(steps);
         script
     })
@@ -171,7 +171,7 @@ fn check_heartbeats(property: &mut PropertyRunner<Script>, run_round: fn() -> St
     let scripts = fixed::MODES.map(|mode| {
         vec![
             node(mode, 3),
-            announce(7000),
+            announce(PORT),
             own(),
             run_round(),
             own(),
