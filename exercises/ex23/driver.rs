@@ -241,6 +241,13 @@ impl Partitioning for Driver {
         }
     }
 
+    fn index_values(&mut self, count: u32) {
+        for value in 0..count {
+            self.local_add(0, 0, value);
+            self.global_add(0, 0, value);
+        }
+    }
+
     fn global_remove(&mut self, partition: u32, key: u32, value: u32) -> bool {
         self.in_global.remove(&(partition, key, value));
         GlobalSecondaryIndex::remove(self.global(), partition, &IndexKey(key), &value)

@@ -332,6 +332,8 @@ runner::protocol! {
         fn local_part(partition: u32, key: u32) -> Vec<u32> => "local.query_partition({partition}, &{key});";
         /// Adds an entry to the global index, unless it is there.
         fn global_add(partition: u32, key: u32, value: u32) => "global.index({partition}, {key}, {value});";
+        /// Gives key 0 the values below `count` in partition 0 of both indexes.
+        fn index_values(count: u32) => "for value in 0..{count} {{ local.index(0, 0, value); global.index(0, 0, value); }}";
         /// Removes an entry from the global index.
         fn global_remove(partition: u32, key: u32, value: u32) -> bool => "global.remove({partition}, &{key}, &{value});";
         /// The entries and their partitions, sorted.

@@ -2,6 +2,7 @@
 
 use ex23::ScatterGather;
 use ex23_protocol::distinct;
+use runner::collections::VecMap;
 use runner::sorting::sort_by_key;
 use std::cell::{Cell, RefCell};
 use std::future::poll_fn;
@@ -74,8 +75,12 @@ pub(super) fn scatter(gathering: &mut ScatterGather<u32>, partitions: &[u32], ra
     for (partition, rank) in asked.iter().zip(ranks) {
         partition.may_answer.set(*rank == 0);
     }
+    let mut places = VecMap::new();
+    for (at, number) in numbers.iter().enumerate() {
+        places.insert(*number, at);
+    }
     let query = |number: u32| {
-        let at = numbers.iter().position(|known| *known == number);
+        let at = places.get(&number).copied();
         asked[at.expect("`scatter` queried a partition that was not in the list")].answer(number)
     };
     let mut future = pin!(ScatterGather::scatter(gathering, &numbers, query));

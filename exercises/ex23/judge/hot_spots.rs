@@ -1,5 +1,6 @@
 //! Hot spot detection, and the scheme with a fixed number of partitions.
 
+use crate::judge::check_unless_panic;
 use ex23_protocol::{Response, Script, Step, node, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
@@ -185,22 +186,40 @@ pub fn existing_partitions_keep_their_last_node(property: &mut PropertyRunner<Sc
         ];
         vec(step, 2..16).prop_map(move |steps| [vec![fixed(count)], steps].concat())
     });
-    property.cases(64).forall(script, |case| {
-        let (mut count, mut nodes) = (0, BTreeMap::new());
-        for (at, step, response) in case.steps() {
-            match (step, response) {
-                (Step::fixed { partitions }, _) => (count, nodes) = (*partitions, BTreeMap::new()),
-                (Step::assign { partition, n }, _) => {
-                    nodes.insert(*partition, node(*n));
-                }
-                (Step::assigned { partition }, Response::assigned(found))
-                    if *partition < count && found.as_ref() != nodes.get(partition) =>
-                {
-                    return Err(Violation::wrong_value(at, nodes.get(partition), found));
-                }
-                _ => {}
+    // An assignment to a partition that does not exist must not move one that does.
+    let count = 2;
+    let beyond = [count, count + 1, 256, 65_536, u32::MAX].map(|unknown| {
+        vec![
+            fixed(count),
+            assign(0, 0),
+            assign(1, 1),
+            assign(unknown, 2),
+            assigned(0),
+            assigned(1),
+        ]
+    });
+    property
+        .cases(64)
+        .forall(script, follows_assignments)
+        .and_then(|| check_unless_panic(property, beyond, follows_assignments))
+}
+
+/// The property that each existing partition is on the node that it was last assigned to.
+fn follows_assignments(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let (mut count, mut nodes) = (0, BTreeMap::new());
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::fixed { partitions }, _) => (count, nodes) = (*partitions, BTreeMap::new()),
+            (Step::assign { partition, n }, _) => {
+                nodes.insert(*partition, node(*n));
             }
+            (Step::assigned { partition }, Response::assigned(found))
+                if *partition < count && found.as_ref() != nodes.get(partition) =>
+            {
+                return Err(Violation::wrong_value(at, nodes.get(partition), found));
+            }
+            _ => {}
         }
-        Ok(())
-    })
+    }
+    Ok(())
 }

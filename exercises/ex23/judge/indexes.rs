@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 
-use crate::judge::routes::{dense_entries, large_indexes};
+use crate::judge::routes::{PAST_16_BITS, dense_entries, large_indexes};
+use crate::judge::{BURST, check_burst, check_unless_panic, excuse_panic};
 use ex23_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// A step on an entry: its partition, key and value.
@@ -25,10 +26,18 @@ pub fn queries_find_every_indexed_entry(property: &mut PropertyRunner<Script>) -
         large_indexes(local_add, local_query),
         large_indexes(global_add, global_query),
     ];
+    let by_partition = [
+        dense_entries(local_add),
+        [0, 1, PAST_16_BITS].map(|partition| local_part(partition, 1)).into(),
+    ]
+    .concat();
+    let burst = [index_values(BURST), local_query(0), global_query(0)];
     property
         .cases(32)
         .forall(histories(vec![[local_add, global_add]]), finds_the_entries)
         .and_then(|| property.every(large.concat(), finds_the_entries))
+        .and_then(|| check_unless_panic(property, [by_partition], finds_the_entries))
+        .and_then(|| check_burst(property, &burst, finds_the_entries))
 }
 
 /// R11, R13: after `remove`, queries no longer find that entry, and still find all others.
@@ -37,7 +46,7 @@ pub fn index_queries_omit_only_removed_entries(property: &mut PropertyRunner<Scr
         [
             dense_entries(add),
             vec![
-                remove(65_536, 1, 0),
+                remove(PAST_16_BITS, 1, 0),
                 remove(0, 0, 256),
                 remove(0, 0, 3),
                 query(1),
@@ -50,13 +59,33 @@ pub fn index_queries_omit_only_removed_entries(property: &mut PropertyRunner<Scr
         dense(local_add, local_remove, local_query),
         dense(global_add, global_remove, global_query),
     ];
-    property
+    let refused = [
+        local_remove(0, 0, 0),
+        global_remove(0, 0, 0),
+        local_add(0, 0, 0),
+        global_add(0, 0, 0),
+        local_remove(0, 0, 1),
+        global_remove(0, 0, 1),
+    ];
+    let removal = [
+        local_add(0, 0, 0),
+        global_add(0, 0, 0),
+        local_remove(0, 0, 0),
+        global_remove(0, 0, 0),
+        local_query(0),
+        global_query(0),
+    ];
+
+    let verdict = property
         .cases(96)
         .forall(
             histories(vec![[local_add, global_add], [local_remove, global_remove]]),
             finds_the_entries,
         )
-        .and_then(|| property.every(large, finds_the_entries))
+        .and_then(|| property.every(large, finds_the_entries));
+    excuse_panic(property, verdict, &refused, |property| {
+        property.every(shrink::never([removal]), finds_the_entries)
+    })
 }
 
 /// Compares queries with the entries that the script has indexed. Results of `remove` are ignored.
@@ -68,6 +97,14 @@ fn finds_the_entries(case: &Case<'_, Script>) -> Result<(), Violation> {
             (&Step::local_remove { partition, key, value }, _) => _ = local.remove(&(key, partition, value)),
             (&Step::global_add { partition, key, value }, _) => _ = global.insert((key, partition, value)),
             (&Step::global_remove { partition, key, value }, _) => _ = global.remove(&(key, partition, value)),
+            (&Step::index_values { count }, _) => {
+                local.extend((0..count).map(|value| (0, 0, value)));
+                global.extend((0..count).map(|value| (0, 0, value)));
+            }
+            (&Step::local_part { partition, key }, Response::local_part(found)) => {
+                let entries = local.iter().filter(|entry| (entry.0, entry.1) == (key, partition));
+                compare(at, entries.map(|entry| entry.2).collect(), found)?;
+            }
             (Step::local_query { key }, Response::local_query(found)) => {
                 compare(
                     at,

@@ -3,9 +3,9 @@
 //! New IDs, split points, the merged neighbour and the meaning of `range_end` are left to the
 //! student, so each step is checked against the partitions before it.
 
-use crate::judge::Mismatch;
+use crate::judge::{Mismatch, excuse_panic};
 use ex23_protocol::{RangePartition, Response, Script, Step, THRESHOLDS, named, steps::*, thresholds};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Keys at the ends and in the middle of the key space.
@@ -124,21 +124,47 @@ fn check(property: &mut PropertyRunner<Script>, fixed: Vec<Vec<Step>>, probe: &[
         .and_then(|| property.cases(32).forall(scripts, predicate))
 }
 
+/// Like [`check`], for a critical check: a panic on a merge without a neighbour is only a slip.
+fn check_invariant(
+    property: &mut PropertyRunner<Script>,
+    fixed: Vec<Vec<Step>>,
+    probe: &[Step],
+    rule: Rule,
+) -> Verdict {
+    let (split_from, _) = THRESHOLDS;
+    let plain = [
+        start(),
+        resize(0, 2 * split_from),
+        split(0),
+        resize(i64::MIN, 1),
+        resize(i64::MAX, 1),
+        merge(i64::MIN),
+    ];
+    let plain = [&plain, probe].concat();
+
+    let verdict = check(property, fixed, probe, rule);
+    excuse_panic(property, verdict, &[start(), merge(0)], |property| {
+        property.every(shrink::never([plain]), |case| check_changes(case, rule))
+    })
+}
+
 fn start() -> Step {
     dynamic(THRESHOLDS.0, THRESHOLDS.1)
 }
 
 /// Splits down to a single key, then tries to split and merge it.
 fn narrow_ranges() -> Vec<Vec<Step>> {
+    let enough_splits = 120;
+    let oversized = 21;
     KEYS.map(|key| {
         vec![
             start(),
-            split_repeatedly(key, 120),
-            resize(key, 21),
+            split_repeatedly(key, enough_splits),
+            resize(key, oversized),
             split(key),
             resize(key, 1),
             merge(key),
-            resize(key, 21),
+            resize(key, oversized),
             split(key),
         ]
     })
@@ -203,7 +229,7 @@ pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Ver
     let many = [start()]
         .into_iter()
         .chain((-2..3).map(|key| split_repeatedly(key << 61, 54)));
-    check(
+    check_invariant(
         property,
         [regrowth(), narrow_ranges(), vec![many.collect()]].concat(),
         &[],
@@ -247,7 +273,7 @@ pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Ver
 
 /// R7: splits and merges preserve the total size.
 pub fn split_and_merge_preserve_the_total_size(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, threshold_cases(), &[], |change| {
+    check_invariant(property, threshold_cases(), &[], |change| {
         let [before, after] = [change.before, change.after].map(total_size);
         let applies = matches!(change.step, Step::split { .. } | Step::merge { .. });
         change.require(!applies || before == after, format_args!("a total size of {before}"))
@@ -388,7 +414,7 @@ pub fn partition_for_returns_the_range_with_the_key(property: &mut PropertyRunne
         .concat()
         .into_iter()
         .map(|script| [script, vec![locate_edges()]].concat());
-    check(
+    check_invariant(
         property,
         fixed.collect(),
         &[locate(0), locate_edges(), locate(0)],

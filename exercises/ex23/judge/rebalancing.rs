@@ -1,6 +1,6 @@
 //! Rebalancing. The checks execute each plan and inspect the resulting placement.
 
-use crate::judge::Mismatch;
+use crate::judge::{Mismatch, check_unless_panic};
 use ex23_protocol::{
     Move, PlanStrategy, Response, Script, Step, UPPER_CASE_NODE, distinct, node, partition_id, steps::*,
 };
@@ -186,7 +186,10 @@ fn are_balanced(task: &PlanInput, counts: &Counts) -> Result<(), Mismatch> {
 pub fn minimum_movement_plan_balances_the_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = |case: &Case<'_, Script>| check_complete_plans(case, |task, _, counts| are_balanced(task, counts));
     let verdict = property.cases(96).forall(placements(), predicate);
-    verdict.and_then(|| property.every(large_plans(), predicate))
+    let without_nodes = vec![plan(PlanStrategy::MinimumMovement, vec![0, 1], Vec::new())];
+    verdict
+        .and_then(|| property.every(large_plans(), predicate))
+        .and_then(|| property.every([without_nodes], predicate))
 }
 
 /// R8: a `MinimumMovement` plan has the fewest moves that balance the nodes.
@@ -233,7 +236,7 @@ fn net_moves(plan: &[Move]) -> Vec<Move> {
 /// R8: with any strategy, a plan moves partitions from where they are, and leaves each on one of
 /// `nodes`; if that list is empty, nothing moves.
 pub fn plan_moves_all_partitions_off_removed_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let nodes = subsequence(vec![0_u32, 1, 2, 3], 0..4);
+    let nodes = subsequence(vec![0_u32, 1, 2, 3], 1..4);
     let strategy = select(vec![
         PlanStrategy::MinimumMovement,
         PlanStrategy::MinimumMovement,
@@ -242,26 +245,40 @@ pub fn plan_moves_all_partitions_off_removed_nodes(property: &mut PropertyRunner
     ]);
     let script = (strategy, vec(0..4_u32, 1..16), nodes)
         .prop_map(|(strategy, current, nodes)| vec![plan(strategy, current, nodes)]);
-    let predicate = |case: &Case<'_, Script>| {
-        for (at, step, response) in case.steps() {
-            let (Some(task), Response::plan(plan)) = (PlanInput::of(step), response) else {
-                continue;
-            };
-            task.execute(&net_moves(plan))
-                .and_then(|counts| removed_nodes_are_empty(&task, &counts))
-                .map_err(|(expected, actual)| Violation::new(at, expected, actual))?;
-        }
-        Ok(())
-    };
-    let verdict = property.cases(160).forall(script, predicate);
     let related =
         RELATED_NODES.map(|(gone, stays)| vec![plan(PlanStrategy::MinimumMovement, vec![gone, stays], vec![stays, 0])]);
-    verdict.and_then(|| property.every(related, predicate)).and_then(|| {
-        property.every(
-            vec![vec![plan(PlanStrategy::MinimumMovement, vec![2; 1_025], vec![0, 1])]],
-            predicate,
-        )
-    })
+    let large = vec![plan(PlanStrategy::MinimumMovement, vec![2; 1_025], vec![0, 1])];
+
+    let strategies = [
+        PlanStrategy::MinimumMovement,
+        PlanStrategy::ProportionalCapacity,
+        PlanStrategy::Random,
+    ];
+    let without_nodes = strategies.map(|strategy| vec![plan(strategy, vec![0, 1], Vec::new())]);
+    // Node 2 has left, with or without a capacity, and the shares of the others are not whole.
+    let by_capacity = [vec![2, 1, 5], vec![2, 1], vec![1, 20]]
+        .map(|capacities| vec![plan_by_capacity(capacities, vec![2, 2, 0, 1, 2, 2, 2], vec![0, 1])]);
+
+    property
+        .cases(160)
+        .forall(script, leaves_removed_nodes)
+        .and_then(|| property.every(related, leaves_removed_nodes))
+        .and_then(|| property.every([large], leaves_removed_nodes))
+        .and_then(|| check_unless_panic(property, [without_nodes, by_capacity].concat(), leaves_removed_nodes))
+}
+
+/// The property that a plan can be executed, and then leaves no partition on a removed node.
+fn leaves_removed_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (Some(task), Response::plan(plan) | Response::plan_by_capacity(plan)) = (PlanInput::of(step), response)
+        else {
+            continue;
+        };
+        task.execute(&net_moves(plan))
+            .and_then(|counts| removed_nodes_are_empty(&task, &counts))
+            .map_err(|(expected, actual)| Violation::new(at, expected, actual))?;
+    }
+    Ok(())
 }
 
 /// R9, R13: each node gets a share proportional to its capacity (1 by default), rounded up or down.

@@ -7,6 +7,12 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 use std::collections::BTreeMap;
 
+/// A partition that 16 bits confuse with partition 0.
+pub const PAST_16_BITS: u32 = 65_536;
+
+/// More partitions than a byte counts.
+const MANY_PARTITIONS: u32 = 300;
+
 /// Generates updates and queries on a router with four ranges.
 fn routing_scripts(query: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
     let change = (0..4_u32, 0..3_u32).prop_map(|(partition, n)| routing(partition, n));
@@ -159,7 +165,7 @@ pub fn local_index_query_covers_all_partitions(property: &mut PropertyRunner<Scr
 pub fn query_partition_returns_only_that_partition(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = [
         dense_entries(local_add),
-        vec![local_part(65_536, 1), local_part(256, 0), local_part(0, 0)],
+        vec![local_part(PAST_16_BITS, 1), local_part(256, 0), local_part(0, 0)],
     ];
     let query = entry().prop_map(|(partition, key, _)| local_part(partition, key));
     property
@@ -195,7 +201,7 @@ pub fn index_remove_deletes_the_entry_and_reports_it(property: &mut PropertyRunn
             [
                 dense_entries(add),
                 vec![
-                    remove(65_536, 1, 0),
+                    remove(PAST_16_BITS, 1, 0),
                     query(1),
                     remove(0, 0, 256),
                     remove(0, 0, 3),
@@ -228,10 +234,10 @@ pub fn index_remove_deletes_the_entry_and_reports_it(property: &mut PropertyRunn
         .and_then(|| property.every(fixed.concat(), matches_reference))
 }
 
-/// Returns a script that routes 300 partitions to distinct nodes, followed by `queries`.
+/// Returns a script that routes many partitions to distinct nodes, followed by `queries`.
 fn large_router(queries: &[Step]) -> Vec<Step> {
-    let routes = (0..300).map(|partition| routing(partition, partition));
-    [router((1..599).step_by(2).collect())]
+    let routes = (0..MANY_PARTITIONS).map(|partition| routing(partition, partition));
+    [router((1..2 * i64::from(MANY_PARTITIONS) - 1).step_by(2).collect())]
         .into_iter()
         .chain(routes)
         .chain(queries.iter().cloned())
@@ -240,7 +246,7 @@ fn large_router(queries: &[Step]) -> Vec<Step> {
 
 /// Returns entries whose partitions are equal in their low bits, and 257 entries in one partition.
 pub fn dense_entries(add: fn(u32, u32, u32) -> Step) -> Vec<Step> {
-    [0, 64, 256, 65_536]
+    [0, 64, 256, PAST_16_BITS]
         .into_iter()
         .map(|partition| add(partition, 1, 0))
         .chain((0..257).map(|value| add(0, 0, value)))

@@ -1,5 +1,6 @@
 //! Scatter-gather with responses in any order.
 
+use crate::judge::{BURST, check_burst};
 use ex23_protocol::{Response, Script, Step, distinct, steps::*};
 use judge::generators::long_lengths;
 use judge::{Case, PropertyRunner, Verdict, Violation};
@@ -58,11 +59,15 @@ pub fn gather_returns_responses_in_request_order(property: &mut PropertyRunner<S
 
 /// R12: `scatter` finishes, and `gather` returns every response once, in any order.
 pub fn gather_returns_each_response_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_responses(property, |responses| {
-        let mut sorted = responses.to_vec();
-        sorted.sort_unstable();
-        sorted
-    })
+    // All respond at once, because polling every query after each response is quadratic.
+    let burst = [scatter((0..BURST).collect(), vec![0; BURST as usize]), gather()];
+    check_responses(property, sorted).and_then(|| check_burst(property, &burst, |case| has_the_responses(case, sorted)))
+}
+
+fn sorted(responses: &[u32]) -> Vec<u32> {
+    let mut sorted = responses.to_vec();
+    sorted.sort_unstable();
+    sorted
 }
 
 /// Compares the `view` of the gathered responses with that of the queried partitions.
@@ -71,22 +76,25 @@ fn check_responses(property: &mut PropertyRunner<Script>, view: fn(&[u32]) -> Ve
         script.push(gather());
         script
     });
-    let predicate = |case: &Case<'_, Script>| {
-        let mut answers = Vec::new();
-        for (at, step, seen) in case.steps() {
-            match (step, seen) {
-                (_, Response::scatter(None)) => return Err(never_ends(at)),
-                (Step::scatter { partitions, .. }, _) => answers.extend(distinct(partitions)),
-                (_, Response::gather(found)) if view(found) != view(&answers) => {
-                    return Err(Violation::wrong_value(at, &answers, found));
-                }
-                (_, Response::gather(_)) => answers.clear(),
-                _ => {}
-            }
-        }
-        Ok(())
-    };
+    let predicate = |case: &Case<'_, Script>| has_the_responses(case, view);
     let verdict = property.cases(48).forall(script, predicate);
     let wide = long_lengths(257).map(|count| vec![wide_query(count), gather()]);
     verdict.and_then(|| property.every(wide, predicate))
+}
+
+/// The property that `gather` returns the responses, as far as `view` shows them.
+fn has_the_responses(case: &Case<'_, Script>, view: fn(&[u32]) -> Vec<u32>) -> Result<(), Violation> {
+    let mut answers = Vec::new();
+    for (at, step, seen) in case.steps() {
+        match (step, seen) {
+            (_, Response::scatter(None)) => return Err(never_ends(at)),
+            (Step::scatter { partitions, .. }, _) => answers.extend(distinct(partitions)),
+            (_, Response::gather(found)) if view(found) != view(&answers) => {
+                return Err(Violation::wrong_value(at, &answers, found));
+            }
+            (_, Response::gather(_)) => answers.clear(),
+            _ => {}
+        }
+    }
+    Ok(())
 }
