@@ -6,9 +6,10 @@ use runner::Protocol;
 use runner::wire::Answer;
 use serde::{Deserialize, Serialize};
 
+use crate::contrast::contrast;
 use crate::diagram::Diagram;
 use crate::replay::StoredScript;
-use crate::sanitize::sanitize;
+use crate::sanitize::{MAX_CHARS, sanitize};
 use crate::subject::Transcript;
 use crate::violation::Violation;
 
@@ -53,6 +54,13 @@ impl Line {
             expected: None,
         }
     }
+
+    /// Shows both responses, escaped, and cut around their first difference if they are long.
+    fn compare(&mut self, expected: &str, actual: &str) {
+        let [expected, actual] = contrast([expected, actual], MAX_CHARS);
+        self.expected = Some(sanitize(&expected));
+        self.actual = sanitize(&actual);
+    }
 }
 
 /// The reference's answers, and the first step at which differences are shown.
@@ -89,21 +97,20 @@ impl Counterexample {
                 (None, None) => String::new(),
             };
 
-            let mut expected = None;
+            let mut line = Line {
+                call: step.to_string(),
+                actual: sanitize(&actual),
+                expected: None,
+            };
             if index >= expectation.from
                 && let Some(answer) = expectation.answers.get(index)
             {
                 let reference = show::<L>(answer);
                 if reference != actual {
-                    expected = Some(sanitize(&reference));
+                    line.compare(&reference, &actual);
                 }
             }
-
-            lines.push(Line {
-                call: step.to_string(),
-                actual: sanitize(&actual),
-                expected,
-            });
+            lines.push(line);
         }
 
         Self {
@@ -114,7 +121,12 @@ impl Counterexample {
     }
 
     /// Sets the message for a violation, and the expected value of its step if there is one.
-    pub(crate) fn describe<L: Protocol>(&mut self, script: &[L::Step], violation: &Violation) {
+    pub(crate) fn describe<L: Protocol>(
+        &mut self,
+        script: &[L::Step],
+        transcript: &Transcript<L::Response>,
+        violation: &Violation,
+    ) {
         let last_step = script.len().saturating_sub(1);
         let step = violation.step.min(last_step);
         let call = script
@@ -127,7 +139,12 @@ impl Counterexample {
             && let Some(line) = self.lines.get_mut(step)
             && !line.actual.is_empty()
         {
-            line.expected = Some(sanitize(expected));
+            // The line has only the start of a long response.
+            let actual = match transcript.answers.get(step) {
+                Some(answer) => show::<L>(answer),
+                None => line.actual.clone(),
+            };
+            line.compare(expected, &actual);
         }
     }
 

@@ -62,6 +62,7 @@
 
 pub mod calls;
 mod checkers;
+mod contrast;
 mod counterexample;
 pub mod diagram;
 pub mod disk;
@@ -80,6 +81,7 @@ mod violation;
 pub mod wire;
 
 pub use checkers::{history, invariants, randomness, replicas};
+pub use contrast::contrast;
 pub use counterexample::{Counterexample, Line};
 pub use in_process::InProcess;
 pub use process::error::StartError;

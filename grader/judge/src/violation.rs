@@ -2,13 +2,12 @@
 
 use std::fmt::{Debug, Display};
 
+use crate::contrast::contrast;
 use crate::diagram::Diagram;
-use crate::sanitize::sanitize;
+use crate::sanitize::{MAX_CHARS, sanitize};
 
 /// Two values up to this many characters are shown in full.
 const MAX_VALUE_CHARS: usize = 160;
-/// Characters kept before the first difference between longer values.
-const CONTEXT_CHARS: usize = 50;
 
 /// A violation of a property.
 ///
@@ -80,7 +79,9 @@ impl Violation {
         }
     }
 
-    /// Names the violated rule, for a property that checks several.
+    /// Names the violated rule, for a property that checks several. If `rule` starts with one of
+    /// the check's requirements, as in `R2: keys are sorted.`, reports file the failure under that
+    /// one.
     #[must_use]
     pub fn rule(mut self, rule: impl Into<String>) -> Self {
         self.rule = Some(rule.into());
@@ -110,14 +111,13 @@ impl Violation {
         }
         lines.push(labelled("call:", call));
 
-        if self.kind == Kind::Values {
-            let start = excerpt_start(&self.expected, &self.actual);
-            lines.push(labelled("expected:", &excerpt(&self.expected, start)));
-            lines.push(labelled("actual:", &excerpt(&self.actual, start)));
-        } else {
-            lines.push(labelled("expected:", &self.expected));
-            lines.push(labelled("actual:", &self.actual));
-        }
+        let width = match self.kind {
+            Kind::Values => MAX_VALUE_CHARS,
+            Kind::Phrases | Kind::Undecided => MAX_CHARS,
+        };
+        let [expected, actual] = contrast([&self.expected, &self.actual], width);
+        lines.push(labelled("expected:", &expected));
+        lines.push(labelled("actual:", &actual));
         lines.join("\n")
     }
 }
@@ -149,29 +149,6 @@ macro_rules! ensure {
 /// Returns one line of a message. The label is padded to the width of the longest, `expected:`.
 fn labelled(label: &str, text: &str) -> String {
     format!("{label:9} {}", sanitize(text))
-}
-
-/// Returns the index of the character from which two values are shown: shortly before their first
-/// difference if either is long, and otherwise 0.
-fn excerpt_start(expected: &str, actual: &str) -> usize {
-    let longest = expected.chars().count().max(actual.chars().count());
-    if longest <= MAX_VALUE_CHARS {
-        return 0;
-    }
-
-    let pairs = expected.chars().zip(actual.chars());
-    let common_prefix = pairs.take_while(|(left, right)| left == right).count();
-    common_prefix.saturating_sub(CONTEXT_CHARS)
-}
-
-/// Returns up to [`MAX_VALUE_CHARS`] characters from the index `start`, with `...` at each cut end.
-fn excerpt(value: &str, start: usize) -> String {
-    let mut chars = value.chars().skip(start);
-    let shown: String = chars.by_ref().take(MAX_VALUE_CHARS).collect();
-
-    let before = if start > 0 { "..." } else { "" };
-    let after = if chars.next().is_some() { "..." } else { "" };
-    format!("{before}{shown}{after}")
 }
 
 #[cfg(test)]
@@ -217,5 +194,15 @@ mod tests {
             message.contains("0, 7, 0") && message.len() < 400,
             "{message}"
         );
+    }
+
+    #[test]
+    fn long_phrases_keep_their_first_difference() {
+        let key = "k".repeat(900);
+        let violation = Violation::new(0, format!("only {key}a{key}"), format!("{key}b{key}"));
+
+        let message = violation.message("all()");
+
+        assert!(message.contains("kak") && message.contains("kbk"));
     }
 }

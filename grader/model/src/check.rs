@@ -11,6 +11,9 @@ pub struct CheckInfo {
     pub id: CheckId,
     /// The requirements it checks.
     pub requirements: Vec<String>,
+    /// Those of `requirements` that it does not test, since they only list items that it calls.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub api_requirements: Vec<String>,
     /// The invariants that list it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub invariants: Vec<String>,
@@ -30,6 +33,7 @@ impl CheckInfo {
         Self {
             id,
             requirements,
+            api_requirements: Vec::new(),
             invariants: Vec::new(),
             summary,
             is_secret: false,

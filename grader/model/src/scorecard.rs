@@ -185,6 +185,9 @@ pub struct ExerciseScore {
     pub late: Option<Lateness>,
     /// The requirements of the statement.
     pub requirements: Vec<RequirementScore>,
+    /// The invariants with a critical check that did not pass.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub invariants: Vec<InvariantScore>,
     /// The checks: public, hidden, budgets, lints.
     pub checks: Vec<CheckScore>,
     /// The checks of a missing exercise.
@@ -363,7 +366,11 @@ pub struct RequirementScore {
     /// The `text` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub text_translations: Translations,
-    /// The concept and reading to review. Absent if all its checks passed.
+    /// Whether it only lists items that the checks of other requirements call. It is then at fault
+    /// only if a check does not compile.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub only_lists_api: bool,
+    /// The concept and reading to review. Absent if no check puts the requirement in doubt.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub hint: String,
     /// The `hint` in other languages, where it differs.
@@ -375,6 +382,20 @@ pub struct RequirementScore {
     pub passed: u32,
     /// The number of checks.
     pub total: u32,
+}
+
+/// An invariant that the checks did not confirm.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct InvariantScore {
+    /// The invariant ID, such as `I1`.
+    pub id: String,
+    /// Its wording.
+    pub text: String,
+    /// The `text` in other languages, where it differs.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub text_translations: Translations,
+    /// Its critical checks that did not pass.
+    pub checks: Vec<CheckId>,
 }
 
 /// One concept of the course.

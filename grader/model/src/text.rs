@@ -1,5 +1,7 @@
 //! Makes untrusted text safe, and long lists short enough, to store in a message.
 
+pub use judge::contrast;
+
 /// Returns the first `limit` characters of `text` on one line, with control characters escaped.
 pub fn plain(text: &str, limit: usize) -> String {
     let mut out = String::new();

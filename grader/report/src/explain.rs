@@ -4,7 +4,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::points::Points;
 use moulinette_model::run_results::CounterexampleStep;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
+use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard, State};
 use moulinette_model::verdict::{FindingKind, Verdict};
 
 use super::failures::{self, Failure, Section};
@@ -15,8 +15,6 @@ use super::{Options, gates, hand_marks, lints, overall, replay, view};
 const MAX_STEP_LINES: usize = 20;
 /// Those of them that are taken from its start.
 const SETUP_LINES: usize = 5;
-/// The number of hints that a section shows besides its own.
-const MAX_OTHER_HINTS: usize = 2;
 /// The number of undocumented items that are listed.
 const MAX_UNDOCUMENTED: usize = 3;
 /// The similarity, from 0 to 1, from which a check is suggested for a mistyped name.
@@ -150,11 +148,10 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
     write_errors(page, exercise);
 
-    // Each section holds one requirement and the failures of its checks.
-    let sections = sections_critical_first(exercise);
+    let sections = failures::sections(exercise);
+    let headed: Vec<&RequirementScore> = sections.iter().filter_map(|it| it.requirement).collect();
     for section in &sections {
-        write_section(page, card, exercise, section);
-        write_other_hints(page, exercise, section, &sections);
+        write_section(page, card, exercise, section, &headed);
     }
 
     page.blank();
@@ -166,28 +163,16 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
     }
     write_findings(page, exercise);
 
-    if !sections.is_empty()
-        && let Some(example) = exercise.open().next()
-    {
+    if let Some(section) = sections.first() {
+        let example = section.failures[0].first();
         let command = view::explain_command(exercise, options).value(&example.id);
         page.text(0, DIM, &tr!("one-check-in-full", command = command));
         page.blank();
     }
 }
 
-/// Returns the failures by requirement. Those that cap the mark cost the most, so they come first.
-fn sections_critical_first(exercise: &ExerciseScore) -> Vec<Section<'_>> {
-    let mut sections = failures::sections(exercise);
-    for section in &mut sections {
-        section
-            .failures
-            .sort_by_key(|failure| !failure.is_critical());
-    }
-    sections.sort_by_key(|section| !section.failures[0].is_critical());
-    sections
-}
-
-/// Writes a requirement, its failures with their counterexamples, and its hint.
+/// Writes the subject of a section, its failures with their counterexamples, and its hints. The
+/// requirements in `headed` have a section, and their hints are shown only there.
 ///
 /// A failure is a group of checks with the same cause. Its first check is shown in detail, and the
 /// others are only named.
@@ -196,14 +181,17 @@ fn write_section(
     card: &Scorecard,
     exercise: &ExerciseScore,
     section: &Section<'_>,
+    headed: &[&RequirementScore],
 ) {
     page.blank();
-    if let Some(requirement) = section.requirement {
-        page.text(0, BOLD, &view::requirement(requirement));
+    let heading = view::section_heading(exercise, section);
+    for line in &heading {
+        page.text(0, BOLD, line);
     }
 
     for failure in &section.failures {
-        write_failure(page, card, exercise, failure);
+        let invariant = view::invariant(exercise, failure).filter(|it| !heading.contains(it));
+        write_failure(page, card, exercise, failure, invariant);
         write_steps(page, failure.first());
 
         let others = &failure.checks[1..];
@@ -213,43 +201,12 @@ fn write_section(
         }
     }
 
-    if let Some(requirement) = section.requirement {
-        for line in view::hint(card, exercise, requirement) {
-            page.text(2, WARNING, &line);
-        }
-    }
-}
-
-/// Writes the hints of the other requirements that the checks of `section` test.
-///
-/// A check can test several requirements, but it is listed only under the first. A requirement that
-/// has its own section in `all` is skipped, because its hint is shown there.
-fn write_other_hints(
-    page: &mut Page,
-    exercise: &ExerciseScore,
-    section: &Section<'_>,
-    all: &[Section<'_>],
-) {
-    let mut hints = Vec::new();
-    for requirement in &exercise.requirements {
-        let is_tested = section
-            .failures
-            .iter()
-            .any(|failure| failure.first().requirements.contains(&requirement.id));
-        let has_own_section = all
-            .iter()
-            .any(|other| other.requirement == Some(requirement));
-        if is_tested && !has_own_section && !requirement.hint.is_empty() {
-            hints.push(tr!(
-                "hint-for",
-                requirement = requirement.id,
-                text = requirement.hint
-            ));
-        }
-    }
-
-    for hint in hints.iter().take(MAX_OTHER_HINTS) {
-        page.text(2, WARNING, hint);
+    let hints = match section.requirement {
+        Some(requirement) => view::hint(card, exercise, requirement),
+        None => view::likely_hints(exercise, &section.failures[0], headed),
+    };
+    for line in hints {
+        page.text(2, WARNING, &line);
     }
 }
 
@@ -301,7 +258,9 @@ fn write_check(
     options: &Options,
 ) {
     page.text(0, BOLD, &view::name(exercise));
-    write_failure(page, card, exercise, &Failure::of(check));
+    let failure = Failure::of(check);
+    let invariant = view::invariant(exercise, &failure);
+    write_failure(page, card, exercise, &failure, invariant);
     if let Some(example) = &check.counterexample {
         for line in view::steps(example) {
             page.code(6, PLAIN, &line);
@@ -325,7 +284,7 @@ fn write_check(
         page.text(4, DIM, &tr!("run-public-test", command = command.as_str()));
     }
 
-    for requirement in view::requirements_of(exercise, check) {
+    for requirement in failures::candidates(exercise, check) {
         page.blank();
         page.text(0, BOLD, &view::requirement(requirement));
         if check.verdict != Verdict::Passed {
@@ -382,14 +341,15 @@ fn write_findings(page: &mut Page, exercise: &ExerciseScore) {
     page.blank();
 }
 
-/// Writes the verdict of `failure`, the points that its checks are worth, the reason and any
-/// measurement. A failure is a group of checks with the same cause, or a single check that may even
-/// have passed.
+/// Writes the verdict of `failure`, the points that its checks are worth, `invariant`, the reason
+/// and any measurement. A failure is a group of checks with the same cause, or a single check that
+/// may even have passed.
 fn write_failure(
     page: &mut Page,
     card: &Scorecard,
     exercise: &ExerciseScore,
     failure: &Failure<'_>,
+    invariant: Option<String>,
 ) {
     let check = failure.first();
     let (symbol, style) = match check.verdict {
@@ -409,6 +369,9 @@ fn write_failure(
         title += &format!(" ({})", view::points(points));
     }
     page.text(2, style, &title);
+    if let Some(invariant) = invariant {
+        page.text(4, PLAIN, &invariant);
+    }
 
     // The summary states the rule that the check tests. A labelled reason, which has the lines
     // `rule:`, `call:`, `expected:` and `actual:`, already includes it.

@@ -1,14 +1,19 @@
-//! Groups the failed checks of an exercise by cause, and orders the groups.
+//! Groups the failed checks of an exercise by cause, and words each group.
 
-use std::cmp::Reverse;
-
-use moulinette_model::ids::CheckKind;
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore, State};
+use moulinette_model::scorecard::{
+    CheckScore, ExerciseScore, InvariantScore, RequirementScore, State,
+};
 use moulinette_model::verdict::{Resource, Verdict};
 
 use super::escape;
 use super::excerpts::{self, Excerpt};
+
+mod order;
+mod requirements;
+
+pub(crate) use order::{Section, by_priority, sections};
+pub(crate) use requirements::{candidates, suspects};
 
 /// The labels with which a judge begins the lines of a violation, and their messages.
 const LABELS: [(&str, &str); 4] = [
@@ -20,16 +25,8 @@ const LABELS: [(&str, &str); 4] = [
 
 /// Checks that did not pass for the same reason.
 pub struct Failure<'c> {
-    /// The checks in scorecard order; never empty.
+    /// The checks; never empty. Those of a single requirement come first.
     pub checks: Vec<&'c CheckScore>,
-}
-
-/// A requirement and its failures.
-pub struct Section<'c> {
-    /// `None` for checks that name no requirement.
-    pub requirement: Option<&'c RequirementScore>,
-    /// The failures whose first check tests this requirement.
-    pub failures: Vec<Failure<'c>>,
 }
 
 /// Groups the checks that did not pass by cause. An exercise that was not graded has no failures.
@@ -52,68 +49,12 @@ fn group(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
             None => failures.push(Failure::of(check)),
         }
     }
-    failures
-}
 
-/// Returns the failures in the order in which to fix them: those that cap the mark first, then
-/// those that affect the most checks, then those with the shortest counterexample. Lints follow
-/// those. Budgets, which need correct results, and inconclusive checks come last.
-pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
-    let mut failures = group(exercise);
-    failures.sort_by_key(|failure| {
-        let check = failure.first();
-        let is_not_run = check.verdict == Verdict::NotRun;
-        let is_budget = check.id.kind() == CheckKind::Budget;
-        let is_unrelated_to_cap = exercise.cap.is_some() && !failure.is_critical();
-
-        // `false` sorts first, so each of the conditions moves a failure back.
-        (
-            failure.is_inconclusive(),
-            is_not_run,
-            is_budget,
-            is_unrelated_to_cap,
-            check.id.kind() == CheckKind::Lint,
-            Reverse(failure.checks.len()),
-            counterexample_length(check),
-        )
-    });
-    failures
-}
-
-/// Returns the number of steps and the length of their text, for sorting. A check without a
-/// counterexample sorts last.
-fn counterexample_length(check: &CheckScore) -> (usize, usize) {
-    let Some(example) = &check.counterexample else {
-        return (usize::MAX, 0);
-    };
-
-    // Among counterexamples with equally many steps, the shorter text has fewer calls.
-    let text_length = example.steps.iter().map(|step| step.call.len()).sum();
-    (example.steps.len(), text_length)
-}
-
-/// Returns the failures by requirement, in the order of the statement.
-pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
-    let mut remaining = group(exercise);
-    let mut sections = Vec::new();
-
-    for requirement in &exercise.requirements {
-        let requirement = Some(requirement);
-        let failures = remaining
-            .extract_if(.., |failure| failure.requirement(exercise) == requirement)
-            .collect();
-        sections.push(Section {
-            requirement,
-            failures,
-        });
+    for failure in &mut failures {
+        let has_several_requirements = |check: &&CheckScore| candidates(exercise, check).len() > 1;
+        failure.checks.sort_by_cached_key(has_several_requirements);
     }
-    sections.push(Section {
-        requirement: None,
-        failures: remaining,
-    });
-
-    sections.retain(|section| !section.failures.is_empty());
-    sections
+    failures
 }
 
 /// Returns whether two checks seem to fail because of the same mistake.
@@ -230,13 +171,20 @@ impl<'c> Failure<'c> {
         self.checks[0]
     }
 
-    /// Returns the first requirement of the representative check.
+    /// Returns the requirement that the failure is about, if that is known.
     pub fn requirement(&self, exercise: &'c ExerciseScore) -> Option<&'c RequirementScore> {
-        let id = self.first().requirements.first()?;
-        exercise
-            .requirements
-            .iter()
-            .find(|requirement| requirement.id == *id)
+        requirements::only_candidate(exercise, self.first())
+    }
+
+    /// Returns the invariant that the representative check shows to be broken. Code that is
+    /// missing, or gives no answer, breaks none.
+    pub(crate) fn invariant(&self, exercise: &'c ExerciseScore) -> Option<&'c InvariantScore> {
+        let check = self.first();
+        if check.verdict != Verdict::Failed || self.is_todo() {
+            return None;
+        }
+        let mut invariants = exercise.invariants.iter();
+        invariants.find(|invariant| invariant.checks.contains(&check.id))
     }
 
     /// Returns the failure message, which may span several lines.

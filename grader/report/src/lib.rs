@@ -45,6 +45,7 @@ pub mod replay;
 pub mod results;
 pub mod statement;
 mod terminal;
+mod values;
 mod view;
 pub mod watch;
 

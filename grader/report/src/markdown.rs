@@ -2,7 +2,7 @@
 
 use moulinette_model::advise;
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
+use moulinette_model::scorecard::{ExerciseScore, RequirementScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};
@@ -106,8 +106,10 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     for error in &exercise.errors {
         blocks.push(fenced("text", &view::compile_error(error)));
     }
-    for section in failures::sections(exercise) {
-        blocks.extend(section_blocks(card, exercise, &section));
+    let sections = failures::sections(exercise);
+    let headed: Vec<&RequirementScore> = sections.iter().filter_map(|it| it.requirement).collect();
+    for section in &sections {
+        blocks.extend(section_blocks(card, exercise, section, &headed));
     }
     let findings = view::findings(exercise).into_iter().map(view::finding);
     blocks.push(findings.map(item).collect());
@@ -137,20 +139,32 @@ fn details(card: &Scorecard, exercise: &ExerciseScore) -> String {
     shown.join("\n")
 }
 
-/// Returns the blocks for a requirement, its failures with their counterexamples, and its hint.
+/// Returns the blocks for the subject of a section, its failures with their counterexamples, and
+/// its hints. The requirements in `headed` have a section, and their hints are shown only there.
 fn section_blocks(
     card: &Scorecard,
     exercise: &ExerciseScore,
     section: &Section<'_>,
+    headed: &[&RequirementScore],
 ) -> Vec<String> {
     let mut blocks = Vec::new();
+    let heading = view::section_heading(exercise, section);
     if let Some(requirement) = section.requirement {
         let id = markdown(&requirement.id);
         blocks.push(format!("**{id}** {}\n", markdown_prose(&requirement.text)));
+    } else {
+        for line in &heading {
+            blocks.push(format!("**{}**\n", markdown_prose(line)));
+        }
     }
 
     for failure in &section.failures {
         blocks.push(item(describe(card, exercise, failure)));
+        if let Some(invariant) = view::invariant(exercise, failure)
+            && !heading.contains(&invariant)
+        {
+            blocks.push(markdown_prose(&invariant) + "\n");
+        }
 
         // The item above includes a reason of one line. A longer one, such as one with expected and
         // actual values, gets a code block that keeps its line breaks.
@@ -172,10 +186,12 @@ fn section_blocks(
         }
     }
 
-    if let Some(requirement) = section.requirement
-        && !requirement.hint.is_empty()
-    {
-        let hint = view::hint(card, exercise, requirement).join(" ");
+    let hints = match section.requirement {
+        Some(requirement) if requirement.hint.is_empty() => Vec::new(),
+        Some(requirement) => vec![view::hint(card, exercise, requirement).join(" ")],
+        None => view::likely_hints(exercise, &section.failures[0], headed),
+    };
+    for hint in hints {
         blocks.push(markdown_prose(&hint) + "\n");
     }
     blocks

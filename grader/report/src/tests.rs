@@ -5,6 +5,7 @@ mod comments;
 mod gates;
 mod languages;
 mod platforms;
+mod requirements;
 mod sample;
 mod settings;
 mod summary;

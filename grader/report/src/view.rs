@@ -10,12 +10,15 @@ use moulinette_model::locale::{decimal, tr, translate_stored};
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::scorecard::{ConceptScore, ExerciseScore, Scorecard, State};
 
-use super::{Options, escape};
+use super::{Options, escape, failures};
 
 mod check;
 mod deductions;
 
-pub use check::{failure, hint, measurement, requirement, requirements_of, step, steps};
+pub use check::{
+    failure, hint, invariant, likely_hints, measurement, requirement, section_heading, step, steps,
+    subject,
+};
 pub use deductions::{
     cap, compile_error, costs_points, deductions, finding, findings, lateness, lost_points,
     penalty_cause,
@@ -178,8 +181,8 @@ pub(crate) fn weak_concepts(card: &Scorecard) -> Vec<(String, &ConceptScore)> {
         if exercise.state == State::Unfinished {
             continue;
         }
-        for requirement in &exercise.requirements {
-            if requirement.passed < requirement.total {
+        for check in exercise.open() {
+            for requirement in failures::suspects(exercise, check) {
                 codes.extend(&requirement.concepts);
             }
         }

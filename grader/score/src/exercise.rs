@@ -102,7 +102,11 @@ pub(crate) fn score(result: &ExerciseResult<'_>, hand: Hand<'_>) -> ExerciseScor
         )),
         penalties,
         late: None,
-        requirements: requirements::count_by_requirement(result.exercise, &checks),
+        requirements: requirements::count_by_requirement(result.exercise, result.checks, &checks),
+        invariants: match state {
+            State::Graded => requirements::list_invariants(result.exercise, &checks),
+            _ => Vec::new(),
+        },
         checks,
         missing_checks: Vec::new(),
         comments: Vec::new(),

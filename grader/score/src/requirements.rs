@@ -1,51 +1,91 @@
-//! Counts the passed checks of each requirement and of each concept. No mark depends on these.
+//! Counts the passed checks of each requirement and of each concept, and lists the invariants in
+//! doubt. No mark depends on these.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::language::Text;
 use moulinette_model::scorecard::{
-    CheckScore, ConceptScore, ExerciseScore, RequirementScore, State,
+    CheckScore, ConceptScore, ExerciseScore, InvariantScore, RequirementScore, State,
 };
 use moulinette_model::verdict::Verdict;
 
 /// Counts the passed `checks` of each requirement of `exercise`. A requirement without checks is
-/// left out, and only one that is not met gets its hint.
+/// left out, and only one that is not met gets its hint. `declared` describes the `checks`.
 pub(crate) fn count_by_requirement(
     exercise: &Exercise,
+    declared: &[CheckInfo],
     checks: &[CheckScore],
 ) -> Vec<RequirementScore> {
     let mut scores = Vec::new();
     for requirement in &exercise.requirements {
         let mut passed = 0;
         let mut total = 0;
+        let mut compiles = true;
         for check in checks {
             if check.requirements.contains(&requirement.id) {
                 total += 1;
                 passed += u32::from(check.verdict.earns());
+                compiles &= check.verdict != Verdict::NotCompiled;
             }
         }
         if total == 0 {
             continue;
         }
 
+        let only_lists_api = declared
+            .iter()
+            .any(|check| check.api_requirements.contains(&requirement.id));
+        let is_met = if only_lists_api {
+            compiles
+        } else {
+            passed == total
+        };
+
         // A `Text` has one version for each language. `base` is the main version, and `unwrapped`
         // joins lines that were wrapped in the source file.
         let text = Text::from_fn(|language| requirement.summary(language));
         let hint = match &requirement.hint {
-            Some(hint) if passed < total => hint.unwrapped(),
+            Some(hint) if !is_met => hint.unwrapped(),
             _ => Text::default(),
         };
         scores.push(RequirementScore {
             id: requirement.id.clone(),
             text: text.base().to_owned(),
             text_translations: text.translations(),
+            only_lists_api,
             hint: hint.base().to_owned(),
             hint_translations: hint.translations(),
             concepts: requirement.concepts.clone(),
             passed,
             total,
+        });
+    }
+    scores
+}
+
+/// Lists the invariants of `exercise` with a critical check that did not pass.
+pub(crate) fn list_invariants(exercise: &Exercise, checks: &[CheckScore]) -> Vec<InvariantScore> {
+    let mut scores = Vec::new();
+    for invariant in &exercise.invariants {
+        let mut open = Vec::new();
+        for check in checks {
+            if check.critical && !check.verdict.earns() && invariant.checks.contains(&check.id) {
+                open.push(check.id.clone());
+            }
+        }
+        if open.is_empty() {
+            continue;
+        }
+
+        let text = invariant.text.unwrapped();
+        scores.push(InvariantScore {
+            id: invariant.id.clone(),
+            text: text.base().to_owned(),
+            text_translations: text.translations(),
+            checks: open,
         });
     }
     scores
@@ -95,5 +135,51 @@ fn empty_score(id: &str, known: &Concepts) -> ConceptScore {
         title: concept.title.base().to_owned(),
         title_translations: concept.title.translations(),
         ..ConceptScore::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use moulinette_model::exercise::{Invariant, Requirement};
+
+    use super::*;
+    use crate::testing::{check_id, criterion, subject};
+
+    #[test]
+    fn a_list_of_items_gets_its_hint_only_if_a_check_does_not_compile() {
+        let mut subject = subject("ring", vec![criterion("all", 100.0, &["hidden/a"])]);
+        subject.exercise.requirements.push(Requirement {
+            id: "R2".to_owned(),
+            hint: Some("Add it.".into()),
+            ..Requirement::default()
+        });
+        subject.checks[0].requirements.push("R2".to_owned());
+        subject.checks[0].api_requirements.push("R2".to_owned());
+
+        for (verdict, hint) in [(Verdict::Failed, ""), (Verdict::NotCompiled, "Add it.")] {
+            let checks = crate::checks::list(&subject.graded(verdict, &[], Vec::new()));
+            let scores = count_by_requirement(&subject.exercise, &subject.checks, &checks);
+            assert!(scores[1].only_lists_api && !scores[0].only_lists_api);
+            assert_eq!(scores[1].hint, hint);
+        }
+    }
+
+    #[test]
+    fn an_invariant_is_listed_only_for_a_critical_failure() {
+        let mut subject = subject("ring", vec![criterion("all", 100.0, &["hidden/a"])]);
+        subject.exercise.invariants.push(Invariant {
+            id: "I1".to_owned(),
+            text: "Nothing is lost.".into(),
+            checks: vec![check_id("hidden/a")],
+        });
+        let count = |verdict, is_critical| {
+            let mut checks = crate::checks::list(&subject.graded(verdict, &[], Vec::new()));
+            checks[0].critical = is_critical;
+            list_invariants(&subject.exercise, &checks).len()
+        };
+
+        assert_eq!(count(Verdict::Failed, true), 1);
+        assert_eq!(count(Verdict::Failed, false), 0);
+        assert_eq!(count(Verdict::Passed, true), 0);
     }
 }

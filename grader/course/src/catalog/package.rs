@@ -348,8 +348,27 @@ fn list_checks(
     }
     checks.extend(exercise.lints.iter().map(lints::to_check));
 
+    mark_api_requirements(exercise, &mut checks);
     link_invariants(course, exercise, &mut checks)?;
     Ok(checks)
+}
+
+/// Records in each check the extensions that no check names first. Such a requirement only lists
+/// items, and the checks that call them name it in order to be dropped along with it.
+///
+/// This needs all checks, which a handout or a scorecard may not have.
+fn mark_api_requirements(exercise: &Exercise, checks: &mut [CheckInfo]) {
+    for requirement in &exercise.requirements {
+        let id = &requirement.id;
+        let is_tested = checks.iter().any(|it| it.requirements.first() == Some(id));
+        if is_tested || !requirement.extension {
+            continue;
+        }
+
+        for check in checks.iter_mut().filter(|it| it.requirements.contains(id)) {
+            check.api_requirements.push(id.clone());
+        }
+    }
 }
 
 /// Returns the hidden checks of checks.rs, or else those of judge.rs and its modules.

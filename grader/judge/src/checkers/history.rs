@@ -4,8 +4,9 @@
 use std::fmt::Debug;
 use std::hash::Hash;
 
+use crate::contrast::contrast;
 use crate::diagram::{Diagram, Operation, Placement};
-use crate::sanitize::sanitize;
+use crate::sanitize::{MAX_CHARS, sanitize};
 use crate::violation::Violation;
 
 mod search;
@@ -13,6 +14,9 @@ mod search;
 mod tests;
 
 use search::{MAX_STEPS, Outcome};
+
+/// A message quotes this many characters of a state and of a result, to have room for both.
+const MAX_QUOTED_CHARS: usize = 120;
 
 /// The sequential specification of an object.
 pub trait Sequential: Clone + Eq + Hash {
@@ -110,6 +114,12 @@ where
         .min_by_key(|index| history[*index].returned_at)
         .unwrap_or_default();
 
+    let last_state = format!("{state:?}");
+    let contrast_with_state = |index: usize, width| {
+        let result = format!("{:?}", history[index].returned);
+        contrast([&last_state, &result], width)
+    };
+
     // An operation can come next only if it was called before that one returned. Mark it as
     // impossible if the model rejects its result in the final state, so that `step` returns `None`.
     for index in remaining {
@@ -120,8 +130,18 @@ where
                 .step(&recorded.operation, &recorded.returned)
                 .is_none()
         {
+            let [_, result] = contrast_with_state(index, MAX_CHARS);
+            timeline[index].result = sanitize(&result);
             timeline[index].placement = Placement::Impossible;
         }
+    }
+
+    // The last state is shown around its difference from the result that it does not explain.
+    if let Some(&last) = order.last()
+        && let Placement::Ordered { state, .. } = &mut timeline[last].placement
+    {
+        let [shown, _] = contrast_with_state(first_to_return, MAX_CHARS);
+        *state = sanitize(&shown);
     }
 
     // The message names the remaining operation that returned first, which has to be placed before
@@ -131,12 +151,12 @@ where
         "an order of the {} operations that explains every result",
         history.len()
     );
+    let [state, result] = contrast_with_state(first_to_return, MAX_QUOTED_CHARS);
     let actual = format!(
-        "the longest valid order has {} and ends in {state:?}, where client {}'s {} cannot return {}",
+        "the longest valid order has {} and ends in {state}, where client {}'s {} cannot return {result}",
         order.len(),
         stuck.client,
         stuck.call,
-        stuck.result,
     );
     let rule = "Each operation takes effect at one instant between its call and its return (linearizability).";
     Violation::new(step, expected, actual)

@@ -145,7 +145,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         // A violation of the property replaces the message, and may supply the expected value of
         // its step.
         if let Fault::Violation(violation) = &failure.fault {
-            counterexample.describe::<L>(&failure.script, violation);
+            counterexample.describe::<L>(&failure.script, &failure.transcript, violation);
         }
 
         let setup_lines = L::setup(&failure.script);

@@ -197,6 +197,9 @@ case-stderr = Standard error:
 returns-normally = returns normally
 hint = Hint: { $text }
 hint-for = Hint for { $requirement }: { $text }
+invariant = Invariant { $id }: { $text }
+several-requirements = Requirements tested together: { $ids }
+likely-requirements = other failures point to { $ids }
 hint-reread = Reread requirement { $requirement } in `{ $command }`.
 hint-concepts = Course concepts to review: { $concepts }.
 

@@ -205,6 +205,9 @@ case-stderr = Sortie d'erreur :
 returns-normally = se termine normalement
 hint = Indice : { $text }
 hint-for = Indice pour { $requirement } : { $text }
+invariant = Invariant { $id } : { $text }
+several-requirements = Exigences vérifiées ensemble : { $ids }
+likely-requirements = d'autres échecs désignent { $ids }
 hint-reread = Relisez l'exigence { $requirement } dans `{ $command }`.
 hint-concepts = Notions du cours à revoir : { $concepts }.
 

@@ -34,6 +34,9 @@ impl Scorecard {
                 translate(&mut requirement.text, &requirement.text_translations);
                 translate(&mut requirement.hint, &requirement.hint_translations);
             }
+            for invariant in &mut exercise.invariants {
+                translate(&mut invariant.text, &invariant.text_translations);
+            }
             for voided in &mut exercise.voided {
                 translate(&mut voided.reason, &voided.reason_translations);
             }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::{Ratio, Row};
 use crate::failures::Failure;
-use crate::{escape, view};
+use crate::{escape, values, view};
 use moulinette_model::ids::CheckId;
 use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::Verdict;
@@ -234,6 +234,7 @@ fn example(card: &Scorecard, exercise: &ExerciseScore) -> Option<Vec<String>> {
 
 /// Cuts long examples in the middle: the first lines name the failure, and the last expose it.
 fn shorten(mut lines: Vec<String>) -> String {
+    values::fit(&mut lines, EXAMPLE_COLUMNS);
     if lines.len() > EXAMPLE_LINES {
         let middle = EXAMPLE_LINES / 2..lines.len() - EXAMPLE_LINES / 2;
         lines.splice(middle, ["...".to_owned()]);

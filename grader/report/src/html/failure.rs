@@ -37,6 +37,10 @@ pub fn render(
         .iter()
         .map(|check| format!("`{}`", check.id))
         .collect();
+    let hints = match failure.requirement(exercise) {
+        Some(requirement) => vec![view::hint(card, exercise, requirement).join(" ")],
+        None => view::likely_hints(exercise, failure, &[]),
+    };
 
     html! {
         summary.(title_class) { (escape::line(&failure.title())) }
@@ -48,10 +52,8 @@ pub fn render(
         @if let Some(example) = &check.counterexample {
             (counterexample(example, max_rows))
         }
-        @if let Some(requirement) = failure.requirement(exercise) {
-            p { (prose(&view::requirement(requirement))) }
-            p.hint { (prose(&view::hint(card, exercise, requirement).join(" "))) }
-        }
+        @for line in view::subject(exercise, failure) { p { (prose(&line)) } }
+        @for hint in hints { p.hint { (prose(&hint)) } }
         @if let Some((label, command)) = replay::suggestion(exercise, check, None) {
             p { (prose(&label)) }
             pre { (escape::line(&command)) }

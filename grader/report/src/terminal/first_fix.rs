@@ -6,7 +6,7 @@ use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
 
 use crate::failures::Failure;
 use crate::page::{BOLD, DIM, FAILED, PLAIN, Page, WARNING};
-use crate::{lints, view};
+use crate::{lints, values, view};
 
 /// Lines shown of a counterexample or a compiler error.
 const MAX_CODE_LINES: usize = 6;
@@ -14,6 +14,8 @@ const MAX_CODE_LINES: usize = 6;
 const MAX_REASON_LINES: usize = 6;
 /// Lines shown of a test's output: enough for a small difference from a snapshot.
 const MAX_PRINTED_LINES: usize = 14;
+/// The columns before the second line of a wrapped message, and before each line of an excerpt.
+const WRAPPED_INDENT: usize = 4;
 /// Findings shown of each lint.
 const MAX_LINT_FINDINGS: usize = 3;
 
@@ -128,7 +130,7 @@ fn write_failure(
     failure: &Failure<'_>,
 ) {
     let check = failure.first();
-    let reason = failure.reason_lines();
+    let mut reason = failure.reason_lines();
     if failure.is_todo() {
         page.clipped(2, FAILED, &reason.join(" "));
         return;
@@ -145,12 +147,21 @@ fn write_failure(
     } else {
         FAILED
     };
-    // The message of a race ends with one line for each turn that a thread took. These lines are
-    // shown even beyond the limit.
+    // Values are shortened to about two lines, around their difference. Other lines lose their end.
+    let value_lines = values::fit(&mut reason, 2 * (page.width - WRAPPED_INDENT));
     let max_wrapped_lines = if reason.len() == 1 { 3 } else { 2 };
     for (index, line) in reason.iter().enumerate() {
+        let is_value = value_lines.contains(&index);
+        let max_lines = if is_value {
+            usize::MAX
+        } else {
+            max_wrapped_lines
+        };
+
+        // The message of a race ends with one line for each turn that a thread took. These lines
+        // are shown even beyond the limit.
         if index < MAX_REASON_LINES || is_turn_of_race(line) {
-            page.excerpt(2, style, line, max_wrapped_lines);
+            page.excerpt(2, style, line, max_lines);
         }
     }
     write_excerpts(page, failure);
@@ -175,10 +186,11 @@ fn write_failure(
 
 /// Writes the most useful lines of each excerpt.
 fn write_excerpts(page: &mut Page, failure: &Failure<'_>) {
-    for excerpt in failure.excerpts() {
+    for mut excerpt in failure.excerpts() {
         page.text(2, PLAIN, &excerpt.heading);
+        values::fit(&mut excerpt.lines, page.width - WRAPPED_INDENT);
         for line in excerpt.shorten(MAX_PRINTED_LINES) {
-            page.clipped(4, DIM, line);
+            page.clipped(WRAPPED_INDENT, DIM, line);
         }
     }
 }

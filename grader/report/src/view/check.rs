@@ -7,8 +7,11 @@ use moulinette_model::run_results::{Counterexample, CounterexampleStep};
 use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
 use super::{MAX_INLINE_CHARS, concept, on_one_line};
-use crate::failures::Failure;
+use crate::failures::{Failure, Section, candidates, suspects};
 use crate::{escape, lints};
+
+/// A failure that may be about more requirements than this gets no hint, since most would mislead.
+const MAX_HINTS: usize = 2;
 
 /// Describes a failure in plain text: verdict, reason, requirements and counterexample.
 pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
@@ -23,20 +26,73 @@ pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>
     }
 
     lines.extend(measurement(card, exercise, check));
-    lines.extend(requirements_of(exercise, check).map(requirement));
+    lines.extend(subject(exercise, failure));
     lines.extend(check.counterexample.iter().flat_map(steps));
     lines
 }
 
-/// Returns the requirements that `check` tests.
-pub fn requirements_of<'c>(
-    exercise: &'c ExerciseScore,
-    check: &CheckScore,
-) -> impl Iterator<Item = &'c RequirementScore> {
-    exercise
-        .requirements
-        .iter()
-        .filter(|requirement| check.requirements.contains(&requirement.id))
+/// States what a failure is about: its requirement and its invariant. If it may be about several
+/// requirements, these are only named, after the invariant.
+pub fn subject(exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
+    let mut lines = Vec::from_iter(failure.requirement(exercise).map(requirement));
+    lines.extend(invariant(exercise, failure));
+
+    let tested = candidates(exercise, failure.first());
+    if tested.len() > 1 {
+        let mut text = tr!("several-requirements", ids = list_ids(&tested));
+        let likely = suspects(exercise, failure.first());
+        if likely != tested {
+            let remark = tr!("likely-requirements", ids = list_ids(&likely));
+            text = tr!("joined", first = text, second = remark);
+        }
+        lines.push(text);
+    }
+    lines
+}
+
+/// Returns the lines above the failures of a section. Those of one requirement may break different
+/// invariants, so it is the only line then.
+pub fn section_heading(exercise: &ExerciseScore, section: &Section<'_>) -> Vec<String> {
+    let first = &section.failures[0];
+    match candidates(exercise, first.first()).as_slice() {
+        [] => Vec::new(),
+        [only] => vec![requirement(only)],
+        _ => subject(exercise, first),
+    }
+}
+
+fn list_ids(requirements: &[&RequirementScore]) -> String {
+    let ids: Vec<&str> = requirements.iter().map(|it| it.id.as_str()).collect();
+    ids.join(", ")
+}
+
+/// States the invariant that a failure breaks, if there is one.
+pub fn invariant(exercise: &ExerciseScore, failure: &Failure<'_>) -> Option<String> {
+    let invariant = failure.invariant(exercise)?;
+    let text = on_one_line(&invariant.text);
+    Some(tr!("invariant", id = invariant.id, text = text))
+}
+
+/// Returns the hints for a failure whose requirement is not known, if few requirements are likely.
+/// The hints of those in `shown` are left out.
+pub fn likely_hints(
+    exercise: &ExerciseScore,
+    failure: &Failure<'_>,
+    shown: &[&RequirementScore],
+) -> Vec<String> {
+    let likely = suspects(exercise, failure.first());
+    if likely.len() > MAX_HINTS {
+        return Vec::new();
+    }
+
+    let mut hints = Vec::new();
+    for requirement in likely {
+        if !requirement.hint.is_empty() && !shown.contains(&requirement) {
+            let RequirementScore { id, hint, .. } = requirement;
+            hints.push(tr!("hint-for", requirement = id, text = hint));
+        }
+    }
+    hints
 }
 
 /// Formats a requirement with its ID.

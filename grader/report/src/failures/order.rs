@@ -1,0 +1,165 @@
+//! Orders the failures of an exercise, so that a report leads with the one that says the most.
+
+use std::cmp::Reverse;
+
+use moulinette_model::ids::CheckKind;
+use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore};
+use moulinette_model::verdict::Verdict;
+
+use super::requirements::is_called_by;
+use super::{Failure, candidates, group};
+
+/// Failures about the same thing.
+pub struct Section<'c> {
+    /// Their requirement. `None` if they have none, or if it is not known which of several it is.
+    pub requirement: Option<&'c RequirementScore>,
+    /// Never empty.
+    pub failures: Vec<Failure<'c>>,
+}
+
+/// The reasons to show a failure later, the strongest first. `false` sorts before `true`.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    is_inconclusive: bool,
+    is_not_run: bool,
+    /// A budget needs correct results first.
+    is_budget: bool,
+    is_minor_lint: bool,
+    /// When checks of unrelated requirements hang, a wrong answer says more about the cause.
+    is_one_of_many_hangs: bool,
+    /// It is neither critical, nor about something that a failed critical check tests or calls.
+    is_unrelated_to_cap: bool,
+    has_several_requirements: bool,
+}
+
+/// The facts about a whole exercise on which a [`Rank`] depends.
+struct Ranking<'c> {
+    exercise: &'c ExerciseScore,
+    favours_critical: bool,
+    /// The requirements that the failed critical checks test, or whose operations they call.
+    critical_requirements: Vec<&'c RequirementScore>,
+    hangs_share_a_requirement: bool,
+}
+
+impl<'c> Ranking<'c> {
+    fn new(exercise: &'c ExerciseScore, favours_critical: bool) -> Self {
+        let mut critical_requirements = Vec::new();
+        for check in exercise.open().filter(|check| check.critical) {
+            critical_requirements.extend(candidates(exercise, check));
+            let all = exercise.requirements.iter();
+            critical_requirements.extend(all.filter(|it| is_called_by(it, check)));
+        }
+
+        let mut shared = Vec::from_iter(&exercise.requirements);
+        for check in exercise.open().filter(|check| hangs(check)) {
+            let tested = candidates(exercise, check);
+            shared.retain(|requirement| tested.contains(requirement));
+        }
+
+        Self {
+            exercise,
+            favours_critical,
+            critical_requirements,
+            hangs_share_a_requirement: !shared.is_empty(),
+        }
+    }
+
+    fn rank(&self, failure: &Failure<'c>) -> Rank {
+        let check = failure.first();
+        let tested = candidates(self.exercise, check);
+        let is_critical = self.favours_critical && failure.is_critical();
+        let may_explain_cap =
+            matches!(tested.as_slice(), [only] if self.critical_requirements.contains(only));
+
+        Rank {
+            is_inconclusive: failure.is_inconclusive(),
+            is_not_run: check.verdict == Verdict::NotRun,
+            is_budget: check.id.kind() == CheckKind::Budget,
+            is_minor_lint: check.id.kind() == CheckKind::Lint && !is_critical,
+            is_one_of_many_hangs: hangs(check)
+                && !tested.is_empty()
+                && !self.hangs_share_a_requirement,
+            is_unrelated_to_cap: self.favours_critical && !is_critical && !may_explain_cap,
+            has_several_requirements: tested.len() > 1,
+        }
+    }
+}
+
+/// Returns whether `check` ran out of time or of another resource, and so got no answer.
+fn hangs(check: &CheckScore) -> bool {
+    let is_budget = check.id.kind() == CheckKind::Budget;
+    !is_budget && matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted)
+}
+
+/// Returns the failures in the order in which to fix them: by their [`Rank`], then those that
+/// affect the most checks, then those with the shortest counterexample.
+pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
+    let ranking = Ranking::new(exercise, exercise.cap.is_some());
+    let mut failures = group(exercise);
+    failures.sort_by_cached_key(|failure| {
+        (
+            ranking.rank(failure),
+            Reverse(failure.checks.len()),
+            counterexample_length(failure.first()),
+            !failure.is_critical(),
+        )
+    });
+    failures
+}
+
+/// Returns the number of steps and the length of their text, for sorting. A check without a
+/// counterexample sorts last.
+fn counterexample_length(check: &CheckScore) -> (usize, usize) {
+    let Some(example) = &check.counterexample else {
+        return (usize::MAX, 0);
+    };
+
+    // Among counterexamples with equally many steps, the shorter text has fewer calls.
+    let text_length = example.steps.iter().map(|step| step.call.len()).sum();
+    (example.steps.len(), text_length)
+}
+
+/// Returns the failures in sections, by the [`Rank`] of their first failure and then in the order
+/// of the statement.
+pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
+    let ranking = Ranking::new(exercise, exercise.failed_critical());
+    let mut failures = group(exercise);
+    failures.sort_by_cached_key(|failure| (ranking.rank(failure), !failure.is_critical()));
+
+    let mut sections: Vec<Section<'_>> = Vec::new();
+    for failure in failures {
+        let known = sections
+            .iter_mut()
+            .find(|section| have_same_subject(exercise, &section.failures[0], &failure));
+        match known {
+            Some(section) => section.failures.push(failure),
+            None => sections.push(Section {
+                requirement: failure.requirement(exercise),
+                failures: vec![failure],
+            }),
+        }
+    }
+
+    sections.sort_by_cached_key(|section| {
+        let mut requirements = exercise.requirements.iter();
+        let position = requirements.position(|it| Some(it) == section.requirement);
+        (
+            ranking.rank(&section.failures[0]),
+            position.unwrap_or(usize::MAX),
+        )
+    });
+    sections
+}
+
+/// Returns whether two failures belong under one heading: a requirement, or else an invariant.
+fn have_same_subject<'c>(
+    exercise: &'c ExerciseScore,
+    left: &Failure<'c>,
+    right: &Failure<'c>,
+) -> bool {
+    let tested = candidates(exercise, left.first());
+    if tested != candidates(exercise, right.first()) {
+        return false;
+    }
+    tested.len() < 2 || left.invariant(exercise) == right.invariant(exercise)
+}

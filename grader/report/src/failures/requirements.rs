@@ -1,0 +1,112 @@
+//! Finds the requirement that a failure is about. A check may test several, and the order in which
+//! it names them says nothing about the mistake.
+
+use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore};
+use moulinette_model::verdict::Verdict;
+
+use super::reason;
+
+/// Returns the requirements that the outcome of `check` can be about, in the statement's order.
+pub(crate) fn candidates<'c>(
+    exercise: &'c ExerciseScore,
+    check: &CheckScore,
+) -> Vec<&'c RequirementScore> {
+    let mut tested: Vec<&RequirementScore> = exercise
+        .requirements
+        .iter()
+        .filter(|requirement| check.requirements.contains(&requirement.id))
+        .collect();
+
+    // Code that compiles has the items that such a requirement lists.
+    if check.verdict != Verdict::NotCompiled {
+        tested.retain(|requirement| !requirement.only_lists_api);
+    }
+
+    let named = tested.iter().find(|requirement| {
+        is_named_by_rule(requirement, check) || lists_missing_item(requirement, check)
+    });
+    match named {
+        Some(requirement) => vec![*requirement],
+        None => tested,
+    }
+}
+
+/// Returns the only requirement that the outcome of `check` can be about, if there is just one.
+pub(crate) fn only_candidate<'c>(
+    exercise: &'c ExerciseScore,
+    check: &CheckScore,
+) -> Option<&'c RequirementScore> {
+    match candidates(exercise, check).as_slice() {
+        [only] => Some(only),
+        _ => None,
+    }
+}
+
+/// Narrows the [`candidates`] to those that other checks show to be broken, if there are any.
+///
+/// This is only a likelihood, since a submission can have several mistakes.
+pub(crate) fn suspects<'c>(
+    exercise: &'c ExerciseScore,
+    check: &CheckScore,
+) -> Vec<&'c RequirementScore> {
+    let all = candidates(exercise, check);
+    if all.len() < 2 {
+        return all;
+    }
+
+    let mut broken = Vec::new();
+    for other in exercise.open() {
+        // A missing item does not explain a wrong answer, nor the reverse.
+        let is_decided = !matches!(other.verdict, Verdict::NotRun | Verdict::Inconclusive);
+        let is_same_stage =
+            (other.verdict == Verdict::NotCompiled) == (check.verdict == Verdict::NotCompiled);
+        if is_decided && is_same_stage {
+            broken.extend(only_candidate(exercise, other));
+        }
+    }
+
+    let mut likely = all.clone();
+    likely.retain(|requirement| broken.contains(requirement));
+    if likely.is_empty() { all } else { likely }
+}
+
+/// Returns whether the counterexample of `check` calls the first item that `requirement` quotes,
+/// which is usually its subject.
+pub(super) fn is_called_by(requirement: &RequirementScore, check: &CheckScore) -> bool {
+    let Some(name) = quoted_names(&requirement.text).next() else {
+        return false;
+    };
+    let Some(example) = &check.counterexample else {
+        return false;
+    };
+
+    let call = format!("{name}(");
+    example.steps.iter().any(|step| step.call.contains(&call))
+}
+
+/// Returns whether the judge's message starts like `rule: R2: keys are sorted`.
+fn is_named_by_rule(requirement: &RequirementScore, check: &CheckScore) -> bool {
+    let Some(rule) = reason(check).strip_prefix("rule:") else {
+        return false;
+    };
+    let label = rule.trim_start().split_once(':');
+    label.is_some_and(|(id, _)| id == requirement.id)
+}
+
+/// Returns whether `requirement` lists the item that a compiler's message quotes first, as in
+/// ``no method named `split` found``.
+fn lists_missing_item(requirement: &RequirementScore, check: &CheckScore) -> bool {
+    if !requirement.only_lists_api {
+        return false;
+    }
+    let Some(missing) = quoted_names(&check.detail).next() else {
+        return false;
+    };
+    quoted_names(&requirement.text).any(|listed| listed == missing)
+}
+
+/// Returns the last segment of each path that `text` has in backticks.
+fn quoted_names(text: &str) -> impl Iterator<Item = &str> {
+    let paths = text.split('`').skip(1).step_by(2);
+    paths.filter_map(|path| path.rsplit("::").next())
+}
