@@ -16,6 +16,7 @@ use runner::collections::VecMap;
 use runner::schedule::{Raced, Schedule};
 use runner::sorting::sort_by_key;
 use runner::trace;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::{Duration, Instant};
 
 /// A detector, and when it heard its last heartbeat.
@@ -227,6 +228,19 @@ impl Clusters for Driver {
         let (shards, count) = self.spread_of(s);
         let all = (0..=u32::from(*count)).map(ShardId);
         all.map(|shard| shards.get_owner(shard).map(|owner| owner.0)).collect()
+    }
+
+    fn existing_owners(&mut self, s: Slot) -> Vec<Option<u64>> {
+        let (shards, count) = self.spread_of(s);
+        let all = (0..u32::from(*count)).map(ShardId);
+        all.map(|shard| shards.get_owner(shard).map(|owner| owner.0)).collect()
+    }
+
+    fn owners_without_nodes(&mut self, s: Slot) -> Vec<u64> {
+        if catch_unwind(AssertUnwindSafe(|| self.assign(s, Vec::new()))).is_err() {
+            return Vec::new();
+        }
+        self.existing_owners(s).into_iter().flatten().collect()
     }
 
     fn manager(&mut self, id: u64, shards: u16, algorithm: Algorithm) {

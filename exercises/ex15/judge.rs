@@ -21,3 +21,14 @@ mod vacuity;
 use ex15_protocol::Script;
 
 judge::main!(crate::driver::Driver);
+
+/// The usual threshold of phi, in tenths.
+const THRESHOLD: u16 = 80;
+/// The usual number of shards.
+const SHARDS: u16 = 16;
+/// Enough regular heartbeats to outweigh a detector's initial estimate.
+const BEATS: u8 = 6;
+/// A silence of hundreds of intervals, in milliseconds.
+const LONG_SILENCE: u32 = 1_000_000;
+/// A silence that is long even for a node whose intervals include [`LONG_SILENCE`].
+const LONGER_SILENCE: u32 = 100 * LONG_SILENCE;

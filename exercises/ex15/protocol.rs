@@ -228,6 +228,10 @@ runner::protocol! {
         /// Returns the owner of each shard, and of one past the last.
         fn owners(s: Slot) -> Vec<Option<u64>> => "(0..=count{s}).map(|shard| s{s}.get_owner(ShardId(shard)))";
 
+        /// Returns the owner of each shard that exists.
+        fn existing_owners(s: Slot) -> Vec<Option<u64>> => "(0..count{s}).map(|shard| s{s}.get_owner(ShardId(shard)))";
+        /// Calls `assign` without nodes. Returns the owners that remain, or none after a panic.
+        fn owners_without_nodes(s: Slot) -> Vec<u64> => "s{s}.assign(&[]); /* may panic */ (0..count{s}).filter_map(|shard| s{s}.get_owner(ShardId(shard)))";
         /// A new manager.
         fn manager(id: u64, shards: u16, algorithm: Algorithm) => {
             format!("let manager = ClusterManager::new(NodeId({id}), config(/* shards */ {shards}, {}, /* phi_threshold */ 8.0));", algorithm_text(*algorithm))

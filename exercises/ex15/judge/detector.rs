@@ -11,6 +11,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::fixed;
 use crate::judge::vacuity::{Progress, require_change};
+use crate::judge::{LONG_SILENCE, THRESHOLD};
 
 /// The settings and intervals of a detector.
 #[derive(Clone)]
@@ -135,9 +136,9 @@ fn intervals_ms(times: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u32>
 /// the last heartbeat.
 pub fn phi_is_never_negative_or_nan(property: &mut PropertyRunner<Script>) -> Verdict {
     let interval = prop_oneof![Just(0), 0..3_u32, 500..2000_u32];
-    let silence = prop_oneof![Just(0), 0..3000_u32, Just(1_000_000)];
+    let silence = prop_oneof![Just(0), 0..3000_u32, Just(LONG_SILENCE)];
     let scripts = (3..8_u16, vec(interval, 0..8), silence, any::<bool>()).prop_map(|(samples, all, silence, heard)| {
-        let mut script = vec![detector(0, 80, samples)];
+        let mut script = vec![detector(0, THRESHOLD, samples)];
         script.extend(heard.then(|| beats(0, all)));
         script.extend([phi(0, silence), phi(0, 0), phi_before(0, 500)]);
         script
@@ -167,7 +168,7 @@ pub fn phi_is_never_negative_or_nan(property: &mut PropertyRunner<Script>) -> Ve
 /// R1, R15: phi never falls while a node is silent.
 pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u16, intervals_ms(1..14), vec(0..20_000_u32, 2..8)).prop_map(|(samples, all, silences)| {
-        let mut script = vec![detector(0, 80, samples), beats(0, all)];
+        let mut script = vec![detector(0, THRESHOLD, samples), beats(0, all)];
         script.extend(silences.into_iter().map(|silence| phi(0, silence)));
         script
     });
@@ -186,32 +187,34 @@ pub fn phi_rises_with_silence(property: &mut PropertyRunner<Script>) -> Verdict 
     require_change(property, Progress::Phi, verdict).and_then(|| fixed::run(property, fixed::silences(), &holds))
 }
 
-/// A silence of hundreds of intervals, in milliseconds.
-const LONG: u32 = 1_000_000;
-
 /// R1, R15: phi exceeds 20 after a silence of several hundred intervals.
 pub fn phi_is_high_after_a_long_silence(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (10..120_u16, 3..8_u16, intervals_ms(3..14)).prop_map(|(tenths, samples, all)| {
         vec![
             detector(0, tenths, samples),
             beats(0, all),
-            phi(0, LONG),
-            suspects(0, LONG),
+            phi(0, LONG_SILENCE),
+            suspects(0, LONG_SILENCE),
         ]
     });
     let holds = |case: &Case<'_, Script>| {
         let readings = readings(case)?;
-        if let Some(low) = readings
-            .iter()
-            .find(|reading| reading.history.intervals.len() > 2 && reading.silence == LONG && reading.phi < 20.0)
-        {
+        if let Some(low) = readings.iter().find(|reading| {
+            reading.history.intervals.len() > 2 && reading.silence == LONG_SILENCE && reading.phi < 20.0
+        }) {
             return Err(Violation::new(low.at, "phi > 20", show(Some(low.phi))));
         }
         let heard = case
             .steps()
             .any(|(_, step, _)| matches!(step, Step::beats { millis, .. } if millis.len() > 2));
         let unsuspected = case.steps().find(|(_, step, seen)| {
-            matches!(step, Step::suspects { millis: LONG, .. }) && **seen == Response::suspects(false)
+            matches!(
+                step,
+                Step::suspects {
+                    millis: LONG_SILENCE,
+                    ..
+                }
+            ) && **seen == Response::suspects(false)
         });
         match unsuspected {
             Some((at, _, _)) if heard => Err(Violation::wrong_value(at, true, false)),
@@ -228,7 +231,7 @@ pub fn phi_is_high_after_a_long_silence(property: &mut PropertyRunner<Script>) -
 pub fn phi_is_low_within_the_usual_interval(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (3..8_u16, intervals_ms(11..16), 0..2000_u32).prop_map(|(samples, all, silence)| {
         vec![
-            detector(0, 80, samples),
+            detector(0, THRESHOLD, samples),
             beats(0, all),
             phi(0, silence),
             phi(0, 0),
@@ -291,9 +294,9 @@ pub fn phi_is_lower_for_longer_intervals(property: &mut PropertyRunner<Script>) 
     let scripts = (3..8_u16, 500..1500_u32, 3..6_u32).prop_map(|(samples, beat, times)| {
         let (quick, slow) = (vec![beat; 12], vec![beat * times; 12]);
         let make = [
-            detector(0, 80, samples),
+            detector(0, THRESHOLD, samples),
             beats(0, quick),
-            detector(1, 80, samples),
+            detector(1, THRESHOLD, samples),
             beats(1, slow),
         ];
         [make.to_vec(), vec![phi(0, 2 * beat), phi(1, 2 * beat)]].concat()
@@ -322,9 +325,9 @@ pub fn phi_is_lower_for_irregular_intervals(property: &mut PropertyRunner<Script
         let beat = 100 * tenths;
         let (even, odd) = (vec![beat; 14], [beat / 2, beat * 3 / 2].repeat(7));
         let make = [
-            detector(0, 80, 2 * pairs),
+            detector(0, THRESHOLD, 2 * pairs),
             beats(0, even),
-            detector(1, 80, 2 * pairs),
+            detector(1, THRESHOLD, 2 * pairs),
             beats(1, odd),
         ];
         [make.to_vec(), vec![phi(0, 5 * beat / 2), phi(1, 5 * beat / 2)]].concat()
@@ -360,10 +363,10 @@ pub fn phi_ignores_intervals_beyond_max_samples(property: &mut PropertyRunner<Sc
     )
         .prop_map(|(samples, last, slow, times, silence)| {
             vec![
-                detector(0, 80, samples),
+                detector(0, THRESHOLD, samples),
                 beats(0, vec![slow; times]),
                 beats(0, last.clone()),
-                detector(1, 80, samples),
+                detector(1, THRESHOLD, samples),
                 beats(1, last),
                 phi(0, silence),
                 phi(1, silence),
@@ -391,9 +394,9 @@ pub fn phi_uses_all_max_samples_intervals(property: &mut PropertyRunner<Script>)
         let counts = [quick(5), vec![10_000], quick(samples - 1)].concat();
         let is_past = [vec![10_000], quick(samples + 3)].concat();
         let make = [
-            detector(0, 80, samples),
+            detector(0, THRESHOLD, samples),
             beats(0, counts),
-            detector(1, 80, samples),
+            detector(1, THRESHOLD, samples),
             beats(1, is_past),
         ];
         [make.to_vec(), vec![phi(0, 2500), phi(1, 2500)]].concat()

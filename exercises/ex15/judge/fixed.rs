@@ -4,11 +4,18 @@ use ex15_protocol::Algorithm::{Bully, RaftBased, Ring};
 use ex15_protocol::{Message, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 
+use crate::judge::members::LOCAL;
+use crate::judge::{BEATS, LONG_SILENCE, LONGER_SILENCE, SHARDS, THRESHOLD};
+
 type Scripts = Vec<Vec<Step>>;
 type Property<'a> = &'a dyn Fn(&Case<'_, Script>) -> Result<(), Violation>;
 
 /// IDs that collide or change order when narrowed, signed or converted to `f64`.
-const EXTREME_IDS: [u64; 5] = [0, 1 << 32, 1 << 63, u64::MAX - 1, u64::MAX];
+pub const EXTREME_IDS: [u64; 5] = [0, 1 << 32, 1 << 63, u64::MAX - 1, u64::MAX];
+/// A number of shards, nodes or samples that a `u8` would wrap to 1.
+pub const PAST_U8: u16 = 257;
+/// More shards than a table of 1,024 holds.
+const MANY_SHARDS: u16 = 1025;
 
 /// Runs scripts without shrinking, which could turn them into cases that the statement leaves open.
 pub fn run(property: &mut PropertyRunner<Script>, scripts: Scripts, holds: Property<'_>) -> Verdict {
@@ -54,7 +61,7 @@ pub fn silences() -> Scripts {
     [0, 100, 333, 700, 1100, 30_100]
         .map(|interval| {
             [
-                vec![detector(0, 80, 7), beats(0, vec![interval; 20])],
+                vec![detector(0, THRESHOLD, 7), beats(0, vec![interval; 20])],
                 silences.map(|ms| phi(0, ms)).into(),
             ]
             .concat()
@@ -67,10 +74,10 @@ pub fn long_silences() -> Scripts {
     [(0, 5), (1, 5), (1000, 1000)]
         .map(|(interval, samples)| {
             vec![
-                detector(0, 80, samples),
+                detector(0, THRESHOLD, samples),
                 beats(0, vec![interval; 9]),
-                phi(0, 1_000_000),
-                suspects(0, 1_000_000),
+                phi(0, LONG_SILENCE),
+                suspects(0, LONG_SILENCE),
             ]
         })
         .into()
@@ -81,7 +88,7 @@ pub fn usual_silences() -> Scripts {
     [1, 990, 30_000, 70_000, 86_400_000]
         .map(|interval| {
             vec![
-                detector(0, 80, 4),
+                detector(0, THRESHOLD, 4),
                 beats(0, vec![100; 5]),
                 beats(0, vec![interval; 7]),
                 phi(0, interval),
@@ -99,7 +106,7 @@ pub fn thresholds() -> Scripts {
         (500, 2100),
         (500, 2500),
         (9000, 3000),
-        (9000, 1_000_000),
+        (9000, LONG_SILENCE),
     ]
     .map(|(tenths, ms)| {
         vec![
@@ -118,10 +125,10 @@ pub fn histories() -> Scripts {
         .map(|old| {
             let recent = [900, 1100, 1400].repeat(3);
             vec![
-                detector(0, 80, 5),
+                detector(0, THRESHOLD, 5),
                 beats(0, old),
                 beats(0, recent.clone()),
-                detector(1, 80, 5),
+                detector(1, THRESHOLD, 5),
                 beats(1, recent),
                 phi(0, 2000),
                 phi(1, 2000),
@@ -133,10 +140,10 @@ pub fn histories() -> Scripts {
 /// A window of more than 256 intervals.
 pub fn large_window() -> Scripts {
     vec![vec![
-        detector(0, 80, 257),
+        detector(0, THRESHOLD, PAST_U8),
         beats(0, vec![1000, 1000, 1000, 10_000]),
         beats(0, vec![1000; 256]),
-        detector(1, 80, 257),
+        detector(1, THRESHOLD, PAST_U8),
         beats(1, vec![1000; 260]),
         phi(0, 2500),
         phi(1, 2500),
@@ -332,8 +339,8 @@ pub fn stray_votes() -> Scripts {
 pub fn assignments() -> Scripts {
     [
         (13, EXTREME_IDS.to_vec()),
-        (1025, vec![3, 1, 2]),
-        (301, (0..257).collect()),
+        (MANY_SHARDS, vec![3, 1, 2]),
+        (301, (0..PAST_U8.into()).collect()),
     ]
     .map(|(count, ids)| vec![shards(0, count), assign(0, ids), owners(0)])
     .into()
@@ -354,7 +361,7 @@ pub fn rebalances() -> Scripts {
     let mut scripts =
         Vec::from([0, 2, 13].map(|count| script(count, &[&[0], &EXTREME_IDS, &[1, 4], &[2, 3], &[0, 2, 3], &[2, 3]])));
     scripts.push(script(70, &[&[1], &Vec::from_iter(0..66)]));
-    scripts.push(script(1025, &[&[1], &[1, 2, 3]]));
+    scripts.push(script(MANY_SHARDS, &[&[1], &[1, 2, 3]]));
     scripts.push(vec![
         shards(0, 8),
         rebalance(0, vec![1, 2]),
@@ -371,10 +378,10 @@ pub fn outages() -> Scripts {
     [EXTREME_IDS.to_vec(), (6..46).collect()]
         .map(|ids| {
             vec![
-                manager(5, 16, Bully),
+                manager(LOCAL, SHARDS, Bully),
                 join(),
-                beat_regularly(ids, 6),
-                pass(1_000_000),
+                beat_regularly(ids, BEATS),
+                pass(LONG_SILENCE),
                 check(),
                 members(),
                 leave(),
@@ -394,14 +401,14 @@ pub fn outages() -> Scripts {
 /// Members that are suspected, recover, become unreachable and return, with `read` after each
 /// event.
 fn life_cycle(read: &Step) -> Vec<Step> {
-    let regular = || beat_regularly(vec![0, u64::MAX], 6);
+    let regular = || beat_regularly(vec![0, u64::MAX], BEATS);
     let events = [
         join(),
         regular(),
-        pass(1_000_000),
+        pass(LONG_SILENCE),
         check(),
         regular(),
-        pass(50_000_000),
+        pass(LONGER_SILENCE),
         check(),
         check(),
         check(),
@@ -413,7 +420,7 @@ fn life_cycle(read: &Step) -> Vec<Step> {
         check(),
         check(),
     ];
-    [manager(5, 16, Bully)]
+    [manager(LOCAL, SHARDS, Bully)]
         .into_iter()
         .chain(events.into_iter().flat_map(|event| [event, read.clone()]))
         .collect()
@@ -429,7 +436,7 @@ pub fn notifications() -> Scripts {
     vec![
         life_cycle(&look(0)),
         vec![
-            manager(5, 16, Bully),
+            manager(LOCAL, SHARDS, Bully),
             join(),
             beat_regularly((6..72).collect(), 1),
             look(0),
@@ -441,7 +448,7 @@ pub fn notifications() -> Scripts {
 
 /// Shards through several failures, and no, few or many shards.
 pub fn member_shards() -> Scripts {
-    [0, 1, 257]
+    [0, 1, PAST_U8]
         .map(|count| vec![manager(0, count, Bully), join(), beat(1), beat(2), spread()])
         .into_iter()
         .chain([life_cycle(&spread())])
@@ -452,20 +459,25 @@ pub fn member_shards() -> Scripts {
 pub fn own_shards() -> Scripts {
     vec![
         life_cycle(&my_shards()),
-        vec![manager(0, 257, Bully), join(), my_shards()],
+        vec![manager(0, PAST_U8, Bully), join(), my_shards()],
     ]
 }
 
 /// Repeated elections as a higher node joins, is suspected and becomes unreachable.
 pub fn manager_elections() -> Scripts {
-    let mut scripts = Vec::from(
-        [Ring, RaftBased]
-            .map(|algorithm| vec![manager(5, 16, algorithm), join(), beat(9), trigger(), manager_leader()]),
-    );
+    let mut scripts = Vec::from([Ring, RaftBased].map(|algorithm| {
+        vec![
+            manager(LOCAL, SHARDS, algorithm),
+            join(),
+            beat(9),
+            trigger(),
+            manager_leader(),
+        ]
+    }));
     let events = [
-        vec![manager(5, 16, Bully), join()],
-        vec![beat_regularly(vec![9], 6)],
-        vec![pass(1_000_000), check()],
+        vec![manager(LOCAL, SHARDS, Bully), join()],
+        vec![beat_regularly(vec![9], BEATS)],
+        vec![pass(LONG_SILENCE), check()],
         vec![check()],
     ];
     scripts.push(

@@ -11,6 +11,7 @@ use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence}
 use crate::judge::clusters::{self, Crashes, elections};
 use crate::judge::fixed;
 use crate::judge::members::{LOCAL, others};
+use crate::judge::{BEATS, LONG_SILENCE};
 
 fn sent(seen: &Response) -> &[Outgoing] {
     match seen {
@@ -182,6 +183,11 @@ pub fn bully_cluster_agrees_on_one_leader(property: &mut PropertyRunner<Script>)
     property
         .cases(96)
         .forall(scripts.prop_map(with_timeouts), agrees_on_one_leader)
+        .and_then(|| {
+            let ids = fixed::EXTREME_IDS.to_vec();
+            let script = with_timeouts(vec![cluster(Algorithm::Bully, ids.clone()), elect(ids, 0)]);
+            fixed::run(property, vec![script], &agrees_on_one_leader)
+        })
 }
 
 /// R5: a ring election ends with one leader that all running nodes follow, however many tokens
@@ -358,8 +364,8 @@ fn leads_only_without_a_rival(case: &Case<'_, Script>) -> Result<(), Violation> 
 pub fn manager_yields_to_a_higher_member(property: &mut PropertyRunner<Script>) -> Verdict {
     let event = prop_oneof![
         1 => Just(Vec::new()),
-        3 => others(1).prop_map(|ids| vec![beat_regularly(ids, 6)]),
-        2 => Just(vec![pass(1_000_000), check()]),
+        3 => others(1).prop_map(|ids| vec![beat_regularly(ids, BEATS)]),
+        2 => Just(vec![pass(LONG_SILENCE), check()]),
     ];
     let algorithm = select(vec![
         Algorithm::Bully,

@@ -10,6 +10,7 @@ use proptest::{collection::vec, prelude::*, sample::select, sample::subsequence}
 use crate::judge::fixed;
 use crate::judge::model::Model;
 use crate::judge::vacuity::{Progress, require_change};
+use crate::judge::{BEATS, LONG_SILENCE, SHARDS};
 
 /// The ID of the local node. Other members have lower and higher IDs.
 pub(super) const LOCAL: u64 = 5;
@@ -23,7 +24,7 @@ pub(super) fn others(least: usize) -> impl Strategy<Value = Vec<u64>> {
 }
 
 pub(super) fn bully_manager() -> Step {
-    manager(LOCAL, 16, Algorithm::Bully)
+    manager(LOCAL, SHARDS, Algorithm::Bully)
 }
 
 /// An error describes the response that was expected.
@@ -35,7 +36,7 @@ pub(super) fn with_model(
     accepts: impl Fn(&mut Model, &Step, &Response, Option<Vec<u64>>) -> Expectation,
 ) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
-        let mut model = Model::new(LOCAL, 16, Algorithm::Bully);
+        let mut model = Model::new(LOCAL, SHARDS, Algorithm::Bully);
         // Makes shrinking keep the step that creates the manager.
         model.is_undetermined = true;
         for (at, step, seen) in case.steps() {
@@ -146,9 +147,9 @@ fn silences() -> impl Strategy<Value = Vec<Step>> {
         let mut script = vec![bully_manager()];
         script.extend(joins.then(join));
         script.extend([
-            beat_regularly(ids, 6),
+            beat_regularly(ids, BEATS),
             check(),
-            pass(1_000_000),
+            pass(LONG_SILENCE),
             beat_regularly(alive, 1),
         ]);
         script.extend(checks);
@@ -192,7 +193,7 @@ pub fn each_member_has_its_own_failure_detector(property: &mut PropertyRunner<Sc
     let silent = (60..120_u8).prop_map(|pause| {
         vec![
             bully_manager(),
-            beat_regularly(vec![1, 2], 6),
+            beat_regularly(vec![1, 2], BEATS),
             beat_regularly(vec![2], pause),
             check(),
             members(),
@@ -238,7 +239,7 @@ pub fn check_members_uses_the_current_time(property: &mut PropertyRunner<Script>
     let scripts = others(1).prop_map(|ids| {
         vec![
             bully_manager(),
-            beat_regularly(ids, 6),
+            beat_regularly(ids, BEATS),
             check_now(),
             members(),
             check_now(),
@@ -253,10 +254,10 @@ fn changes_with_reads() -> impl Strategy<Value = Vec<Step>> {
     let subscriber = || 0..2_u8;
     let event = prop_oneof![
         1 => select(vec![1_u64, 2, 3, 4, 6, 7]).prop_map(|id| vec![beat(id)]),
-        1 => select(vec![1_u64, 2, 3, 4, 6, 7]).prop_map(|id| vec![beat_regularly(vec![id], 6)]),
+        1 => select(vec![1_u64, 2, 3, 4, 6, 7]).prop_map(|id| vec![beat_regularly(vec![id], BEATS)]),
         1 => Just(vec![join()]),
         1 => Just(vec![leave()]),
-        2 => others(1).prop_map(|ids| vec![beat_regularly(ids, 6), pass(1_000_000), check()]),
+        2 => others(1).prop_map(|ids| vec![beat_regularly(ids, BEATS), pass(LONG_SILENCE), check()]),
         1 => Just(vec![check()]),
         1 => subscriber().prop_map(|w| vec![subscribe(w)]),
         3 => subscriber().prop_map(|w| vec![look(w)]),
@@ -334,10 +335,10 @@ pub fn subscribers_are_not_notified_without_a_change(property: &mut PropertyRunn
 fn changes_with_query(query: Step) -> impl Strategy<Value = Vec<Step>> {
     let event = prop_oneof![
         1 => select(vec![1_u64, 2, 3, 4, 6, 7]).prop_map(|id| vec![beat(id)]),
-        1 => select(vec![1_u64, 2, 3, 4, 6, 7]).prop_map(|id| vec![beat_regularly(vec![id], 6)]),
+        1 => select(vec![1_u64, 2, 3, 4, 6, 7]).prop_map(|id| vec![beat_regularly(vec![id], BEATS)]),
         1 => Just(vec![leave()]),
         1 => Just(vec![join()]),
-        2 => others(1).prop_map(|ids| vec![beat_regularly(ids, 6), pass(1_000_000), check(), check()]),
+        2 => others(1).prop_map(|ids| vec![beat_regularly(ids, BEATS), pass(LONG_SILENCE), check(), check()]),
     ];
     (1..40_u16, vec(event, 1..7)).prop_map(move |(count, events)| {
         let mut script = vec![manager(LOCAL, count, Algorithm::Bully), join(), query.clone()];
@@ -419,11 +420,11 @@ pub fn my_shards_returns_the_local_share(property: &mut PropertyRunner<Script>) 
 pub fn trigger_election_wins_only_on_the_highest_node(property: &mut PropertyRunner<Script>) -> Verdict {
     let algorithm = select(vec![Algorithm::Bully, Algorithm::Ring, Algorithm::RaftBased]);
     let alone =
-        algorithm.prop_map(|algorithm| vec![manager(LOCAL, 16, algorithm), join(), trigger(), manager_leader()]);
+        algorithm.prop_map(|algorithm| vec![manager(LOCAL, SHARDS, algorithm), join(), trigger(), manager_leader()]);
     let many = (others(1), any::<bool>()).prop_map(|(ids, others_fail)| {
-        let mut script = vec![bully_manager(), join(), beat_regularly(ids, 6)];
+        let mut script = vec![bully_manager(), join(), beat_regularly(ids, BEATS)];
         if others_fail {
-            script.extend([pass(1_000_000), beat_regularly(vec![1, 2], 1), check(), check()]);
+            script.extend([pass(LONG_SILENCE), beat_regularly(vec![1, 2], 1), check(), check()]);
         }
         script.extend([trigger(), manager_leader()]);
         script

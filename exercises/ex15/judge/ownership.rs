@@ -9,22 +9,31 @@ use runner::schedule::Schedule;
 use crate::judge::fixed;
 use crate::judge::members::{LOCAL, others, require, with_model};
 use crate::judge::shards::{is_set_up, is_valid_node_list, some_nodes};
+use crate::judge::{BEATS, LONG_SILENCE, LONGER_SILENCE, SHARDS};
 
 fn has_given_owners(case: &Case<'_, Script>) -> Result<(), Violation> {
     let steps: Vec<_> = case.steps().filter(|_| is_set_up(case)).collect();
+    for (at, _, response) in &steps {
+        if let Response::owners_without_nodes(owners) = response
+            && !owners.is_empty()
+        {
+            return Err(Violation::new(
+                *at,
+                "no owners, because no node is given",
+                format!("{owners:?}"),
+            ));
+        }
+    }
     for two in steps.windows(2) {
-        let [(_, step, _), (at, _, Response::owners(owners))] = two else {
+        let [(_, step, _), (at, _, Response::existing_owners(owners))] = two else {
             continue;
         };
         let nodes = match step {
-            Step::assign { ids, .. } if ids.is_empty() => ids,
             Step::assign { ids, .. } | Step::rebalance { ids, .. } if is_valid_node_list(ids) => ids,
             _ => continue,
         };
-        // The last owner is that of a shard that does not exist.
-        let mut existing = owners.iter().take(owners.len().saturating_sub(1)).enumerate();
-        let is_given = |owner: &Option<u64>| owner.map_or(nodes.is_empty(), |owner| nodes.contains(&owner));
-        if let Some((shard, owner)) = existing.find(|(_, owner)| !is_given(owner)) {
+        let is_given = |owner: &Option<u64>| owner.is_some_and(|owner| nodes.contains(&owner));
+        if let Some((shard, owner)) = owners.iter().enumerate().find(|(_, owner)| !is_given(owner)) {
             let expected = format!("the owners of all shards are among the nodes {nodes:?}");
             return Err(Violation::new(
                 *at,
@@ -35,14 +44,14 @@ fn has_given_owners(case: &Case<'_, Script>) -> Result<(), Violation> {
     }
     for three in steps.windows(3) {
         let [
-            (_, _, Response::owners(before)),
+            (_, _, Response::existing_owners(before)),
             (at, _, Response::rebalance(moves)),
-            (_, _, Response::owners(after)),
+            (_, _, Response::existing_owners(after)),
         ] = three
         else {
             continue;
         };
-        for (shard, owners) in (0..).zip(before.iter().zip(after).take(before.len().saturating_sub(1))) {
+        for (shard, owners) in (0..).zip(before.iter().zip(after)) {
             // A shard may be moved several times.
             let of_shard = |moved: &&Move| moved.shard == shard;
             let follow = |owner: u64, moved: &Move| if moved.from == owner { moved.to } else { owner };
@@ -64,13 +73,21 @@ pub fn each_shard_has_one_of_the_given_owners(property: &mut PropertyRunner<Scri
     let change = prop_oneof![
         6 => some_nodes().prop_map(|nodes| rebalance(0, nodes)),
         2 => some_nodes().prop_map(|nodes| assign(0, nodes)),
-        1 => Just(assign(0, Vec::new())),
     ];
-    let scripts = (0..40_u16, vec(change, 1..6)).prop_map(|(count, changes)| {
-        let rounds = changes.into_iter().flat_map(|change| [change, owners(0)]);
-        std::iter::once(shards(0, count)).chain(rounds).collect()
+    let scripts = (1..40_u16, vec(change, 1..6)).prop_map(|(count, changes)| {
+        let rounds = changes.into_iter().flat_map(|change| [change, existing_owners(0)]);
+        std::iter::once(shards(0, count))
+            .chain(rounds)
+            .chain([owners_without_nodes(0)])
+            .collect()
     });
-    let fixed = [fixed::assignments(), fixed::rebalances()].concat();
+    // A panic without shards, or at a shard that does not exist, does no harm.
+    let mut fixed = [fixed::assignments(), fixed::rebalances()].concat();
+    fixed.retain(|script| script[0] != shards(0, 0));
+    for step in fixed.iter_mut().flatten().filter(|step| **step == owners(0)) {
+        *step = existing_owners(0);
+    }
+
     property
         .cases(96)
         .forall(scripts, has_given_owners)
@@ -123,15 +140,15 @@ fn has_present_owners(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R10, R12: each shard belongs to one present member. A node that has left or stays silent loses
+/// R12, R10: each shard belongs to one present member. A node that has left or stays silent loses
 /// its shards, and one that has just been heard stays present.
 pub fn each_shard_has_one_present_member(property: &mut PropertyRunner<Script>) -> Verdict {
     let event = prop_oneof![
         2 => select(vec![1_u64, 2, 6, 7]).prop_map(|id| vec![beat(id)]),
-        2 => others(1).prop_map(|ids| vec![beat_regularly(ids, 6)]),
+        2 => others(1).prop_map(|ids| vec![beat_regularly(ids, BEATS)]),
         1 => Just(vec![leave()]),
         1 => Just(vec![join()]),
-        2 => Just(vec![pass(100_000_000), check()]),
+        2 => Just(vec![pass(LONGER_SILENCE), check()]),
         2 => Just(vec![check()]),
     ];
     let histories = (1..20_u16, vec(event, 2..10)).prop_map(|(count, events)| {
@@ -142,19 +159,29 @@ pub fn each_shard_has_one_present_member(property: &mut PropertyRunner<Script>) 
         }
         script
     });
-    let outages = (subsequence(vec![1, 2, 6, 7], 0..4), any::<bool>()).prop_map(|(responsive, leaves)| {
-        let mut script = vec![manager(LOCAL, 16, Algorithm::Bully), join()];
-        script.extend([
-            beat_regularly(vec![1, 2, 6, 7], 6),
-            pass(1_000_000),
-            beat_regularly(responsive, 1),
-        ]);
-        // Two checks are enough, but a slower manager does no harm.
-        script.extend([check(), check(), check(), check()]);
-        script.extend(leaves.then(leave));
-        script.extend(observe());
-        script
-    });
+    let outages =
+        (subsequence(vec![1, 2, 6, 7], 0..4), any::<bool>()).prop_map(|(responsive, leaves): (Vec<u64>, bool)| {
+            let mut script = vec![manager(LOCAL, SHARDS, Algorithm::Bully), join()];
+            script.extend([
+                beat_regularly(vec![1, 2, 6, 7], BEATS),
+                pass(LONG_SILENCE),
+                beat_regularly(responsive.clone(), 1),
+            ]);
+            // Two checks are enough, but a slower manager does no harm.
+            script.extend([check(), check(), check(), check()]);
+            script.extend(leaves.then(leave));
+            script.extend(observe());
+
+            // The silent nodes return and fall silent again. No check brings back a node that has left.
+            script.extend([
+                beat_regularly(vec![1, 2, 6, 7], BEATS),
+                pass(LONGER_SILENCE),
+                beat_regularly(responsive, 1),
+            ]);
+            script.extend([check(), check(), check(), check()]);
+            script.extend(observe());
+            script
+        });
     let follows_the_heartbeats = with_model(|model, _, seen, _| match seen {
         Response::spread(spread) => {
             let (present, local) = (model.present(), (model.has_joined != Some(false)).then_some(model.id));
@@ -173,12 +200,22 @@ pub fn each_shard_has_one_present_member(property: &mut PropertyRunner<Script>) 
         }
         _ => Ok(()),
     });
-    property.cases(32).forall(histories, has_present_owners).and_then(|| {
-        property.cases(12).forall(outages, |case| {
-            follows_the_heartbeats(case)?;
-            has_present_owners(case)
+    let many_shards = [
+        &[manager(LOCAL, fixed::PAST_U8, Algorithm::Bully), join(), beat(1)][..],
+        &observe(),
+    ]
+    .concat();
+
+    property
+        .cases(32)
+        .forall(histories, has_present_owners)
+        .and_then(|| fixed::run(property, vec![many_shards], &has_present_owners))
+        .and_then(|| {
+            property.cases(12).forall(outages, |case| {
+                follows_the_heartbeats(case)?;
+                has_present_owners(case)
+            })
         })
-    })
 }
 
 /// Races two calls while node 1 is suspected, so that one more check makes it unreachable.
@@ -187,7 +224,7 @@ fn racing((a, b): (Op, Op), ending: &[Step]) -> Vec<Step> {
     script.extend((b == Op::Leave).then(join));
     script.extend([
         beat_regularly(vec![1], 5),
-        pass(1_000_000),
+        pass(LONG_SILENCE),
         check(),
         race(a, b, Schedule::default()),
     ]);

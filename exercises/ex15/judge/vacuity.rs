@@ -6,6 +6,8 @@ use std::mem::discriminant;
 use ex15_protocol::{Algorithm, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, shrink};
 
+use crate::judge::{LONG_SILENCE, SHARDS, THRESHOLD};
+
 /// The kind of progress without which a property holds vacuously.
 #[derive(Clone, Copy)]
 pub enum Progress {
@@ -25,8 +27,8 @@ impl Progress {
         match self {
             Self::Phi => {
                 // Irregular intervals and a wide range of silences suit any formula.
-                let heard = [detector(0, 80, 3), beats(0, [800, 1000, 1300].repeat(4))];
-                let silences = [0, 500, 1000, 1500, 2000, 3000, 10_000, 1_000_000].map(|silence| phi(0, silence));
+                let heard = [detector(0, THRESHOLD, 3), beats(0, [800, 1000, 1300].repeat(4))];
+                let silences = [0, 500, 1000, 1500, 2000, 3000, 10_000, LONG_SILENCE].map(|silence| phi(0, silence));
                 (
                     [heard.as_slice(), &silences].concat(),
                     "phi changes with the length of the silence",
@@ -49,7 +51,7 @@ impl Progress {
             ),
             Self::Notifications => (
                 vec![
-                    manager(5, 16, Algorithm::Bully),
+                    manager(5, SHARDS, Algorithm::Bully),
                     subscribe(0),
                     look(0),
                     join(),
