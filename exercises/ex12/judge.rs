@@ -25,6 +25,17 @@ use proptest::prelude::*;
 
 judge::main!(crate::driver::Driver);
 
+/// More acceptors than a mask of 64 bits holds.
+const PAST_64: u16 = 70;
+/// More acceptors than a mask of 128 bits holds.
+const PAST_128: u16 = 131;
+/// More acceptors than a `u8` counts.
+const PAST_U8: u16 = 300;
+/// So many acceptors that a `u8` cannot count a majority of them.
+const MAJORITY_PAST_U8: u16 = 520;
+/// More entries or proposals than a table of 1,024 holds.
+const LONG_HISTORY: u64 = 1100;
+
 /// Picks from a small range, so that steps often reuse a role.
 fn slot() -> impl Strategy<Value = Slot> {
     0..3_u64

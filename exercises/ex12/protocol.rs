@@ -147,7 +147,8 @@ runner::protocol! {
         fn replies_arrive(p: RoleIndex, a: RoleIndex) -> Events => {
             format!("// answers of a{a} under way arrive at {}, or the last one again", lines::name(*p))
         };
-        /// Calls `accept` with a new value. The message reaches `reach` at once.
+        /// Calls `accept` with a new value, if the proposer has campaigned. The message reaches
+        /// `reach` at once.
         fn offer(p: RoleIndex, reach: AcceptorSet) -> Events => { lines::offer(*p, *reach) };
         /// Delivers the `Accept` messages in flight to an acceptor.
         fn offers_arrive(p: RoleIndex, a: RoleIndex) -> Events => {
@@ -309,7 +310,11 @@ mod lines {
     }
 
     pub fn offer(p: RoleIndex, reach: AcceptorSet) -> String {
-        format!("{}.accept(own, total); // reaches {}", name(p), names(reach))
+        format!(
+            "{}.accept(own, total); // if it has prepared; reaches {}",
+            name(p),
+            names(reach)
+        )
     }
 
     pub fn stabilize(p: RoleIndex, reach: AcceptorSet) -> String {

@@ -65,6 +65,8 @@ struct ProposerState {
     arrived: VecMap<usize, Id>,
     /// The number of calls to `accept`.
     own_values: ValueId,
+    /// Whether `prepare` has been called.
+    has_prepared: bool,
 }
 
 impl ProposerState {
@@ -73,6 +75,7 @@ impl ProposerState {
             proposer: Proposer::new(id),
             arrived: VecMap::new(),
             own_values: 0,
+            has_prepared: false,
         }
     }
 }
@@ -100,6 +103,7 @@ impl Cluster {
     /// A proposer prepares.
     pub fn campaign(&mut self, p: RoleIndex, reach: AcceptorSet, back: AcceptorSet) -> Events {
         let p = proposer(p);
+        self.proposers[p].has_prepared = true;
         self.begin(p, reach, back);
         self.events()
     }
@@ -136,7 +140,10 @@ impl Cluster {
 
     /// A proposer sends `Accept`.
     pub fn offer(&mut self, p: RoleIndex, reach: AcceptorSet) -> Events {
-        self.spread(proposer(p), reach);
+        let p = proposer(p);
+        if self.proposers[p].has_prepared {
+            self.spread(p, reach);
+        }
         self.events()
     }
 

@@ -37,7 +37,7 @@ pub fn proposal_numbers_are_unique_and_increase(property: &mut PropertyRunner<Sc
     })
 }
 
-/// R5, R7, R9: a proposer sends `Accept` only after promises from a majority, with a value that
+/// R7, R5, R9: a proposer sends `Accept` only after promises from a majority, with a value that
 /// those promises allow, and with one value for each number.
 pub fn proposers_send_only_safe_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = |case: &Case<'_, Script>| {

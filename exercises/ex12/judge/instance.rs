@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::vacuity::About;
-use crate::judge::{is_majority, slot};
+use crate::judge::{PAST_64, PAST_U8, is_majority, slot};
 
 /// R11: if a majority of acceptors is up, the first proposed value is chosen.
 pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -29,7 +29,10 @@ pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -
                 vec![instance_with(0, id, 3, learners), decide(0, value_id), decide(0, 2)]
             });
             property.every(
-                [(70, 34), (301, 150)].map(after_failures).into_iter().chain(unusual),
+                [(PAST_64, PAST_64 / 2 - 1), (PAST_U8 + 1, PAST_U8 / 2)]
+                    .map(after_failures)
+                    .into_iter()
+                    .chain(unusual),
                 decides,
             )
         })
@@ -83,7 +86,9 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
         .require_progress(verdict, About::Decisions.progress())
         .and_then(|| {
             property.every(
-                [(2, 1), (4, 2), (70, 35), (301, 151)].map(after_failures).to_vec(),
+                [(2, 1), (4, 2), (PAST_64, PAST_64 / 2), (PAST_U8 + 1, PAST_U8 / 2 + 1)]
+                    .map(after_failures)
+                    .to_vec(),
                 is_safe,
             )
         })

@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::vacuity::About;
-use crate::judge::{Mismatch, is_majority, mismatch, slot};
+use crate::judge::{LONG_HISTORY, Mismatch, PAST_128, PAST_U8, is_majority, mismatch, slot};
 
 /// R12: an appended value is chosen and becomes the last entry of the log.
 pub fn append_adds_the_value_to_the_log(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -23,7 +23,7 @@ pub fn append_adds_the_value_to_the_log(property: &mut PropertyRunner<Script>) -
             let appends = values.map(|(leader, value_id)| [append_value(0, leader, value_id), log(0)]);
             let mut script = [vec![new_log(0, 5)], appends.concat()].concat();
             script.extend(
-                (0..1100)
+                (0..LONG_HISTORY)
                     .map(|value_id| append_value(0, 3, value_id))
                     .chain([append_value(0, 4, 1), log(0)]),
             );
@@ -31,7 +31,7 @@ pub fn append_adds_the_value_to_the_log(property: &mut PropertyRunner<Script>) -
         })
 }
 
-/// R10, R12: with a majority up, `append` succeeds, except for one `Conflict` after another
+/// R12, R10: with a majority up, `append` succeeds, except for one `Conflict` after another
 /// proposer has intervened.
 pub fn append_succeeds_whenever_a_majority_is_up(property: &mut PropertyRunner<Script>) -> Verdict {
     property
@@ -79,7 +79,7 @@ pub fn stable_leader_runs_phase_one_once(property: &mut PropertyRunner<Script>) 
                                 append(0, 1),
                                 recover(0, 0),
                             ],
-                            vec![append(0, 1); 1100],
+                            vec![append(0, 1); LONG_HISTORY as usize],
                             vec![prepares(0)],
                         ]
                         .concat(),
@@ -105,7 +105,7 @@ pub fn new_leader_runs_phase_one(property: &mut PropertyRunner<Script>) -> Verdi
         .and_then(|| property.every(takeovers(&prepares(0)), |case| matches_model(case, &[Topic::Takeovers])))
 }
 
-/// R12, R13: a replaced leader gets `Conflict` and adds nothing, then takes over with its next
+/// R13, R12: a replaced leader gets `Conflict` and adds nothing, then takes over with its next
 /// append.
 pub fn append_by_a_replaced_leader_returns_conflict(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=5_u16).prop_flat_map(|(m, acceptors)| {
@@ -425,9 +425,10 @@ fn takeovers(question: &Step) -> Vec<Vec<Step>> {
         let turns = pair.repeat(rounds).into_iter().chain([3]).flat_map(turn);
         [new_log(0, 5)].into_iter().chain(turns).collect()
     };
-    [([1, 257], 2), ([1 << 32, 0], 2), ([u64::MAX, 0], 2), ([5, 4], 12)]
-        .map(script)
-        .to_vec()
+    // Truncation or wrapping confuses the IDs of these pairs.
+    let similar_ids = [[1, (1 << u8::BITS) + 1], [1 << u32::BITS, 0], [u64::MAX, 0]].map(|pair| (pair, 2));
+    let many_rounds = ([5, 4], 12);
+    similar_ids.into_iter().chain([many_rounds]).map(script).collect()
 }
 
 /// Returns scripts in which a leader keeps a bare majority, loses it, and regains it.
@@ -448,5 +449,5 @@ pub fn outages() -> Vec<Vec<Step>> {
         ];
         [vec![new_log(0, total), append(0, 1)], minority, outage.clone(), outage].concat()
     };
-    [3, 4, 131, 300].map(script).to_vec()
+    [3, 4, PAST_128, PAST_U8].map(script).to_vec()
 }

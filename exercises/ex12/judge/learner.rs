@@ -7,7 +7,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::vacuity::About;
-use crate::judge::{Predicate, is_majority, number, slot, wide_numbers};
+use crate::judge::{
+    LONG_HISTORY, MAJORITY_PAST_U8, PAST_64, PAST_128, Predicate, is_majority, number, slot, wide_numbers,
+};
 
 /// R8: a value is not learned before more than half of the acceptors have accepted it.
 pub fn learner_waits_for_a_majority(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -30,7 +32,7 @@ fn count_acceptances(property: &mut PropertyRunner<Script>, predicate: Predicate
         })
     });
     property.cases(96).forall(script, predicate).and_then(|| {
-        let scripts = [(4, 0), (3, LONG), (131, 1), (520, 1)].map(|(total, value_id)| {
+        let scripts = [(4, 0), (3, LONG), (PAST_128, 1), (MAJORITY_PAST_U8, 1)].map(|(total, value_id)| {
             acceptances(total, value_id, (total / 2 - 1..total).rev().map(|from| (FIRST, from)))
         });
         property.every(scripts.to_vec(), predicate)
@@ -45,7 +47,7 @@ pub fn learner_counts_a_duplicate_acceptance_once(property: &mut PropertyRunner<
     });
     let verdict = property.forall(script, is_safe).and_then(|| {
         property.every(
-            [3, 70]
+            [3, PAST_64]
                 .map(|half| acceptances(2 * half, 1, (0..half).chain(0..=half).map(|from| (FIRST, from))))
                 .to_vec(),
             is_safe,
@@ -57,7 +59,8 @@ pub fn learner_counts_a_duplicate_acceptance_once(property: &mut PropertyRunner<
 /// R8: acceptances under different numbers do not add up, also if they are of the same value.
 pub fn learner_counts_each_proposal_number_separately(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 3..=5_u16).prop_flat_map(|(l, total)| {
-        let heard = (0..total, number()).prop_map(move |(from, number)| [learn(l, number, 7, from), learned(l, total)]);
+        let heard =
+            (0..total, number()).prop_map(move |(from, number)| [learn(l, number, SHARED, from), learned(l, total)]);
         vec(heard, 1..10).prop_map(|heard| heard.concat())
     });
     let verdict = property.forall(script, is_safe).and_then(|| {
@@ -66,7 +69,7 @@ pub fn learner_counts_each_proposal_number_separately(property: &mut PropertyRun
             others
                 .iter()
                 .filter(move |other| one < *other && (one.round == other.round || one.proposer == other.proposer))
-                .map(move |other| acceptances(3, 7, [(*one, 0), (*other, 1)]))
+                .map(move |other| acceptances(3, SHARED, [(*one, 0), (*other, 1)]))
         });
         property.every(scripts, is_safe)
     });
@@ -108,10 +111,10 @@ fn mix_proposals(property: &mut PropertyRunner<Script>, predicate: Predicate) ->
     });
     property.forall(script, predicate).and_then(|| {
         // Many later proposals reach one acceptor, before or after the first has its majority.
-        let later: Vec<_> = (2..300)
-            .map(|round| learn(0, Number { round, proposer: 0 }, 7, 0))
+        let later: Vec<_> = (2..LONG_HISTORY)
+            .map(|round| learn(0, Number { round, proposer: 0 }, SHARED, 0))
             .collect();
-        let [one, two] = [0, 1].map(|from| acceptances(3, 7, [(FIRST, from)]));
+        let [one, two] = [0, 1].map(|from| acceptances(3, SHARED, [(FIRST, from)]));
         property.every(
             vec![
                 [&one[..], &later, &two].concat(),
@@ -198,6 +201,8 @@ fn compare_with_model(case: &Case<'_, Script>, may_wait: bool) -> Result<(), Vio
 }
 
 const FIRST: Number = Number { round: 1, proposer: 1 };
+/// A value that is accepted under several numbers.
+const SHARED: ValueId = 7;
 
 /// Returns acceptances of `value_id`, each followed by a call to `learned_value`.
 fn acceptances(total: u16, value_id: ValueId, all: impl IntoIterator<Item = (Number, u16)>) -> Vec<Step> {

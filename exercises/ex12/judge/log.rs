@@ -8,9 +8,9 @@ use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::leader::{outages, with_faults};
 use crate::judge::vacuity::About;
-use crate::judge::{Mismatch, is_majority, mismatch};
+use crate::judge::{LONG_HISTORY, Mismatch, is_majority, mismatch};
 
-/// R9, R12: the log has each chosen value once and in order, and its entries never change, whatever
+/// R12, R9: the log has each chosen value once and in order, and its entries never change, whatever
 /// the failures, recoveries and leaders.
 pub fn log_entries_never_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = prop_oneof![4 => shifting_majorities(), 1 => with_faults()].prop_map(observe_log);
@@ -123,8 +123,8 @@ fn interrupted_appends() -> Vec<Vec<Step>> {
 fn unusual_values() -> Vec<Vec<Step>> {
     let values = [(1, 7), (1, 7), (1, 0), (1, LONG), (1, 7), (2, 7), (3, 0), (3, 0)];
     let unusual = values.map(|(leader, value_id)| [append_value(0, leader, value_id), log(0)]);
-    let mut long: Vec<Step> = (1..1100).map(|value_id| append_value(0, 1, value_id)).collect();
-    long.extend([log(0), stop(0, 0), append_value(0, 2, 1100), log(0)]);
+    let mut long: Vec<Step> = (1..LONG_HISTORY).map(|value_id| append_value(0, 1, value_id)).collect();
+    long.extend([log(0), stop(0, 0), append_value(0, 2, LONG_HISTORY), log(0)]);
     [unusual.concat(), long]
         .map(|steps| [vec![new_log(0, 3)], steps].concat())
         .to_vec()

@@ -19,7 +19,7 @@ pub fn sole_proposer_with_a_majority_gets_a_value_chosen(property: &mut Property
     )
 }
 
-/// R9, R10: a proposer that is alone with three of five acceptors has a value chosen: the same one,
+/// R10, R9: a proposer that is alone with three of five acceptors has a value chosen: the same one,
 /// if one was chosen before.
 pub fn later_proposer_recovers_the_chosen_value(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(192).forall(

@@ -7,7 +7,7 @@ use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*};
 
 use crate::judge::vacuity::About;
-use crate::judge::{number, slot, wide_numbers};
+use crate::judge::{MAJORITY_PAST_U8, PAST_64, PAST_128, number, slot, wide_numbers};
 use model::{Aspect, matches_model};
 
 /// The lowest of a proposer's own values, which differ from reported ones.
@@ -15,6 +15,8 @@ const OWN: ValueId = 9000;
 
 /// The number of initial proposals, after which a proposer's number exceeds all reported ones.
 const EARLIER: usize = 5;
+/// A round above all that a script's own proposer reaches.
+const FAR_AHEAD: u64 = 999;
 
 /// R1: numbers compare by round, and within a round by proposer.
 pub fn proposal_numbers_compare_by_round_first(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -42,12 +44,15 @@ pub fn prepare_returns_increasing_numbers_with_own_id(property: &mut PropertyRun
         .cases(64)
         .forall(script, |case| matches_model(case, Aspect::Numbers))
         .and_then(|| {
+            // A refusal of the first proposal arrives late. The rounds then pass the limit of a `u8`.
+            let before: u8 = 40;
+            let after = 260;
             let scripts = [1, (1 << 32) + 1, u64::MAX]
                 .map(|p| {
                     [
-                        vec![prepare(p); 40],
-                        vec![nack(p, 0, 39, rival(20))],
-                        vec![prepare(p); 260],
+                        vec![prepare(p); before.into()],
+                        vec![nack(p, 0, before - 1, rival(u64::from(before / 2)))],
+                        vec![prepare(p); after],
                     ]
                     .concat()
                 })
@@ -95,21 +100,23 @@ pub fn promises_are_counted_by_acceptor(property: &mut PropertyRunner<Script>) -
 }
 
 /// R5: there is a quorum as soon as more than half of the acceptors have promised the current
-/// proposal.
+/// proposal, and none before the first `prepare`.
 pub fn majority_of_promises_is_a_quorum(property: &mut PropertyRunner<Script>) -> Verdict {
-    count_promises(property, Aspect::Quorum).and_then(|| mix_proposals(property, Aspect::Quorum))
+    count_promises(property, Aspect::Quorum)
+        .and_then(|| mix_proposals(property, Aspect::Quorum))
+        .and_then(|| property.every([vec![quorum(0, 1)]], |case| matches_model(case, Aspect::Quorum)))
 }
 
 /// Checks `aspect` on promises for one proposal, some of which are repeated.
 fn count_promises(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verdict {
     let script = (slot(), 1..=7_u16).prop_flat_map(|(p, total)| {
         let promised = (0..total).prop_map(move |from| vec![promise(p, from, 0, None), quorum(p, total)]);
-        vec(promised, 1..12).prop_map(move |steps| [vec![quorum(p, total), prepare(p)], steps.concat()].concat())
+        vec(promised, 1..12).prop_map(move |steps| [vec![prepare(p), quorum(p, total)], steps.concat()].concat())
     });
     property
         .forall(script, |case| matches_model(case, aspect))
         .and_then(|| {
-            let scripts = [4, 131, 520]
+            let scripts = [4, PAST_128, MAJORITY_PAST_U8]
                 .map(|total| {
                     let promises = (0..total)
                         .rev()
@@ -121,21 +128,23 @@ fn count_promises(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verd
         })
 }
 
-/// R5: a `Nack` or `Prepare` does not count as a promise.
+/// R5: a `Nack` does not count as a promise.
 pub fn nack_does_not_count_as_a_promise(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = among_refusals(property, Aspect::FalseQuorum);
     property.require_progress(verdict, About::Quorums.progress())
 }
 
-/// R5: a `Nack` or `Prepare` does not cancel the promises of other acceptors or for other
-/// proposals.
+/// R5: a `Prepare` is ignored, and a `Nack` does not cancel the promises of other acceptors or for
+/// other proposals.
 pub fn nack_cancels_no_other_promise(property: &mut PropertyRunner<Script>) -> Verdict {
     among_refusals(property, Aspect::Quorum)
 }
 
 fn among_refusals(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verdict {
-    let script = (slot(), 2..=5_u16).prop_flat_map(|(p, total)| {
-        let answer = (0..total, 0..4_u16, 9..13_u64).prop_map(move |(from, kind, round)| match kind {
+    // No acceptor sends a `Prepare`, so a panic at one does no harm.
+    let kinds = if aspect == Aspect::FalseQuorum { 3 } else { 4_u16 };
+    let script = (slot(), 2..=5_u16).prop_flat_map(move |(p, total)| {
+        let answer = (0..total, 0..kinds, 9..13_u64).prop_map(move |(from, kind, round)| match kind {
             0 | 1 => promise(p, from, 0, None),
             2 => nack(p, from, 0, with_other_proposer(p, Number { round, proposer: 1 })),
             _ => echo(p, from),
@@ -149,11 +158,11 @@ fn among_refusals(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verd
         .and_then(|| {
             let replies = [
                 promise(0, 0, 0, None),
-                nack(0, 2, 0, rival(999)),
+                nack(0, 2, 0, rival(FAR_AHEAD)),
                 nack(0, 0, 4, rival(2)),
                 nack(0, 1, 4, rival(2)),
                 promise(0, 1, 0, None),
-                nack(0, 2, 0, rival(999)),
+                nack(0, 2, 0, rival(FAR_AHEAD)),
             ];
             property.every(
                 shrink::by_steps([[initial_prepares(0), replies.map(|reply| [reply, quorum(0, 3)]).concat()].concat()]),
@@ -208,7 +217,7 @@ pub fn accept_needs_a_majority_of_promises(property: &mut PropertyRunner<Script>
             3 => (0..total, 0..2_u8).prop_map(move |(from, age)| promise(p, from, age, None)),
         ];
         vec(event.prop_map(move |event| vec![event, accept(p, OWN, total)]), 1..8)
-            .prop_map(move |steps| [vec![accept(p, OWN, total)], steps.concat()].concat())
+            .prop_map(move |steps| [vec![prepare(p), accept(p, OWN, total)], steps.concat()].concat())
     });
     let verdict = property.forall(script, |case| matches_model(case, Aspect::FalseOffer));
     property.require_progress(verdict, About::Offers.progress())
@@ -221,9 +230,11 @@ pub fn accept_adopts_the_highest_numbered_value(property: &mut PropertyRunner<Sc
 }
 
 /// R7: with a quorum, `accept` returns the highest-numbered value among all promises received for
-/// the current proposal.
+/// the current proposal. Before the first `prepare`, it returns `None`.
 pub fn accept_considers_every_promise(property: &mut PropertyRunner<Script>) -> Verdict {
-    report_values(property, Aspect::Offer).and_then(|| propose_again(property, Aspect::Offer))
+    report_values(property, Aspect::Offer)
+        .and_then(|| propose_again(property, Aspect::Offer))
+        .and_then(|| property.every([vec![accept(0, OWN, 1)]], |case| matches_model(case, Aspect::Offer)))
 }
 
 /// Checks `aspect` on an offer that follows promises with accepted values.
@@ -258,9 +269,9 @@ pub fn accept_uses_own_value_if_none_is_reported(property: &mut PropertyRunner<S
                             promise(0, 0, 0, None),
                             promise(0, 1, 0, None),
                             promise(0, 2, 0, None),
-                            nack(0, 4, 0, rival(999)),
+                            nack(0, 4, 0, rival(FAR_AHEAD)),
                             accept(0, own, 5),
-                            nack(0, 4, 0, rival(1000)),
+                            nack(0, 4, 0, rival(FAR_AHEAD + 1)),
                             accept(0, 1, 5),
                         ],
                     ]
@@ -306,7 +317,11 @@ pub fn accept_sends_one_value_per_proposal_number(property: &mut PropertyRunner<
         .and_then(|| {
             let scripts = [0, 1].map(|age| {
                 let promised = promises(0, &[0, 1], &[None, None]);
-                let refused = vec![accept(0, OWN, 3), nack(0, 2, age, rival(999)), accept(0, OWN + 1, 3)];
+                let refused = vec![
+                    accept(0, OWN, 3),
+                    nack(0, 2, age, rival(FAR_AHEAD)),
+                    accept(0, OWN + 1, 3),
+                ];
                 [
                     initial_prepares(0),
                     promised.clone(),
@@ -362,8 +377,8 @@ fn propose_again(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verdi
                 [
                     vec![prepare(0)],
                     promises(0, &[0, 1], &[None, None]),
-                    vec![accept(0, OWN, 3), nack(0, 2, 0, rival(999)), prepare(0)],
-                    promises(0, &[0, 1], &[Some(rival(998)), None]),
+                    vec![accept(0, OWN, 3), nack(0, 2, 0, rival(FAR_AHEAD)), prepare(0)],
+                    promises(0, &[0, 1], &[Some(rival(FAR_AHEAD - 1)), None]),
                     vec![accept(0, OWN, 3)],
                 ]
                 .concat(),
@@ -425,7 +440,7 @@ fn reported_values() -> Vec<Vec<Step>> {
             }
         }
     }
-    let many = (0..70).map(|from| promise(0, from, 0, Some(rival(1 + u64::from(from == 69)))));
-    scripts.push([initial_prepares(0), many.collect(), vec![accept(0, OWN, 70)]].concat());
+    let many = (0..PAST_64).map(|from| promise(0, from, 0, Some(rival(1 + u64::from(from == PAST_64 - 1)))));
+    scripts.push([initial_prepares(0), many.collect(), vec![accept(0, OWN, PAST_64)]].concat());
     scripts
 }
