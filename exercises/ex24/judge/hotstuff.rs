@@ -9,13 +9,21 @@ use proptest::{collection::vec, prelude::*, sample::subsequence};
 /// The number of ways in which [`spoil`] invalidates a certificate.
 pub const FLAWS: u8 = 15;
 
+/// Two quorums of a group of four.
+const QUORUM: &[u64] = &[0, 1, 2];
+pub const OTHER_QUORUM: &[u64] = &[0, 2, 3];
+
+/// The numbers of phases after a proposal with which a node is locked, and decided.
+pub const UNTIL_LOCKED: usize = 2;
+pub const UNTIL_DECIDED: usize = 3;
+
 /// R14, R18: a message with a valid certificate gets a vote for the next phase.
 pub fn hotstuff_votes_on_a_valid_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..3_u8).prop_flat_map(|faults| {
         let group: Vec<u64> = (0..=3 * u64::from(faults)).collect();
         let signers = subsequence(group, 2 * usize::from(faults) + 1);
         (signers, 1..5_u64, 1..4_u8).prop_map(move |(signers, view, node)| {
-            [vec![voter(faults)], phases(view, node, None, 3, &signers)].concat()
+            [vec![voter(faults)], phases(view, node, None, UNTIL_DECIDED, &signers)].concat()
         })
     });
     property.cases(48).forall(script, matches_if_specified).and_then(|| {
@@ -25,8 +33,9 @@ pub fn hotstuff_votes_on_a_valid_certificate(property: &mut PropertyRunner<Scrip
             (33, (33..100).collect()),
             (200, (200..601).collect()),
         ];
-        let scripts = groups.map(|(faults, signers)| [vec![voter(faults)], phases(1, 1, None, 3, &signers)].concat());
-        let zeros = [0, 1, 1 << 32].map(|view| phases(view, 0, None, 3, &[0, 1, 2]));
+        let scripts =
+            groups.map(|(faults, signers)| [vec![voter(faults)], phases(1, 1, None, UNTIL_DECIDED, &signers)].concat());
+        let zeros = [0, 1, 1 << 32].map(|view| phases(view, 0, None, UNTIL_DECIDED, QUORUM));
         property.every(shrink::never(scripts.into_iter().chain(zeros)), matches_reference)
     })
 }
@@ -37,7 +46,7 @@ pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunn
     let flaws = vec(vec(0..FLAWS, 1..4), 1..4);
     let script = |flaws: Vec<Vec<u8>>| {
         let (view, node) = (2, 1);
-        let right = phases(view, node, None, flaws.len(), &[0, 1, 2]);
+        let right = phases(view, node, None, flaws.len(), QUORUM);
         let mut script = Vec::new();
         for (step, flaws) in right.into_iter().zip([vec![]].into_iter().chain(flaws)) {
             if let Step::process {
@@ -64,7 +73,7 @@ pub fn hotstuff_phase_needs_the_previous_certificate(property: &mut PropertyRunn
             let too_few = [2, 3, 33].map(|faults| {
                 [
                     vec![voter(faults)],
-                    phases(1, 1, None, 3, &Vec::from_iter(0..2 * u64::from(faults))),
+                    phases(1, 1, None, UNTIL_DECIDED, &Vec::from_iter(0..2 * u64::from(faults))),
                     vec![decision()],
                 ]
                 .concat()
@@ -114,7 +123,7 @@ pub fn hotstuff_votes_for_one_proposal_per_view(property: &mut PropertyRunner<Sc
     property.cases(24).forall(script, matches_if_specified).and_then(|| {
         let scripts = [(0, 0), (1, 1), (1, 3), (1 << 32, 0)].map(|(view, count)| {
             [
-                phases(view, 0, None, count, &[0, 1, 2]),
+                phases(view, 0, None, count, QUORUM),
                 vec![proposal(view, 2), proposal(view, 2)],
             ]
             .concat()
@@ -123,7 +132,7 @@ pub fn hotstuff_votes_for_one_proposal_per_view(property: &mut PropertyRunner<Sc
             Phase::Prepare,
             2,
             2,
-            Some(certificate(Phase::Prepare, 1, 2, &[0, 2, 3])),
+            Some(certificate(Phase::Prepare, 1, 2, OTHER_QUORUM)),
         );
         property.every(
             shrink::never(scripts.into_iter().chain([vec![proposal(2, 1), justified]])),
@@ -145,7 +154,7 @@ pub fn hotstuff_lock_holds_until_a_later_certificate(property: &mut PropertyRunn
         .and_then(|| {
             property.every(
                 shrink::never([[
-                    phases(1, 1, None, 3, &[0, 1, 2]),
+                    phases(1, 1, None, UNTIL_DECIDED, QUORUM),
                     vec![proposal(2, 2), proposal(1 << 40, 2)],
                 ]
                 .concat()]),
@@ -160,18 +169,18 @@ pub fn hotstuff_lock_ignores_invalid_certificates(property: &mut PropertyRunner<
     let lock_view = 2;
     let flaws = [
         certificate(Phase::Prepare, 3, 2, &[0, 1]),
-        certificate(Phase::PreCommit, 3, 2, &[0, 1, 2]),
-        certificate(Phase::Commit, 3, 2, &[0, 1, 2]),
-        certificate(Phase::Prepare, 3, 3, &[0, 1, 2]),
+        certificate(Phase::PreCommit, 3, 2, QUORUM),
+        certificate(Phase::Commit, 3, 2, QUORUM),
+        certificate(Phase::Prepare, 3, 3, QUORUM),
         certificate(Phase::Prepare, 3, 2, &[1, 1, 1]),
         certificate(Phase::Prepare, 3, 2, &[3, 0, 3]),
         certificate(Phase::Prepare, 3, 2, &[0, 1, 9]),
-        certificate(Phase::Prepare, 3, 1, &[0, 1, 2]),
-        certificate(Phase::Prepare, 1, 2, &[0, 1, 2]),
-        certificate(Phase::Prepare, lock_view, 2, &[0, 1, 2]),
+        certificate(Phase::Prepare, 3, 1, QUORUM),
+        certificate(Phase::Prepare, 1, 2, QUORUM),
+        certificate(Phase::Prepare, lock_view, 2, QUORUM),
     ];
     let scripts = flaws.map(|flaw| {
-        let first = phases(lock_view, 1, None, 2, &[0, 1, 2]);
+        let first = phases(lock_view, 1, None, UNTIL_LOCKED, QUORUM);
         [first, vec![process(Phase::Prepare, 4, 2, Some(flaw))]].concat()
     });
     property.every(scripts, matches_if_specified)
@@ -189,7 +198,7 @@ pub fn hotstuff_updates_prepare_qc_and_locked_qc(property: &mut PropertyRunner<S
         .and_then(|| {
             let rounds = [1, 1 << 32]
                 .into_iter()
-                .flat_map(|view| phases(view, 1, None, 3, &[0, 1, 2]));
+                .flat_map(|view| phases(view, 1, None, UNTIL_DECIDED, QUORUM));
             property.every(
                 shrink::never([rounds.flat_map(|step| [step, lock(), prepared()]).collect::<Vec<_>>()]),
                 matches_reference,
@@ -202,15 +211,21 @@ pub fn hotstuff_updates_prepare_qc_and_locked_qc(property: &mut PropertyRunner<S
 pub fn hotstuff_ignores_messages_of_earlier_views(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..5_u64, 1..3_u8, 1..3_usize).prop_flat_map(|(view, node, depth)| {
         (1..view, 1..4_u8).prop_map(move |(old, other)| {
-            let now = phases(view, node, None, depth, &[0, 1, 2]);
-            let then = phases(old, other, None, 2, &[0, 1, 2]);
+            let now = phases(view, node, None, depth, QUORUM);
+            let then = phases(old, other, None, UNTIL_LOCKED, QUORUM);
             [now, then, vec![lock()]].concat()
         })
     });
     property.cases(64).forall(script, matches_if_specified).and_then(|| {
-        let votes = phases(1 << 32, 1, None, 2, &[0, 2, 3]).into_iter();
-        let scripts =
-            votes.map(|vote| [vec![vote], phases(2, 1, None, 2, &[0, 2, 3]), vec![lock(), prepared()]].concat());
+        let votes = phases(1 << 32, 1, None, UNTIL_LOCKED, OTHER_QUORUM).into_iter();
+        let scripts = votes.map(|vote| {
+            [
+                vec![vote],
+                phases(2, 1, None, UNTIL_LOCKED, OTHER_QUORUM),
+                vec![lock(), prepared()],
+            ]
+            .concat()
+        });
         property.every(shrink::never(scripts), matches_reference)
     })
 }
@@ -278,10 +293,10 @@ fn views(with_queries: impl Fn(Step) -> Vec<Step> + Clone) -> impl Strategy<Valu
         let mut script = Vec::new();
         for (view, (from, new, depth)) in (1..).zip(plans) {
             let repeated = nodes.get(from).copied();
-            let justify = repeated.map(|node| certificate(Phase::Prepare, from as u64 + 1, node, &[0, 1, 2]));
+            let justify = repeated.map(|node| certificate(Phase::Prepare, from as u64 + 1, node, QUORUM));
             let node = repeated.unwrap_or(new);
             nodes.push(node);
-            for step in phases(view, node, justify, depth, &[0, 1, 2]) {
+            for step in phases(view, node, justify, depth, QUORUM) {
                 let queries = with_queries(step.clone());
                 script.extend(if queries.is_empty() { vec![step] } else { queries });
             }
@@ -323,7 +338,7 @@ pub fn proposal(view: u64, node: RequestId) -> Step {
 /// R14, R15, R18: a valid certificate takes effect whatever the replica voted for earlier in that
 /// view, and a refused message changes nothing.
 pub fn hotstuff_state_changes_only_on_accepted_messages(property: &mut PropertyRunner<Script>) -> Verdict {
-    let certified = |view, node| phases(view, node, None, 3, &[0, 2, 3]).split_off(1);
+    let certified = |view, node| phases(view, node, None, UNTIL_DECIDED, OTHER_QUORUM).split_off(1);
     let mut scripts = vec![
         [certified(1, 0), certified(2, 2)].concat(),
         [vec![proposal(3, 1)], certified(2, 2)].concat(),
@@ -332,7 +347,7 @@ pub fn hotstuff_state_changes_only_on_accepted_messages(property: &mut PropertyR
     for step in certified(2, 2) {
         scripts.extend([vec![step.clone()], vec![proposal(2, 1), step]]);
     }
-    for invalid in phases(9, 2, None, 3, &[3]).split_off(1) {
+    for invalid in phases(9, 2, None, UNTIL_DECIDED, &[3]).split_off(1) {
         scripts.push([vec![invalid, proposal(1, 1)], certified(1, 1), vec![proposal(9, 1)]].concat());
     }
     let observe = |script: Vec<Step>| {

@@ -7,7 +7,7 @@ use ex24_protocol::{Certificate, Phase, RequestId, Response, Script, Step, steps
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 
-use crate::judge::hotstuff::{FLAWS, certificate, phases, proposal, spoil};
+use crate::judge::hotstuff::{FLAWS, OTHER_QUORUM, UNTIL_DECIDED, UNTIL_LOCKED, certificate, phases, proposal, spoil};
 
 const EVERYONE: &[u64] = &[0, 1, 2, 3];
 
@@ -19,7 +19,7 @@ pub fn hotstuff_votes_only_when_safe(property: &mut PropertyRunner<Script>) -> V
         .forall(histories(), is_safe)
         .and_then(|| property.every(flawed_certificates(), is_safe));
     let progress = Progress::new(
-        &phases(1, 1, None, 2, EVERYONE),
+        &phases(1, 1, None, UNTIL_LOCKED, EVERYONE),
         "no vote in the Commit phase",
         |seen| matches!(seen, Response::process(Some((Phase::Commit | Phase::Decide, ..)))),
     );
@@ -30,14 +30,14 @@ pub fn hotstuff_votes_only_when_safe(property: &mut PropertyRunner<Script>) -> V
 pub fn hotstuff_decides_only_with_a_certificate(property: &mut PropertyRunner<Script>) -> Verdict {
     let too_few = [1, 2, 3, 33].map(|faults| {
         let signers = Vec::from_iter(0..2 * u64::from(faults));
-        [vec![voter(faults)], phases(1, 1, None, 3, &signers)].concat()
+        [vec![voter(faults)], phases(1, 1, None, UNTIL_DECIDED, &signers)].concat()
     });
     let observe = |script: Vec<Step>| Vec::from_iter(script.into_iter().flat_map(|step| [step, decision()]));
     let scripts: Vec<_> = flawed_certificates().into_iter().chain(too_few).map(observe).collect();
     let verdict = property
         .every(scripts, is_safe)
         .and_then(|| property.cases(64).forall(histories().prop_map(observe), is_safe));
-    let unanimous = observe(phases(1, 1, None, 3, EVERYONE));
+    let unanimous = observe(phases(1, 1, None, UNTIL_DECIDED, EVERYONE));
     let progress = Progress::new(&unanimous, "nothing is decided", |seen| {
         matches!(seen, Response::decision(Some(_)))
     });
@@ -57,9 +57,11 @@ fn histories() -> impl Strategy<Value = Vec<Step>> {
         for (index, _, kind, node, earlier, flaw) in events {
             let kind = if kind == 3 && certified[index] != 1 { 2 } else { kind };
             let mut step = match earlier.filter(|earlier| *earlier < index) {
-                _ if kind > 0 => phases(view_of(index), certified[index], None, 3, &[0, 2, 3]).swap_remove(kind),
+                _ if kind > 0 => {
+                    phases(view_of(index), certified[index], None, UNTIL_DECIDED, OTHER_QUORUM).swap_remove(kind)
+                }
                 Some(earlier) => {
-                    let justify = certificate(Phase::Prepare, view_of(earlier), certified[earlier], &[0, 2, 3]);
+                    let justify = certificate(Phase::Prepare, view_of(earlier), certified[earlier], OTHER_QUORUM);
                     process(Phase::Prepare, view_of(index), justify.node, Some(justify))
                 }
                 None => proposal(view_of(index), node),
@@ -83,7 +85,7 @@ fn spoil_step(step: &mut Step, flaw: u8) {
 fn flawed_certificates() -> Vec<Vec<Step>> {
     let later = certificate(Phase::Prepare, 3, 2, EVERYONE);
     let unlock = [
-        phases(2, 1, None, 2, EVERYONE),
+        phases(2, 1, None, UNTIL_LOCKED, EVERYONE),
         vec![process(Phase::Prepare, 5, 2, Some(later))],
     ]
     .concat();

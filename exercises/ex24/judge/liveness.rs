@@ -39,7 +39,7 @@ pub fn requests_execute_once_despite_duplicate_messages(property: &mut PropertyR
     )
 }
 
-/// R9, R10: an honest primary's requests are executed even if a traitor votes for others, under any
+/// R10, R9: an honest primary's requests are executed even if a traitor votes for others, under any
 /// ID.
 pub fn requests_execute_despite_byzantine_votes(property: &mut PropertyRunner<Script>) -> Verdict {
     let name = prop_oneof![Just(Name::Own), (0..9_u8).prop_map(Name::Of)];

@@ -30,7 +30,9 @@ pub fn fault_tolerance_is_never_overstated(property: &mut PropertyRunner<Script>
     let steps = (1..40)
         .chain([300, 3000])
         .flat_map(|count| [max_faults(count), minimum_nodes(count)]);
-    property.every(one_script_each(steps), |case| {
+    // With 3f replicas, rounding up by one is enough to overstate the tolerance.
+    let large = fault_counts().map(|faults| max_faults(3 * faults + 3));
+    property.every(one_script_each(steps.chain(large)), |case| {
         for (at, step, seen) in case.steps() {
             match (step, seen) {
                 (Step::max_faults { total }, Response::max_faults(faults)) if *faults > total.saturating_sub(1) / 3 => {
@@ -40,8 +42,14 @@ pub fn fault_tolerance_is_never_overstated(property: &mut PropertyRunner<Script>
                         faults,
                     ));
                 }
-                (Step::minimum_nodes { faults }, Response::minimum_nodes(total)) if *total <= 3 * faults => {
-                    return Err(Violation::new(at, format!("at least {}", 3 * faults + 1), total));
+                (Step::minimum_nodes { faults }, Response::minimum_nodes(total))
+                    if u64::from(*total) <= 3 * u64::from(*faults) =>
+                {
+                    return Err(Violation::new(
+                        at,
+                        format!("at least {}", 3 * u64::from(*faults) + 1),
+                        total,
+                    ));
                 }
                 _ => {}
             }

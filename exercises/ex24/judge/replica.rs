@@ -195,7 +195,8 @@ pub fn replica_completes_pre_prepare_prepare_and_commit(property: &mut PropertyR
 /// R12, R13: a dossier proves every prepared request, and the new view carries over the latest
 /// ones, votes on them again and gives their numbers to no other request.
 pub fn a_view_change_preserves_prepared_requests(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_safety(property, scenarios::view_changes());
+    let scripts = [scenarios::view_changes(), vec![scenarios::full_window()]];
+    let verdict = check_safety(property, scripts.concat());
     property.require_progress(verdict, About::Followers.progress())
 }
 

@@ -10,6 +10,12 @@ use crate::judge::votes::ballot;
 /// The view, sequence number and request of a proposal.
 type Proposal = (u64, u64, RequestId);
 
+/// The replica that receives the messages of most scripts. It leads views 2 and 6.
+const SUBJECT: u64 = 2;
+
+/// The number of replicas.
+const GROUP_SIZE: u32 = 4;
+
 fn proposal((view, seq, request_id): Proposal) -> Message {
     Message::PrePrepare(view, seq, request_id, request_id)
 }
@@ -67,7 +73,7 @@ fn new_view(view: u64, proven: &[Proposal], carried: &[RequestId]) -> Step {
 }
 
 fn on_replica(id: u64, parts: &[Vec<Step>]) -> Vec<Step> {
-    [vec![new_replica(id, 4)], parts.concat()].concat()
+    [vec![new_replica(id, GROUP_SIZE)], parts.concat()].concat()
 }
 
 /// Returns scripts for view 0.
@@ -94,9 +100,12 @@ pub fn normal_case() -> Vec<Vec<Step>> {
         ),
         on_replica(0, &[(1..100).map(submit).collect()]),
         // The `PrePrepare` or the `Prepare` arrives last.
-        on_replica(2, &[vec![submit(5)], finish(first), vec![proposed(first), executed()]]),
         on_replica(
-            2,
+            SUBJECT,
+            &[vec![submit(5)], finish(first), vec![proposed(first), executed()]],
+        ),
+        on_replica(
+            SUBJECT,
             &[vec![
                 proposed(first),
                 commit_by(0, first),
@@ -109,7 +118,7 @@ pub fn normal_case() -> Vec<Vec<Step>> {
         ),
         // A conflicting proposal replaces nothing, before or after execution.
         on_replica(
-            2,
+            SUBJECT,
             &[
                 vec![
                     proposed(second),
@@ -137,7 +146,9 @@ pub fn normal_case() -> Vec<Vec<Step>> {
         (0, proposal((1 << 32, 1, 2))),
     ];
     scripts.extend(
-        forged.map(|(from, message)| on_replica(2, &[vec![receive(from, message), proposed(first)], finish(first)])),
+        forged.map(|(from, message)| {
+            on_replica(SUBJECT, &[vec![receive(from, message), proposed(first)], finish(first)])
+        }),
     );
     let invalid = [
         (1, (0, 1, ALTERED), 1),
@@ -155,12 +166,15 @@ pub fn normal_case() -> Vec<Vec<Step>> {
         let bad = [Message::Prepare, Message::Commit]
             .map(|kind| receive(from, kind(ballot(view, seq, request_id, name))))
             .to_vec();
-        scripts.push(on_replica(2, &[vec![proposed(first)], bad.clone(), finish(first)]));
-        scripts.push(on_replica(2, &[bad, vec![proposed(first)], finish(first)]));
+        scripts.push(on_replica(
+            SUBJECT,
+            &[vec![proposed(first)], bad.clone(), finish(first)],
+        ));
+        scripts.push(on_replica(SUBJECT, &[bad, vec![proposed(first)], finish(first)]));
     }
     // A `Commit` is no substitute for a `Prepare`, and the replica's own vote counts once.
     scripts.push(on_replica(
-        2,
+        SUBJECT,
         &[vec![
             proposed(first),
             prepare_by(2, first),
@@ -175,7 +189,7 @@ pub fn normal_case() -> Vec<Vec<Step>> {
         let prepares = voters().flat_map(|from| [prepare_by(from, first), prepare_by(from, first)]);
         let commits = voters().flat_map(|from| [commit_by(from, first), commit_by(from, first), executed()]);
         scripts.push(
-            [new_replica(2, 3 * faults as u32 + 1), proposed(first)]
+            [new_replica(SUBJECT, 3 * faults as u32 + 1), proposed(first)]
                 .into_iter()
                 .chain(prepares)
                 .chain(commits)
@@ -190,7 +204,17 @@ pub fn sliding_window() -> Vec<Step> {
     let history = (1..=30)
         .map(|request_id| (0, u64::from(request_id), request_id))
         .flat_map(|it| [proposed(it), prepare_by(3, it), commit_by(0, it), commit_by(3, it)]);
-    on_replica(2, &[history.collect(), vec![executed(), proposed((0, 130, 130))]])
+    on_replica(SUBJECT, &[history.collect(), vec![executed(), proposed((0, 130, 130))]])
+}
+
+/// Returns a script in which a backup prepares as many requests as it must accept without executing
+/// one, and then has to prove them all.
+pub fn full_window() -> Vec<Step> {
+    let window: RequestId = 100;
+    let prepared = (1..=window)
+        .map(|request_id| (0, u64::from(request_id), request_id))
+        .flat_map(|it| [proposed(it), prepare_by(3, it)]);
+    on_replica(SUBJECT, &[prepared.collect(), vec![request_view_change()]])
 }
 
 /// Returns dossiers of replica 3 for `view` that claim request 1 as number 1 but do not count.
@@ -230,7 +254,7 @@ fn invalid_dossiers(view: u64) -> Vec<Vec<Message>> {
 fn await_view(count: usize, view: u64) -> Vec<Step> {
     [
         vec![request_view_change(); count],
-        vec![on_view_change(2, dossier(view, 2, &[]))],
+        vec![on_view_change(SUBJECT, dossier(view, SUBJECT, &[]))],
     ]
     .concat()
 }
@@ -248,7 +272,7 @@ pub fn rejected_dossiers() -> Vec<Vec<Step>> {
     let others = [report(2, 1, &[]), report(2, 4, &[])];
     let script = |step| {
         on_replica(
-            2,
+            SUBJECT,
             &[
                 await_view(2, 2),
                 vec![
@@ -265,14 +289,14 @@ pub fn rejected_dossiers() -> Vec<Vec<Step>> {
     let mut scripts: Vec<_> = invalid.chain(others).map(script).collect();
     // Two different dossiers of one replica, and a quorum at a replica that is not the primary.
     scripts.push(on_replica(
-        2,
+        SUBJECT,
         &[
             await_view(2, 2),
             vec![report(2, 3, &[]), report(2, 3, &[(0, 1, 1)]), status()],
         ],
     ));
     scripts.push(on_replica(
-        2,
+        SUBJECT,
         &[await_view(1, 1), vec![report(1, 0, &[]), report(1, 3, &[]), status()]],
     ));
     scripts
@@ -282,14 +306,14 @@ pub fn rejected_dossiers() -> Vec<Vec<Step>> {
 pub fn rejected_new_views() -> Vec<Vec<Step>> {
     let script = |step| {
         let valid = new_view(5, &[], &[]);
-        on_replica(2, &[vec![step, status(), proposed((0, 3, 3)), valid, status()]])
+        on_replica(SUBJECT, &[vec![step, status(), proposed((0, 3, 3)), valid, status()]])
     };
     invalid_new_views().into_iter().map(script).collect()
 }
 
 /// Returns scripts in which a backup receives an invalid `NewView`, then a proposal of that view.
 pub fn proposals_after_invalid_new_views() -> Vec<Vec<Step>> {
-    let script = |step| on_replica(2, &[vec![step, proposed((5, 4, 4))]]);
+    let script = |step| on_replica(SUBJECT, &[vec![step, proposed((5, 4, 4))]]);
     invalid_new_views().into_iter().map(script).collect()
 }
 
@@ -327,7 +351,7 @@ pub fn late_views() -> Vec<Vec<Step>> {
     vec![
         // A backup, and then a primary, has given up on the view by the time it could begin.
         on_replica(
-            2,
+            SUBJECT,
             &[vec![
                 request_view_change(),
                 request_view_change(),
@@ -337,7 +361,7 @@ pub fn late_views() -> Vec<Vec<Step>> {
             ]],
         ),
         on_replica(
-            2,
+            SUBJECT,
             &[
                 await_view(2, 2),
                 vec![
@@ -350,7 +374,7 @@ pub fn late_views() -> Vec<Vec<Step>> {
             ],
         ),
         on_replica(
-            2,
+            SUBJECT,
             &[
                 vec![
                     new_view(5, &[], &[]),
@@ -365,7 +389,7 @@ pub fn late_views() -> Vec<Vec<Step>> {
             ],
         ),
         on_replica(
-            2,
+            SUBJECT,
             &[
                 await_view(2, 2),
                 vec![
@@ -390,7 +414,7 @@ pub fn view_changes() -> Vec<Vec<Step>> {
     let mut scripts = vec![
         // Votes of view 0 do not count in view 1.
         on_replica(
-            2,
+            SUBJECT,
             &[
                 prepared(old),
                 vec![
@@ -405,7 +429,7 @@ pub fn view_changes() -> Vec<Vec<Step>> {
         ),
         // An executed request is prepared again but not executed again.
         on_replica(
-            2,
+            SUBJECT,
             &[
                 vec![proposed(old)],
                 finish(old),
@@ -420,7 +444,7 @@ pub fn view_changes() -> Vec<Vec<Step>> {
         ),
         // A proof outlives views in which it is not renewed. An unprepared request is not claimed.
         on_replica(
-            2,
+            SUBJECT,
             &[
                 prepared((0, 2, 1)),
                 vec![proposed((0, 3, 3))],
@@ -432,11 +456,11 @@ pub fn view_changes() -> Vec<Vec<Step>> {
             ],
         ),
         on_replica(
-            2,
+            SUBJECT,
             &[prepared(old), vec![new_view(1, &[], &[])], prepared((1, 1, 2)), leave()],
         ),
         on_replica(
-            2,
+            SUBJECT,
             &[
                 (1..=18)
                     .flat_map(|request_id| prepared((0, u64::from(request_id), request_id)))
@@ -446,7 +470,7 @@ pub fn view_changes() -> Vec<Vec<Step>> {
         ),
         // A primary that returns does not continue its old numbering.
         on_replica(
-            2,
+            SUBJECT,
             &[
                 vec![submit(9)],
                 await_view(2, 2),
@@ -465,7 +489,7 @@ pub fn view_changes() -> Vec<Vec<Step>> {
             ],
         ),
         on_replica(
-            2,
+            SUBJECT,
             &[
                 await_view(2, 2),
                 vec![report(2, 0, &[(0, 70, LONG)]), report(2, 1, &[old]), submit(4)],
@@ -474,7 +498,7 @@ pub fn view_changes() -> Vec<Vec<Step>> {
     ];
     for view in [256, (1 << 32) + 1] {
         scripts.push(on_replica(
-            2,
+            SUBJECT,
             &[vec![new_view(view, &[old], &[1])], finish((view, 1, 1)), leave()],
         ));
     }
@@ -485,13 +509,16 @@ pub fn view_changes() -> Vec<Vec<Step>> {
                 report(2, b, &[(1, 1, newer), (1, 2, 4)]),
             ];
             reports.rotate_left(usize::from(a > b));
-            scripts.push(on_replica(2, &[await_view(2, 2), reports, vec![status(), submit(5)]]));
+            scripts.push(on_replica(
+                SUBJECT,
+                &[await_view(2, 2), reports, vec![status(), submit(5)]],
+            ));
         }
     }
     // Seven replicas need five dossiers.
     scripts.push(
         [
-            vec![new_replica(2, 7)],
+            vec![new_replica(SUBJECT, 7)],
             await_view(2, 2),
             (3..7).map(|from| report(2, from, &[])).collect(),
         ]

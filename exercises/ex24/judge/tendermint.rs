@@ -7,9 +7,13 @@ use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_referenc
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::hotstuff::matches_on_steps;
+use crate::judge::{BURST, check_burst};
 
 /// Values, some of which are prefixes of others.
 const VALUES: &[RequestId] = &[1, 1, 2, 10, EMPTY];
+
+/// More rounds than a design might keep a lock for.
+const MANY_ROUNDS: usize = 70;
 
 /// R16, R18: `advance_round` starts the next round, and `commit` records its value and starts round
 /// 0 of the next height.
@@ -89,7 +93,7 @@ pub fn tendermint_prevote_respects_the_lock(property: &mut PropertyRunner<Script
                 [
                     vec![next_round(); round as usize],
                     later,
-                    vec![next_round(); 70],
+                    vec![next_round(); MANY_ROUNDS],
                     vec![prevote(other, None), locked()],
                 ]
                 .concat()
@@ -202,7 +206,7 @@ pub fn tendermint_keeps_locks_and_decisions(property: &mut PropertyRunner<Script
             .flat_map(|(steps, decided)| [steps, vec![decide(decided), decisions()]].concat());
         steps.collect::<Vec<Step>>()
     });
-    let mut scripts = vec![[vec![decide(1); 1100], vec![decide(LONG), decisions()]].concat()];
+    let mut scripts = vec![vec![decide(1), decide(LONG), decisions()]];
     for (held, other) in [(1, 2), (1, 10), (10, 1), (EMPTY, 1), (1, EMPTY), (LONG, LONG + 1)] {
         // The second polka renews or replaces the lock.
         for (first, round) in [(held, 2), (other, 2), (held, 256)] {
@@ -216,7 +220,7 @@ pub fn tendermint_keeps_locks_and_decisions(property: &mut PropertyRunner<Script
                 [
                     locking.concat(),
                     outdated,
-                    vec![next_round(); 70],
+                    vec![next_round(); MANY_ROUNDS],
                     vec![prevote(other, None)],
                 ]
                 .concat(),
@@ -230,7 +234,10 @@ pub fn tendermint_keeps_locks_and_decisions(property: &mut PropertyRunner<Script
     let progress = Progress::new(&[prevote(1, None)], "an unlocked replica does not prevote", |seen| {
         matches!(seen, Response::prevote(Some(_)))
     });
-    property.require_progress(verdict, progress)
+    let burst = [vec![decide(1); BURST], vec![decide(2), decisions()]].concat();
+    property
+        .require_progress(verdict, progress)
+        .and_then(|| check_burst(property, &burst, is_safe))
 }
 
 /// The property that prevotes respect the lock. Nil, and the locked value, are always safe.

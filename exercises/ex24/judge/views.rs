@@ -158,7 +158,7 @@ pub fn view_change_with_an_unproven_claim_is_ignored(property: &mut PropertyRunn
     property.require_progress(Verdict::Passed, About::NewViews.progress())
 }
 
-/// R9, R13: honest replicas never execute different requests for one sequence number, across
+/// R13, R9: honest replicas never execute different requests for one sequence number, across
 /// several views.
 pub fn replicas_agree_across_several_view_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let views = (deliveries(), deliveries(), deliveries(), deliveries(), deliveries());
