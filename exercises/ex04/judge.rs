@@ -14,11 +14,29 @@ mod safety;
 mod scenario_builder;
 mod scenarios;
 
-use ex04_protocol::{Action, Peer, SELF, Script, State, Step, Update};
+use ex04_protocol::{Action, Peer, SELF, SPECIAL_NAMES, Script, State, Step, Update};
 use judge::Case;
 use proptest::prelude::*;
 
 judge::main!(crate::driver::Driver);
+
+// The peers of fixed scripts, named as in reports. Most updates come from p1 and are about p2.
+const P1: Peer = 1;
+const P2: Peer = 2;
+const P3: Peer = 3;
+const P4: Peer = 4;
+const P5: Peer = 5;
+const P6: Peer = 6;
+const P7: Peer = 7;
+const P8: Peer = 8;
+const P9: Peer = 9;
+const P10: Peer = 10;
+
+// Peers whose names resemble `p1`.
+const UPPERCASE: Peer = SPECIAL_NAMES[0].0;
+const WITH_UNDERSCORES: Peer = SPECIAL_NAMES[1].0;
+const WITH_PUNCTUATION: Peer = SPECIAL_NAMES[2].0;
+const LIKE_A_TIMER: Peer = SPECIAL_NAMES[3].0;
 
 fn news(peer: Peer, state: State, incarnation: u64) -> Update {
     Update {

@@ -157,7 +157,7 @@ pub fn all_members_detect_a_failure_in_time(property: &mut PropertyRunner<Script
     })
 }
 
-/// R17, R18: all members see a departed member as `Left` within 4 log2 n + 4 ticks.
+/// R18, R17: all members see a departed member as `Left` within 4 log2 n + 4 ticks.
 pub fn all_members_learn_of_a_leave_in_time(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (sizes(), any::<prop::sample::Index>()).prop_map(|(members, member)| {
         let member = member.index(usize::from(members)) as u16;
@@ -191,7 +191,7 @@ pub fn all_members_learn_of_a_leave_in_time(property: &mut PropertyRunner<Script
     })
 }
 
-/// R1, R2, R18: members that join through one seed know each other within 4 log2 n + 4 ticks.
+/// R18, R1, R2: members that join through one seed know each other within 4 log2 n + 4 ticks.
 pub fn members_joining_through_a_seed_discover_each_other(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = sizes().prop_map(|members| vec![seeded(members), until_met()]);
     property.cases(8).forall(script, |case| {

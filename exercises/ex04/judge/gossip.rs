@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use crate::judge::progress::some_effect;
 use crate::judge::scenario_builder::play;
 use crate::judge::scenarios::gossip as scenarios;
-use crate::judge::{alive, gossiped, introduced, known, news};
+use crate::judge::{P1, P2, alive, gossiped, introduced, known, news};
 
 /// R15: a gossip has at most `max_piggyback` updates.
 pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -19,7 +19,7 @@ pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Sc
             ..Config::default()
         };
         let updates = (1..=peers).map(|peer| news(peer, State::Alive, 1)).collect();
-        vec![configure(config), sync(alive(1..=peers)), gossip(1, updates), pass(6)]
+        vec![configure(config), sync(alive(1..=peers)), gossip(P1, updates), pass(6)]
     });
     let verdict = property.cases(24).forall(script, |case| {
         let mut most = usize::from(Config::default().piggyback);
@@ -47,7 +47,7 @@ pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Sc
     property
         .require_progress(
             verdict,
-            some_effect(&[sync(alive(1..4)), gossip(1, vec![news(2, State::Alive, 1)]), pass(1)]),
+            some_effect(&[sync(alive(1..4)), gossip(P1, vec![news(P2, State::Alive, 1)]), pass(1)]),
         )
         .and_then(|| play(property, scenarios::full_queue()))
 }
@@ -56,7 +56,7 @@ pub fn gossip_has_at_most_max_piggyback_updates(property: &mut PropertyRunner<Sc
 pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (2..9_u16, 1..5_u64).prop_map(|(peers, incarnation)| {
         let passes = (0..12).map(|_| pass(1));
-        let update = gossip(1, vec![news(1, State::Alive, incarnation)]);
+        let update = gossip(P1, vec![news(P1, State::Alive, incarnation)]);
         [vec![sync(alive(1..=peers)), pass(40), update], passes.collect()].concat()
     });
     property
@@ -102,10 +102,10 @@ pub fn received_updates_are_retransmitted(property: &mut PropertyRunner<Script>)
 pub fn own_suspicions_and_refutations_are_retransmitted(property: &mut PropertyRunner<Script>) -> Verdict {
     let found = (2..6_u16).prop_map(|peers| {
         let rounds = detection(u64::from(peers) + 1, Config::default()) as u16;
-        vec![sync(alive(1..=peers)), behave(1, Answers::Never), pass(rounds)]
+        vec![sync(alive(1..=peers)), behave(P1, Answers::Never), pass(rounds)]
     });
     let accused = (2..6_u16).prop_map(|peers| {
-        let accusation = gossip(1, vec![news(SELF, State::Suspect, 0)]);
+        let accusation = gossip(P1, vec![news(SELF, State::Suspect, 0)]);
         vec![sync(alive(1..=peers)), accusation, pass(4)]
     });
     property
@@ -189,7 +189,7 @@ pub fn dead_members_are_removed_after_dead_retention(property: &mut PropertyRunn
             ..Config::default()
         };
         let queries = (0..retention + 4).flat_map(|_| [pass(1), members()]);
-        let update = gossip(2, vec![news(1, gone, 0)]);
+        let update = gossip(P2, vec![news(P1, gone, 0)]);
         [
             vec![configure(config), sync(alive(1..=peers)), update, members()],
             queries.collect(),
@@ -213,7 +213,7 @@ pub fn dead_members_are_removed_after_dead_retention(property: &mut PropertyRunn
                     }
                     (Step::pass { rounds: more }, _) if gone => rounds += u64::from(*more),
                     (_, Response::members(members)) if gone => {
-                        let is_known = known(members, 1).is_some();
+                        let is_known = known(members, P1).is_some();
                         if rounds + 1 < retention && !is_known {
                             return Err(Violation::new(
                                 at,

@@ -9,7 +9,7 @@ use proptest::{collection::vec, prelude::*, sample::subsequence};
 use crate::judge::progress::some_effect;
 use crate::judge::scenario_builder::play;
 use crate::judge::scenarios::membership as scenarios;
-use crate::judge::{alive, introduced, known, news, peer};
+use crate::judge::{P1, P2, alive, introduced, known, news, peer};
 
 /// R1: `bootstrap` sends a `SyncRequest` to each seed.
 pub fn bootstrap_sends_a_sync_request_to_each_seed(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -44,7 +44,7 @@ pub fn bootstrap_sends_a_sync_request_to_each_seed(property: &mut PropertyRunner
 
 /// R2: a `SyncRequest` is answered with a `Sync` of all members, the local one included.
 pub fn sync_request_is_answered_with_all_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..8_u16).prop_map(|peers| vec![sync(alive(1..=peers)), sync_request(1)]);
+    let script = (1..8_u16).prop_map(|peers| vec![sync(alive(1..=peers)), sync_request(P1)]);
     property
         .cases(16)
         .forall(script, |case| {
@@ -62,7 +62,7 @@ pub fn sync_request_is_answered_with_all_members(property: &mut PropertyRunner<S
                     continue;
                 };
                 let answer = outputs.iter().find_map(|output| match output {
-                    Action::Sync(1, members) => Some(members),
+                    Action::Sync(P1, members) => Some(members),
                     _ => None,
                 });
                 let Some(members) = answer else {
@@ -128,7 +128,7 @@ pub fn membership_queries_agree_with_all_members(property: &mut PropertyRunner<S
     // The statement does not say whether a suspect counts as alive, so no member is suspected.
     let state = prop_oneof![Just(State::Alive), Just(State::Dead), Just(State::Left)];
     let update = (peer(), state, 1..4_u64)
-        .prop_map(|(peer, state, incarnation)| gossip(1, vec![news(peer, state, incarnation)]));
+        .prop_map(|(peer, state, incarnation)| gossip(P1, vec![news(peer, state, incarnation)]));
     let script = (1..6_u16, vec(update, 0..6)).prop_map(|(peers, updates)| {
         let queries = (1..7).map(is_alive).chain([alive_step(), members()]);
         [vec![sync(alive(1..=peers))], updates, queries.collect()].concat()
@@ -172,16 +172,16 @@ pub fn membership_queries_agree_with_all_members(property: &mut PropertyRunner<S
     property
         .require_progress(
             verdict,
-            some_effect(&[sync(alive(1..4)), is_alive(1), alive_step(), members()]),
+            some_effect(&[sync(alive(1..4)), is_alive(P1), alive_step(), members()]),
         )
         .and_then(|| play(property, scenarios::view_sizes()))
         .and_then(|| {
             property.every(
                 shrink::never([[
-                    sync(alive([1])),
-                    gossip(2, vec![news(1, State::Suspect, 0)]),
+                    sync(alive([P1])),
+                    gossip(P2, vec![news(P1, State::Suspect, 0)]),
                     alive_step(),
-                    is_alive(1),
+                    is_alive(P1),
                 ]]),
                 |case| {
                     let listed = case
@@ -211,7 +211,7 @@ pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>)
         Just(State::Left)
     ];
     let update = (peer(), state, 0..4_u64);
-    let update = update.prop_map(|(peer, state, incarnation)| gossip(1, vec![news(peer, state, incarnation)]));
+    let update = update.prop_map(|(peer, state, incarnation)| gossip(P1, vec![news(peer, state, incarnation)]));
     let event = prop_oneof![8 => update, 1 => peer().prop_map(sync_request)];
     let script = vec(event, 1..10).prop_map(|events| {
         let steps = events.into_iter().flat_map(|event| [event, members()]);
@@ -224,7 +224,7 @@ pub fn each_state_change_is_reported_once(property: &mut PropertyRunner<Script>)
     // The member's own decisions are reported too.
     let script = (1..4_u16).prop_map(|peers| {
         let queries = (0..3 * peers + 9).flat_map(|_| [pass(1), members()]);
-        let start = vec![sync(alive(1..=peers)), members(), behave(1, Answers::Never)];
+        let start = vec![sync(alive(1..=peers)), members(), behave(P1, Answers::Never)];
         [start, queries.collect()].concat()
     });
     let verdict = property.cases(6).forall(script, each_change_once);
@@ -290,7 +290,7 @@ pub fn select_random_returns_distinct_eligible_members(property: &mut PropertyRu
     let script = (1..8_u16, vec((excluded, 0..9_u16), 1..8)).prop_map(|(peers, draws)| {
         let draws = draws.into_iter().map(|(exclude, count)| select(exclude, count));
         // An update about the local member must not make it eligible.
-        let echo = gossip(1, alive([SELF]));
+        let echo = gossip(P1, alive([SELF]));
         [vec![sync(alive(1..=peers)), echo], draws.collect()].concat()
     });
     property

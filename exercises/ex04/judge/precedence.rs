@@ -7,7 +7,7 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use crate::judge::progress::some_effect;
 use crate::judge::scenario_builder::play;
 use crate::judge::scenarios::precedence as scenarios;
-use crate::judge::{alive, gossiped, known, news, peer};
+use crate::judge::{P1, P7, alive, gossiped, known, news, peer};
 
 /// Returns the record after applying an update, or `None` if the statement leaves it open.
 fn outcome(known: Update, update: Update) -> Option<Update> {
@@ -34,7 +34,7 @@ fn update_scripts(updates: impl Strategy<Value = Vec<(State, u64)>>) -> impl Str
             let delivery = if is_sync {
                 within_sync(update)
             } else {
-                gossip(7, vec![update])
+                gossip(P7, vec![update])
             };
             script.extend([delivery, members()]);
         }
@@ -44,7 +44,7 @@ fn update_scripts(updates: impl Strategy<Value = Vec<(State, u64)>>) -> impl Str
 
 /// Returns the step in which p7 sends a `Sync` that includes `update`.
 fn within_sync(update: Update) -> Step {
-    sync(vec![news(7, State::Alive, 0), update])
+    sync(vec![news(P7, State::Alive, 0), update])
 }
 
 /// Checks the record of the first peer against the precedence rules.
@@ -138,7 +138,7 @@ pub fn a_suspicion_is_refuted_at_once(property: &mut PropertyRunner<Script>) -> 
     let script = (0..4_u16, vec(accusation, 1..4)).prop_map(|(peers, accusations)| {
         let accusations = accusations.into_iter().map(|(state, at, way)| match way {
             0 => within_sync(news(SELF, state, at)),
-            _ => gossip(1, vec![news(SELF, state, at)]),
+            _ => gossip(P1, vec![news(SELF, state, at)]),
         });
         [vec![sync(alive(1..=peers))], accusations.collect()].concat()
     });
@@ -188,8 +188,8 @@ pub fn outdated_suspicion_of_self_keeps_the_incarnation(property: &mut PropertyR
     let script = (1..6_u64, vec(0..6_u64, 1..4)).prop_map(|(first, later)| {
         let later = later.into_iter().filter(move |at| *at < first);
         let accusations = [first].into_iter().chain(later);
-        let accusations = accusations.map(|at| gossip(1, vec![news(SELF, State::Suspect, at)]));
-        [vec![sync(alive([1]))], accusations.collect(), vec![sync_request(1)]].concat()
+        let accusations = accusations.map(|at| gossip(P1, vec![news(SELF, State::Suspect, at)]));
+        [vec![sync(alive([P1]))], accusations.collect(), vec![sync_request(P1)]].concat()
     });
     let verdict = property.cases(48).forall(script, |case| {
         let mut before = None;
@@ -227,8 +227,8 @@ pub fn outdated_suspicion_of_self_keeps_the_incarnation(property: &mut PropertyR
         verdict,
         some_effect(&[
             sync(alive(1..4)),
-            gossip(1, vec![news(SELF, State::Suspect, 1)]),
-            sync_request(1),
+            gossip(P1, vec![news(SELF, State::Suspect, 1)]),
+            sync_request(P1),
         ]),
     )
 }
@@ -236,8 +236,8 @@ pub fn outdated_suspicion_of_self_keeps_the_incarnation(property: &mut PropertyR
 /// R7: a member that hears that it is `Alive` keeps its incarnation.
 pub fn alive_update_about_self_keeps_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..5_u16).prop_map(|echoes| {
-        let echoes = (0..echoes).map(|_| gossip(1, vec![news(SELF, State::Alive, 0)]));
-        [vec![sync(alive([1]))], echoes.collect(), vec![sync_request(1)]].concat()
+        let echoes = (0..echoes).map(|_| gossip(P1, vec![news(SELF, State::Alive, 0)]));
+        [vec![sync(alive([P1]))], echoes.collect(), vec![sync_request(P1)]].concat()
     });
     let verdict = property.cases(8).forall(script, |case| {
         for (at, _, seen) in case.steps() {
@@ -260,7 +260,7 @@ pub fn alive_update_about_self_keeps_the_incarnation(property: &mut PropertyRunn
         }
         Ok(())
     });
-    property.require_progress(verdict, some_effect(&[sync(alive(1..4)), sync_request(1)]))
+    property.require_progress(verdict, some_effect(&[sync(alive(1..4)), sync_request(P1)]))
 }
 
 /// R8: an update replaces the metadata and the address exactly when it wins and includes them.
@@ -269,7 +269,7 @@ pub fn only_a_winning_update_replaces_metadata_and_address(property: &mut Proper
     let script = (peer(), vec(delivery, 1..6)).prop_map(|(peer, gossiped)| {
         let gossiped = gossiped.into_iter().flat_map(move |(incarnation, key, value)| {
             let delivery = match key {
-                0 => gossip(7, vec![news(peer, State::Alive, incarnation)]),
+                0 => gossip(P7, vec![news(peer, State::Alive, incarnation)]),
                 _ => gossip_metadata(peer, incarnation, key, value),
             };
             [delivery, metadata(peer)]

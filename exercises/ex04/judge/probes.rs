@@ -9,7 +9,7 @@ use proptest::{collection::vec, prelude::*};
 use crate::judge::progress::some_effect;
 use crate::judge::scenario_builder::play;
 use crate::judge::scenarios::probes as scenarios;
-use crate::judge::{alive, introduced, known, news, peer};
+use crate::judge::{P1, P2, P3, alive, introduced, known, news, peer};
 
 /// R9: a `Ping` is answered at its source address with an `Ack` that has the same `seq`.
 pub fn a_ping_is_acknowledged(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -69,7 +69,7 @@ pub fn every_member_is_probed_within_2n_ticks(property: &mut PropertyRunner<Scri
 pub fn tick_probes_a_live_member_and_sets_its_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (3..8_u16, 0..6_u16, 1..6_u16).prop_map(|(peers, before, gone)| {
         let gone = (2..=peers).take(usize::from(gone));
-        let heard = alive([1])
+        let heard = alive([P1])
             .into_iter()
             .chain(gone.map(|peer| news(peer, State::Dead, 0)));
         let begin = vec![sync(alive(1..=peers)), pass(before), sync(heard.collect())];
@@ -147,7 +147,7 @@ fn introduces_p1(case: &Case<'_, Script>) -> bool {
 
 /// R11: a member that answers every probe is never suspected.
 pub fn responsive_member_is_never_suspected(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..8_u16).prop_map(|peers| watched(peers, 1, Answers::Always, 3 * peers + 6));
+    let script = (1..8_u16).prop_map(|peers| watched(peers, P1, Answers::Always, 3 * peers + 6));
     let verdict = property.cases(12).forall(script, |case| {
         for (at, _, seen) in case.steps() {
             if let Response::members(members) = seen
@@ -228,9 +228,9 @@ pub fn suspect_becomes_dead_after_the_suspicion_timeout(property: &mut PropertyR
             ..Config::default()
         };
         let queries = (0..suspicion * 5 + 2).flat_map(|_| [pass(1), members()]);
-        let accused = gossip(1, vec![news(1, State::Suspect, 0)]);
+        let accused = gossip(P1, vec![news(P1, State::Suspect, 0)]);
         // The statement does not say whether an `Ack` lifts a suspicion, so the peer never answers.
-        let silent = behave(1, Answers::Never);
+        let silent = behave(P1, Answers::Never);
         [
             vec![configure(config), sync(alive(1..=peers)), silent, accused, members()],
             queries.collect(),
@@ -250,12 +250,12 @@ pub fn suspect_becomes_dead_after_the_suspicion_timeout(property: &mut PropertyR
                     (Step::configure { config }, _) => suspicion = u64::from(config.suspicion),
                     (Step::sync { news }, _) => members_known = 1 + news.len() as u64,
                     (Step::gossip { news, .. }, _) => {
-                        accused = *news == [crate::judge::news(1, State::Suspect, 0)];
+                        accused = *news == [crate::judge::news(P1, State::Suspect, 0)];
                         rounds = 0;
                     }
                     (Step::pass { rounds: more }, _) => rounds += u64::from(*more),
                     (_, Response::members(members)) if accused => {
-                        let state = known(members, 1).map(|(state, _)| state);
+                        let state = known(members, P1).map(|(state, _)| state);
                         let log = u64::from(members_known.next_power_of_two().trailing_zeros());
                         // One interval of tolerance allows for counting time in ticks.
                         if rounds < suspicion && state != Some(State::Suspect) {
@@ -286,9 +286,9 @@ pub fn suspect_becomes_dead_after_the_suspicion_timeout(property: &mut PropertyR
 /// Helper: checks that duplicates do not extend a suspicion. Their effect on a dead member is
 /// unspecified, so the member only has to be `Dead` at some point.
 fn check_repeated_suspicion(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rounds = (0..8).flat_map(|_| [gossip(1, vec![news(2, State::Suspect, 0)]), pass(1), members()]);
-    let script = [vec![sync(alive(1..=2)), behave(2, Answers::Never)], rounds.collect()].concat();
-    property.every(shrink::never([&script]), |case| match first(case, 2, State::Dead) {
+    let rounds = (0..8).flat_map(|_| [gossip(P1, vec![news(P2, State::Suspect, 0)]), pass(1), members()]);
+    let script = [vec![sync(alive(1..=2)), behave(P2, Answers::Never)], rounds.collect()].concat();
+    property.every(shrink::never([&script]), |case| match first(case, P2, State::Dead) {
         Some(_) => Ok(()),
         None => Err(Violation::new(
             script.len() - 1,
@@ -308,8 +308,8 @@ pub fn refutation_cancels_the_suspicion_timeout(property: &mut PropertyRunner<Sc
         let start = vec![
             configure(config),
             sync(alive(1..=peers)),
-            gossip(1, vec![news(1, State::Suspect, 0)]),
-            gossip(1, vec![news(1, State::Alive, 1)]),
+            gossip(P1, vec![news(P1, State::Suspect, 0)]),
+            gossip(P1, vec![news(P1, State::Alive, 1)]),
         ];
         let queries = (0..suspicion * 4 + 4).flat_map(|_| [pass(1), members()]);
         [start, queries.collect()].concat()
@@ -329,7 +329,7 @@ pub fn refutation_cancels_the_suspicion_timeout(property: &mut PropertyRunner<Sc
                 }
                 if let Response::members(members) = seen
                     && refuted
-                    && known(members, 1) != Some((State::Alive, 1))
+                    && known(members, P1) != Some((State::Alive, 1))
                 {
                     return Err(Violation::new(at, "a list with p1 Alive 1", format!("{members:?}")));
                 }
@@ -349,7 +349,7 @@ pub fn probe_timeout_triggers_indirect_probes(property: &mut PropertyRunner<Scri
         };
         let outs = (0..3 * peers).map(|_| pass(1));
         [
-            vec![configure(config), sync(alive(1..=peers)), behave(1, Answers::ToOthers)],
+            vec![configure(config), sync(alive(1..=peers)), behave(P1, Answers::ToOthers)],
             outs.collect(),
         ]
         .concat()
@@ -370,7 +370,7 @@ pub fn probe_timeout_triggers_indirect_probes(property: &mut PropertyRunner<Scri
                     (Step::sync { news }, _) => peers = news.len(),
                     (_, Response::pass(outputs)) => {
                         let helpers = outputs.iter().filter_map(|output| match output {
-                            Action::PingReq(helper, 1) => Some(*helper),
+                            Action::PingReq(helper, P1) => Some(*helper),
                             _ => None,
                         });
                         let mut helpers: Vec<Peer> = helpers.collect();
@@ -409,7 +409,7 @@ pub fn probe_timeout_triggers_indirect_probes(property: &mut PropertyRunner<Scri
 
 /// R12: a member that answers indirect probes is not suspected.
 pub fn indirect_ack_prevents_suspicion(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (2..7_u16).prop_map(|peers| watched(peers, 1, Answers::ToOthers, 3 * peers + 12));
+    let script = (2..7_u16).prop_map(|peers| watched(peers, P1, Answers::ToOthers, 3 * peers + 12));
     let verdict = property.cases(12).forall(script, |case| {
         let Some((faulty, Answers::ToOthers)) = faulty(case) else {
             return Ok(());
@@ -434,7 +434,7 @@ pub fn indirect_ack_prevents_suspicion(property: &mut PropertyRunner<Script>) ->
 /// R14: a `PingReq` causes a `Ping`, whose `Ack` is relayed with the `seq` of the request.
 pub fn ping_req_pings_the_target_and_relays_its_ack(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (any::<u64>(), any::<u64>()).prop_map(|(first, second)| {
-        let asks = [ping_req(1, 2, first, true), ping_req(3, 2, second, true)];
+        let asks = [ping_req(P1, P2, first, true), ping_req(P3, P2, second, true)];
         [vec![sync(alive(1..4))], asks.to_vec()].concat()
     });
     property
@@ -505,7 +505,7 @@ pub fn concurrent_ping_reqs_each_get_their_own_ack(property: &mut PropertyRunner
 
 /// R14: no `Ack` is relayed unless the target responds.
 pub fn ping_req_gets_no_ack_if_the_target_is_unresponsive(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = any::<u64>().prop_map(|seq| vec![sync(alive(1..4)), ping_req(1, 2, seq, false), pass(4)]);
+    let script = any::<u64>().prop_map(|seq| vec![sync(alive(1..4)), ping_req(P1, P2, seq, false), pass(4)]);
     let verdict = property.cases(8).forall(script, |case| {
         for (at, _, seen) in case.steps() {
             if let Response::ping_req(outputs) = seen
@@ -523,7 +523,7 @@ pub fn ping_req_gets_no_ack_if_the_target_is_unresponsive(property: &mut Propert
     property
         .require_progress(
             verdict,
-            some_effect(&[sync(alive(1..4)), ping_req(1, 2, 1, false), pass(1)]),
+            some_effect(&[sync(alive(1..4)), ping_req(P1, P2, 1, false), pass(1)]),
         )
         .and_then(|| play(property, scenarios::unanswered_relays()))
 }

@@ -10,7 +10,10 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use crate::judge::records::check_records;
 use crate::judge::scenario_builder::{Scenario, actions, play};
 use crate::judge::scenarios::{precedence, probes};
-use crate::judge::{alive, gossiped, known, news};
+use crate::judge::{LIKE_A_TIMER, P1, P2, P10, WITH_PUNCTUATION, WITH_UNDERSCORES, alive, gossiped, known, news};
+
+/// More members than a table of 1000 or 1024 holds.
+const LARGE_CLUSTER: Peer = 1100;
 
 fn any_state() -> impl Strategy<Value = State> {
     select(vec![Alive, Alive, Suspect, Suspect, Dead, Left])
@@ -47,12 +50,13 @@ pub fn stale_updates_never_replace_newer_ones(property: &mut PropertyRunner<Scri
         };
         [step, stored(peer)]
     });
-    let script = vec(event, 2..14).prop_map(|events| [vec![sync(alive([1, 2]))], events.concat()].concat());
+    let script = vec(event, 2..14).prop_map(|events| [vec![sync(alive([P1, P2]))], events.concat()].concat());
     let fixed = scripts_of([
         precedence::equal_incarnations(),
         precedence::older_updates(),
         precedence::revivals(),
         precedence::newer_updates(),
+        vec![Scenario::new(LARGE_CLUSTER)],
     ]);
     property
         .cases(128)
@@ -79,7 +83,7 @@ fn peer_histories() -> impl Strategy<Value = Vec<Step>> {
             let incarnation = incarnations.entry(peer).or_default();
             *incarnation += u64::from(is_new && state == Alive);
             script.extend(answers.map(|answers| behave(peer, answers)));
-            script.extend([gossip(1, vec![news(peer, state, *incarnation)]), stored(peer)]);
+            script.extend([gossip(P1, vec![news(peer, state, *incarnation)]), stored(peer)]);
             script.extend((0..rounds).flat_map(|_| [pass(1), members()]));
         }
         script
@@ -96,7 +100,7 @@ pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunne
         probes::suspicions(),
     ]);
     // Without a working relay, others would suspect a member that only they cannot reach.
-    let relay = Scenario::new(3).emits(ping_req(1, 2, 77, true), [Action::Ack(1, 77, 2)]);
+    let relay = Scenario::new(3).emits(ping_req(P1, P2, 77, true), [Action::Ack(P1, 77, P2)]);
     property
         .cases(96)
         .forall(peer_histories(), check_records)
@@ -104,10 +108,11 @@ pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunne
         .and_then(|| play(property, vec![relay]))
 }
 
-/// Over four times the bound of R18 for the clusters of the next check.
+/// At least twice the bound of R18 for the clusters of the next check.
 const PATIENT_ROUNDS: u16 = 112;
 
-/// R12, R13: a member that stops answering ends up `Dead`, also after an earlier failure.
+/// R12, R13: a member that stops answering ends up `Dead`, whoever suspected it first, also after
+/// an earlier failure or together with others.
 pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRunner<Script>) -> Verdict {
     let dies = |scenario: Scenario, peer: Peer| {
         scenario.then([behave(peer, Answers::Never), pass(PATIENT_ROUNDS)]).expect(
@@ -116,14 +121,27 @@ pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRu
             move |response| matches!(response, Response::members(all) if matches!(known(all, peer), Some((Dead, _)))),
         )
     };
-    let returned = |scenario: Scenario| scenario.then([gossip(1, vec![news(2, Alive, 7)])]);
+    let returned = |scenario: Scenario| scenario.then([gossip(P1, vec![news(P2, Alive, 7)])]);
+    let suspected = |incarnation| gossip(P1, vec![news(P2, Suspect, incarnation)]);
+    let outage = (2..=6).map(|peer| behave(peer, Answers::Never));
     let mut scenarios = vec![
-        dies(Scenario::new(1), 1),
-        dies(returned(dies(Scenario::new(2), 2)), 2),
-        dies(Scenario::new(2).then([behave(2, Answers::ToOthers), pass(8)]), 2),
-        dies(Scenario::new(2).then([behave(1, Answers::Never)]), 2),
+        dies(Scenario::new(1), P1),
+        dies(returned(dies(Scenario::new(2), P2)), P2),
+        dies(Scenario::new(2).then([behave(P2, Answers::ToOthers), pass(8)]), P2),
+        dies(Scenario::new(2).then([behave(P1, Answers::Never)]), P2),
+        dies(Scenario::new(2).then([suspected(0)]), P2),
+        dies(Scenario::new(2).then([suspected(0), suspected(1)]), P2),
+        dies(returned(Scenario::new(2).then([suspected(0), pass(1)])), P2),
+        dies(
+            Scenario::new(1).then([pass(3), sync_request(P2), sync(alive([P2]))]),
+            P2,
+        ),
+        (2..=6).fold(Scenario::new(6).then(outage), dies),
     ];
-    scenarios.extend([10, 2001, 2002, 2003].map(|peer| dies(Scenario::new(1).then([sync(alive([peer]))]), peer)));
+    scenarios.extend(
+        [P10, WITH_UNDERSCORES, WITH_PUNCTUATION, LIKE_A_TIMER]
+            .map(|peer| dies(Scenario::new(1).then([sync(alive([peer]))]), peer)),
+    );
     play(property, scenarios)
 }
 
@@ -131,18 +149,19 @@ pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRu
 /// accusation, and above that of its older metadata. It never gossips outdated metadata of its own.
 pub fn refutations_and_metadata_updates_raise_the_incarnation(property: &mut PropertyRunner<Script>) -> Verdict {
     let incarnation = select(vec![0, 1, 2, 3, 900, 1 << 40]);
-    let accusation =
-        (select(vec![Suspect, Dead]), incarnation, any::<bool>()).prop_map(|(state, incarnation, is_sync)| {
-            let updates = vec![news(SELF, state, incarnation)];
-            if is_sync { sync(updates) } else { gossip(1, updates) }
-        });
+    let accusation = (select(vec![Suspect, Dead]), incarnation);
+    let accusation = accusation.prop_map(|(state, incarnation)| news(SELF, state, incarnation));
+    // An update that loses, or that has been refuted, must not end the handling of its message.
+    let update = prop_oneof![3 => accusation, 1 => Just(news(P1, Alive, 0))];
+    let accusation = (vec(update, 1..4), any::<bool>())
+        .prop_map(|(updates, is_sync)| if is_sync { sync(updates) } else { gossip(P1, updates) });
     let step = prop_oneof![
         4 => accusation,
         3 => (0..2_u16, 0..9_u16).prop_map(|(key, value)| update_metadata(key, value)),
-        1 => Just(gossip(1, alive([SELF]))),
+        1 => Just(gossip(P1, alive([SELF]))),
         1 => Just(pass(1)),
     ];
-    let script = vec(step, 1..8).prop_map(|steps| [vec![sync(alive([1, 2]))], steps].concat());
+    let script = vec(step, 1..8).prop_map(|steps| [vec![sync(alive([P1, P2]))], steps].concat());
     property
         .cases(96)
         .forall(with_suffix(script, &[pass(3), last_sent(SELF)]), check_own_updates)
@@ -153,7 +172,7 @@ fn check_own_updates(case: &Case<'_, Script>) -> Result<(), Violation> {
     if case
         .steps()
         .next()
-        .is_none_or(|(_, step, _)| *step != sync(alive([1, 2])))
+        .is_none_or(|(_, step, _)| *step != sync(alive([P1, P2])))
     {
         return Ok(());
     }

@@ -7,11 +7,11 @@ pub mod probes;
 
 use ex04_protocol::{Action, Peer, Record, State, Step, Update, steps};
 
-use crate::judge::news;
+use crate::judge::{P1, news};
 
 /// Returns the step in which p1 gossips one update.
 fn report(peer: Peer, state: State, incarnation: u64) -> Step {
-    steps::gossip(1, vec![news(peer, state, incarnation)])
+    steps::gossip(P1, vec![news(peer, state, incarnation)])
 }
 
 /// Builds a full record. `metadata` must be sorted.

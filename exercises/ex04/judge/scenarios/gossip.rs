@@ -8,7 +8,7 @@ use ex04_protocol::{Action, Answers, Response, SELF, Update};
 
 use super::{record, report};
 use crate::judge::scenario_builder::{Scenario, actions};
-use crate::judge::{alive, news};
+use crate::judge::{P1, P2, P3, P4, P7, P9, alive, news};
 
 /// The member's own update counts towards the limit.
 pub fn full_queue() -> Vec<Scenario> {
@@ -27,13 +27,13 @@ pub fn full_queue() -> Vec<Scenario> {
 pub fn retransmissions() -> Vec<Scenario> {
     let mut all = Vec::new();
     for update in [
-        news(2, Alive, 2),
-        news(2, Suspect, 1),
-        news(2, Dead, 1),
-        news(2, Left, 1),
-        news(7, Alive, 0),
+        news(P2, Alive, 2),
+        news(P2, Suspect, 1),
+        news(P2, Dead, 1),
+        news(P2, Left, 1),
+        news(P7, Alive, 0),
     ] {
-        for step in [gossip(1, vec![update]), sync(vec![news(1, Alive, 0), update])] {
+        for step in [gossip(P1, vec![update]), sync(vec![news(P1, Alive, 0), update])] {
             let answers = if update.state == Suspect {
                 Answers::Never
             } else {
@@ -41,23 +41,23 @@ pub fn retransmissions() -> Vec<Scenario> {
             };
             let start = Scenario::with(5, |config| config.suspicion = 9).then([
                 pass(2),
-                report(2, Alive, 1),
+                report(P2, Alive, 1),
                 pass(2),
-                behave(2, answers),
+                behave(P2, answers),
                 step,
             ]);
             all.push(retransmits(start, update, 3));
         }
     }
-    let full = record(news(2, Alive, 1), 2, &[("a", "1"), ("b", "2")]);
+    let full = record(news(P2, Alive, 1), P2, &[("a", "1"), ("b", "2")]);
     all.push(
         Scenario::new(4)
             .then([gossip_record(full.clone()), pass(1)])
-            .returns(last_sent(2), Response::last_sent(Some(full))),
+            .returns(last_sent(P2), Response::last_sent(Some(full))),
     );
     all.push(
         Scenario::with(9, |config| config.fanout = 6)
-            .then([report(2, Alive, 1)])
+            .then([report(P2, Alive, 1)])
             .expect(pass(1), "a Gossip to 6 distinct members", |seen| {
                 let receivers = actions(seen).iter().filter_map(|output| match output {
                     Action::Gossip(to, _) => Some(to),
@@ -67,8 +67,8 @@ pub fn retransmissions() -> Vec<Scenario> {
             }),
     );
     all.push(retransmits(
-        Scenario::with(64, |config| config.piggyback = 256).then([report(9, Alive, 1)]),
-        news(9, Alive, 1),
+        Scenario::with(64, |config| config.piggyback = 256).then([report(P9, Alive, 1)]),
+        news(P9, Alive, 1),
         7,
     ));
     all
@@ -93,8 +93,8 @@ pub fn refutations() -> Vec<Scenario> {
 pub fn echoes() -> Vec<Scenario> {
     vec![
         Scenario::new(4)
-            .then([report(3, Dead, 0), report(4, Left, 0)])
-            .then((0..17).flat_map(|_| [gossip(1, vec![news(2, Alive, 1), news(SELF, Suspect, 0)]), pass(1)]))
+            .then([report(P3, Dead, 0), report(P4, Left, 0)])
+            .then((0..17).flat_map(|_| [gossip(P1, vec![news(P2, Alive, 1), news(SELF, Suspect, 0)]), pass(1)]))
             .never(
                 pass(2),
                 "no update is still sent after 17 ticks",
@@ -113,27 +113,27 @@ pub fn retentions() -> Vec<Scenario> {
     };
     let expires = |scenario: Scenario, gone, ticks: u16| {
         scenario
-            .then([gossip(1, vec![gone]), pass(ticks - 2)])
+            .then([gossip(P1, vec![gone]), pass(ticks - 2)])
             .lists(gone)
             .then([pass(4)])
-            .returns(members(), Response::members(alive([1])))
+            .returns(members(), Response::members(alive([P1])))
     };
     let mut all = Vec::from(
         [(50, 15), (1900, 9), (20_000_000, 260)]
-            .map(|(interval, ticks)| expires(start(interval, ticks), news(2, Dead, 0), ticks)),
+            .map(|(interval, ticks)| expires(start(interval, ticks), news(P2, Dead, 0), ticks)),
     );
     for state in [Dead, Left] {
-        let returned = || start(1000, 8).then([report(2, state, 0), pass(5), report(2, Alive, 1)]);
-        all.push(returned().then([pass(10)]).lists(news(2, Alive, 1)));
+        let returned = || start(1000, 8).then([report(P2, state, 0), pass(5), report(P2, Alive, 1)]);
+        all.push(returned().then([pass(10)]).lists(news(P2, Alive, 1)));
         all.push(
-            expires(returned(), news(2, state, 1), 8)
-                .then([report(2, Alive, 2)])
-                .emits(pass(6), [Action::Ping(2)])
-                .lists(news(2, Alive, 2)),
+            expires(returned(), news(P2, state, 1), 8)
+                .then([report(P2, Alive, 2)])
+                .emits(pass(6), [Action::Ping(P2)])
+                .lists(news(P2, Alive, 2)),
         );
         all.push(expires(
-            start(1000, 8).then([behave(2, Answers::Never), report(2, Suspect, 0), pass(6)]),
-            news(2, state, 0),
+            start(1000, 8).then([behave(P2, Answers::Never), report(P2, Suspect, 0), pass(6)]),
+            news(P2, state, 0),
             8,
         ));
     }
@@ -141,7 +141,7 @@ pub fn retentions() -> Vec<Scenario> {
         let deaths = (1..=peers).map(|peer| news(peer, Dead, 0)).collect();
         all.push(
             Scenario::with(peers, |config| config.retention = retention)
-                .then([gossip(1, deaths), pass(retention + 2)])
+                .then([gossip(P1, deaths), pass(retention + 2)])
                 .returns(members(), Response::members(vec![])),
         );
     }

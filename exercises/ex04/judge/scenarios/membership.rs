@@ -7,7 +7,7 @@ use judge::Violation;
 
 use super::{is_change, record, report};
 use crate::judge::scenario_builder::{Scenario, actions};
-use crate::judge::{alive, news};
+use crate::judge::{P1, P2, P3, P4, P5, P6, P8, P9, P10, alive, news};
 
 /// Many seeds, some of them known, and a second attempt.
 pub fn repeated_bootstrap() -> Vec<Scenario> {
@@ -16,16 +16,18 @@ pub fn repeated_bootstrap() -> Vec<Scenario> {
         ask(ask(Scenario::new(2))),
         Scenario::new(1)
             .then([bootstrap(vec![])])
-            .emits(pass(1), [Action::Ping(1)]),
+            .emits(pass(1), [Action::Ping(P1)]),
     ]
 }
 
 /// Members in every state, a large table, metadata, and a requester at a new address.
 pub fn full_syncs() -> Vec<Scenario> {
-    let mixed = vec![news(2, Suspect, 3), news(3, Dead, 4), news(4, Left, 1 << 40)];
+    let mixed = vec![news(P2, Suspect, 3), news(P3, Dead, 4), news(P4, Left, 1 << 40)];
     let answers = |scenario: Scenario, expected: Vec<Update>| {
-        scenario.check(receive(9, Request::Sync(1)), move |at, seen| {
-            let Some(Action::Sync(_, sent)) = actions(seen).iter().find(|output| matches!(output, Action::Sync(9, _)))
+        scenario.check(receive(P9, Request::Sync(P1)), move |at, seen| {
+            let Some(Action::Sync(_, sent)) = actions(seen)
+                .iter()
+                .find(|output| matches!(output, Action::Sync(P9, _)))
             else {
                 return Some(Violation::new(at, "a Sync to the address of p9", format!("{seen:?}")));
             };
@@ -37,16 +39,16 @@ pub fn full_syncs() -> Vec<Scenario> {
             ))
         })
     };
-    let full = record(news(2, Alive, 1), 8, &[("a", "1"), ("b", "")]);
+    let full = record(news(P2, Alive, 1), P8, &[("a", "1"), ("b", "")]);
     vec![
         answers(
-            Scenario::new(4).then([sync_request(1), gossip(1, mixed.clone())]),
+            Scenario::new(4).then([sync_request(P1), gossip(P1, mixed.clone())]),
             mixed,
         ),
-        answers(Scenario::new(2).then([report(1, Dead, 0)]), alive([SELF, 2])),
+        answers(Scenario::new(2).then([report(P1, Dead, 0)]), alive([SELF, 2])),
         Scenario::new(1)
-            .then([sync_record(full.clone()), sync_request(1)])
-            .returns(last_sent(2), Response::last_sent(Some(full))),
+            .then([sync_record(full.clone()), sync_request(P1)])
+            .returns(last_sent(P2), Response::last_sent(Some(full))),
         answers(Scenario::new(1025), alive(2..=1025)),
     ]
 }
@@ -56,16 +58,16 @@ pub fn requesters() -> Vec<Scenario> {
     let mut all = Vec::from(
         [(Alive, 5), (Suspect, 2), (Dead, 0), (Left, 3)].map(|(state, incarnation)| {
             Scenario::new(2)
-                .then([report(2, state, incarnation), sync_request(2)])
-                .lists(news(2, state, incarnation))
+                .then([report(P2, state, incarnation), sync_request(P2)])
+                .lists(news(P2, state, incarnation))
         }),
     );
-    let joined = record(news(10, Alive, 0), 1, &[]);
+    let joined = record(news(P10, Alive, 0), P1, &[]);
     all.push(
         Scenario::new(1)
-            .then([receive(1, Request::Sync(10))])
-            .returns(stored(10), Response::stored(Some(joined)))
-            .lists(news(1, Alive, 0)),
+            .then([receive(P1, Request::Sync(P10))])
+            .returns(stored(P10), Response::stored(Some(joined)))
+            .lists(news(P1, Alive, 0)),
     );
     all
 }
@@ -74,7 +76,7 @@ pub fn requesters() -> Vec<Scenario> {
 pub fn view_sizes() -> Vec<Scenario> {
     [2, 257]
         .map(|peers| {
-            Scenario::new(peers).then([report(2, Suspect, 0)]).expect(
+            Scenario::new(peers).then([report(P2, Suspect, 0)]).expect(
                 ex04_protocol::steps::alive(),
                 "cluster_size() == alive_members().len()",
                 |seen| matches!(seen, Response::alive((_, true))),
@@ -96,13 +98,13 @@ pub fn notifications() -> Vec<Scenario> {
         (Left, Alive, 3),
         (Alive, Dead, 3),
     ] {
-        repeated = repeated.emits(report(2, new, incarnation), [Action::Changed(2, old, new)]);
+        repeated = repeated.emits(report(P2, new, incarnation), [Action::Changed(P2, old, new)]);
     }
     let deaths = (2..=70).map(|peer| news(peer, Dead, 0)).collect();
     vec![
         repeated.never(pass(6), "no MembershipChange", is_change),
         Scenario::new(70).emits(
-            gossip(1, deaths),
+            gossip(P1, deaths),
             (2..=70).map(|peer| Action::Changed(peer, Alive, Dead)),
         ),
     ]
@@ -118,12 +120,12 @@ pub fn selections() -> Vec<Scenario> {
     };
     let mixed = || {
         Scenario::new(5).then([
-            report(2, Suspect, 0),
-            report(3, Dead, 0),
-            report(4, Left, 0),
-            report(5, Dead, 0),
-            report(5, Alive, 1),
-            report(6, Suspect, 0),
+            report(P2, Suspect, 0),
+            report(P3, Dead, 0),
+            report(P4, Left, 0),
+            report(P5, Dead, 0),
+            report(P5, Alive, 1),
+            report(P6, Suspect, 0),
         ])
     };
     vec![

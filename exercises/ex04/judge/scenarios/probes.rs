@@ -7,7 +7,9 @@ use judge::generators::long_lengths;
 
 use super::{is_change, report};
 use crate::judge::scenario_builder::Scenario;
-use crate::judge::{alive, news};
+use crate::judge::{
+    LIKE_A_TIMER, P1, P2, P3, P4, P5, P9, P10, UPPERCASE, WITH_PUNCTUATION, WITH_UNDERSCORES, alive, news,
+};
 
 /// Repeated pings with extreme numbers, from a member at a new address in every state.
 pub fn pings() -> Vec<Scenario> {
@@ -15,8 +17,8 @@ pub fn pings() -> Vec<Scenario> {
         .map(|state| {
             [u64::MAX, 7, 7, 0]
                 .into_iter()
-                .fold(Scenario::new(2).then([report(2, state, 0)]), |scenario, seq| {
-                    scenario.emits(receive(9, Request::Ping(2, seq)), [Action::Ack(9, seq, SELF)])
+                .fold(Scenario::new(2).then([report(P2, state, 0)]), |scenario, seq| {
+                    scenario.emits(receive(P9, Request::Ping(P2, seq)), [Action::Ack(P9, seq, SELF)])
                 })
         })
         .into()
@@ -28,14 +30,14 @@ pub fn probe_targets() -> Vec<Scenario> {
         Scenario::with(4, |config| config.suspicion = 30)
             .then([
                 pass(2),
-                behave(2, Answers::Never),
-                report(2, Suspect, 0),
-                report(3, Dead, 0),
-                report(4, Left, 0),
+                behave(P2, Answers::Never),
+                report(P2, Suspect, 0),
+                report(P3, Dead, 0),
+                report(P4, Left, 0),
                 pass(5),
-                report(3, Alive, 1),
-                report(4, Alive, 1),
-                sync_request(5),
+                report(P3, Alive, 1),
+                report(P4, Alive, 1),
+                sync_request(P5),
             ])
             .emits(pass(12), (1..=5).map(Action::Ping)),
         Scenario::with(66, |config| (config.fanout, config.piggyback) = (1, 66))
@@ -45,7 +47,7 @@ pub fn probe_targets() -> Vec<Scenario> {
 
 /// The name and delay of the timer.
 pub fn probe_timers() -> Vec<Scenario> {
-    [(1, 50), (2000, 1000), (2002, 400_500)]
+    [(P1, 50), (UPPERCASE, 1000), (WITH_PUNCTUATION, 400_500)]
         .map(|(peer, interval)| {
             Scenario::with(0, |config| config.interval = interval)
                 .then([sync(alive([peer])), pass(2), behave(peer, Answers::Never), tick()])
@@ -62,36 +64,36 @@ pub fn healthy_peers() -> Vec<Scenario> {
     vec![
         Scenario::new(1).never(pass(300), "p1 stays Alive", is_change),
         Scenario::new(1)
-            .then([pass(1), receive(9, Request::PingReq(9, 1, 2)), tick(), wait(1000)])
-            .lists(news(1, Alive, 0)),
+            .then([pass(1), receive(P9, Request::PingReq(P9, P1, 2)), tick(), wait(1000)])
+            .lists(news(P1, Alive, 0)),
     ]
 }
 
 /// Similar names, a second failure, and failures without working relays.
 pub fn failures() -> Vec<Scenario> {
     let mut all = Vec::new();
-    for peer in [10, 2000, 2001, 2002, 2003] {
+    for peer in [P10, UPPERCASE, WITH_UNDERSCORES, WITH_PUNCTUATION, LIKE_A_TIMER] {
         all.push(
             Scenario::new(1)
                 .then([sync(alive([peer])), pass(2), behave(peer, Answers::Never), pass(16)])
                 .lists(news(peer, Dead, 0))
-                .lists(news(1, Alive, 0)),
+                .lists(news(P1, Alive, 0)),
         );
     }
     all.push(
         Scenario::new(2)
-            .then([behave(2, Answers::Never), pass(16), report(2, Alive, 7), pass(16)])
-            .lists(news(2, Dead, 7)),
+            .then([behave(P2, Answers::Never), pass(16), report(P2, Alive, 7), pass(16)])
+            .lists(news(P2, Dead, 7)),
     );
     all.push(
         Scenario::new(2)
             .then([
-                behave(2, Answers::ToOthers),
+                behave(P2, Answers::ToOthers),
                 pass(8),
-                behave(2, Answers::Never),
+                behave(P2, Answers::Never),
                 pass(16),
             ])
-            .lists(news(2, Dead, 0)),
+            .lists(news(P2, Dead, 0)),
     );
     all.push(
         Scenario::new(3)
@@ -111,47 +113,47 @@ pub fn suspicions() -> Vec<Scenario> {
     let suspected = |interval, suspicion| {
         Scenario::with(2, |config| (config.interval, config.suspicion) = (interval, suspicion)).then([
             pass(10),
-            behave(2, Answers::Never),
-            report(2, Suspect, 0),
+            behave(P2, Answers::Never),
+            report(P2, Suspect, 0),
         ])
     };
     let mut all = Vec::from([(50, 4), (1900, 8), (100_000, 70)].map(|(interval, ticks)| {
         suspected(interval, ticks)
             .then([pass(ticks - 1)])
-            .lists(news(2, Suspect, 0))
+            .lists(news(P2, Suspect, 0))
             .then([pass(2 * ticks + 3)])
-            .lists(news(2, Dead, 0))
+            .lists(news(P2, Dead, 0))
     }));
     all.push(
         suspected(1000, 8)
-            .then([pass(5), report(2, Alive, 1), report(2, Suspect, 1), pass(7)])
-            .lists(news(2, Suspect, 1))
+            .then([pass(5), report(P2, Alive, 1), report(P2, Suspect, 1), pass(7)])
+            .lists(news(P2, Suspect, 1))
             .then([pass(19)])
-            .lists(news(2, Dead, 1)),
+            .lists(news(P2, Dead, 1)),
     );
     all.push(
         suspected(1000, 3)
-            .then([pass(1), report(2, Suspect, 1), pass(11)])
-            .lists(news(2, Dead, 1)),
+            .then([pass(1), report(P2, Suspect, 1), pass(11)])
+            .lists(news(P2, Dead, 1)),
     );
     all.push(
         suspected(1000, 3)
-            .then([pass(1), report(2, Left, 0), pass(11)])
-            .lists(news(2, Left, 0)),
+            .then([pass(1), report(P2, Left, 0), pass(11)])
+            .lists(news(P2, Left, 0)),
     );
     all.push(
         suspected(1000, 3)
-            .then([behave(3, Answers::Never), report(3, Suspect, 5), pass(2)])
-            .lists(news(3, Suspect, 5))
+            .then([behave(P3, Answers::Never), report(P3, Suspect, 5), pass(2)])
+            .lists(news(P3, Suspect, 5))
             .then([pass(9)])
-            .lists(news(3, Dead, 5)),
+            .lists(news(P3, Dead, 5)),
     );
     let many = |state| (2..=40).map(|peer| news(peer, state, 0)).collect::<Vec<_>>();
     all.push(
         Scenario::with(40, |config| config.suspicion = 1)
             .then((2..=40).map(|peer| behave(peer, Answers::Never)))
-            .then([gossip(1, many(Suspect)), pass(9)])
-            .returns(members(), Response::members([alive([1]), many(Dead)].concat())),
+            .then([gossip(P1, many(Suspect)), pass(9)])
+            .returns(members(), Response::members([alive([P1]), many(Dead)].concat())),
     );
     all
 }
@@ -160,8 +162,8 @@ pub fn suspicions() -> Vec<Scenario> {
 pub fn late_refutation() -> Vec<Scenario> {
     vec![
         Scenario::with(2, |config| config.suspicion = 5)
-            .then([pass(2), report(2, Suspect, 0), pass(3), report(2, Alive, 1), pass(16)])
-            .lists(news(2, Alive, 1)),
+            .then([pass(2), report(P2, Suspect, 0), pass(3), report(P2, Alive, 1), pass(16)])
+            .lists(news(P2, Alive, 1)),
     ]
 }
 
@@ -175,20 +177,20 @@ pub fn timeouts() -> Vec<Scenario> {
     };
     let mut all = Vec::from([Answers::WithWrongSeq, Answers::WithWrongName].map(|answers| {
         Scenario::new(2)
-            .then([pass(4), behave(1, answers)])
-            .emits(pass(6), [Action::PingReq(2, 1)])
+            .then([pass(4), behave(P1, answers)])
+            .emits(pass(6), [Action::PingReq(P2, P1)])
     }));
     all.push(
         Scenario::with(10, |config| config.indirect = 9)
-            .then([behave(1, Answers::ToOthers)])
-            .emits(pass(22), (2..=10).map(|peer| Action::PingReq(peer, 1))),
+            .then([behave(P1, Answers::ToOthers)])
+            .emits(pass(22), (2..=10).map(|peer| Action::PingReq(peer, P1))),
     );
     all.push(
         Scenario::new(3).never(pass(8), "no PingReq, because all answer", |output| {
             matches!(output, Action::PingReq(..))
         }),
     );
-    all.push(silent(1).then([wait(200)]).lists(news(1, Suspect, 0)));
+    all.push(silent(1).then([wait(200)]).lists(news(P1, Suspect, 0)));
     all.push(
         silent(4)
             .never(wait(399), "no suspicion before two probe_timeouts of 200 ms", is_change)
@@ -205,7 +207,7 @@ pub fn indirect_answers() -> Vec<Scenario> {
     [2, 3, 5]
         .map(|peers| {
             Scenario::new(peers)
-                .then([pass(1), behave(1, Answers::ToOthers)])
+                .then([pass(1), behave(P1, Answers::ToOthers)])
                 .never(pass(24), "p1 stays Alive", is_change)
         })
         .into()
@@ -216,11 +218,11 @@ pub fn relays() -> Vec<Scenario> {
     [(Alive, 1, 9), (Suspect, 1, 9), (Alive, 2, 2)]
         .map(|(state, peers, from)| {
             [0, 2, 2].into_iter().fold(
-                Scenario::with(peers, |config| config.suspicion = 9).then([pass(7), report(1, state, 0)]),
+                Scenario::with(peers, |config| config.suspicion = 9).then([pass(7), report(P1, state, 0)]),
                 |scenario, seq| {
                     scenario
-                        .emits(receive(9, Request::PingReq(from, 1, seq)), [Action::Ping(1)])
-                        .emits(tick(), [Action::Ack(9, seq, 1)])
+                        .emits(receive(P9, Request::PingReq(from, P1, seq)), [Action::Ping(P1)])
+                        .emits(tick(), [Action::Ack(P9, seq, P1)])
                         .then([wait(1000)])
                 },
             )
@@ -251,8 +253,8 @@ pub fn unanswered_relays() -> Vec<Scenario> {
         .map(|answers| {
             let is_ack = |output: &Action| matches!(output, Action::Ack(..));
             Scenario::new(3)
-                .then([pass(3), ping_req(1, 2, 4, true), behave(2, answers)])
-                .never(receive(1, Request::PingReq(1, 2, 5)), "no Ack", is_ack)
+                .then([pass(3), ping_req(P1, P2, 4, true), behave(P2, answers)])
+                .never(receive(P1, Request::PingReq(P1, P2, 5)), "no Ack", is_ack)
                 .never(pass(8), "no Ack, because p2 has not responded", is_ack)
         })
         .into()
