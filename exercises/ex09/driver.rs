@@ -449,6 +449,10 @@ impl Registry for Driver {
         leases::expire(self, keys)
     }
 
+    fn expire_former_lease(&mut self) -> Vec<String> {
+        leases::expire_former_lease(self)
+    }
+
     fn await_expiry(&mut self, key: String) -> [bool; 2] {
         leases::await_expiry(self, &key)
     }

@@ -39,6 +39,26 @@ judge::main!(crate::driver::Driver);
 /// Generated scripts per check. Fixed scripts cover the cases that generation rarely reaches.
 const CASES: u32 = 64;
 
+// The slots of leases and watches in fixed scripts, named as in reports.
+const L0: Slot = 0;
+const L1: Slot = 1;
+const L2: Slot = 2;
+const L3: Slot = 3;
+const W0: Slot = 0;
+const W1: Slot = 1;
+const W2: Slot = 2;
+const W3: Slot = 3;
+
+/// The duration of a lease that outlasts its script, in hours.
+const ONE_HOUR: u8 = 1;
+
+/// More keys than one byte can count.
+const PAST_U8: u16 = 260;
+/// More keys than a table of 1024 holds.
+const MANY_KEYS: u16 = 1025;
+/// More commits than the default `event_buffer_size`.
+const MANY_COMMITS: u16 = 1100;
+
 /// Few keys, so that operations collide, and similar ones, so that prefixes matter.
 const KEYS: [&str; 6] = ["/a", "/a/", "/a/b", "/a/b/c", "/a0", "/b"];
 /// Prefixes of several of [`KEYS`], and one that matches none.
@@ -132,6 +152,9 @@ fn timers_work(case: &Case<'_, Script>) -> Result<(), Violation> {
             ),
             Response::expire(keys) if !keys.is_empty() => {
                 Violation::new(at, "the keys are stored and then expire", format!("{keys:?} did not"))
+            }
+            Response::expire_former_lease(lost) if !lost.is_empty() => {
+                Violation::new(at, "none, because no key still has that lease", format!("{lost:?}"))
             }
             Response::expire_watched(keys) if !keys.is_empty() => {
                 Violation::new(at, "a Delete for each key", format!("none for {keys:?}"))

@@ -423,6 +423,8 @@ runner::protocol! {
         fn expire_service() -> bool => "/* register a service with a Ttl check of 50 ms; does it disappear once its lease has expired? */";
         /// Returns the keys that outlive their short lease, in a new registry.
         fn expire(keys: Vec<String>) -> Vec<String> => "/* min_lease_ttl_secs: 0 */ let lease = registry.lease_grant(Duration::from_millis(50)).await?; /* put {keys:?}, wait; which keys remain? */";
+        /// Returns the keys that expire with a lease that is no longer theirs, in a new registry.
+        fn expire_former_lease() -> Vec<String> => "/* min_lease_ttl_secs: 0; put three keys on a 50 ms lease; put \"/permanent\" again without a lease, \"/moved\" with a long one, and \"/recreated\" after a delete; wait for the expiry; which keys are gone? */";
         /// Returns the expired keys for which a watch received no `Delete`.
         fn expire_watched(keys: Vec<String>) -> Vec<String> => "/* min_lease_ttl_secs: 0 */ let lease = registry.lease_grant(Duration::from_millis(50)).await?; /* watch \"/\", put {keys:?}, wait; which keys had no Delete? */";
         /// Returns whether an idle registry delivers the expiry of each of two successive leases.

@@ -119,6 +119,34 @@ pub(super) fn expire(driver: &mut Driver, keys: Vec<String>) -> Vec<String> {
     write_and_wait(driver, keys)
 }
 
+pub(super) fn expire_former_lease(driver: &mut Driver) -> Vec<String> {
+    allow_short_leases(driver);
+    grant(driver, 1, 1);
+    let Some(former) = lease_for(driver, Duration::from_millis(50)) else {
+        return Vec::new();
+    };
+    for key in ["/permanent", "/moved", "/recreated"] {
+        let _ = put_on(driver, key, 1, former);
+    }
+
+    keys::delete(driver, "/recreated", false);
+    let rewritten = [
+        ("/permanent", keys::put(driver, "/permanent", 2)),
+        ("/moved", put_leased(driver, "/moved", 2, 1).is_ok()),
+        ("/recreated", keys::put(driver, "/recreated", 2)),
+    ];
+    // This lease is as short as the former one and was granted later, so it expires last.
+    write_and_wait(driver, vec!["/witness".to_owned()]);
+
+    let mut lost = Vec::new();
+    for (key, is_written) in rewritten {
+        if is_written && keys::exists(driver, key).is_err() {
+            lost.push(key.to_owned());
+        }
+    }
+    lost
+}
+
 pub(super) fn expire_watched(driver: &mut Driver, keys: Vec<String>) -> Vec<String> {
     allow_short_leases(driver);
     if watches::watch(driver, 0, "/", true).is_err() {

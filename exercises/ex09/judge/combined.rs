@@ -5,6 +5,7 @@ use ex09_protocol::{End, Order, Query, Response, Script, Wanted, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 
 use crate::judge::watches::matches_ignoring_event_order;
+use crate::judge::{L0, L1, MANY_COMMITS, ONE_HOUR, W0, W1, W2};
 
 /// R4, R6: `revision`, `prefix`, `limit`, `keys_only` and `sort_order` work together and return
 /// complete entries.
@@ -39,36 +40,36 @@ pub fn read_options_can_be_combined(property: &mut PropertyRunner<Script>) -> Ve
 pub fn watch_options_can_be_combined(property: &mut PropertyRunner<Script>) -> Verdict {
     let filtered = [Wanted::All, Wanted::Puts, Wanted::Deletes].map(|wanted| {
         vec![
-            grant(0, 1),
+            grant(L0, ONE_HOUR),
             rewrite("/a".into(), 2),
             write("/b".into(), 0),
             erase("/a".into()),
             rewrite("/a".into(), 2),
-            put_leased("/c".into(), 1, 0),
-            end(0),
+            put_leased("/c".into(), 1, L0),
+            end(L0),
             compact(3),
-            watch_prefix(1, "/".into()),
-            watch_with(0, "/".into(), 1, wanted),
+            watch_prefix(W1, "/".into()),
+            watch_with(W0, "/".into(), 1, wanted),
             write("/a".into(), 9),
             erase("/b".into()),
-            drain_entries(0),
-            drain(1),
+            drain_entries(W0),
+            drain(W1),
         ]
     });
     let one_commit = vec![
         fill("/a".into(), 130),
         erase_prefix("/".into()),
-        watch_prefix_from(0, "/".into(), 131),
-        drain(0),
+        watch_prefix_from(W0, "/".into(), 131),
+        drain(W0),
     ];
     let compacted = vec![
         write("/a".into(), 0),
-        watch_from(0, "/a".into(), 1),
+        watch_from(W0, "/a".into(), 1),
         rewrite("/a".into(), 2),
-        drain(0),
+        drain(W0),
         compact(2),
         branch(false, Vec::new(), vec![Put("/a".into(), 7)]),
-        drain(0),
+        drain(W0),
     ];
     let replays = [
         vec![
@@ -76,33 +77,33 @@ pub fn watch_options_can_be_combined(property: &mut PropertyRunner<Script>) -> V
             erase("/a".into()),
             write("/a".into(), 1),
             compact(2),
-            watch_from_compaction(0, "/a".into()),
-            drain(0),
+            watch_from_compaction(W0, "/a".into()),
+            drain(W0),
         ],
         vec![
             rewrite("/a".into(), 3),
             compact(2),
-            watch_from_compaction(0, "/a".into()),
-            drain(0),
+            watch_from_compaction(W0, "/a".into()),
+            drain(W0),
         ],
         // This history is longer than the buffer.
         vec![
             limit_buffer(16),
             write("/a".into(), 0),
-            rewrite("/b".into(), 1100),
-            watch_from(0, "/a".into(), 1),
-            drain(0),
+            rewrite("/b".into(), MANY_COMMITS),
+            watch_from(W0, "/a".into(), 1),
+            drain(W0),
         ],
     ];
     let cancelled = vec![
-        watch(0, "/a".into()),
-        watch(1, "/a".into()),
-        cancel(0),
-        watch(2, "/a".into()),
+        watch(W0, "/a".into()),
+        watch(W1, "/a".into()),
+        cancel(W0),
+        watch(W2, "/a".into()),
         put("/a".into(), 0),
-        cancel(1),
+        cancel(W1),
         put("/a".into(), 1),
-        drain(2),
+        drain(W2),
     ];
     property
         .every(
@@ -131,37 +132,37 @@ fn skips_no_event(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R10, R7: operations in a transaction treat leases and other options as the plain calls do,
 /// unless the transaction fails.
 pub fn transactions_can_attach_leases(property: &mut PropertyRunner<Script>) -> Verdict {
-    let attach = |keys: &[String]| commit(keys.iter().map(|key| PutLeased(key.clone(), 0)).collect());
+    let attach = |keys: &[String]| commit(keys.iter().map(|key| PutLeased(key.clone(), L0)).collect());
     let examples = [
         vec![
-            grant(0, 1),
+            grant(L0, ONE_HOUR),
             attach(&["/a".into(), "/b".into(), "/c".into()]),
             lease_of("/a".into()),
             commit(vec![Put("/a".into(), 1), Delete("/b".into())]),
             compact(2),
-            lease_keys(0),
-            revoke(0),
+            lease_keys(L0),
+            revoke(L0),
             attach(&["/d".into()]),
             list("/".into()),
         ],
         vec![
-            grant(0, 1),
+            grant(L0, ONE_HOUR),
             write("/a".into(), 0),
             commit(vec![
-                PutLeased("/a".into(), 0),
-                PutLeased("/b".into(), 1),
-                PutLeased("/c".into(), 0),
+                PutLeased("/a".into(), L0),
+                PutLeased("/b".into(), L1),
+                PutLeased("/c".into(), L0),
             ]),
-            lease_keys(0),
-            revoke(0),
+            lease_keys(L0),
+            revoke(L0),
             list("/".into()),
         ],
         vec![
-            grant(0, 1),
+            grant(L0, ONE_HOUR),
             attach(&["/a".into()]),
-            unknown_lease(1),
-            put_leased("/a".into(), 2, 1),
-            revoke(0),
+            unknown_lease(L1),
+            put_leased("/a".into(), 2, L1),
+            revoke(L0),
             get("/a".into()),
             get_at("/a".into(), 1),
             put("/a".into(), 0),
@@ -189,11 +190,11 @@ pub fn calls_that_change_nothing_are_not_commits(property: &mut PropertyRunner<S
     ];
     let examples = calls.map(|call| {
         vec![
-            watch_prefix(0, "/".into()),
+            watch_prefix(W0, "/".into()),
             write("/a".into(), 0),
             call,
             current_revision(),
-            drain(0),
+            drain(W0),
         ]
     });
     property.every(shrink::if_short(examples), matches_reference)

@@ -11,6 +11,7 @@ use runner::Protocol;
 use runner::schedule::Schedule;
 
 use crate::judge::safety::makes_progress;
+use crate::judge::{L0, ONE_HOUR, W0, W1};
 
 /// Writes `/x` and `/y`, then runs `before`, the race and `after`.
 fn racing(before: &[Step], (a, b): (Action, Action), after: &[Step]) -> Vec<Step> {
@@ -49,9 +50,9 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
         (DeleteAll, GetAll),
     ];
     let mut scripts = Vec::from(pairs.map(|pair| racing(&[], pair, &after)));
-    scripts.extend([PutLeased, TxnLeased].map(|put| racing(&[grant(0, 1)], (put, Revoke), &after)));
+    scripts.extend([PutLeased, TxnLeased].map(|put| racing(&[grant(L0, ONE_HOUR)], (put, Revoke), &after)));
     scripts.push(racing(
-        &[grant(0, 1), put_leased("/x".into(), 0, 0)],
+        &[grant(L0, ONE_HOUR), put_leased("/x".into(), 0, L0)],
         (Put(1), Revoke),
         &after,
     ));
@@ -84,17 +85,17 @@ pub fn one_of_two_concurrent_compare_and_swaps_succeeds(property: &mut PropertyR
     })
 }
 
-/// R8, R12: a watch delivers the commits of concurrent writers once each, in the order of
+/// R12, R8: a watch delivers the commits of concurrent writers once each, in the order of
 /// revisions, even if it is created during a commit.
 pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<Script>) -> Verdict {
-    let watching = [watch(0, "/x".into())];
-    let after = [revisions(), get("/x".into()), drain(0)];
+    let watching = [watch(W0, "/x".into())];
+    let after = [revisions(), get("/x".into()), drain(W0)];
     let mut scripts = Vec::from([Put(2), Delete, Swap(2)].map(|other| racing(&watching, (Put(1), other), &after)));
-    scripts.push(racing(&[], (Watch, Put(1)), &[drain(1)]));
-    scripts.push(racing(&[write("/x".into(), 1)], (Watch, Compact), &[drain(1)]));
+    scripts.push(racing(&[], (Watch, Put(1)), &[drain(W1)]));
+    scripts.push(racing(&[write("/x".into(), 1)], (Watch, Compact), &[drain(W1)]));
     property
         .every(
-            shrink::never([[watch(0, "/x".into()), write("/x".into(), 0), drain(0)]]),
+            shrink::never([[watch(W0, "/x".into()), write("/x".into(), 0), drain(W0)]]),
             makes_progress,
         )
         .and_then(|| property.atomic_by(scripts, outcome))

@@ -4,7 +4,7 @@ use ex09_protocol::{Order, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::{CASES, key, one_of_two, prefix, related_keys, script, value};
+use crate::judge::{CASES, MANY_KEYS, PAST_U8, key, one_of_two, prefix, related_keys, script, value};
 
 fn putting() -> impl Strategy<Value = Step> {
     (key(), value()).prop_map(|(key, value)| put(key, value))
@@ -56,12 +56,12 @@ pub fn deletions_are_counted_and_returned(property: &mut PropertyRunner<Script>)
         on_related_keys(delete_prefix),
         vec![
             rewrite("/a".into(), 2),
-            fill("/b".into(), 260),
+            fill("/b".into(), PAST_U8),
             delete_with_prev_kvs("".into()),
             delete_prefix("/".into()),
         ],
         vec![
-            fill("/a".into(), 1025),
+            fill("/a".into(), MANY_KEYS),
             delete_prefix("/a".into()),
             delete_prefix("/a".into()),
         ],
@@ -129,7 +129,7 @@ pub fn revisions_rise_with_each_commit(property: &mut PropertyRunner<Script>) ->
         erase("/a".into()),
         fill("/a".into(), 2),
         erase_prefix("/".into()),
-        rewrite("/a".into(), 260),
+        rewrite("/a".into(), PAST_U8),
         revisions(),
     ]];
     property
@@ -191,7 +191,7 @@ pub fn version_counts_the_puts_since_creation(property: &mut PropertyRunner<Scri
         2 => one_of_two().prop_map(version),
     ];
     let examples = [vec![
-        rewrite("/a".into(), 1025),
+        rewrite("/a".into(), MANY_KEYS),
         version("/a".into()),
         delete_prefix("/".into()),
         rewrite("/a".into(), 2),
@@ -203,11 +203,11 @@ pub fn version_counts_the_puts_since_creation(property: &mut PropertyRunner<Scri
         .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
-/// R2, R3: a key carries the revision of the commit that created it and of the last that wrote it.
+/// R3, R2: a key carries the revision of the commit that created it and of the last that wrote it.
 pub fn key_records_its_create_and_mod_revision(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![2 => committing(), 1 => key().prop_map(created), 1 => key().prop_map(modified)];
     let examples = [vec![
-        rewrite("/a".into(), 260),
+        rewrite("/a".into(), PAST_U8),
         created("/a".into()),
         modified("/a".into()),
         erase("/a".into()),
@@ -235,7 +235,7 @@ pub fn prefix_get_returns_exactly_the_matching_keys(property: &mut PropertyRunne
     let examples = [
         on_related_keys(list),
         vec![put("/a0".into(), 0), put("/a/é".into(), 0), list("/a/".into())],
-        vec![fill("/a".into(), 1025), count("/a".into()), list("".into())],
+        vec![fill("/a".into(), MANY_KEYS), count("/a".into()), list("".into())],
     ];
     property
         .cases(CASES)
@@ -259,7 +259,7 @@ pub fn prefix_get_applies_sort_order_and_limit(property: &mut PropertyRunner<Scr
                 .chain([sorted("".into(), order)])
                 .collect(),
             vec![
-                fill("/a".into(), 260),
+                fill("/a".into(), PAST_U8),
                 delete("/a0".into()),
                 delete("/a99".into()),
                 first("/a".into(), order, 1),

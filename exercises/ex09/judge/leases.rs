@@ -5,14 +5,14 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink,
 use proptest::prelude::*;
 
 use crate::judge::watches::matches_ignoring_event_order;
-use crate::judge::{CASES, key, one_of_two, script, slot, timers_work, value};
+use crate::judge::{CASES, L0, L1, MANY_KEYS, ONE_HOUR, W0, key, one_of_two, script, slot, timers_work, value};
 
 fn granting() -> impl Strategy<Value = Step> {
     (slot(), 1..9_u8).prop_map(|(l, hours)| grant(l, hours))
 }
 
 fn with_leases(steps: Vec<Step>) -> Vec<Step> {
-    (0..3).map(|l| grant(l, 1)).chain(steps).collect()
+    (0..3).map(|l| grant(l, ONE_HOUR)).chain(steps).collect()
 }
 
 fn attaching() -> impl Strategy<Value = Step> {
@@ -30,35 +30,35 @@ pub fn revoking_a_lease_deletes_its_keys(property: &mut PropertyRunner<Script>) 
     ];
     let examples = [
         vec![
-            put_leased("/a".into(), 0, 0),
-            put_leased("/a".into(), 0, 0),
-            put_leased("/a0".into(), 0, 0),
-            put_leased("/b".into(), 0, 0),
+            put_leased("/a".into(), 0, L0),
+            put_leased("/a".into(), 0, L0),
+            put_leased("/a0".into(), 0, L0),
+            put_leased("/b".into(), 0, L0),
             put("/a00".into(), 1),
             delete("/a".into()),
             delete_prefix("/b".into()),
             put("/a".into(), 1),
             put("/b".into(), 1),
-            end(0),
+            end(L0),
             list("/".into()),
         ],
         vec![
-            put_leased("/a".into(), 0, 0),
+            put_leased("/a".into(), 0, L0),
             delete("/a".into()),
-            put_leased("/b".into(), 0, 0),
-            revoke_during_put("/a".into(), 0),
+            put_leased("/b".into(), 0, L0),
+            revoke_during_put("/a".into(), L0),
             list("/".into()),
         ],
-        (0..1025)
-            .map(|n| put_leased(format!("/{n}"), 0, 0))
-            .chain([end(0), count("/".into())])
+        (0..MANY_KEYS)
+            .map(|n| put_leased(format!("/{n}"), 0, L0))
+            .chain([end(L0), count("/".into())])
             .collect(),
     ]
     .map(with_leases);
     property
         .cases(CASES)
         .forall(
-            with_suffix(script(steps, 24).prop_map(with_leases), &[end(0), list("/".into())]),
+            with_suffix(script(steps, 24).prop_map(with_leases), &[end(L0), list("/".into())]),
             matches_reference,
         )
         .and_then(|| property.every(shrink::if_short(examples), matches_reference))
@@ -66,7 +66,7 @@ pub fn revoking_a_lease_deletes_its_keys(property: &mut PropertyRunner<Script>) 
 
 /// R10: each `put` replaces the key's lease; without a lease the key becomes permanent.
 pub fn a_put_sets_the_lease_of_its_key(property: &mut PropertyRunner<Script>) -> Verdict {
-    let beginning = [grant(0, 1), grant(1, 1)];
+    let beginning = [grant(L0, ONE_HOUR), grant(L1, ONE_HOUR)];
     let steps = prop_oneof![
         3 => (one_of_two(), value(), 0..2_u8).prop_map(|(key, value, l)| put_leased(key, value, l)),
         2 => (one_of_two(), value()).prop_map(|(key, value)| put(key, value)),
@@ -74,14 +74,14 @@ pub fn a_put_sets_the_lease_of_its_key(property: &mut PropertyRunner<Script>) ->
         1 => (0..2_u8).prop_map(end),
         1 => one_of_two().prop_map(get),
     ];
-    let examples = [put("/a".into(), 0), put_leased("/a".into(), 0, 1)].map(|again| {
+    let examples = [put("/a".into(), 0), put_leased("/a".into(), 0, L1)].map(|again| {
         with_leases(vec![
-            put_leased("/a".into(), 0, 0),
+            put_leased("/a".into(), 0, L0),
             again,
             lease_of("/a".into()),
-            end(0),
+            end(L0),
             get("/a".into()),
-            end(1),
+            end(L1),
             get("/a".into()),
         ])
     });
@@ -97,8 +97,8 @@ pub fn a_put_sets_the_lease_of_its_key(property: &mut PropertyRunner<Script>) ->
 /// R10: `lease_info` lists each key that is attached to the lease once, and no other.
 pub fn lease_info_lists_the_attached_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let changes = [
-        put_leased("/a".into(), 0, 0),
-        put_leased("/a".into(), 0, 1),
+        put_leased("/a".into(), 0, L0),
+        put_leased("/a".into(), 0, L1),
         put("/a".into(), 0),
         put_if_changed("/a".into(), vec![0]),
         put_if_changed("/a".into(), vec![1]),
@@ -107,16 +107,16 @@ pub fn lease_info_lists_the_attached_keys(property: &mut PropertyRunner<Script>)
     ];
     let changed = changes.map(|change| {
         vec![
-            put_leased("/a".into(), 0, 0),
-            put_leased("/a0".into(), 0, 0),
+            put_leased("/a".into(), 0, L0),
+            put_leased("/a0".into(), 0, L0),
             change,
-            lease_keys(0),
-            lease_keys(1),
+            lease_keys(L0),
+            lease_keys(L1),
         ]
     });
-    let many = (0..1025)
-        .map(|n| put_leased(format!("/{n}"), 0, 0))
-        .chain([lease_keys(0)])
+    let many = (0..MANY_KEYS)
+        .map(|n| put_leased(format!("/{n}"), 0, L0))
+        .chain([lease_keys(L0)])
         .collect();
     property.every(
         shrink::if_short(changed.into_iter().chain([many]).map(with_leases)),
@@ -124,26 +124,26 @@ pub fn lease_info_lists_the_attached_keys(property: &mut PropertyRunner<Script>)
     )
 }
 
-/// R8, R10: watchers receive one `Delete` for each key of a revoked lease.
+/// R10, R8: watchers receive one `Delete` for each key of a revoked lease.
 pub fn revoking_a_lease_sends_delete_events(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => granting(),
         4 => attaching(),
-        1 => Just(watch_prefix(0, "/".to_owned())),
+        1 => Just(watch_prefix(W0, "/".to_owned())),
         2 => slot().prop_map(end),
-        1 => Just(drain(0)),
+        1 => Just(drain(W0)),
     ];
     let examples = [with_leases(vec![
-        watch(0, "/a".into()),
-        put_leased("/a".into(), 0, 0),
-        put_leased("/a".into(), 1, 0),
-        end(0),
-        drain(0),
+        watch(W0, "/a".into()),
+        put_leased("/a".into(), 0, L0),
+        put_leased("/a".into(), 1, L0),
+        end(L0),
+        drain(W0),
     ])];
     property
         .cases(CASES)
         .forall(
-            with_suffix(script(steps, 20).prop_map(with_leases), &[end(0), drain(0)]),
+            with_suffix(script(steps, 20).prop_map(with_leases), &[end(L0), drain(W0)]),
             matches_ignoring_event_order,
         )
         .and_then(|| property.every(shrink::if_short(examples), matches_reference))
@@ -159,18 +159,18 @@ pub fn unknown_leases_are_refused(property: &mut PropertyRunner<Script>) -> Verd
         1 => slot().prop_map(lease_keys),
         1 => slot().prop_map(keep_alive),
     ];
-    let examples = [revoke(0), unknown_lease(0)].map(|ending| {
+    let examples = [revoke(L0), unknown_lease(L0)].map(|ending| {
         vec![
             put("/a".into(), 0),
-            grant(0, 1),
+            grant(L0, ONE_HOUR),
             ending,
-            grant(1, 1),
-            keep_alive(0),
-            put_leased("/a".into(), 1, 0),
-            lease_keys(0),
-            revoke(0),
+            grant(L1, ONE_HOUR),
+            keep_alive(L0),
+            put_leased("/a".into(), 1, L0),
+            lease_keys(L0),
+            revoke(L0),
             get("/a".into()),
-            keep_alive(1),
+            keep_alive(L1),
         ]
     });
     property
@@ -180,15 +180,16 @@ pub fn unknown_leases_are_refused(property: &mut PropertyRunner<Script>) -> Verd
         .and_then(|| property.every(shrink::never([[use_expired_lease()]]), timers_work))
 }
 
-/// R10: the keys of an expired lease disappear.
+/// R10: the keys of an expired lease disappear, and keys that have left that lease stay.
 pub fn lease_expiry_deletes_its_keys(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(1).forall(
-        Just(vec!["/a".into(), "/a/b".into(), "/a".into(), "/b".into()]).prop_map(|keys| vec![expire(keys)]),
+    let keys = ["/a", "/a/b", "/a", "/b"].map(String::from);
+    property.every(
+        shrink::never([[expire(keys.into())], [expire_former_lease()]]),
         timers_work,
     )
 }
 
-/// R8, R10: watchers receive a `Delete` for each key of an expired lease.
+/// R10, R8: watchers receive a `Delete` for each key of an expired lease.
 pub fn lease_expiry_sends_delete_events(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(1).forall(
         Just(vec!["/a".into(), "/a/b".into(), "/a".into(), "/b".into()]).prop_map(|keys| vec![expire_watched(keys)]),
@@ -196,7 +197,7 @@ pub fn lease_expiry_sends_delete_events(property: &mut PropertyRunner<Script>) -
     )
 }
 
-/// R8, R10: watchers learn of an expiry even if nothing else calls the registry.
+/// R10, R8: watchers learn of an expiry even if nothing else calls the registry.
 pub fn lease_expiry_happens_without_further_calls(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(1)
@@ -213,19 +214,19 @@ pub fn keepalive_prevents_lease_expiry(property: &mut PropertyRunner<Script>) ->
 /// R10: the time left on a lease decreases, and only its `lease_keepalive` restores it.
 pub fn keepalive_restores_the_full_ttl(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = [
-        grant(0, 1),
-        grant(1, 200),
+        grant(L0, ONE_HOUR),
+        grant(L1, 200),
         sleep(),
-        put_leased("/a".into(), 0, 0),
-        keep_alive(1),
-        has_aged(0),
-        has_aged(0),
-        keep_alive(0),
+        put_leased("/a".into(), 0, L0),
+        keep_alive(L1),
+        has_aged(L0),
+        has_aged(L0),
+        keep_alive(L0),
         sleep(),
-        has_aged(0),
-        keep_alive(0),
-        keep_alive(0),
-        lease_keys(0),
+        has_aged(L0),
+        keep_alive(L0),
+        keep_alive(L0),
+        lease_keys(L0),
     ];
     property.every(shrink::never([&script]), matches_reference)
 }

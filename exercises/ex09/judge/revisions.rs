@@ -4,7 +4,7 @@ use ex09_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{CASES, key, moment, one_of_two, prefix, script, timers_work, value};
+use crate::judge::{CASES, MANY_COMMITS, key, moment, one_of_two, prefix, script, timers_work, value};
 
 /// Generates commits on two keys, so that each has several revisions.
 fn committing() -> impl Strategy<Value = Step> {
@@ -39,7 +39,7 @@ pub fn get_at_a_revision_returns_the_historical_value(property: &mut PropertyRun
             list_at("/".into(), 4),
         ],
         vec![
-            rewrite("/a".into(), 1100),
+            rewrite("/a".into(), MANY_COMMITS),
             get_at("/a".into(), 1),
             get_at("/a".into(), 300),
             get_at("/a".into(), 1099),
@@ -68,7 +68,7 @@ pub fn compacted_revisions_are_refused(property: &mut PropertyRunner<Script>) ->
             get_compacted("/a".into(), 3),
         ],
         vec![
-            fill("/a".into(), 1100),
+            fill("/a".into(), MANY_COMMITS),
             compact(1099),
             get_compacted("/a0".into(), 1097),
         ],

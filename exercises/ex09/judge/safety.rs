@@ -3,14 +3,17 @@
 
 use ex09_protocol::Operation::{self, Delete, GetPrefix, GetPrefixAt, Put, PutLeased};
 use ex09_protocol::{End, Moment, Relation, Response, Script, Step, Wanted, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, Hang, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 
 use crate::judge::keys::on_related_keys;
 use crate::judge::model::is_safe;
 use crate::judge::transactions::{comparison_examples, relation};
-use crate::judge::{CASES, key, moment, one_of_two, operations, prefix, related_keys, script, slot, value};
+use crate::judge::{
+    CASES, L0, L1, L2, MANY_COMMITS, MANY_KEYS, ONE_HOUR, PAST_U8, W0, W1, W2, key, moment, one_of_two, operations,
+    prefix, related_keys, script, slot, value,
+};
 
 /// The property that a script is safe and that none of its calls is refused.
 pub fn makes_progress(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -51,6 +54,17 @@ fn check(
         .and_then(|| property.every(shrink::if_short(examples), is_safe))
 }
 
+/// More commits than a history or a channel of 10,000 or 16,384 holds.
+const BURST: u16 = 17_000;
+
+/// Requires safety on a script with a [`BURST`]. A design that is too slow for it is not unsafe.
+fn check_burst(property: &mut PropertyRunner<Script>, script: &[Step]) -> Verdict {
+    match property.every(shrink::never([script]), is_safe) {
+        Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
+        other => other,
+    }
+}
+
 /// Generates operations of which one may be impossible: a write with a lease that has ended, or a
 /// read at a compacted revision.
 fn fallible_operations() -> impl Strategy<Value = Vec<Operation>> {
@@ -76,14 +90,14 @@ fn change() -> impl Strategy<Value = Step> {
         1 => (any::<bool>(), fallible_operations(), fallible_operations())
             .prop_map(|(holds, success, failure)| branch(holds, success, failure)),
         2 => (key(), value(), slot()).prop_map(|(key, value, l)| put_leased(key, value, l)),
-        1 => prop_oneof![2 => slot().prop_map(revoke), 1 => slot().prop_map(|l| grant(l, 1))],
+        1 => prop_oneof![2 => slot().prop_map(revoke), 1 => slot().prop_map(|l| grant(l, ONE_HOUR))],
         1 => moment().prop_map(compact_to),
     ]
     .boxed()
 }
 
 fn with_leases(script: Vec<Step>) -> Vec<Step> {
-    [vec![grant(0, 1), grant(1, 1)], script].concat()
+    [vec![grant(L0, ONE_HOUR), grant(L1, ONE_HOUR)], script].concat()
 }
 
 /// R1, R6, R7: a read returns the values of the last acknowledged writes, and a deletion removes
@@ -111,7 +125,7 @@ pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) 
     let mut examples = vec![
         on_related_keys(get),
         on_related_keys(list),
-        vec![fill("/a".into(), 1025), all(), delete_prefix("/a".into()), all()],
+        vec![fill("/a".into(), MANY_KEYS), all(), delete_prefix("/a".into()), all()],
     ];
     for write in [put_bytes, put_if_changed] {
         examples.push(
@@ -162,11 +176,18 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
             .collect()
     };
     let mut examples: Vec<Vec<Step>> = (1..=7).map(compacted).collect();
-    examples.push(vec![rewrite("/a".into(), 1100), at(1), at(300), at(1099), revisions()]);
+    examples.push(vec![
+        rewrite("/a".into(), MANY_COMMITS),
+        at(1),
+        at(300),
+        at(MANY_COMMITS - 1),
+        revisions(),
+    ]);
     examples.extend([false, true].map(|delete| vec![change_then_read_past("/a".into(), delete)]));
     let simple = [write("/a".into(), 1), write("/a".into(), 2), at(1)];
     let scripts = script(steps, 30).prop_map(with_leases);
     check(property, &simple, scripts, &[list("/".into()), revisions()], examples)
+        .and_then(|| check_burst(property, &[rewrite("/a".into(), BURST), at(1)]))
 }
 
 /// R7: a transaction runs the branch that its comparisons select, entirely or not at all.
@@ -205,9 +226,9 @@ pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRun
         Delete("/a0".into()),
         GetPrefix("/".into()),
     ];
-    let failing = [&mixed[..], &[PutLeased("/c".into(), 0), Put("/d".into(), 1)]].concat();
+    let failing = [&mixed[..], &[PutLeased("/c".into(), L0), Put("/d".into(), 1)]].concat();
     let too_old = [&mixed[..], &[GetPrefixAt("/a".into(), 1)]].concat();
-    let many = (0..260).map(|n| Put(format!("/{n}"), 0)).collect();
+    let many = (0..PAST_U8).map(|n| Put(format!("/{n}"), 0)).collect();
     for operations in [mixed, failing, too_old, many] {
         examples.extend([true, false].map(|holds| {
             let transaction = branch(holds, operations.clone(), operations.clone());
@@ -235,41 +256,46 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
     let steps = prop_oneof![12 => change(), 5 => watching, 2 => slot().prop_map(drain), 1 => slot().prop_map(abandon)];
     let buffer = select(vec![3, 1000, 1000]);
     let scripts = (buffer, key(), script(steps, 30)).prop_map(|(size, key, script)| {
-        let start = vec![put_leased(key, 0, 0), watch_prefix(2, "/".into())];
-        [vec![limit_buffer(size)], with_leases(start), script, vec![revoke(0)]].concat()
+        let start = vec![put_leased(key, 0, L0), watch_prefix(W2, "/".into())];
+        [vec![limit_buffer(size)], with_leases(start), script, vec![revoke(L0)]].concat()
     });
     let a = || "/a".to_owned();
-    let from = |moment| watch_with(0, "/".into(), moment, Wanted::All);
+    let from = |moment| watch_with(W0, "/".into(), moment, Wanted::All);
     let mut examples = vec![
-        vec![rewrite(a(), 1100), watch_from(0, a(), 2), write(a(), 0), drain(0)],
         vec![
-            fill(a(), 260),
-            watch_prefix(0, a()),
-            watch(1, "/a7".into()),
-            delete_prefix(a()),
-            drain(0),
-            drain(1),
+            rewrite(a(), MANY_COMMITS),
+            watch_from(W0, a(), 2),
+            write(a(), 0),
+            drain(W0),
         ],
-        vec![commit(vec![Put(a(), 1), Put("/b".into(), 2)]), from(1), drain(0)],
+        vec![
+            fill(a(), PAST_U8),
+            watch_prefix(W0, a()),
+            watch(W1, "/a7".into()),
+            delete_prefix(a()),
+            drain(W0),
+            drain(W1),
+        ],
+        vec![commit(vec![Put(a(), 1), Put("/b".into(), 2)]), from(1), drain(W0)],
         vec![
             write(a(), 0),
             write("/a0".into(), 0),
-            watch_from(0, a(), 1),
+            watch_from(W0, a(), 1),
             write(a(), 0),
-            drain(0),
+            drain(W0),
         ],
     ];
     let leased = [
-        put_leased(a(), 1, 0),
-        put_leased("/b".into(), 1, 0),
-        watch(0, a()),
-        revoke(0),
-        drain(0),
+        put_leased(a(), 1, L0),
+        put_leased("/b".into(), 1, L0),
+        watch(W0, a()),
+        revoke(L0),
+        drain(W0),
     ];
     examples.push(with_leases(leased.into()));
-    for (size, count) in [(2, 10), (1000, 1100)] {
-        let watches = [limit_buffer(size), watch(0, a()), watch(1, a())];
-        examples.push([&watches[..], &[rewrite(a(), count), drain(0), drain(1)]].concat());
+    for (size, count) in [(2, 10), (1000, MANY_COMMITS)] {
+        let watches = [limit_buffer(size), watch(W0, a()), watch(W1, a())];
+        examples.push([&watches[..], &[rewrite(a(), count), drain(W0), drain(W1)]].concat());
     }
     for start in [1, 2] {
         examples.push(vec![
@@ -278,26 +304,33 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
             write(a(), 1),
             compact_to(2),
             from(start),
-            drain(0),
+            drain(W0),
         ]);
     }
     let puts = related_keys().into_iter().map(|key| put(key, 0));
     examples.push(
-        [watch_prefix(0, a())]
+        [watch_prefix(W0, a())]
             .into_iter()
             .chain(puts)
-            .chain([drain(0)])
+            .chain([drain(W0)])
             .collect(),
     );
     let simple = [
         write(a(), 1),
-        watch(0, a()),
-        watch_from(1, a(), 1),
+        watch(W0, a()),
+        watch_from(W1, a(), 1),
         write(a(), 2),
-        drain(0),
-        drain(1),
+        drain(W0),
+        drain(W1),
     ];
-    check(property, &simple, scripts, &[0, 1, 2].map(drain), examples)
+    let burst = [
+        watch(W0, a()),
+        rewrite(a(), BURST),
+        watch_from(W1, a(), 2),
+        drain(W0),
+        drain(W1),
+    ];
+    check(property, &simple, scripts, &[W0, W1, W2].map(drain), examples).and_then(|| check_burst(property, &burst))
 }
 
 /// R10: a key is deleted with its current lease and with no other, and a lease that has ended
@@ -307,7 +340,7 @@ pub fn keys_are_deleted_only_with_their_current_lease(property: &mut PropertyRun
         4 => (key(), value(), slot()).prop_map(|(key, value, l)| put_leased(key, value, l)),
         5 => change(),
         2 => slot().prop_map(revoke),
-        1 => slot().prop_map(|l| grant(l, 1)),
+        1 => slot().prop_map(|l| grant(l, ONE_HOUR)),
         1 => slot().prop_map(keep_alive),
         1 => Just(list("/".to_owned())),
     ];
@@ -315,34 +348,47 @@ pub fn keys_are_deleted_only_with_their_current_lease(property: &mut PropertyRun
     let attach = |key: &str, l| put_leased(key.into(), 0, l);
     let rewrites = [
         vec![put("/a".into(), 0)],
-        vec![attach("/a", 1)],
+        vec![attach("/a", L1)],
         vec![put_if_changed("/a".into(), vec![1])],
         vec![commit(vec![Put("/a".into(), 1)])],
         vec![delete("/a".into()), put("/a".into(), 1)],
         vec![delete_prefix("/".into()), put("/a".into(), 1)],
         vec![commit(vec![Delete("/a".into())]), put("/a".into(), 1)],
-        vec![revoke(0), grant(2, 1), attach("/a", 2), keep_alive(0), attach("/b", 0)],
-        vec![unknown_lease(2), attach("/a", 2)],
+        vec![
+            revoke(L0),
+            grant(L2, ONE_HOUR),
+            attach("/a", L2),
+            keep_alive(L0),
+            attach("/b", L0),
+        ],
+        vec![unknown_lease(L2), attach("/a", L2)],
     ];
     let script = |steps| {
         with_leases(
             [
-                vec![attach("/a", 0), attach("/a0", 0)],
+                vec![attach("/a", L0), attach("/a0", L0)],
                 steps,
-                vec![revoke(0), all(), revoke(1), all()],
+                vec![revoke(L0), all(), revoke(L1), all()],
             ]
             .concat(),
         )
     };
     let mut examples = Vec::from(rewrites.map(script));
     examples.push(with_leases(
-        (0..1025)
-            .map(|n| attach(&format!("/{n}"), 0))
-            .chain([revoke(0), all()])
+        (0..MANY_KEYS)
+            .map(|n| attach(&format!("/{n}"), L0))
+            .chain([revoke(L0), all()])
             .collect(),
     ));
-    examples.push(vec![expire(vec!["/a".into()]), keep_alive(0), attach("/a", 0)]);
-    let simple = [grant(0, 1), attach("/a", 0), keep_alive(0), all(), revoke(0), all()];
+    examples.push(vec![expire(vec!["/a".into()]), keep_alive(L0), attach("/a", L0)]);
+    let simple = [
+        grant(L0, ONE_HOUR),
+        attach("/a", L0),
+        keep_alive(L0),
+        all(),
+        revoke(L0),
+        all(),
+    ];
     let scripts = crate::judge::script(steps, 24).prop_map(with_leases);
-    check(property, &simple, scripts, &[revoke(0), all()], examples)
+    check(property, &simple, scripts, &[revoke(L0), all()], examples)
 }

@@ -9,7 +9,7 @@ use proptest::{
     sample::{select, subsequence},
 };
 
-use crate::judge::{CASES, script, timers_work};
+use crate::judge::{CASES, L0, L1, L2, L3, script, timers_work};
 
 /// Names and namespaces that share a prefix.
 const NAMES: [&str; 2] = ["api", "api2"];
@@ -57,6 +57,40 @@ fn register_and_remove(services: &[[&str; 3]]) -> Vec<Step> {
     script
 }
 
+/// Returns scripts with services that a joined or normalised key would confuse.
+fn similar_services() -> Vec<Vec<Step>> {
+    vec![
+        register_and_remove(&[
+            ["i", "api", ""],
+            ["i", "api", "default"],
+            ["i", "api", "Default"],
+            ["I", "API", "Default"],
+        ]),
+        register_and_remove(&[
+            ["i", "a", "p"],
+            ["i1", "a", "p"],
+            ["i10", "a", "p"],
+            ["i", "a", "p2"],
+            ["j", "a/b", "p"],
+        ]),
+        register_and_remove(&[
+            ["bc", "bc", "a"],
+            ["c", "c", "ab"],
+            ["b/c", "b/c", "a"],
+            ["c", "c", "a/b"],
+            ["b:c", "b:c", "a"],
+            ["c", "c", "a:b"],
+            ["b-c", "b-c", "a"],
+            ["c", "c", "a-b"],
+        ]),
+        // These all have the same address.
+        (0..130)
+            .map(|n| service(0, &n.to_string(), "a", "p", &[]))
+            .chain([discover("a".into(), "p".into())])
+            .collect(),
+    ]
+}
+
 fn registering() -> impl Strategy<Value = Step> {
     (name(), namespace(), 0..3_u8, tags()).prop_map(|(name, namespace, number, tags)| {
         register(
@@ -95,34 +129,10 @@ pub fn services_are_found_in_their_namespace(property: &mut PropertyRunner<Scrip
         2 => (id, namespace()).prop_map(|(id, namespace)| deregister(id, namespace)),
         3 => (name(), namespace()).prop_map(|(name, namespace)| discover(name, namespace)),
     ];
-    let examples = [
-        register_and_remove(&[
-            ["i", "api", ""],
-            ["i", "api", "default"],
-            ["i", "api", "Default"],
-            ["I", "API", "Default"],
-        ]),
-        register_and_remove(&[["i", "a", "p"], ["i1", "a", "p"], ["i10", "a", "p"], ["j", "a/b", "p"]]),
-        register_and_remove(&[
-            ["bc", "bc", "a"],
-            ["c", "c", "ab"],
-            ["b/c", "b/c", "a"],
-            ["c", "c", "a/b"],
-            ["b:c", "b:c", "a"],
-            ["c", "c", "a:b"],
-            ["b-c", "b-c", "a"],
-            ["c", "c", "a-b"],
-        ]),
-        // These all have the same address.
-        (0..130)
-            .map(|n| service(0, &n.to_string(), "a", "p", &[]))
-            .chain([discover("a".into(), "p".into())])
-            .collect(),
-    ];
     property
         .cases(CASES)
         .forall(of_different_services(steps, 20), matches_reference)
-        .and_then(|| property.every(shrink::if_short(examples), matches_reference))
+        .and_then(|| property.every(shrink::if_short(similar_services()), matches_reference))
 }
 
 /// R11: `discover` returns the latest registration of each ID, with all its fields.
@@ -213,9 +223,9 @@ pub fn a_service_ends_with_its_lease(property: &mut PropertyRunner<Script>) -> V
         service(0, "i", "a", "p", &[]),
         service(1, "i", "a", "p", &[]),
         service(2, "i", "a", "q", &[]),
-        revoke_replaced(0, 1),
+        revoke_replaced(L0, L1),
         discover("a".into(), "p".into()),
-        revoke(1),
+        revoke(L1),
         discover("a".into(), "p".into()),
         discover("a".into(), "q".into()),
         deregister("i".into(), "p".into()),
@@ -228,7 +238,7 @@ pub fn a_service_ends_with_its_lease(property: &mut PropertyRunner<Script>) -> V
 }
 
 /// R11: `discover` returns the current address of each registered service, and no service that was
-/// replaced, deregistered or revoked, or that has another name or namespace.
+/// replaced or deregistered, whose lease has ended, or that has another name or namespace.
 pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = |removing: BoxedStrategy<Step>| {
         let asking = (name(), namespace()).prop_map(|(name, namespace)| instances(name, namespace));
@@ -251,21 +261,16 @@ pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner
         ];
         [start, end, vec![find("a"), find(name)]].concat()
     };
-    let examples = [
-        register_and_remove(&[["i", "a", "p"], ["i1", "a", "p"], ["i", "a", "p2"], ["j", "a/b", "p"]]),
-        register_and_remove(&[
-            ["b/c", "b/c", "a"],
-            ["c", "c", "a/b"],
-            ["bc", "bc", "a"],
-            ["c", "c", "ab"],
-        ]),
-        replaced("a", vec![revoke_replaced(0, 1), find("a"), revoke(1)]),
+    let mut examples = similar_services();
+    examples.extend([
+        replaced("a", vec![revoke_replaced(L0, L1), find("a"), revoke(L1)]),
         replaced("b", vec![deregister("i".into(), "p".into())]),
-    ];
+    ]);
     property
         .cases(CASES)
         .forall(scripts, finds_the_live_services)
         .and_then(|| property.every(shrink::if_short(examples), finds_the_live_services))
+        .and_then(|| property.every(shrink::never([[expire_service()]]), timers_work))
 }
 
 /// Compares only the IDs and addresses of discovered services with the reference.
@@ -378,23 +383,23 @@ pub fn health_checks_detect_later_changes(property: &mut PropertyRunner<Script>)
     let script = vec![
         probe_each_second(),
         open(0, 200),
-        register_checked(0, vec![Probe::Tcp(0)]),
-        register_checked(1, vec![Probe::Http(1, 200)]),
+        register_checked(L0, vec![Probe::Tcp(0)]),
+        register_checked(L1, vec![Probe::Http(1, 200)]),
         open(2, 200),
-        register_checked(2, vec![Probe::Http(2, 200)]),
-        register_checked(3, vec![Probe::Tcp(2)]),
-        becomes(0, passing()),
-        becomes(1, critical()),
-        becomes(2, passing()),
-        becomes(3, passing()),
+        register_checked(L2, vec![Probe::Http(2, 200)]),
+        register_checked(L3, vec![Probe::Tcp(2)]),
+        becomes(L0, passing()),
+        becomes(L1, critical()),
+        becomes(L2, passing()),
+        becomes(L3, passing()),
         open(2, 500),
-        register_checked(3, vec![Probe::Tcp(3)]),
+        register_checked(L3, vec![Probe::Tcp(3)]),
         stop(0),
         open(1, 200),
-        becomes(0, critical()),
-        becomes(1, passing()),
-        becomes(2, vec![Status::Warning, Status::Critical]),
-        becomes(3, critical()),
+        becomes(L0, critical()),
+        becomes(L1, passing()),
+        becomes(L2, vec![Status::Warning, Status::Critical]),
+        becomes(L3, critical()),
     ];
     property.every(shrink::never([&script]), status_follows_checks)
 }

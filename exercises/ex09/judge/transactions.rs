@@ -5,7 +5,7 @@ use ex09_protocol::{Relation, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::{CASES, key, moment, one_of_two, operations, prefix, script, slot, value};
+use crate::judge::{CASES, L0, ONE_HOUR, key, moment, one_of_two, operations, prefix, script, slot, value};
 
 const RELATIONS: [Relation; 4] = [Relation::Equal, Relation::Greater, Relation::Less, Relation::NotEqual];
 
@@ -109,7 +109,7 @@ pub fn transaction_compares_create_and_mod_revision(property: &mut PropertyRunne
 /// R7: a transaction compares a key's lease, which is 0 for a permanent key.
 pub fn transaction_compares_the_lease_of_a_key(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
-        2 => slot().prop_map(|l| grant(l, 1)),
+        2 => slot().prop_map(|l| grant(l, ONE_HOUR)),
         3 => (one_of_two(), value(), slot()).prop_map(|(key, value, l)| put_leased(key, value, l)),
         1 => putting(),
         3 => (one_of_two(), slot()).prop_map(|(key, l)| if_lease(key, l)),
@@ -118,7 +118,7 @@ pub fn transaction_compares_the_lease_of_a_key(property: &mut PropertyRunner<Scr
     property.cases(CASES).forall(script(steps, 20), matches_reference)
 }
 
-/// R2, R7: the operations of a transaction run in order, each with its own response, as one commit.
+/// R7, R2: the operations of a transaction run in order, each with its own response, as one commit.
 ///
 /// A read at a given revision does not see the earlier operations, as in etcd 3.4.16.
 pub fn transaction_runs_operations_in_order_as_one_commit(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -180,7 +180,7 @@ pub fn a_refused_transaction_changes_nothing(property: &mut PropertyRunner<Scrip
         let bad = vec![
             Put("/a0".into(), 9),
             Delete("/a1".into()),
-            PutLeased("/b".into(), 0),
+            PutLeased("/b".into(), L0),
             Put("/c".into(), 9),
         ];
         vec![

@@ -6,6 +6,8 @@ use ex09_protocol::{End, Event, Response, Script, Slot, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::{W0, W1, W2, W3};
+
 /// R9: a reader fewer than `event_buffer_size` events behind loses nothing.
 pub fn watcher_lagging_within_the_buffer_loses_no_event(property: &mut PropertyRunner<Script>) -> Verdict {
     let round = (vec(any::<u8>(), 6..12), 0..2_u8).prop_map(|(values, w)| {
@@ -14,17 +16,17 @@ pub fn watcher_lagging_within_the_buffer_loses_no_event(property: &mut PropertyR
     });
     let beginning = [
         limit_buffer(LARGE_BUFFER),
-        watch(0, "/a/b".to_owned()),
-        watch_prefix(1, "/a".to_owned()),
+        watch(W0, "/a/b".to_owned()),
+        watch_prefix(W1, "/a".to_owned()),
     ];
     let script = vec(round, 1..4).prop_map(move |rounds| [beginning.to_vec(), rounds.concat()].concat());
     let examples = [vec![
         limit_buffer(1200),
-        watch(0, "/a".into()),
+        watch(W0, "/a".into()),
         rewrite("/a".into(), 1150),
-        drain(0),
+        drain(W0),
         rewrite("/a".into(), 100),
-        drain(0),
+        drain(W0),
     ]];
     property
         .cases(16)
@@ -39,23 +41,23 @@ const LARGE_BUFFER: u16 = 24;
 pub fn watcher_lagging_beyond_the_buffer_sees_no_gap(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (1..6_u16, 2..40_u8).prop_map(|(buffer, writes)| {
         let puts = (0..writes).map(|value| put("/a".to_owned(), value));
-        let watching = |buffer| [limit_buffer(buffer), watch(0, "/a".to_owned())];
+        let watching = |buffer| [limit_buffer(buffer), watch(W0, "/a".to_owned())];
         // A reader that is not lagging must keep its watch.
-        let in_time = watching(LARGE_BUFFER).into_iter().chain([drain(0)]);
+        let in_time = watching(LARGE_BUFFER).into_iter().chain([drain(W0)]);
         in_time
             .chain(watching(buffer))
             .chain(puts)
-            .chain([drain(0)])
+            .chain([drain(W0)])
             .collect::<Vec<_>>()
     });
     let examples = [(2, 10), (1000, 1100)].map(|(buffer, count)| {
         vec![
             limit_buffer(buffer),
-            watch(0, "/a".into()),
-            watch(1, "/a".into()),
+            watch(W0, "/a".into()),
+            watch(W1, "/a".into()),
             rewrite("/a".into(), count),
-            drain(0),
-            drain(1),
+            drain(W0),
+            drain(W1),
         ]
     });
     property
@@ -124,21 +126,21 @@ pub fn watchers_are_limited(property: &mut PropertyRunner<Script>) -> Verdict {
         rewrite("/a".into(), 3),
         compact(3),
         watch_compacted("/b".into(), 0),
-        watch_in_time(0, "/b".into()),
-        watch_in_time(1, "/b".into()),
-        cancel(0),
+        watch_in_time(W0, "/b".into()),
+        watch_in_time(W1, "/b".into()),
+        cancel(W0),
         sleep(),
-        watch_in_time(0, "/b".into()),
-        watch(2, "/b".into()),
+        watch_in_time(W0, "/b".into()),
+        watch(W2, "/b".into()),
     ];
     let examples = [
         vec![
             limit_watchers(1),
-            watch_prefix(0, "/a".into()),
+            watch_prefix(W0, "/a".into()),
             put("/a".into(), 0),
-            watch_prefix(1, "/a".into()),
-            watch_prefix(2, "/A".into()),
-            watch_prefix(3, "/a/".into()),
+            watch_prefix(W1, "/a".into()),
+            watch_prefix(W2, "/A".into()),
+            watch_prefix(W3, "/a/".into()),
         ],
         (0..102).map(|w| watch(w, "/a".into())).collect(),
         [limit_watchers(130)]
@@ -168,12 +170,12 @@ pub fn cancelled_or_dropped_watch_frees_its_slot(property: &mut PropertyRunner<S
     });
     let examples = [vec![
         limit_watchers(1),
-        watch(0, "/a".into()),
-        watch(1, "/a".into()),
-        cancel(0),
-        watch_in_time(0, "/a".into()),
-        abandon(0),
-        watch_in_time(0, "/a".into()),
+        watch(W0, "/a".into()),
+        watch(W1, "/a".into()),
+        cancel(W0),
+        watch_in_time(W0, "/a".into()),
+        abandon(W0),
+        watch_in_time(W0, "/a".into()),
     ]];
     property
         .cases(6)

@@ -5,7 +5,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink,
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 
-use crate::judge::{CASES, key, moment, one_of_two, operations, prefix, related_keys, script, slot, value};
+use crate::judge::{
+    CASES, PAST_U8, W0, W1, W2, key, moment, one_of_two, operations, prefix, related_keys, script, slot, value,
+};
 
 /// Generates a put of a random value, or the deletion of one key.
 fn changing() -> impl Strategy<Value = Step> {
@@ -22,18 +24,18 @@ pub fn a_watch_delivers_each_event_once_in_order(property: &mut PropertyRunner<S
     ];
     let examples = [
         vec![
-            watch(0, "/a".into()),
+            watch(W0, "/a".into()),
             put("/a".into(), 1),
             put("/a".into(), 1),
             delete("/a".into()),
             delete("/a".into()),
             put_bytes("/a".into(), Vec::new()),
-            drain(0),
+            drain(W0),
         ],
         [
-            watch_prefix(0, "".into()),
-            watch_prefix(1, "/a".into()),
-            watch(2, "/a".into()),
+            watch_prefix(W0, "".into()),
+            watch_prefix(W1, "/a".into()),
+            watch(W2, "/a".into()),
         ]
         .into_iter()
         .chain(related_keys().into_iter().map(|key| put(key, 0)))
@@ -41,7 +43,7 @@ pub fn a_watch_delivers_each_event_once_in_order(property: &mut PropertyRunner<S
         .collect(),
         (0..70)
             .map(|w| watch(w, "/a".into()))
-            .chain([abandon(0), abandon(2), rewrite("/a".into(), 2)])
+            .chain([abandon(W0), abandon(W2), rewrite("/a".into(), 2)])
             .chain([1, 3, 68, 69].map(drain))
             .collect(),
     ];
@@ -55,12 +57,12 @@ pub fn a_watch_delivers_each_event_once_in_order(property: &mut PropertyRunner<S
 pub fn watch_delivers_every_event_of_a_prefix_delete(property: &mut PropertyRunner<Script>) -> Verdict {
     let many = prefix().prop_map(delete_prefix);
     let examples = [vec![
-        fill("/a".into(), 260),
-        watch_prefix(0, "/".into()),
-        watch(1, "/a7".into()),
+        fill("/a".into(), PAST_U8),
+        watch_prefix(W0, "/".into()),
+        watch(W1, "/a7".into()),
         delete_prefix("/a".into()),
-        drain(0),
-        drain(1),
+        drain(W0),
+        drain(W1),
     ]];
     property
         .cases(CASES)
@@ -68,7 +70,7 @@ pub fn watch_delivers_every_event_of_a_prefix_delete(property: &mut PropertyRunn
         .and_then(|| property.every(shrink::if_short(examples), matches_ignoring_event_order))
 }
 
-/// R7, R8: each change of a transaction is delivered, in whatever order.
+/// R8, R7: each change of a transaction is delivered, in whatever order.
 pub fn watch_delivers_every_event_of_a_transaction(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(CASES).forall(
         watching_prefixes(operations().prop_map(commit)),
@@ -125,15 +127,15 @@ pub fn watch_replays_events_from_start_revision(property: &mut PropertyRunner<Sc
         vec![
             write("/a".into(), 0),
             write("/a0".into(), 0),
-            watch_from(0, "/a".into(), 1),
-            drain(0),
+            watch_from(W0, "/a".into(), 1),
+            drain(W0),
         ],
-        vec![write("/a".into(), 0), watch_during_puts(0, "/a".into()), drain(0)],
+        vec![write("/a".into(), 0), watch_during_puts(W0, "/a".into()), drain(W0)],
         vec![
             rewrite("/a".into(), 900),
-            watch_from(0, "/a".into(), 2),
+            watch_from(W0, "/a".into(), 2),
             write("/a".into(), 0),
-            drain(0),
+            drain(W0),
         ],
     ];
     property
@@ -173,21 +175,21 @@ pub fn delete_event_carries_prev_kv(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R8: a response's revision is not below that of its events or of the previous response.
 pub fn watch_response_revisions_never_decrease(property: &mut PropertyRunner<Script>) -> Verdict {
-    let watching = Just(watch_prefix(0, "/".to_owned()));
-    let steps = prop_oneof![1 => watching, 5 => changing(), 1 => Just(drain_revisions(0))];
+    let watching = Just(watch_prefix(W0, "/".to_owned()));
+    let steps = prop_oneof![1 => watching, 5 => changing(), 1 => Just(drain_revisions(W0))];
     let examples = [
         vec![
             fill("/a".into(), 3),
-            watch(0, "/a0".into()),
+            watch(W0, "/a0".into()),
             erase("/a0".into()),
             revisions(),
-            drain_revisions(0),
+            drain_revisions(W0),
         ],
         vec![
             rewrite("/a".into(), 3),
-            watch_from(0, "/a".into(), 1),
+            watch_from(W0, "/a".into(), 1),
             write("/a".into(), 0),
-            drain_revisions(0),
+            drain_revisions(W0),
         ],
     ];
     property
