@@ -27,11 +27,35 @@ mod scenarios;
 mod search;
 mod timers;
 
-use ex02_protocol::{HISTORIES, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
+use ex02_protocol::{HISTORIES, NodeIndex, NodeSet, Peer, Response, Script, Size, Slot, Step, TERMS, steps::*};
 use judge::{Case, Violation, ensure};
 use proptest::{prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
+
+/// The slot of the single node in fixed scripts.
+const NODE: Slot = 0;
+/// The command of a proposal whose value does not matter.
+const COMMAND: u32 = 7;
+/// More entries than a batch of 1000 or 1024 holds.
+const LONG_LOG: usize = 1100;
+
+// The timers of a node, in milliseconds, unless a script is about them.
+const MIN_TIMEOUT: u64 = 150;
+const MAX_TIMEOUT: u64 = 300;
+const HEARTBEAT: u64 = 50;
+
+// The nodes of a cluster, named as in reports.
+const N1: NodeIndex = 0;
+const N2: NodeIndex = 1;
+const N3: NodeIndex = 2;
+const N4: NodeIndex = 3;
+const N5: NodeIndex = 4;
+
+/// Returns the set of `nodes`.
+fn reaching(nodes: &[NodeIndex]) -> NodeSet {
+    nodes.iter().fold(0, |set, node| set | (1 << node))
+}
 
 /// Generates a slot, and thereby a history.
 fn slot() -> impl Strategy<Value = Slot> {

@@ -7,6 +7,8 @@ use ex02_protocol::{Entry, NodeIndex, NodeSet, NodeUpdate, Response, Role, Scrip
 use judge::{Case, Violation};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::{N1, N2, N3, N4, N5, reaching};
+
 /// The last observed state of a node.
 #[derive(Clone, Hash)]
 pub struct Node {
@@ -160,19 +162,21 @@ fn event(nodes: NodeIndex, leader: NodeIndex) -> impl Strategy<Value = Step> {
 /// Generates schedules in which a leader is deposed, loses entries and is elected again, so that
 /// its old match index for node 2 is wrong.
 pub fn reelection() -> impl Strategy<Value = Vec<Step>> {
-    const FIRST: NodeIndex = 0;
-    const RIVAL: NodeIndex = 2;
-    const FRIENDS: NodeSet = 0b1_1000;
+    const FIRST: NodeIndex = N1;
+    const RIVAL: NodeIndex = N3;
     (2..=4_usize).prop_flat_map(|lost| {
         (1..lost).prop_map(move |instead| {
             [
-                vec![cluster(Size::Five), campaign(FIRST, 0b1_1111)],
+                vec![cluster(Size::Five), campaign(FIRST, reaching(&[N1, N2, N3, N4, N5]))],
                 vec![propose(FIRST); lost],
-                vec![replicate(FIRST, 0b0_0010), campaign(RIVAL, FRIENDS)],
+                vec![replicate(FIRST, reaching(&[N2])), campaign(RIVAL, reaching(&[N4, N5]))],
                 vec![propose(RIVAL); instead],
-                vec![replicate(RIVAL, 1 << FIRST), campaign(FIRST, FRIENDS)],
+                vec![
+                    replicate(RIVAL, reaching(&[FIRST])),
+                    campaign(FIRST, reaching(&[N4, N5])),
+                ],
                 vec![propose(FIRST); lost - instead],
-                vec![replicate(FIRST, 0b0_1000); lost + 1],
+                vec![replicate(FIRST, reaching(&[N4])); lost + 1],
             ]
             .concat()
         })

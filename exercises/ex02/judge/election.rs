@@ -7,7 +7,7 @@ use judge::{Case, Progress, PropertyRunner, Verdict, Violation, assuming, matche
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::scenarios::{self, observe, observed};
-use crate::judge::{last_append, matches_reference_except, only_terms, peer, size, slot, started, winning};
+use crate::judge::{NODE, last_append, matches_reference_except, only_terms, peer, size, slot, started, winning};
 
 /// R1: a vote request or response with a higher term makes the node a follower in that term.
 pub fn a_higher_term_is_adopted(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -27,7 +27,7 @@ pub fn higher_term_in_append_entries_is_adopted(property: &mut PropertyRunner<Sc
         )
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::depositions, &[state(0), term(0)])),
+                shrink::never(observed(scenarios::depositions, &[state(NODE), term(NODE)])),
                 matches_reference_except(only_terms),
             )
         })
@@ -94,13 +94,13 @@ pub fn a_timeout_starts_an_election(property: &mut PropertyRunner<Script>) -> Ve
         .forall(script, matches_reference)
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::candidacies, &[votes_sent(0)])),
+                shrink::never(observed(scenarios::candidacies, &[votes_sent(NODE)])),
                 requests_votes,
             )
         })
         .and_then(|| {
             property.every(
-                shrink::never([[&scenarios::election_among(300)[..2], &[votes_sent(0)]].concat()]),
+                shrink::never([[&scenarios::election_among(300)[..2], &[votes_sent(NODE)]].concat()]),
                 matches_reference,
             )
         })
@@ -117,9 +117,13 @@ pub fn vote_request_carries_last_log_index_and_term(property: &mut PropertyRunne
         ]
     });
     property.cases(64).forall(script, matches_reference).and_then(|| {
-        let scripts = observed(scenarios::log_comparisons, &[])
-            .into_iter()
-            .map(|script| [script, vec![election_timeout(0), election_timeout(0), votes_sent(0)]].concat());
+        let scripts = observed(scenarios::log_comparisons, &[]).into_iter().map(|script| {
+            [
+                script,
+                vec![election_timeout(NODE), election_timeout(NODE), votes_sent(NODE)],
+            ]
+            .concat()
+        });
         property.every(shrink::never(scripts), requests_votes)
     })
 }
@@ -190,13 +194,15 @@ pub fn candidate_becomes_leader_with_a_majority(property: &mut PropertyRunner<Sc
         .forall(script, assuming(votes_are_possible, matches_reference))
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::candidacies, &[state(0)])),
+                shrink::never(observed(scenarios::candidacies, &[state(NODE)])),
                 matches_reference_except(only_terms),
             )
         })
         .and_then(|| {
             property.every(
-                shrink::never([2, 4, 6, 7, 70, 300].map(|size| observe(scenarios::election_among(size), &[state(0)]))),
+                shrink::never(
+                    [2, 4, 6, 7, 70, 300].map(|size| observe(scenarios::election_among(size), &[state(NODE)])),
+                ),
                 matches_reference,
             )
         })
@@ -235,7 +241,7 @@ pub fn new_leader_sends_append_entries_immediately(property: &mut PropertyRunner
         .forall(script, assuming(wins_the_next_term, sends_requests))
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::candidacies, &[leader(0), appends_sent(0)])),
+                shrink::never(observed(scenarios::candidacies, &[leader(NODE), appends_sent(NODE)])),
                 sends_requests,
             )
         })
@@ -322,7 +328,7 @@ fn no_extra_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// Helper: fails a node that never votes.
 fn require_a_vote(property: &mut PropertyRunner<Script>) -> Verdict {
     let progress = Progress::new(
-        &started(0, vec![request_vote(0, 2, 1, 0, 0)]),
+        &started(NODE, vec![request_vote(NODE, 2, 1, 0, 0)]),
         "a new node refuses the first candidate",
         is_granted,
     );
@@ -367,7 +373,7 @@ pub fn large_ids_and_terms_work(property: &mut PropertyRunner<Script>) -> Verdic
         .into_iter()
         .flat_map(move |scenario| scenario(setup));
         histories
-            .map(|script| observe(script, &[state(0), term(0), log(0), commit(0)]))
+            .map(|script| observe(script, &[state(NODE), term(NODE), log(NODE), commit(NODE)]))
             .chain(scenarios::rivals(setup))
     });
     property.every(shrink::never(scripts), matches_reference)

@@ -5,7 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scenarios::{self, observed};
-use crate::judge::{appending, matches_reference_except, only_terms, slot, started};
+use crate::judge::{NODE, appending, matches_reference_except, only_terms, slot, started};
 
 /// Generates appends, each followed by a query. `commit` is the highest `leader_commit`.
 fn among_appends(commit: u64, query: impl Fn(u8) -> BoxedStrategy<Step>) -> impl Strategy<Value = Vec<Step>> {
@@ -22,7 +22,7 @@ pub fn follower_truncates_only_conflicting_entries(property: &mut PropertyRunner
         .forall(among_appends(0, |n| Just(log(n)).boxed()), matches_reference)
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::following, &[log(0)])),
+                shrink::never(observed(scenarios::following, &[log(NODE)])),
                 matches_reference,
             )
         })
@@ -39,10 +39,10 @@ pub fn follower_commits_up_to_the_last_matched_entry(property: &mut PropertyRunn
                 shrink::never(observed(
                     scenarios::following,
                     &[
-                        commit(0),
-                        committed(0, 2),
-                        committed(0, (1 << 32) + 1),
-                        committed(0, u64::MAX),
+                        commit(NODE),
+                        committed(NODE, 2),
+                        committed(NODE, (1 << 32) + 1),
+                        committed(NODE, u64::MAX),
                     ],
                 )),
                 matches_reference_except(only_terms),
@@ -57,7 +57,7 @@ pub fn follower_applies_each_entry_once_in_order(property: &mut PropertyRunner<S
         .forall(among_appends(9, |n| Just(applied_entries(n)).boxed()), predicate)
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::following, &[applied_entries(0)])),
+                shrink::never(observed(scenarios::following, &[applied_entries(NODE)])),
                 matches_reference_except(only_terms),
             )
         })
@@ -77,19 +77,19 @@ pub fn follower_accepts_the_sender_of_append_entries_as_leader(property: &mut Pr
     });
     property
         .forall(script, follows)
-        .and_then(|| property.every(shrink::never(observed(scenarios::following, &[leader(0)])), follows))
+        .and_then(|| property.every(shrink::never(observed(scenarios::following, &[leader(NODE)])), follows))
         .and_then(|| {
             // Messages of the same or a stale term do not make the node forget its leader.
             let events = [
-                append(0, 2, 0, 1, 0),
-                request_vote(0, 4, 2, 0, 0),
-                request_vote(0, 4, 1, 0, 0),
-                voted(0, 5, 2, true),
+                append(NODE, 2, 0, 1, 0),
+                request_vote(NODE, 4, 2, 0, 0),
+                request_vote(NODE, 4, 1, 0, 0),
+                voted(NODE, 5, 2, true),
             ];
             property.every(
                 shrink::never([[
-                    started(0, vec![election_timeout(0); 2]),
-                    scenarios::observe(events.to_vec(), &[state(0), leader(0)]),
+                    started(NODE, vec![election_timeout(NODE); 2]),
+                    scenarios::observe(events.to_vec(), &[state(NODE), leader(NODE)]),
                 ]
                 .concat()]),
                 follows,

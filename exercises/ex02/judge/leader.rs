@@ -8,7 +8,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, assuming, ensure, matches_
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scenarios::{self, observe, observed};
-use crate::judge::{last_append, matches_reference_except, only_terms, peer, size, slot, winning};
+use crate::judge::{
+    COMMAND, LONG_LOG, NODE, last_append, matches_reference_except, only_terms, peer, size, slot, winning,
+};
 
 /// Generates a slot, and the steps that give its node some role and log.
 fn in_any_role() -> impl Strategy<Value = (Slot, Vec<Step>)> {
@@ -45,13 +47,13 @@ pub fn propose_appends_only_on_a_leader(property: &mut PropertyRunner<Script>) -
         .forall(script, assuming(has_one_valid_election, matches_reference))
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::leading_twice, &[log(0)])),
+                shrink::never(observed(scenarios::leading_twice, &[log(NODE)])),
                 matches_reference_except(only_terms),
             )
         })
         .and_then(|| {
             property.every(
-                shrink::never([[scenarios::election_among(3), vec![submit(0, 7); 1100]].concat()]),
+                shrink::never([[scenarios::election_among(3), vec![submit(NODE, COMMAND); LONG_LOG]].concat()]),
                 matches_reference,
             )
         })
@@ -90,7 +92,7 @@ pub fn only_a_leader_sends_heartbeats(property: &mut PropertyRunner<Script>) -> 
             property.every(
                 shrink::never(observed(
                     scenarios::leading_twice,
-                    &[heartbeat_timeout(0), appends_sent(0)],
+                    &[heartbeat_timeout(NODE), appends_sent(NODE)],
                 )),
                 has_the_expected_targets,
             )
@@ -99,7 +101,7 @@ pub fn only_a_leader_sends_heartbeats(property: &mut PropertyRunner<Script>) -> 
             property.every(
                 shrink::never([[
                     scenarios::election_among(70),
-                    vec![[heartbeat_timeout(0), appends_sent(0)]; 20].concat(),
+                    vec![[heartbeat_timeout(NODE), appends_sent(NODE)]; 20].concat(),
                 ]
                 .concat()]),
                 has_the_expected_targets,
@@ -142,14 +144,19 @@ pub fn append_entries_carries_all_entries_after_prev_log_index(property: &mut Pr
         .forall(script, assuming(has_one_valid_election, requests_match_the_log))
         .and_then(|| {
             let queries = [
-                log(0),
-                commit(0),
-                term(0),
-                appends_sent(0),
-                heartbeat_timeout(0),
-                appends_sent(0),
+                log(NODE),
+                commit(NODE),
+                term(NODE),
+                appends_sent(NODE),
+                heartbeat_timeout(NODE),
+                appends_sent(NODE),
             ];
-            let long = [scenarios::election_among(3), vec![submit(0, 7); 1100], queries.to_vec()].concat();
+            let long = [
+                scenarios::election_among(3),
+                vec![submit(NODE, COMMAND); LONG_LOG],
+                queries.to_vec(),
+            ]
+            .concat();
             let scripts = [
                 observed(scenarios::leading_twice, &queries),
                 observed(scenarios::rejections, &queries),
@@ -237,7 +244,7 @@ pub fn leader_retries_a_rejected_append_from_an_earlier_index(property: &mut Pro
         .forall(script, assuming(rejections_are_current, retries_from_earlier_index))
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::rejections, &[state(0), appends_sent(0)])),
+                shrink::never(observed(scenarios::rejections, &[state(NODE), appends_sent(NODE)])),
                 retries_from_earlier_index,
             )
         })
@@ -307,18 +314,18 @@ pub fn a_leader_commits_what_a_majority_holds(property: &mut PropertyRunner<Scri
             property.every(
                 shrink::never(observed(
                     scenarios::leading_twice,
-                    &[commit(0), applied_entries(0), committed(0, 3)],
+                    &[commit(NODE), applied_entries(NODE), committed(NODE, 3)],
                 )),
                 matches_reference_except(only_terms),
             )
         })
         .and_then(|| {
             let scripts = [(2, 1), (4, 1100), (6, 1), (7, 2), (70, 1)].map(|(size, count)| {
-                let responses = (2..=size).rev().map(|from| acknowledged(0, from)).collect();
+                let responses = (2..=size).rev().map(|from| acknowledged(NODE, from)).collect();
                 [
                     scenarios::election_among(size),
-                    vec![submit(0, 7); count],
-                    observe(responses, &[commit(0), applied_entries(0)]),
+                    vec![submit(NODE, COMMAND); count],
+                    observe(responses, &[commit(NODE), applied_entries(NODE)]),
                 ]
                 .concat()
             });
@@ -335,7 +342,7 @@ pub fn leader_commits_old_entries_only_with_a_current_term_entry(property: &mut 
         .forall(script, assuming(has_one_valid_election, matches_reference))
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::inheriting, &[commit(0), applied_entries(0)])),
+                shrink::never(observed(scenarios::inheriting, &[commit(NODE), applied_entries(NODE)])),
                 matches_reference_except(only_terms),
             )
         })
@@ -362,7 +369,7 @@ pub fn stale_append_responses_are_ignored(property: &mut PropertyRunner<Script>)
         .forall(script, assuming(responses_are_stale, matches_reference))
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::leading_twice, &[commit(0)])),
+                shrink::never(observed(scenarios::leading_twice, &[commit(NODE)])),
                 matches_reference_except(only_terms),
             )
         })

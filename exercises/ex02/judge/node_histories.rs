@@ -4,7 +4,7 @@ use ex02_protocol::{AppendRequest, Call, Size, Slot, Step, TERMS, steps::*};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::scenarios::{self, Scenario};
-use crate::judge::{appending, slot};
+use crate::judge::{COMMAND, NODE, appending, slot};
 
 /// The number of terms from one round to the next. It is more than [`TERMS`].
 const ROUND: u64 = 10;
@@ -113,12 +113,12 @@ pub fn elections() -> Vec<Vec<Step>> {
 /// Returns leaders whose followers acknowledge in turn, with logs beyond usual batch sizes.
 pub fn backlogs() -> Vec<Vec<Step>> {
     let script = |(size, count): (u64, u32)| {
-        let acknowledgements: Vec<Step> = (2..=size).map(|from| acknowledged(0, from)).collect();
+        let acknowledgements: Vec<Step> = (2..=size).map(|from| acknowledged(NODE, from)).collect();
         let parts = [
             scenarios::election_among(size),
-            vec![inspect(0, Call::Propose { value: 7, count })],
+            vec![inspect(NODE, Call::Propose { value: COMMAND, count })],
             acknowledgements.clone(),
-            vec![submit(0, 8)],
+            vec![submit(NODE, 8)],
             acknowledgements,
         ];
         inspected(parts.concat())

@@ -5,6 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::cluster::{Transition, follow, name, schedule};
+use crate::judge::{N1, N2, N3, N5, reaching};
 
 /// The command of the last proposal, which no schedule has.
 const LAST: u32 = 1000;
@@ -15,16 +16,16 @@ pub fn connected_cluster_of_three_makes_progress(property: &mut PropertyRunner<S
     property
         .cases(96)
         .forall(
-            with_suffix(schedule(Just(Size::Three)), &[stabilize(0b111, LAST)]),
+            with_suffix(schedule(Just(Size::Three)), &[stabilize(reaching(&[N1, N2, N3]), LAST)]),
             progress,
         )
         .and_then(|| {
             // n3 misses a long history, and n1 then becomes unreachable.
             let script = [
-                vec![cluster(Size::Three), campaign(0, 0b10)],
-                vec![propose(0); 70],
-                vec![replicate(0, 0b10); 2],
-                vec![stabilize(0b110, LAST)],
+                vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))],
+                vec![propose(N1); 70],
+                vec![replicate(N1, reaching(&[N2])); 2],
+                vec![stabilize(reaching(&[N2, N3]), LAST)],
             ];
             property.every(shrink::never([script.concat()]), progress)
         })
@@ -34,7 +35,7 @@ pub fn connected_cluster_of_three_makes_progress(property: &mut PropertyRunner<S
 /// apply a new command.
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
     property.cases(96).forall(
-        with_suffix(schedule(Just(Size::Five)), &[stabilize(0b1_0110, LAST)]),
+        with_suffix(schedule(Just(Size::Five)), &[stabilize(reaching(&[N2, N3, N5]), LAST)]),
         progress,
     )
 }
@@ -49,9 +50,13 @@ pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script
         .and_then(|| {
             // n3 misses a long history.
             let script = [
-                vec![cluster(Size::Three), campaign(0, 0b10)],
-                vec![propose(0); 300],
-                vec![replicate(0, 0b10), campaign(1, 0b1), heal(LAST)],
+                vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))],
+                vec![propose(N1); 300],
+                vec![
+                    replicate(N1, reaching(&[N2])),
+                    campaign(N2, reaching(&[N1])),
+                    heal(LAST),
+                ],
             ];
             property.every(shrink::never([script.concat()]), progress)
         })

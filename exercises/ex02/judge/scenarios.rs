@@ -2,6 +2,8 @@
 
 use ex02_protocol::{AppendRequest, Entry, Step, steps::*};
 
+use crate::judge::{COMMAND, HEARTBEAT, MAX_TIMEOUT, MIN_TIMEOUT, NODE};
+
 /// The parameters of a scenario in a cluster of five.
 #[derive(Clone, Copy)]
 pub struct Setup {
@@ -69,7 +71,7 @@ pub fn observed(scenario: Scenario, queries: &[Step]) -> Vec<Vec<Step>> {
 impl Setup {
     fn script(self, parts: &[&[Step]]) -> Vec<Step> {
         let cluster = [&self.peers[..2], &[self.id], &self.peers[2..]].concat();
-        let mut script = vec![configure(0, self.id, cluster, 150, 300, 50)];
+        let mut script = vec![configure(NODE, self.id, cluster, MIN_TIMEOUT, MAX_TIMEOUT, HEARTBEAT)];
         script.extend((self.base > 0).then(|| self.ask(3, 0, (0, 0))));
         [script, parts.concat()].concat()
     }
@@ -80,23 +82,27 @@ impl Setup {
 
     fn ask(self, peer: usize, term: u64, last: (u64, u64)) -> Step {
         let (index, last_term) = self.position(last);
-        request_vote(0, self.peers[peer], self.base + term, index, last_term)
+        request_vote(NODE, self.peers[peer], self.base + term, index, last_term)
     }
 
     fn vote(self, peer: usize, term: u64, granted: bool) -> Step {
-        voted(0, self.peers[peer], self.base + term, granted)
+        voted(NODE, self.peers[peer], self.base + term, granted)
     }
 
     fn win(self, term: u64) -> [Step; 3] {
-        [election_timeout(0), self.vote(2, term, true), self.vote(3, term, true)]
+        [
+            election_timeout(NODE),
+            self.vote(2, term, true),
+            self.vote(3, term, true),
+        ]
     }
 
     fn ack(self, peer: usize) -> Step {
-        acknowledged(0, self.peers[peer])
+        acknowledged(NODE, self.peers[peer])
     }
 
     fn respond(self, peer: usize, term: u64, success: bool) -> Step {
-        appended(0, self.peers[peer], self.base + term, success)
+        appended(NODE, self.peers[peer], self.base + term, success)
     }
 
     /// Returns a request with `count` entries of the leader's term. All commands are equal.
@@ -106,7 +112,7 @@ impl Setup {
             .map(|index| Entry { index, term, value: 7 })
             .collect();
         deliver(
-            0,
+            NODE,
             AppendRequest {
                 term,
                 leader: self.peers[peer],
@@ -139,7 +145,7 @@ pub fn rivals(s: Setup) -> Vec<Vec<Step>> {
             &[
                 ask(0, 1),
                 ask(0, 2),
-                election_timeout(0),
+                election_timeout(NODE),
                 ask(0, 3),
                 s.vote(1, 4, false),
                 ask(1, 3),
@@ -147,7 +153,7 @@ pub fn rivals(s: Setup) -> Vec<Vec<Step>> {
             ],
         ]),
         s.script(&[
-            &[election_timeout(0)],
+            &[election_timeout(NODE)],
             &[0, 1, 2].map(|peer| s.vote(peer, 1, false)),
             &[ask(3, 1)],
         ]),
@@ -165,8 +171,8 @@ pub fn late_rivals(s: Setup) -> Vec<Vec<Step>> {
     events
         .into_iter()
         .flat_map(|event| {
-            [election_timeout(0), s.ask(0, 2, (1, 1))]
-                .map(|vote| s.script(&[&[election_timeout(0), vote, event.clone(), s.ask(1, 2, (1, 1))]]))
+            [election_timeout(NODE), s.ask(0, 2, (1, 1))]
+                .map(|vote| s.script(&[&[election_timeout(NODE), vote, event.clone(), s.ask(1, 2, (1, 1))]]))
         })
         .collect()
 }
@@ -191,13 +197,13 @@ pub fn candidacies(s: Setup) -> Vec<Vec<Step>> {
     vec![
         s.script(&[
             &[
-                election_timeout(0),
+                election_timeout(NODE),
                 yes(0, 1),
                 yes(0, 1),
-                election_timeout(0),
+                election_timeout(NODE),
                 yes(1, 2),
                 yes(2, 1),
-                election_timeout(0),
+                election_timeout(NODE),
                 yes(0, 3),
                 yes(1, 3),
                 yes(2, 3),
@@ -209,10 +215,10 @@ pub fn candidacies(s: Setup) -> Vec<Vec<Step>> {
         ]),
         s.script(&[
             &[
-                election_timeout(0),
+                election_timeout(NODE),
                 s.vote(0, 1, false),
                 s.vote(1, 1, false),
-                election_timeout(0),
+                election_timeout(NODE),
             ],
             &[(2, 1), (3, 1), (0, 2), (0, 2), (1, 2), (0, 2)].map(|(peer, term)| s.vote(peer, term, false)),
             &[yes(2, 2), yes(3, 2)],
@@ -222,11 +228,14 @@ pub fn candidacies(s: Setup) -> Vec<Vec<Step>> {
 
 /// Returns the election of node 1 in a cluster of `size`, one vote at a time.
 pub fn election_among(size: u64) -> Vec<Step> {
-    let votes = (2..=size).rev().map(|from| voted(0, from, 1, true));
-    [configure(0, 1, (1..=size).collect(), 150, 300, 50), election_timeout(0)]
-        .into_iter()
-        .chain(votes)
-        .collect()
+    let votes = (2..=size).rev().map(|from| voted(NODE, from, 1, true));
+    [
+        configure(NODE, 1, (1..=size).collect(), MIN_TIMEOUT, MAX_TIMEOUT, HEARTBEAT),
+        election_timeout(NODE),
+    ]
+    .into_iter()
+    .chain(votes)
+    .collect()
 }
 
 /// A leader is deposed by each kind of replication message.
@@ -239,7 +248,7 @@ pub fn depositions(s: Setup) -> Vec<Vec<Step>> {
         s.append(0, 5000, (0, 0), 0, 0),
     ];
     messages
-        .map(|message| s.script(&[&s.win(1), &[message, election_timeout(0)]]))
+        .map(|message| s.script(&[&s.win(1), &[message, election_timeout(NODE)]]))
         .to_vec()
 }
 
@@ -265,7 +274,7 @@ pub fn inheriting(s: Setup) -> Vec<Vec<Step>> {
     vec![s.script(&[
         &[s.append(0, 1, (0, 0), s.batch, 1)],
         &s.win(2),
-        &[s.ack(0), s.ack(1), submit(0, 7), s.ack(2), s.ack(3), s.ack(0)],
+        &[s.ack(0), s.ack(1), submit(NODE, COMMAND), s.ack(2), s.ack(3), s.ack(0)],
     ])]
 }
 
@@ -274,26 +283,26 @@ pub fn leading_twice(s: Setup) -> Vec<Vec<Step>> {
     vec![s.script(&[
         &s.win(1),
         &[
-            submit(0, 7),
+            submit(NODE, COMMAND),
             s.ack(0),
             s.ack(0),
             s.vote(1, 1, true),
-            submit(0, 7),
-            submit(0, 7),
-            submit(0, 0),
+            submit(NODE, COMMAND),
+            submit(NODE, COMMAND),
+            submit(NODE, 0),
             s.ack(1),
         ],
-        &[s.append(0, 2, (1, 1), 1, 2), submit(0, 9), s.ack(2)],
+        &[s.append(0, 2, (1, 1), 1, 2), submit(NODE, 9), s.ack(2)],
         &s.win(3),
         &[
-            submit(0, 7),
+            submit(NODE, COMMAND),
             s.ack(2),
             s.respond(3, 1, true),
             s.respond(1, 3, false),
             s.ack(3),
             s.ask(0, 4, (2, 2)),
-            submit(0, 9),
-            election_timeout(0),
+            submit(NODE, 9),
+            election_timeout(NODE),
         ],
     ])]
 }
@@ -301,12 +310,12 @@ pub fn leading_twice(s: Setup) -> Vec<Vec<Step>> {
 /// A follower rejects requests repeatedly, also by a delayed response after a success.
 pub fn rejections(s: Setup) -> Vec<Vec<Step>> {
     let length = s.batch.min(20);
-    let reject = [s.respond(0, 2, false), heartbeat_timeout(0)];
+    let reject = [s.respond(0, 2, false), heartbeat_timeout(NODE)];
     vec![s.script(&[
         &[s.append(1, 1, (0, 0), length, length)],
         &s.win(2),
         &vec![reject.clone(); length as usize + 1].concat(),
-        &[s.ack(0), heartbeat_timeout(0)],
+        &[s.ack(0), heartbeat_timeout(NODE)],
         &reject,
     ])]
 }

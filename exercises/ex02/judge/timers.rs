@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::scenarios::{self, observe, observed};
-use crate::judge::{appending, peer, size, slot, started, winning};
+use crate::judge::{NODE, appending, peer, size, slot, started, winning};
 
 /// Two nodes with the same history.
 const PAIR: (Slot, Slot) = (0, HISTORIES);
@@ -41,8 +41,8 @@ pub fn election_timeouts_stay_in_range(property: &mut PropertyRunner<Script>) ->
         ]
         .map(|(min, max)| {
             [
-                vec![configure(0, 0, vec![0, 1, 2], min, max, 1)],
-                observe(vec![election_timeout(0); 70], &[election_timers(0)]),
+                vec![configure(NODE, 0, vec![0, 1, 2], min, max, 1)],
+                observe(vec![election_timeout(NODE); 70], &[election_timers(NODE)]),
             ]
             .concat()
         });
@@ -135,7 +135,7 @@ pub fn vote_or_append_entries_resets_the_election_timer(property: &mut PropertyR
     });
     property.forall(script, restarts).and_then(|| {
         let mut scripts = [scenarios::rivals, scenarios::following, scenarios::depositions]
-            .map(|scenario| observed(scenario, &[election_timers(0)]))
+            .map(|scenario| observed(scenario, &[election_timers(NODE)]))
             .concat();
         for script in &mut scripts {
             if let Step::configure { min, max, .. } = &mut script[0] {
@@ -187,7 +187,7 @@ pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> V
         .forall(script, schedules)
         .and_then(|| {
             property.every(
-                shrink::never(observed(scenarios::leading_twice, &[heartbeat_timers(0)])),
+                shrink::never(observed(scenarios::leading_twice, &[heartbeat_timers(NODE)])),
                 schedules,
             )
         })
@@ -195,12 +195,12 @@ pub fn a_leader_schedules_heartbeats(property: &mut PropertyRunner<Script>) -> V
             let scripts = [1, 75, 1500, 70_000].map(|interval| {
                 observe(
                     vec![
-                        configure(0, 1, vec![1, 2, 3], 7 * interval, 9 * interval, interval),
-                        election_timeout(0),
-                        voted(0, 2, 1, true),
-                        heartbeat_timeout(0),
+                        configure(NODE, 1, vec![1, 2, 3], 7 * interval, 9 * interval, interval),
+                        election_timeout(NODE),
+                        voted(NODE, 2, 1, true),
+                        heartbeat_timeout(NODE),
                     ],
-                    &[heartbeat_timers(0)],
+                    &[heartbeat_timers(NODE)],
                 )
             });
             property.every(shrink::never(scripts), schedules)
