@@ -259,6 +259,11 @@ impl Services for Driver {
         ([first].into_iter().chain(rest).map(|task| task.status).collect(), code)
     }
 
+    fn lag(&mut self, count: u16) -> Option<(u16, Code)> {
+        let client = self.client();
+        self.runtime.block_on(tasks::lag(client, count))
+    }
+
     fn next_second(&mut self) {
         let past = UNIX_EPOCH.elapsed().unwrap_or_default().subsec_millis();
         self.runtime.advance(Duration::from_millis(u64::from(1001 - past)));

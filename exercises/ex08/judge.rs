@@ -9,6 +9,15 @@ mod interceptors;
 mod servers;
 mod tasks;
 
-use ex08_protocol::Script;
+use ex08_protocol::{Script, Slot};
 
 judge::main!(crate::driver::Driver);
+
+// The tasks and watches of fixed scripts, named as in reports. Tasks are numbered by creation.
+const T0: Slot = 0;
+const T1: Slot = 1;
+const T2: Slot = 2;
+const T3: Slot = 3;
+const UNKNOWN_TASK: Slot = 9;
+const W0: u8 = 0;
+const W1: u8 = 1;

@@ -359,6 +359,10 @@ runner::protocol! {
         fn unwatch(w: u8) => "drop(w{w});";
         /// Watches a task, changes it, and reads the statuses of the events.
         fn follow(k: Slot, changes: Vec<State>) -> (Vec<String>, Code) => "client.watch_task(t{k}.id) // while it becomes {changes:?}";
+        /// Watches a new task, changes it `count` times, the last time to `Completed`, and only then
+        /// reads the watch to its end. Returns the changes read, or `None` if a call fails.
+        fn lag(count: u16) -> Option<(u16, Code)>
+            => "let w = client.watch_task(/* a new task */); /* change its status {count} times, then read w: (changes, end) */";
         /// Waits until the system clock shows another second.
         fn next_second() => "// the next second begins";
 

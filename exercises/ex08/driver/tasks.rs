@@ -157,6 +157,41 @@ pub(super) async fn read(events: &mut Streaming<TaskEvent>, count: u16) -> (Vec<
     (tasks, Code::StillOpen)
 }
 
+/// Lets a watch fall `count` changes behind, and counts those that it then delivers.
+pub(super) async fn lag(client: Client, count: u16) -> Option<(u16, Code)> {
+    // Large events fill the HTTP/2 window early, so that the others wait in the server.
+    let description = "d".repeat(1024);
+    let task = create(client.clone(), "a".into(), description, Vec::new()).await.ok()?;
+    let (_, mut events) = watch(client.clone(), task.id.clone()).await.ok()?;
+
+    let mut changes = Vec::new();
+    for number in 1..count {
+        let state = if number % 2 == 1 {
+            State::InProgress
+        } else {
+            State::Pending
+        };
+        changes.push((task.id.clone(), state));
+    }
+    changes.push((task.id, State::Completed));
+    if update_at_once(client, changes).await != Ok(usize::from(count)) {
+        return None;
+    }
+
+    let (mut read, mut latest) = (0_u16, status(State::Pending));
+    while latest != status(State::Completed) {
+        match next(&mut events).await {
+            Ok(Some(task)) => {
+                read = read.saturating_add(u16::from(task.status != latest));
+                latest = task.status;
+            }
+            Ok(None) => break,
+            Err(code) => return Some((read, code)),
+        }
+    }
+    Some((read, Code::Ok))
+}
+
 /// Creates a task for [`call`] and returns its ID, which is empty on failure.
 pub(super) async fn first_task(client: &Client) -> String {
     create(client.clone(), "a".into(), String::new(), Vec::new())

@@ -5,6 +5,13 @@ use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 
+/// The duration of an attempt that answers at once, in milliseconds.
+const INSTANT: u64 = 0;
+/// The duration of an attempt that exceeds `request_timeout_ms`.
+const TOO_SLOW: u64 = 9000;
+/// More attempts than any miscount of `max_retries` explains.
+const ENDLESS: usize = 200;
+
 const RETRYABLE: [Code; 2] = [Code::Unavailable, Code::ResourceExhausted];
 
 fn policy(max_retries: u32, initial_backoff_ms: u64, max_backoff_ms: u64, multiplier: f64) -> Policy {
@@ -35,7 +42,7 @@ fn failing_calls() -> impl Strategy<Value = Vec<Step>> {
         vec(select(RETRYABLE.to_vec()), 0..7),
     )
         .prop_map(|(retries, initial, max, multiplier, codes)| {
-            vec![retry(policy(retries, initial, max, multiplier), 0, codes)]
+            vec![retry(policy(retries, initial, max, multiplier), INSTANT, codes)]
         })
 }
 
@@ -47,20 +54,20 @@ fn fatal_calls() -> impl Iterator<Item = Vec<Step>> {
                 3,
                 &Vec::from_iter(CODES[1..].iter().copied().filter(|other| other != code)),
             ),
-            0,
+            INSTANT,
             vec![*code],
         )
     });
     let later = [1, 3].map(|retries| {
         retry(
             retrying(retries, &RETRYABLE),
-            0,
+            INSTANT,
             vec![Code::Unavailable, Code::NotFound],
         )
     });
     later
         .into_iter()
-        .chain([retry(retrying(3, &[]), 0, vec![Code::Unavailable])])
+        .chain([retry(retrying(3, &[]), INSTANT, vec![Code::Unavailable])])
         .chain(each)
         .map(|step| vec![step])
 }
@@ -128,6 +135,19 @@ fn has_the_right_outcome(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
+/// Requires that retries end. A few too many are only a miscount.
+fn gives_up(case: &Case<'_, Script>) -> Result<(), Violation> {
+    each_call(case, |_, _, (_, allowed), call| {
+        if call.intervals_ms.len() < ENDLESS {
+            return Ok(());
+        }
+        Err([
+            format!("no retry after attempt {allowed}"),
+            format!("at least {ENDLESS} attempts"),
+        ])
+    })
+}
+
 fn waits_as_configured(case: &Case<'_, Script>) -> Result<(), Violation> {
     each_call(case, |policy, attempt_ms, (_, attempts), call| {
         if call.intervals_ms.len() != attempts {
@@ -158,9 +178,14 @@ fn waits_as_configured(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R9: a call ends with its first success, with `GrpcError` for a code that is not retryable, or
 /// with `RetriesExhausted` after `max_retries` retries.
 pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyRunner<Script>) -> Verdict {
-    let limits = [(0, 1), (2, 2), (2, 3), (260, 261), (u32::MAX, 1)]
-        .map(|(retries, failures)| vec![retry(policy(retries, 1, 1, 1.0), 0, vec![Code::Unavailable; failures])]);
-    let all_codes = vec![retry(retrying(16, &CODES[1..]), 0, CODES[1..].to_vec())];
+    let limits = [(0, 1), (2, 2), (2, 3), (260, 261), (u32::MAX, 1)].map(|(retries, failures)| {
+        vec![retry(
+            policy(retries, 1, 1, 1.0),
+            INSTANT,
+            vec![Code::Unavailable; failures],
+        )]
+    });
+    let all_codes = vec![retry(retrying(16, &CODES[1..]), INSTANT, CODES[1..].to_vec())];
     property
         .cases(12)
         .forall(failing_calls(), has_the_right_outcome)
@@ -172,9 +197,10 @@ pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyR
         })
 }
 
-/// R9: a call is never repeated after a success, or after a code or timeout that is not retryable.
+/// R9: a call is never repeated after a success, after a code or timeout that is not retryable, or
+/// without end.
 pub fn only_retryable_codes_are_retried(property: &mut PropertyRunner<Script>) -> Verdict {
-    let unrepeated = [(0, 0), (0, 2), (9000, 0)].map(|(attempt_ms, failures)| {
+    let unrepeated = [(INSTANT, 0), (INSTANT, 2), (TOO_SLOW, 0)].map(|(attempt_ms, failures)| {
         vec![retry(
             retrying(3, &RETRYABLE),
             attempt_ms,
@@ -190,7 +216,12 @@ pub fn only_retryable_codes_are_retried(property: &mut PropertyRunner<Script>) -
             _ => Ok(()),
         })
     });
-    let healthy = [retry(retrying(3, &RETRYABLE), 0, Vec::new())];
+    let outages = [0, 1, 3].map(|retries| {
+        let codes = vec![Code::Unavailable; ENDLESS];
+        [retry(retrying(retries, &RETRYABLE), INSTANT, codes)]
+    });
+    let verdict = verdict.and_then(|| property.every(shrink::never(outages), gives_up));
+    let healthy = [retry(retrying(3, &RETRYABLE), INSTANT, Vec::new())];
     let progress = Progress::new(
         &healthy,
         "a successful attempt is not returned",
@@ -213,7 +244,7 @@ pub fn retry_backoff_grows_up_to_max_backoff(property: &mut PropertyRunner<Scrip
     ];
     let examples = policies.map(|policy| {
         let codes = vec![Code::Unavailable; policy.max_retries as usize + 1];
-        vec![retry(policy, 0, codes)]
+        vec![retry(policy, INSTANT, codes)]
     });
     let slow = [1000, 9000].map(|attempt_ms| {
         vec![retry(

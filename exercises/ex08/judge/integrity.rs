@@ -7,11 +7,12 @@ use std::collections::BTreeMap;
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
 use ex08_protocol::{Code, Response, Script, State, Step, TaskView, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, Hang, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
 use crate::judge::tasks::{creating, task, titles, updating};
+use crate::judge::{T0, T1, T2};
 
 /// The fields of a task that the client chooses.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -153,17 +154,17 @@ pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>
         1 => Just(list(Some(InProgress))),
     ];
     let scripts = (vec(creating(), 2..5), vec(step, 4..12))
-        .prop_map(|(first, then)| [first, then, vec![get(0), get(1), list(None)]].concat());
+        .prop_map(|(first, then)| [first, then, vec![get(T0), get(T1), list(None)]].concat());
     let long = create("é".repeat(1100), "d".repeat(70_000), vec![("K".into(), String::new())]);
-    let changes = vec![(1, InProgress), (1, Completed), (0, Failed), (0, Pending)];
+    let changes = vec![(T1, InProgress), (T1, Completed), (T0, Failed), (T0, Pending)];
     let examples = [vec![
         task("a"),
         task("a"),
         long,
         update(changes),
-        get(0),
-        get(1),
-        get(2),
+        get(T0),
+        get(T1),
+        get(T2),
         list(None),
     ]];
     property
@@ -185,7 +186,7 @@ pub fn import_creates_all_or_nothing(property: &mut PropertyRunner<Script>) -> V
         import(titles(130)),
         bad(1025, 0),
     ];
-    let examples = imports.map(|import| vec![task("a"), import, task("b"), get(0), get(1), list(None)]);
+    let examples = imports.map(|import| vec![task("a"), import, task("b"), get(T0), get(T1), list(None)]);
     property.every(shrink::if_short(examples), keeps_tasks)
 }
 
@@ -225,25 +226,40 @@ fn skips_no_change(case: &Case<'_, Script>) -> Result<(), Violation> {
                     ));
                 }
             }
+            (Step::lag { count }, Response::lag(Some((read, code)))) if read != count && !is_error(*code) => {
+                let expected = format!("all {count} changes of status, or an error");
+                return Err(Violation::new(at, expected, format!("{read} changes, then {code:?}")));
+            }
             _ => {}
         }
     }
     Ok(())
 }
 
+/// More changes than the HTTP/2 window and a channel of 10,000 hold together.
+const LONG_LAG: u16 = 13_000;
+
 /// R5: a watch delivers every change of status in order, or ends with an error, however many
 /// watchers there are and however far it lags.
 pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = |(watchers, count): (u8, u16)| {
-        let changes = (0..count).map(|n| (0, if n % 2 == 0 { InProgress } else { Pending }));
+        let changes = (0..count).map(|n| (T0, if n % 2 == 0 { InProgress } else { Pending }));
         let mut script = vec![task("a")];
-        script.extend((0..=watchers).map(|w| watch(w, 0)));
+        script.extend((0..=watchers).map(|w| watch(w, T0)));
         script.extend([unwatch(watchers), update_at_once(changes.collect())]);
         script.extend((0..watchers).map(|w| events(w, count)));
         script
     };
-    property.every(
-        shrink::if_short([(1, 2), (3, 9), (1, 260)].map(script)),
-        skips_no_change,
-    )
+    property
+        .every(
+            shrink::if_short([(1, 2), (3, 9), (1, 260)].map(script)),
+            skips_no_change,
+        )
+        .and_then(
+            || match property.every(shrink::never([[lag(LONG_LAG)]]), skips_no_change) {
+                // A server that is too slow for so many changes has lost none.
+                Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
+                other => other,
+            },
+        )
 }

@@ -159,7 +159,18 @@ fn subject(result: &Auth) -> Option<&str> {
 /// R7: `AuthInterceptor` accepts only a bearer token that the validator accepts now, whatever came
 /// before.
 pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> Verdict {
-    let header = select(vec!["Bearer x1", "Bearer x1", "Bearer x2", "Basic x1", "x1"]).prop_map(str::to_owned);
+    let header = select(vec![
+        "Bearer x1",
+        "Bearer x1",
+        "Bearer x1",
+        "Bearer x2",
+        "Bearer X1",
+        "Bearer rear",
+        "Basic x1",
+        "Digest x1",
+        "x1",
+    ])
+    .prop_map(str::to_owned);
     let validity = select(vec![
         Validity::Valid,
         Validity::Valid,

@@ -5,6 +5,8 @@ use ex08_protocol::{Code, Response, Script, State, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::{T0, T1, T2, T3, UNKNOWN_TASK, W0, W1};
+
 fn title() -> impl Strategy<Value = String> {
     select(vec!["buy", "sell", "é", "a long title with blanks"]).prop_map(str::to_owned)
 }
@@ -52,15 +54,15 @@ pub fn created_tasks_can_be_read(property: &mut PropertyRunner<Script>) -> Verdi
         ("".into(), " é".into()),
     ];
     let examples = [
-        vec![task("a"), task("a"), get(0), get(1)],
-        vec![create(" A\n".into(), " B ".into(), metadata), get(0)],
+        vec![task("a"), task("a"), get(T0), get(T1)],
+        vec![create(" A\n".into(), " B ".into(), metadata), get(T0)],
         vec![
             create(
                 "é".repeat(1100),
                 "d".repeat(70_000),
                 (0..70).map(|n| (n.to_string(), "v".repeat(300))).collect(),
             ),
-            get(0),
+            get(T0),
         ],
     ];
     property
@@ -95,11 +97,11 @@ pub fn lists_stream_tasks_in_order(property: &mut PropertyRunner<Script>) -> Ver
     let steps = prop_oneof![1 => creating(), 1 => updating(), 3 => looking];
     let changes = vec![
         (17, Failed),
-        (2, Failed),
-        (1, Completed),
-        (0, Completed),
-        (0, Pending),
-        (3, InProgress),
+        (T2, Failed),
+        (T1, Completed),
+        (T0, Completed),
+        (T0, Pending),
+        (T3, InProgress),
     ];
     let examples = [[
         vec![list(None)],
@@ -132,7 +134,7 @@ pub fn an_import_creates_what_was_streamed(property: &mut PropertyRunner<Script>
         ],
         vec![
             import(titles(260)),
-            get(0),
+            get(T0),
             get(259),
             update(vec![(259, Failed)]),
             list(Some(Failed)),
@@ -153,16 +155,16 @@ pub fn updates_are_answered_one_by_one(property: &mut PropertyRunner<Script>) ->
     let pairs = states
         .into_iter()
         .flat_map(|from| states.map(|to| [(0, from), (0, to)]).concat());
-    let later = [task("a"), next_second(), update(vec![(0, InProgress)])];
+    let later = [task("a"), next_second(), update(vec![(T0, InProgress)])];
     let examples = [
-        vec![task("a"), update(pairs.collect()), get(0)],
+        vec![task("a"), update(pairs.collect()), get(T0)],
         vec![
             task("a"),
             update_at_once(Vec::new()),
-            update_at_once(vec![(0, InProgress), (9, Failed), (0, Failed)]),
-            get(0),
+            update_at_once(vec![(T0, InProgress), (UNKNOWN_TASK, Failed), (T0, Failed)]),
+            get(T0),
         ],
-        vec![task("a"), update_at_once(vec![(0, InProgress); 260])],
+        vec![task("a"), update_at_once(vec![(T0, InProgress); 260])],
     ];
     property
         .cases(4)
@@ -205,23 +207,28 @@ pub fn a_watch_sees_every_change_and_ends(property: &mut PropertyRunner<Script>)
         changes.extend(last);
         follow(k, changes)
     });
-    let mut shared = vec![task("a"), task("b"), watch(20, 1)];
-    shared.extend((0..18).map(|w| watch(w, 0)));
+    let mut shared = vec![task("a"), task("b"), watch(20, T1)];
+    shared.extend((0..18).map(|w| watch(w, T0)));
     shared.extend([
-        unwatch(1),
-        update(vec![(0, InProgress), (0, Pending), (0, Failed), (1, Completed)]),
+        unwatch(W1),
+        update(vec![(T0, InProgress), (T0, Pending), (T0, Failed), (T1, Completed)]),
     ]);
     shared.extend([0, 2, 17, 20].map(|w| events(w, 3)));
     let burst = (0..260)
         .map(|n| (0, if n % 3 == 0 { Pending } else { InProgress }))
-        .chain([(0, Completed)]);
-    let lagging = [task("a"), watch(0, 0), update_at_once(burst.collect()), events(0, 261)];
+        .chain([(T0, Completed)]);
+    let lagging = [
+        task("a"),
+        watch(W0, T0),
+        update_at_once(burst.collect()),
+        events(W0, 261),
+    ];
     let examples = [Completed, Failed].map(|last| {
         vec![
             task("a"),
-            follow(0, vec![Pending, last, InProgress]),
-            follow(0, vec![InProgress, last]),
-            follow(0, vec![Pending]),
+            follow(T0, vec![Pending, last, InProgress]),
+            follow(T0, vec![InProgress, last]),
+            follow(T0, vec![Pending]),
             follow(9, vec![last]),
         ]
     });
