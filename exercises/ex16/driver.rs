@@ -161,6 +161,9 @@ impl Grpc for Driver {
     fn client_get(&mut self, a: Port, e: Slot) -> Answer {
         clients::client_get(self, a, e)
     }
+    fn found_at_another_host(&mut self, a: Port, e: Slot) -> bool {
+        clients::found_at_another_host(self, a, e)
+    }
     fn client_create(&mut self, a: Port, n: Slot, e: Slot) -> Answer {
         clients::client_create(self, a, n, e)
     }

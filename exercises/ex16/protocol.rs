@@ -314,6 +314,8 @@ runner::protocol! {
         fn by_name(host: String) -> Answer => "Server::builder().add_service(service).serve(\"{host}.test:50051\").await?; UserServiceClient::connect(\"http://{host}.test:50051\").await?.get_user(/* the user of the service */).await";
         /// Like `get`, through a client.
         fn client_get(a: Port, e: Slot) -> Answer => { format!("client{a}.get_user({}).await", get_request(*e)) };
+        /// Returns whether a client of another host, which has no server, finds a user of this port.
+        fn found_at_another_host(a: Port, e: Slot) -> bool => "UserServiceClient::connect(\"http://127.0.0.2:{a}\").await?.get_user(/* id_of_e{e} */).await.is_ok()";
         /// Creates a user at an address.
         fn client_create(a: Port, n: Slot, e: Slot) -> Answer => { format!("client{a}.create_user({}).await", creation(*n, *e)) };
         /// Returns the `x-request-id` of a successful `get_user` through a client.

@@ -132,6 +132,17 @@ pub(super) fn client_get(driver: &mut Driver, a: Port, e: Slot) -> Answer {
     answer
 }
 
+pub(super) fn found_at_another_host(driver: &Driver, a: Port, e: Slot) -> bool {
+    let Ok(client) = wait(
+        driver,
+        UserServiceClient::connect(&format!("http://{}:{a}", new_host())),
+    ) else {
+        return false;
+    };
+    let id = id(driver, Some(a), e);
+    wait(driver, client.get_user(get_request(id.clone()))).is_ok_and(|response| found(&id, Ok(response)).is_ok())
+}
+
 pub(super) fn client_create(driver: &mut Driver, a: Port, n: Slot, e: Slot) -> Answer {
     let client = client(driver, a)?;
     let answer = wait(driver, client.create_user(creation(n, e)))

@@ -4,6 +4,11 @@ use ex16_protocol::{Port, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::{LONG, MANY};
+
+/// More servers or failed calls than a limit of 64 allows.
+const PAST_64: u16 = 70;
+
 pub const PORT: Port = 50051;
 pub const OTHER_PORT: Port = 50052;
 
@@ -34,10 +39,10 @@ pub fn client_call_returns_the_service_error_code(property: &mut PropertyRunner<
         .and_then(|| property.every(shrink::if_short(examples), matches_reference))
 }
 
-/// R8, R11: request metadata reaches the service, and response metadata reaches the client.
+/// R11, R8: request metadata reaches the service, and response metadata reaches the client.
 pub fn metadata_travel_both_ways(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut script = vec![serve(PORT, vec![1])];
-    for (e, id) in (2..).zip(["a1".into(), "B2, é".into(), String::new(), "7".repeat(300)]) {
+    for (e, id) in (2..).zip(["a1".into(), "B2, é".into(), String::new(), "7".repeat(LONG)]) {
         script.extend([
             client_get_with_id(PORT, 1, id.clone()),
             client_create_with_id(PORT, e, id),
@@ -105,7 +110,7 @@ pub fn serve_on_a_used_address_fails(property: &mut PropertyRunner<Script>) -> V
             serve(PORT, vec![2]),
             client_get(PORT, 1),
         ],
-        (1..=70)
+        (1..=PAST_64)
             .map(|port| serve(port, vec![1]))
             .chain([serve_others(1), client_get(1, 1)])
             .collect(),
@@ -174,7 +179,7 @@ pub fn client_may_connect_before_the_server_starts(property: &mut PropertyRunner
         vec![
             script(Vec::new()),
             script(vec![client_get(PORT, 1)]),
-            script(vec![client_get(PORT, 1); 70]),
+            script(vec![client_get(PORT, 1); PAST_64.into()]),
             [script(vec![idle()]), vec![idle(), client_get(PORT, 1)]].concat(),
         ],
         matches_reference,
@@ -206,7 +211,7 @@ pub fn call_to_a_missing_service_returns_unimplemented(property: &mut PropertyRu
 /// R13, R16: many tasks use one client at the same time.
 pub fn client_can_be_shared_between_tasks(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(
-        shrink::by_steps([vec![serve(PORT, Vec::new()), create_from_tasks(PORT, 1025)]]),
+        shrink::by_steps([vec![serve(PORT, Vec::new()), create_from_tasks(PORT, MANY)]]),
         matches_reference,
     )
 }

@@ -4,6 +4,13 @@ use ex16_protocol::{Script, Shortcut, Step, steps::*};
 use judge::{PropertyRunner, Verdict, generators::related_names, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::LONG;
+
+/// More keys or values than a `u8` counts.
+const PAST_U8: usize = 260;
+/// So many two-byte characters exceed 16 KiB.
+const PAST_16_KIB: usize = 9000;
+
 /// Returns texts that trimming, splitting, escaping or truncation would change.
 fn unusual_texts() -> [String; 5] {
     [
@@ -11,7 +18,7 @@ fn unusual_texts() -> [String; 5] {
         " A, b;c=d: ".into(),
         "100% \"é\" \\ %20".into(),
         "two\nlines".into(),
-        "é".repeat(9000),
+        "é".repeat(PAST_16_KIB),
     ]
 }
 
@@ -62,10 +69,10 @@ pub fn metadata_get_returns_the_last_inserted_value(property: &mut PropertyRunne
     let mut related = related_names("auth");
     related.retain(|key| key != "AUTH");
     related.extend(["a-b", "a_b", "a^", "a~", "auth-bin", "grpc-timeout", "content-type"].map(String::from));
-    related.extend([300, 301].map(|length| "k".repeat(length)));
+    related.extend([LONG, LONG + 1].map(|length| "k".repeat(length)));
     let examples = [
         write_and_read(related),
-        write_and_read((0..260).map(|n| format!("k{n}")).collect()),
+        write_and_read((0..PAST_U8).map(|n| format!("k{n}")).collect()),
         unusual_texts()
             .map(|text| [insert("k".into(), text), value("k".into())])
             .concat(),
@@ -123,7 +130,7 @@ pub fn metadata_append_keeps_every_value_of_a_key(property: &mut PropertyRunner<
             insert("k".into(), "e".into()),
             values("k1".into()),
         ],
-        (0..260)
+        (0..PAST_U8)
             .map(|n| append("k".into(), n.to_string()))
             .chain([values("k".into()), value("k".into())])
             .collect(),

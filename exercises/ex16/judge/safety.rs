@@ -11,6 +11,7 @@ use proptest::{collection::vec, prelude::*, sample::subsequence};
 use runner::schedule::Schedule;
 
 use crate::judge::clients::{OTHER_PORT, PORT};
+use crate::judge::{LONG, MANY};
 
 /// The expected and the actual outcome of a step.
 type Mismatch = (String, String);
@@ -76,6 +77,11 @@ impl Services {
                 "an error".to_owned(),
             )),
             (Step::serve { a, users }, Response::serve(true)) => self.serve(*a, users),
+            (Step::serve_others { a }, Response::serve_others(true)) => self.serve(*a, &[]),
+            (_, Response::found_at_another_host(true)) => Err((
+                "an error, because no server has this address".to_owned(),
+                "the user of another host's server".to_owned(),
+            )),
             (Step::race_servers { a, b, .. }, Response::race_servers(raced)) => {
                 let started = [(*a, 1), (*b, 2)].into_iter().zip(raced.results);
                 started
@@ -155,12 +161,12 @@ pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict
         steps.retain(|step| !matches!(step, Step::create { e, .. } if !emails.insert(*e)));
         steps
     });
-    let names = ["Zoé O'Neil".to_owned(), "a".repeat(300)];
+    let names = ["Zoé O'Neil".to_owned(), "a".repeat(LONG)];
     let unusual = names
         .into_iter()
         .zip(1..)
         .map(|(name, e)| create_and_get(name, email(e)));
-    let examples = [vec![create(1, 1), count_found(1025), get(1)], unusual.collect()];
+    let examples = [vec![create(1, 1), count_found(MANY), get(1)], unusual.collect()];
     property
         .cases(32)
         .forall(scripts, keeps_users)
@@ -172,16 +178,40 @@ pub fn create_user_rejects_a_duplicate_email(property: &mut PropertyRunner<Scrip
     let step = prop_oneof![2 => (0..4_u8, 1..4_u8).prop_map(|(n, e)| create(n, e)), 1 => (1..4_u8).prop_map(get)];
     let examples = [vec![
         create(1, 1),
-        ids(1025),
+        ids(MANY),
         create(2, 1),
         create(2, 2),
         create(3, 2),
         get(1),
     ]];
+    // An index of normalised e-mails must be searched in the same form.
+    let emails = [
+        "Zoé@X.com".to_owned(),
+        " a@x.com ".to_owned(),
+        "a".repeat(LONG) + "@x.com",
+    ];
+    let unusual = emails.map(|email| [1, 2].map(|n| create_and_get(name(n), email.clone())));
+
     property
         .cases(48)
         .forall(with_suffix(vec(step, 2..14), &[get(1), get(2), get(3)]), keeps_users)
         .and_then(|| property.every(shrink::if_short(examples), keeps_users))
+        .and_then(|| property.every(shrink::never(unusual), creates_one_user))
+}
+
+/// Checks that at most one of the creations succeeds, which have one e-mail and different names.
+fn creates_one_user(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut created = case
+        .steps()
+        .filter(|(_, _, response)| matches!(response, Response::create_and_get(Ok(_))));
+    match created.nth(1) {
+        Some((at, ..)) => Err(Violation::new(
+            at,
+            "an error, because a user has this e-mail",
+            "a second user",
+        )),
+        None => Ok(()),
+    }
 }
 
 /// Pairs of calls that conflict, on a service that has the user 3.
@@ -226,6 +256,11 @@ pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdi
     ];
     let script = (server(Just(PORT)), server(Just(OTHER_PORT)), vec(step, 1..10))
         .prop_map(|(first, second, steps)| [vec![first, second], steps].concat());
+    let examples = [
+        vec![serve(PORT, vec![1]), found_at_another_host(PORT, 1)],
+        vec![serve(PORT, vec![1]), serve_others(PORT), client_get(PORT, 1)],
+        vec![serve_others(PORT), serve(PORT, vec![1])],
+    ];
     let race = |other| {
         let start = race_servers(PORT, other, Schedule::default());
         vec![start, client_get(PORT, 1), client_get(other, 2)]
@@ -233,6 +268,7 @@ pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdi
     property
         .cases(32)
         .forall(script, keeps_users)
+        .and_then(|| property.every(shrink::by_steps(examples), keeps_users))
         .and_then(|| property.races(vec![race(PORT), race(OTHER_PORT)], keeps_users))
 }
 
@@ -248,11 +284,12 @@ pub fn clients_create_users(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (server(Just(PORT)), server(Just(OTHER_PORT)), vec(step, 1..14))
         .prop_map(|(first, second, steps)| [vec![first, second], steps].concat());
     // These ports are a prefix of the server's, extend it, or equal it modulo 256.
-    let similar = [8080, 80, 8080 + 256, 808].map(|port| client_create(port, 1, 1));
+    let served = 808;
+    let similar = [8080, 80, 8080 + 256, served].map(|port| client_create(port, 1, 1));
     let example = [
-        &[serve(808, Vec::new())][..],
+        &[serve(served, Vec::new())][..],
         &similar,
-        &[client_create(808 + 256, 2, 2)],
+        &[client_create(served + 256, 2, 2)],
     ]
     .concat();
     let race = |(a, b)| {

@@ -5,6 +5,7 @@ use judge::{Progress, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::safety::service_races;
+use crate::judge::{LONG, MANY};
 
 /// R5: `get_user` gives `NotFound` for an ID that no user has.
 pub fn get_user_of_an_unknown_id_returns_not_found(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -74,7 +75,7 @@ pub fn incomplete_users_are_refused(property: &mut PropertyRunner<Script>) -> Ve
 
 /// R7: ids are different, however quickly users are created one after another.
 pub fn user_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(shrink::by_steps([vec![ids(1000)]]), matches_reference)
+    property.every(shrink::by_steps([vec![ids(MANY)]]), matches_reference)
 }
 
 /// R13: two concurrent calls have the results of one call after the other.
@@ -90,7 +91,7 @@ pub fn concurrent_calls_are_atomic(property: &mut PropertyRunner<Script>) -> Ver
 
 /// R8: a response carries the `x-request-id` of its request.
 pub fn response_echoes_the_request_id(property: &mut PropertyRunner<Script>) -> Verdict {
-    let ids = ["a1".into(), "B2, c".into(), String::new(), "7".repeat(300)];
+    let ids = ["a1".into(), "B2, c".into(), String::new(), "7".repeat(LONG)];
     let examples = ["x-request-id", "X-Request-ID"].map(|key| {
         (1..)
             .zip(ids.clone())
@@ -102,7 +103,7 @@ pub fn response_echoes_the_request_id(property: &mut PropertyRunner<Script>) -> 
 
 /// R5, R6: names and e-mails are stored unchanged, and only an equal e-mail counts as taken.
 pub fn names_and_emails_are_kept_exactly(property: &mut PropertyRunner<Script>) -> Verdict {
-    let long = "a".repeat(300);
+    let long = "a".repeat(LONG);
     let mut emails = [
         "ab@x.com",
         "ab@x.co",
