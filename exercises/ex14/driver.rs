@@ -418,6 +418,30 @@ impl Kademlia for Driver {
         self.receive(n, contact(from, 1), to_api(message)).map(from_api)
     }
 
+    fn count_lost_values(&mut self, n: u16, keys: u32) -> usize {
+        let key = |number: u32| {
+            let mut bytes = [0; 32];
+            bytes[..4].copy_from_slice(&number.to_le_bytes());
+            Key(bytes)
+        };
+        let sender = member(1);
+        let mut node = self.take(n);
+
+        let lost = self.runtime.block_on(async {
+            for key in (0..keys).map(key) {
+                node.handle_message(sender.clone(), KademliaMessage::Store { key, value: vec![1] });
+            }
+            let answers = (0..keys)
+                .map(key)
+                .map(|key| node.handle_message(sender.clone(), KademliaMessage::FindValue { key }));
+            answers
+                .filter(|answer| !matches!(answer, Some(KademliaMessage::ValueFound { .. })))
+                .count()
+        });
+        self.give_back(n, node);
+        lost
+    }
+
     fn find(&mut self, n: u16, target: Id) -> Found {
         let node = self.take(n);
         trace::local(format_args!("n{n}"), "find_node");

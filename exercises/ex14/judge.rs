@@ -20,6 +20,15 @@ judge::main!(crate::driver::Driver);
 /// The bucket size and replication factor.
 const K: usize = 20;
 
+/// The size of most networks. The far buckets overflow, so no node knows all others.
+const NODES: u16 = 64;
+/// The rank of the node that is farthest from a key, in a network of [`NODES`].
+const FARTHEST: usize = NODES as usize - 1;
+/// The first of the nodes whose IDs differ only in their last byte.
+const SIMILAR: u16 = 256;
+/// The length of a value that a `u16` cannot count.
+const LONG_VALUE: usize = 65_537;
+
 /// Generates a random ID.
 fn any_id() -> impl Strategy<Value = Id> {
     any::<u64>().prop_map(spread)

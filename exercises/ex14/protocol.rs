@@ -164,6 +164,8 @@ runner::protocol! {
         fn addresses_of(n: u16, id: Id) -> Option<Vec<String>> => "n{n}.handle_message(n200, FindNode({id:?})) /* the addresses listed for {id:?} */";
         /// Passes a message to a node.
         fn handle(n: u16, from: Id, message: Message) -> Option<Message> => "n{n}.handle_message({from:?}, {message:?})";
+        /// Stores values under many keys at a node. Returns how many it then does not return.
+        fn count_lost_values(n: u16, keys: u32) -> usize => "/* for {keys} keys */ n{n}.handle_message(n1, Store(..)); /* then the keys without a ValueFound from */ n{n}.handle_message(n1, FindValue(..))";
         /// A lookup.
         fn find(n: u16, target: Id) -> Found => "n{n}.find_node({target:?}).await";
         /// Puts a value; gives the nodes that were asked to store it, sorted.

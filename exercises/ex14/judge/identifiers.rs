@@ -5,7 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::judge::{any_id, branching};
+use crate::judge::{LONG_VALUE, any_id, branching};
 
 /// R1: the distance of two identifiers is their XOR.
 pub fn distance_is_the_xor_of_the_ids(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -145,7 +145,7 @@ pub fn keys_are_sha256(property: &mut PropertyRunner<Script>) -> Verdict {
             key(b" a\n".to_vec()),
             key(vec![0]),
         ],
-        vec![key(vec![7; 65_537])],
+        vec![key(vec![7; LONG_VALUE])],
     ];
     property
         .cases(64)

@@ -4,8 +4,16 @@ use ex14_protocol::{ErrorKind, Found, Id, Message, Response, Script, Step, node_
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
+use std::ops::Range;
 
-use crate::judge::{K, any_id, dead_at, distance, must_find, ranked, size};
+use crate::judge::{FARTHEST, K, NODES, SIMILAR, any_id, dead_at, distance, must_find, ranked, size};
+
+/// The nodes of a ring, whose IDs differ only in their last byte.
+const RING: Range<u16> = SIMILAR..SIMILAR + 40;
+/// A similar ID that is not in the ring.
+const RING_TARGET: u16 = SIMILAR + 44;
+/// The most requests that R8 allows a lookup.
+const MOST_REQUESTS: usize = 60;
 
 /// Generates a network of `size` nodes and a few lookups in it.
 fn random_lookups(size: u16) -> impl Strategy<Value = Vec<Step>> {
@@ -36,11 +44,11 @@ fn lookups_of_members(size: u16) -> Vec<Step> {
 
 /// Returns the same lookup before, during and after the failure of some close nodes.
 fn lookups_with_failures() -> Vec<Step> {
-    let nodes = ranked(0..64, &spread(0));
-    let lookup = [find(nodes[63], spread(0))];
-    let failing = [0, 1, 2, 10, 19].map(|rank| nodes[rank]);
+    let nodes = ranked(0..NODES, &spread(0));
+    let lookup = [find(nodes[FARTHEST], spread(0))];
+    let failing = [0, 1, 2, K / 2, K - 1].map(|rank| nodes[rank]);
     [
-        &[network(64)][..],
+        &[network(NODES)][..],
         &lookup,
         &failing.map(kill),
         &lookup,
@@ -103,21 +111,21 @@ pub fn finds_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R7: `find_node` returns the 20 nodes of the network that are closest to the target.
 pub fn find_node_returns_the_closest_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let target = node_id(300);
-    let mut nodes = ranked(256..296, &target);
+    let target = node_id(RING_TARGET);
+    let mut nodes = ranked(RING, &target);
     // In the first ring no response gets closer. In the second, each gets one node closer.
     let receding = ring(&nodes[..8], target);
     nodes.reverse();
     let examples = [
         lookups_of_members(2),
-        lookups_of_members(64),
+        lookups_of_members(NODES),
         receding,
         ring(&nodes[32..], target),
     ];
     property
         .cases(8)
         .forall(
-            prop_oneof![random_lookups(64), random_lookups(128), random_lookups(15)],
+            prop_oneof![random_lookups(NODES), random_lookups(128), random_lookups(15)],
             finds_the_closest,
         )
         .and_then(|| property.every(shrink::if_short(examples), finds_the_closest))
@@ -129,8 +137,8 @@ pub fn find_node_returns_responding_nodes_by_distance(property: &mut PropertyRun
     let examples = [
         lookups_of_members(4),
         lookups_of_members(21),
-        lookups_of_members(64),
-        ring(&[256, 259, 257, 260, 258], node_id(256)),
+        lookups_of_members(NODES),
+        ring(&[0, 3, 1, 4, 2].map(|n| SIMILAR + n), node_id(SIMILAR)),
     ];
     property
         .every(shrink::if_short(examples), |case| {
@@ -162,9 +170,9 @@ pub fn find_node_returns_responding_nodes_by_distance(property: &mut PropertyRun
         })
         .and_then(|| {
             // A limit on the number of rounds fails only on such a long path, so it is not critical.
-            let mut nodes = ranked(256..296, &node_id(300));
+            let mut nodes = ranked(RING, &node_id(RING_TARGET));
             nodes.reverse();
-            property.every(shrink::never([ring(&nodes, node_id(300))]), finds_the_closest)
+            property.every(shrink::never([ring(&nodes, node_id(RING_TARGET))]), finds_the_closest)
         })
 }
 
@@ -172,7 +180,7 @@ pub fn find_node_returns_responding_nodes_by_distance(property: &mut PropertyRun
 pub fn lookup_queries_a_bounded_number_of_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let is_short = |case: &Case<'_, Script>| {
         for (at, n, _, found) in lookups(case) {
-            if size(case).is_some_and(|size| n < size) && !(K..=60).contains(&found.asked.len()) {
+            if size(case).is_some_and(|size| n < size) && !(K..=MOST_REQUESTS).contains(&found.asked.len()) {
                 return Err(Violation::new(at, "20 to 60 requests", found.asked.len()));
             }
         }
@@ -189,7 +197,7 @@ pub fn lookup_queries_each_node_at_most_once(property: &mut PropertyRunner<Scrip
     let examples = [lookups_of_members(21), lookups_with_failures()];
     property
         .cases(5)
-        .forall(random_lookups(64), queries_once)
+        .forall(random_lookups(NODES), queries_once)
         .and_then(|| property.every(shrink::if_short(examples), queries_once))
 }
 
@@ -213,7 +221,7 @@ pub fn lookup_keeps_two_or_three_requests_in_flight(property: &mut PropertyRunne
     let examples = [lookups_of_members(10), lookups_with_failures()];
     property
         .cases(5)
-        .forall(random_lookups(64), limits_requests)
+        .forall(random_lookups(NODES), limits_requests)
         .and_then(|| property.every(shrink::if_short(examples), limits_requests))
 }
 
@@ -232,19 +240,19 @@ fn limits_requests(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R9: `find_node` leaves out nodes that do not answer and returns the next closest instead.
 pub fn find_node_skips_unresponsive_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (vec(0..64_u16, 1..9), vec((0..64_u16, any_id()), 2..6)).prop_map(|(dead, finds)| {
+    let script = (vec(0..NODES, 1..9), vec((0..NODES, any_id()), 2..6)).prop_map(|(dead, finds)| {
         let finds: Vec<_> = finds.into_iter().filter(|(n, _)| !dead.contains(n)).collect();
         let kills = dead.into_iter().map(kill);
         let finds = finds.into_iter().map(|(n, target)| find(n, target));
-        [network(64)]
+        [network(NODES)]
             .into_iter()
             .chain(kills)
             .chain(finds)
             .collect::<Vec<Step>>()
     });
     let target = spread(0);
-    let nodes = ranked(0..64, &target);
-    let caller = nodes[63];
+    let nodes = ranked(0..NODES, &target);
+    let caller = nodes[FARTHEST];
     let meet = |n, others: &[u16]| {
         Vec::from_iter(
             others

@@ -5,10 +5,14 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeSet;
 
-use crate::judge::{K, any_id, distance};
+use crate::judge::{K, LONG_VALUE, SIMILAR, any_id, distance};
 
 /// The number of the requesting node.
 const REQUESTER: u16 = 200;
+/// Nodes below this number are more than [`K`], but overflow no bucket of node 0.
+const CONTACTS: u16 = 37;
+/// More values than a store of 1,024, 65,536 or 100,000 keeps.
+const BURST: u32 = 110_000;
 
 fn receive(from: u16, message: Message) -> Step {
     handle(0, node_id(from), message)
@@ -44,7 +48,7 @@ pub fn handle_message_returns_none_for_a_response(property: &mut PropertyRunner<
 
 /// Generates pings, too few to overflow a bucket, followed by a request.
 fn pings_then_request(question: fn(Id) -> Message) -> impl Strategy<Value = Vec<Step>> {
-    let contacts = vec(1..37_u16, 0..60);
+    let contacts = vec(1..CONTACTS, 0..60);
     (contacts, any_id()).prop_map(move |(contacts, target)| {
         let pings = contacts.into_iter().map(|n| receive(n, Message::Ping));
         pings.chain([receive(REQUESTER, question(target))]).collect()
@@ -144,7 +148,7 @@ pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>
     });
     let store = |from, key, value| receive(from, Message::Store(key, value));
     let read = |key| receive(2, Message::FindValue(key));
-    let (a, b) = (node_id(256), node_id(257));
+    let (a, b) = (node_id(SIMILAR), node_id(SIMILAR + 1));
     let examples = [
         vec![
             store(1, a, vec![1, 2]),
@@ -157,15 +161,12 @@ pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>
             read(a),
             read(b),
         ],
-        (1..37)
+        (1..CONTACTS)
             .map(|n| receive(n, Message::Ping))
             .chain([store(1, node_id(255), vec![1]), read(node_id(255))])
             .collect(),
-        (0..1025)
-            .map(|n| store(1, spread(n), vec![1]))
-            .chain((0..1025).map(|n| read(spread(n))))
-            .collect(),
-        vec![store(1, a, vec![7; 65_537]), read(a)],
+        vec![count_lost_values(0, BURST)],
+        vec![store(1, a, vec![7; LONG_VALUE]), read(a)],
     ];
     property
         .cases(64)
@@ -200,6 +201,7 @@ fn returns_the_last_value(case: &Case<'_, Script>) -> Result<(), Violation> {
                     return Err(Violation::wrong_value(at, expected, answer));
                 }
             }
+            (_, Response::count_lost_values(lost @ 1..)) => return Err(Violation::wrong_value(at, 0, lost)),
             _ => {}
         }
     }
@@ -210,7 +212,7 @@ fn returns_the_last_value(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// contact or the requester.
 fn with_many_contacts(request: fn(Id) -> Message) -> [Vec<Step>; 3] {
     [0, 7, REQUESTER].map(|target| {
-        (0..37)
+        (0..CONTACTS)
             .map(|n| receive(n, Message::Ping))
             .chain([REQUESTER, 3].map(|from| receive(from, request(node_id(target)))))
             .collect()

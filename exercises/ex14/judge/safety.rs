@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::judge::lookups::introduce;
 use crate::judge::tables::{LOCAL, contact, filled_table};
-use crate::judge::{K, any_id, dead_at, distance, must_find, ranked, size};
+use crate::judge::{FARTHEST, K, NODES, SIMILAR, any_id, dead_at, distance, must_find, ranked, size};
 
 /// R4: `closest` includes the nearest of all contacts, in any order.
 pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -15,11 +15,11 @@ pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Scrip
     // With at most 20 contacts, no bucket overflows.
     let scripts =
         (vec(contact(), 1..20), vec(query, 1..4)).prop_map(|(contacts, queries)| filled_table(20, contacts, &queries));
-    let near = node_id(270);
+    let near = node_id(SIMILAR + 14);
     let queries = [table_closest(near, 4), table_add(near, 1), table_closest(near, 4)];
     property.cases(64).forall(scripts, includes_the_nearest).and_then(|| {
         property.every(
-            shrink::if_short([filled_table(20, (256..266).map(node_id), &queries)]),
+            shrink::if_short([filled_table(20, (SIMILAR..SIMILAR + 10).map(node_id), &queries)]),
             includes_the_nearest,
         )
     })
@@ -150,8 +150,8 @@ pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) 
 /// value must still reach the live ones.
 fn check_put_skips_dead_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = spread(0);
-    let nodes = ranked(0..64, &key);
-    let (dead, live, writer) = (&nodes[..K], &nodes[K..2 * K], nodes[63]);
+    let nodes = ranked(0..NODES, &key);
+    let (dead, live, writer) = (&nodes[..K], &nodes[K..2 * K], nodes[FARTHEST]);
     let mut script: Vec<_> = live
         .iter()
         .flat_map(|n| [introduce(writer, *n), introduce(*n, writer)])

@@ -5,7 +5,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::judge::{any_id, branching, prefix};
+use crate::judge::{SIMILAR, any_id, branching, prefix};
 
 pub const LOCAL: Id = Id([0x5A; 32]);
 
@@ -28,12 +28,12 @@ pub fn closest_returns_contacts_by_distance(property: &mut PropertyRunner<Script
             .chain(asking)
             .collect::<Vec<Step>>()
     });
-    let near = node_id(270);
+    let near = node_id(SIMILAR + 14);
     let examples = [
         // Distances that differ only in the last byte, and a repeated query after an addition.
         filled_table(
             20,
-            (256..266).map(node_id),
+            (SIMILAR..SIMILAR + 10).map(node_id),
             &[table_closest(near, 4), table_add(near, 1), table_closest(near, 4)],
         ),
         filled_table(
@@ -130,7 +130,7 @@ fn buckets_match_prefixes(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R3, R4: each bucket holds up to `k` of the contacts of its prefix length, whatever happens to
+/// R4, R3: each bucket holds up to `k` of the contacts of its prefix length, whatever happens to
 /// the others.
 pub fn full_bucket_does_not_affect_other_buckets(property: &mut PropertyRunner<Script>) -> Verdict {
     let contact = (0..4_usize, 0..1000_u64).prop_map(|(bits, seed)| branching(LOCAL, bits, seed));
@@ -205,11 +205,11 @@ pub fn routing_table_updates_a_known_contact(property: &mut PropertyRunner<Scrip
     });
     let examples = [filled_table(
         2,
-        [256, 257].map(node_id),
+        [SIMILAR, SIMILAR + 1].map(node_id),
         &[
-            table_add(node_id(256), 255),
+            table_add(node_id(SIMILAR), 255),
             table_all(),
-            table_add(node_id(257), 2),
+            table_add(node_id(SIMILAR + 1), 2),
             table_all(),
         ],
     )];

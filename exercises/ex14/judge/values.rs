@@ -7,25 +7,31 @@ use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::judge::{
-    K, any_id, dead_at,
+    FARTHEST, K, LONG_VALUE, NODES, SIMILAR, any_id, dead_at,
     lookups::{finds_the_closest, introduce},
     must_find, ranked, size,
 };
 
 /// R11, R14: `put` stores the value on the 20 nodes closest to the key.
 pub fn put_stores_the_value_on_the_closest_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (0..64_u16, any_id()).prop_map(|(n, key)| vec![network(64), put(n, key, vec![1, 2, 3])]);
+    let script = (0..NODES, any_id()).prop_map(|(n, key)| vec![network(NODES), put(n, key, vec![1, 2, 3])]);
     let key = spread(0);
-    let nodes = ranked(0..64, &key);
+    let nodes = ranked(0..NODES, &key);
     let write = |rank: usize| put(nodes[rank], key, vec![1]);
     let examples = [
         vec![network(2), put(0, key, vec![1])],
-        vec![network(64), kill(nodes[1]), write(63), revive(nodes[1]), write(63)],
-        [network(64)]
+        vec![
+            network(NODES),
+            kill(nodes[1]),
+            write(FARTHEST),
+            revive(nodes[1]),
+            write(FARTHEST),
+        ],
+        [network(NODES)]
             .into_iter()
-            .chain([0, 19, 20].map(|rank| put(nodes[rank], key, vec![rank as u8])))
+            .chain([0, K - 1, K].map(|rank| put(nodes[rank], key, vec![rank as u8])))
             .collect(),
-        vec![network(64), kill_at_store(nodes[1]), write(63)],
+        vec![network(NODES), kill_at_store(nodes[1]), write(FARTHEST)],
     ];
     property
         .cases(8)
@@ -69,7 +75,7 @@ fn stores_on_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn put_stores_locally_if_the_node_is_among_the_closest(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = spread(0);
     let nodes = ranked(0..32, &key);
-    [0, 1, 10, 19].into_iter().fold(Verdict::Passed, |verdict, rank| {
+    [0, 1, K / 2, K - 1].into_iter().fold(Verdict::Passed, |verdict, rank| {
         let n = nodes[rank];
         let mut script = vec![network(32), put(nodes[31], key, vec![6]), put(n, key, vec![7])];
         script.extend((0..32).filter(|other| *other != n).map(kill));
@@ -128,19 +134,19 @@ fn check_reads(case: &Case<'_, Script>, may_fail_if_missing: bool) -> Result<(),
 
 /// R11, R14: a value is found from any node of the network, not only from those that keep it.
 pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (0..64_u16, any_id(), prop::collection::vec(0..64_u16, 2..8)).prop_map(|(n, key, readers)| {
+    let script = (0..NODES, any_id(), prop::collection::vec(0..NODES, 2..8)).prop_map(|(n, key, readers)| {
         let reads = readers.into_iter().map(|reader| get(reader, key));
-        [network(64), put(n, key, vec![1, 2, 3])]
+        [network(NODES), put(n, key, vec![1, 2, 3])]
             .into_iter()
             .chain(reads)
             .collect::<Vec<Step>>()
     });
     let key = spread(0);
-    let nodes = ranked(0..64, &key);
-    let (near, writer, far) = (nodes[0], nodes[62], nodes[63]);
+    let nodes = ranked(0..NODES, &key);
+    let (near, writer, far) = (nodes[0], nodes[FARTHEST - 1], nodes[FARTHEST]);
     let examples = [
         vec![
-            network(64),
+            network(NODES),
             get(far, key),
             put(writer, key, Vec::new()),
             get(far, key),
@@ -149,7 +155,7 @@ pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> 
         ],
         // No read comes between the writes, because a lookup may cache what it finds.
         vec![
-            network(64),
+            network(NODES),
             put(near, key, vec![1]),
             put(writer, key, vec![2, 2]),
             put(writer, key, vec![0]),
@@ -157,7 +163,15 @@ pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> 
             get(near, key),
             get(writer, key),
         ],
-        vec![network(64), put(writer, key, vec![7; 65_537]), get(far, key)],
+        // The second writer is itself one of the closest nodes, and holds the first value.
+        vec![
+            network(NODES),
+            put(writer, key, vec![1]),
+            put(near, key, vec![2]),
+            get(near, key),
+            get(far, key),
+        ],
+        vec![network(NODES), put(writer, key, vec![7; LONG_VALUE]), get(far, key)],
         vec![network(1), put(0, key, vec![1]), get(0, key)],
         vec![network(4), put(0, node_id(0), vec![1]), get(1, node_id(0))],
     ];
@@ -176,22 +190,22 @@ pub fn a_value_is_found_from_any_node(property: &mut PropertyRunner<Script>) -> 
         })
 }
 
-/// R9, R11: a value is still found when all but one of the 20 nodes that keep it are gone.
+/// R11, R9: a value is still found when all but one of the 20 nodes that keep it are gone.
 pub fn get_finds_a_value_with_one_replica_left(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (0..64_u16, 0..64_u16, any_id(), 0..K).prop_map(|(writer, reader, key, spared)| {
-        let holders = ranked(0..64, &key).into_iter().map(node_id).take(K).enumerate();
+    let script = (0..NODES, 0..NODES, any_id(), 0..K).prop_map(|(writer, reader, key, spared)| {
+        let holders = ranked(0..NODES, &key).into_iter().map(node_id).take(K).enumerate();
         let lost = holders.filter(|(rank, id)| *rank != spared && *id != node_id(writer) && *id != node_id(reader));
         let lost: BTreeSet<Id> = lost.map(|(_, id)| id).collect();
-        let kills = (0..64).filter(|n| lost.contains(&node_id(*n))).map(kill);
-        let start = [network(64), put(writer, key, vec![7])];
+        let kills = (0..NODES).filter(|n| lost.contains(&node_id(*n))).map(kill);
+        let start = [network(NODES), put(writer, key, vec![7])];
         let reads = [get(reader, key)];
         start.into_iter().chain(kills).chain(reads).collect::<Vec<Step>>()
     });
     let key = spread(0);
-    let nodes = ranked(0..64, &key);
-    let examples = [0, 1, 18, 19].map(|spared| {
+    let nodes = ranked(0..NODES, &key);
+    let examples = [0, 1, K - 2, K - 1].map(|spared| {
         let kills = (0..K).filter(|rank| *rank != spared).map(|rank| kill(nodes[rank]));
-        [network(64), put(nodes[63], key, vec![7])]
+        [network(NODES), put(nodes[FARTHEST], key, vec![7])]
             .into_iter()
             .chain(kills)
             .chain([get(nodes[25], key)])
@@ -248,14 +262,20 @@ pub fn get_finds_values_in_a_bootstrapped_network(property: &mut PropertyRunner<
 
 /// R11, R14: `get` returns `None` for a key that was never put.
 pub fn get_returns_none_for_an_unknown_key(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (0..64_u16, any_id(), any_id())
-        .prop_map(|(n, key, other)| vec![network(64), put(n, key, vec![9]), get(63 - n, other), get(n, other)]);
+    let script = (0..NODES, any_id(), any_id()).prop_map(|(n, key, other)| {
+        vec![
+            network(NODES),
+            put(n, key, vec![9]),
+            get(NODES - 1 - n, other),
+            get(n, other),
+        ]
+    });
     let examples = [vec![
         network(8),
-        put(0, node_id(256), vec![1]),
-        get(1, node_id(257)),
+        put(0, node_id(SIMILAR), vec![1]),
+        get(1, node_id(SIMILAR + 1)),
         kill(2),
-        get(1, node_id(257)),
+        get(1, node_id(SIMILAR + 1)),
     ]];
     property
         .cases(4)
@@ -282,7 +302,7 @@ pub fn data_are_stored_under_their_hash(property: &mut PropertyRunner<Script>) -
     let examples = [
         vec![vec![1], Vec::new(), vec![1], vec![255; 32], vec![0, 1, 0]],
         (0..260_u16).map(|n| n.to_be_bytes().to_vec()).collect(),
-        vec![vec![7; 65_537]],
+        vec![vec![7; LONG_VALUE]],
     ];
     property.every(shrink::if_short(examples.map(script)), matches_reference)
 }
