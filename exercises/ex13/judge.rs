@@ -25,6 +25,15 @@ use runner::Protocol;
 
 judge::main!(crate::driver::Driver);
 
+/// Stands for the current leader in `isolate` and `stop`.
+const LEADER: u8 = 0;
+/// The snapshot interval of a cluster that takes none.
+const NO_SNAPSHOTS: u8 = 0;
+/// More entries or keys than a batch of 1,024 holds.
+const MANY: usize = 1100;
+/// The length of a value that a `u16` cannot count.
+const LONG_VALUE: usize = 66_000;
+
 /// Draws from few keys, so that operations conflict.
 fn key() -> impl Strategy<Value = String> {
     select(vec!["a", "b", "c"]).prop_map(str::to_owned)
@@ -124,7 +133,7 @@ impl InCluster for PropertyRunner<'_, Script> {
 
 fn with_cluster(mut script: Vec<Step>) -> Vec<Step> {
     if !matches!(script.first(), Some(Step::start_cluster { .. })) {
-        script.insert(0, start_cluster(3, 0));
+        script.insert(0, start_cluster(3, NO_SNAPSHOTS));
     }
     script
 }

@@ -6,7 +6,8 @@ use proptest::prelude::*;
 
 use crate::judge::invariants::keeps_data;
 use crate::judge::{
-    InCluster, binary_value, each_response, get_a, key, operation, read_all, related_keys, script, set_a, value,
+    InCluster, LEADER, LONG_VALUE, NO_SNAPSHOTS, binary_value, each_response, get_a, key, operation, read_all,
+    related_keys, script, set_a, value,
 };
 
 const INVALID: [InvalidConfig; 4] = [
@@ -54,7 +55,7 @@ pub fn single_node_serves_writes_and_reads(property: &mut PropertyRunner<Script>
         })
         .and_then(|| {
             property.every(
-                shrink::never([[lone_write("a".into(), vec![7; 66_000])]]),
+                shrink::never([[lone_write("a".into(), vec![7; LONG_VALUE])]]),
                 matches_reference,
             )
         })
@@ -104,7 +105,7 @@ pub fn requests_fail_after_shutdown(property: &mut PropertyRunner<Script>) -> Ve
     )
 }
 
-/// R2, R3, R14: a read returns the last acknowledged write. A node that is isolated or stopped
+/// R3, R2, R14: a read returns the last acknowledged write. A node that is isolated or stopped
 /// returns that value or none.
 pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
     property
@@ -134,9 +135,9 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
         })
         .and_then(|| {
             let script = [
-                start_cluster(3, 0),
-                set("a".into(), vec![7; 66_000]),
-                isolate(0),
+                start_cluster(3, NO_SNAPSHOTS),
+                set("a".into(), vec![7; LONG_VALUE]),
+                isolate(LEADER),
                 get_a(),
             ];
             property.every(shrink::never([&script]), keeps_data)
@@ -148,9 +149,9 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
                 [&writes[..], &[read("a".into()), read("b".into())]].concat()
             };
             let scripts = vec![
-                stale(isolate(0), get_isolated),
+                stale(isolate(LEADER), get_isolated),
                 stale(isolate(2), get_isolated),
-                stale(stop(0), get_stopped),
+                stale(stop(LEADER), get_stopped),
             ];
             property.every_in_cluster(scripts, keeps_data)
         })
@@ -182,7 +183,7 @@ pub fn follower_returns_not_leader_with_the_leader_id(property: &mut PropertyRun
                     [
                         &[set_a(1)][..],
                         &requests,
-                        &[isolate(0), rejoin()],
+                        &[isolate(LEADER), rejoin()],
                         &requests,
                         &deletions,
                     ]

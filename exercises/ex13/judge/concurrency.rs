@@ -8,7 +8,10 @@ use runner::aio::Call;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use crate::judge::each_response;
+use crate::judge::{LEADER, each_response};
+
+/// The number of entries that a new leader holds but has not applied.
+const UNAPPLIED: u8 = 70;
 
 /// The sequential model of the store.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
@@ -90,7 +93,7 @@ fn client() -> impl Strategy<Value = Vec<TimedAction>> {
 /// Generates network faults, mostly isolating the leader for longer than an election.
 fn nemesis() -> impl Strategy<Value = Vec<TimedAction>> {
     let action = prop_oneof![
-        3 => Just(Action::Isolate(0)),
+        3 => Just(Action::Isolate(LEADER)),
         1 => (1..4_u8).prop_map(Action::Isolate),
         1 => Just(Action::Reconnect),
     ];
@@ -116,12 +119,12 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
         })
         .and_then(|| {
             let is_current = |seen: &Response| match seen {
-                Response::get_at_new_leader(Reply::Value(value)) => *value == Some(vec![70]),
+                Response::get_at_new_leader(Reply::Value(value)) => *value == Some(vec![UNAPPLIED]),
                 _ => true,
             };
             property.every(
-                shrink::never([[get_at_new_leader(70)]]),
-                each_response(is_current, "Value(Some([70])), or an error"),
+                shrink::never([[get_at_new_leader(UNAPPLIED)]]),
+                each_response(is_current, &format!("Value(Some([{UNAPPLIED}])), or an error")),
             )
         })
 }

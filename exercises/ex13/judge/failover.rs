@@ -5,7 +5,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::invariants::keeps_data;
-use crate::judge::{InCluster, each_response, get_a, key, operation, read_all, script, set_a, value};
+use crate::judge::{
+    InCluster, LEADER, NO_SNAPSHOTS, each_response, get_a, key, operation, read_all, script, set_a, value,
+};
 
 /// Isolates or stops a node; 0 means the leader.
 fn node_failure(node: impl Strategy<Value = u8>) -> impl Strategy<Value = Step> {
@@ -14,13 +16,13 @@ fn node_failure(node: impl Strategy<Value = u8>) -> impl Strategy<Value = Step> 
 
 /// R11: acknowledged writes stay readable when the leader fails and when it returns.
 pub fn acknowledged_writes_survive_leader_failure(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![4 => operation(), 2 => node_failure(Just(0)), 1 => Just(rejoin())];
+    let steps = prop_oneof![4 => operation(), 2 => node_failure(Just(LEADER)), 1 => Just(rejoin())];
     property
         .cases(10)
         .forall_in_cluster(script(vec![], steps, 16, read_all()), keeps_data)
         .and_then(|| {
             // Of four leaders among three nodes, one leads for the second time.
-            let rounds = (1..4).flat_map(|n| [set_a(n), get_a(), isolate(0), get_a()]);
+            let rounds = (1..4).flat_map(|n| [set_a(n), get_a(), isolate(LEADER), get_a()]);
             property.every_in_cluster(vec![rounds.collect()], keeps_data)
         })
 }
@@ -54,17 +56,17 @@ fn isolated_node_serves_no_read(case: &Case<'_, Script>) -> Result<(), Violation
 pub fn isolated_leader_serves_no_read(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         3 => operation(),
-        1 => Just(isolate(0)),
+        1 => Just(isolate(LEADER)),
         1 => Just(rejoin()),
         2 => key().prop_map(get_isolated),
     ];
-    let beginning = vec![set("a".to_owned(), vec![1]), isolate(0)];
+    let beginning = vec![set("a".to_owned(), vec![1]), isolate(LEADER)];
     property
         .cases(8)
         .forall_in_cluster(script(beginning, steps, 12, vec![]), isolated_node_serves_no_read)
         .and_then(|| {
             let script = [
-                start_cluster(3, 0),
+                start_cluster(3, NO_SNAPSHOTS),
                 set_a(1),
                 get_a(),
                 isolate_leader(),
@@ -75,7 +77,7 @@ pub fn isolated_leader_serves_no_read(property: &mut PropertyRunner<Script>) -> 
         })
         .and_then(|| {
             let script = [
-                start_cluster(2, 0),
+                start_cluster(2, NO_SNAPSHOTS),
                 set_a(1),
                 get_a(),
                 isolate_leader(),
@@ -90,19 +92,19 @@ pub fn isolated_leader_serves_no_read(property: &mut PropertyRunner<Script>) -> 
 pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         2 => operation(),
-        1 => Just(isolate(0)),
+        1 => Just(isolate(LEADER)),
         1 => Just(rejoin()),
         2 => (key(), value()).prop_map(|(key, value)| set_isolated(key, value)),
     ];
     let ending = [vec![rejoin()], read_all()].concat();
     property
         .cases(8)
-        .forall_in_cluster(script(vec![isolate(0)], steps, 12, ending), keeps_data)
+        .forall_in_cluster(script(vec![isolate(LEADER)], steps, 12, ending), keeps_data)
         .and_then(|| {
             let write = |byte| set_isolated("a".into(), vec![byte]);
             let script = vec![
                 set_a(1),
-                isolate(0),
+                isolate(LEADER),
                 set_a(2),
                 write(1),
                 write(3),
@@ -145,7 +147,7 @@ pub fn restarted_leader_serves_no_stale_read(property: &mut PropertyRunner<Scrip
 
 /// R5, R14: each node's storage holds the vote of the term it is in.
 pub fn storage_holds_the_vote_of_the_current_term(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![1 => node_failure(Just(0)), 1 => Just(reboot()), 1 => Just(votes_kept())];
+    let steps = prop_oneof![1 => node_failure(Just(LEADER)), 1 => Just(reboot()), 1 => Just(votes_kept())];
     let kept = |seen: &Response| match seen {
         Response::votes_kept(kept) => !kept.is_empty() && kept.iter().all(|kept| *kept),
         _ => true,

@@ -7,7 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::invariants::keeps_entries;
-use crate::judge::{binary_value, script, set_op};
+use crate::judge::{MANY, binary_value, script, set_op};
 
 const CASES: u32 = 48;
 
@@ -83,10 +83,10 @@ pub fn storage_methods_return_the_appended_entries(property: &mut PropertyRunner
         })
         .and_then(|| {
             let script = [
-                append_to_log(1, vec![Op::Blank; 1100]),
+                append_to_log(1, vec![Op::Blank; MANY]),
                 get_log_state(),
                 entries_after(0),
-                delete_conflict_logs(255),
+                delete_conflict_logs(u8::MAX),
                 get_log_state(),
             ];
             property.every(shrink::never([&script]), matches_reference)
@@ -242,12 +242,12 @@ pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
         })
         .and_then(|| {
             let script = [
-                append(1, 1, vec![Op::Blank; 1100]),
+                append(1, 1, vec![Op::Blank; MANY]),
                 ends(),
-                read(1, 1100),
-                truncate(255),
-                purge(255),
-                read_with_reader(256),
+                read(1, MANY as u64),
+                truncate(u8::MAX),
+                purge(u8::MAX),
+                read_with_reader(u64::from(u8::MAX) + 1),
             ];
             property.every(shrink::never([&script]), keeps_entries)
         })

@@ -5,7 +5,7 @@ use judge::{Progress, PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::invariants::keeps_data;
-use crate::judge::{InCluster, each_response, get_a, operation, read_all, script, set_a};
+use crate::judge::{InCluster, LEADER, NO_SNAPSHOTS, each_response, get_a, operation, read_all, script, set_a};
 
 /// Generates a change to any non-empty set of voters among five nodes.
 fn voter_change() -> impl Strategy<Value = Step> {
@@ -40,13 +40,13 @@ pub fn change_membership_sets_the_given_voters(property: &mut PropertyRunner<Scr
 
 /// R10: nodes that become voters have everything that was written before.
 pub fn new_voters_receive_earlier_writes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let steps = prop_oneof![8 => operation(), 2 => voter_change(), 1 => Just(isolate(0)), 1 => Just(reboot())];
+    let steps = prop_oneof![8 => operation(), 2 => voter_change(), 1 => Just(isolate(LEADER)), 1 => Just(reboot())];
     // Replaces all three original voters, then keeps only one of the new ones.
     let ending = [vec![change(vec![3, 4]), change(vec![4])], read_all()].concat();
     let verdict = property
         .cases(8)
         .forall_in_cluster(script(vec![], steps, 12, ending), keeps_data);
-    let growth = [start_cluster(3, 0), change(vec![0, 1, 2, 3])];
+    let growth = [start_cluster(3, NO_SNAPSHOTS), change(vec![0, 1, 2, 3])];
     let progress = Progress::new(&growth, "no voter can be added", |seen| {
         *seen == Response::change(Reply::Ok)
     });
@@ -58,10 +58,10 @@ pub fn majority_excludes_removed_voters(property: &mut PropertyRunner<Script>) -
     let three = prop_oneof![Just(vec![0, 1, 2]), Just(vec![2, 3, 4]), Just(vec![0, 2, 4])];
     let scripts = (three, operation()).prop_map(|(three, step)| {
         let script = [
-            start_cluster(5, 0),
+            start_cluster(5, NO_SNAPSHOTS),
             set("a".to_owned(), vec![1]),
             change(three),
-            stop(0),
+            stop(LEADER),
             step,
         ];
         [script.to_vec(), read_all()].concat()
@@ -98,7 +98,7 @@ pub fn membership_survives_a_cluster_restart(property: &mut PropertyRunner<Scrip
 pub fn unreachable_node_does_not_become_a_voter(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = |size| {
         vec![
-            start_cluster(size, 0),
+            start_cluster(size, NO_SNAPSHOTS),
             set_a(1),
             add_unreachable(),
             reported_voters(),

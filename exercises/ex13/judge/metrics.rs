@@ -4,7 +4,7 @@ use ex13_protocol::{Metrics, Response, Role, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{InCluster, each_response, operation, script};
+use crate::judge::{InCluster, LEADER, each_response, operation, script};
 
 /// Iterates over the index and the metrics of each `node_metrics` step.
 fn observations<'c>(case: &'c Case<'_, Script>) -> impl Iterator<Item = (usize, &'c Vec<Metrics>)> {
@@ -67,7 +67,7 @@ fn uncommitted_entries_are_not_applied(property: &mut PropertyRunner<Script>) ->
         start_cluster(3, 4),
         fill(10),
         last_index_matches(),
-        isolate(0),
+        isolate(LEADER),
         isolated_metrics(),
         set_isolated("a".into(), vec![1]),
         isolated_metrics(),
@@ -120,7 +120,7 @@ pub fn metrics_agree_in_an_idle_cluster(property: &mut PropertyRunner<Script>) -
 /// R12, R14: a new leader has a higher term than the previous one.
 pub fn terms_rise_with_each_election(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = (1..4_usize).prop_map(|times| {
-        let rounds = (0..times).flat_map(|_| [node_metrics(), stop(0)]);
+        let rounds = (0..times).flat_map(|_| [node_metrics(), stop(LEADER)]);
         rounds.chain([node_metrics()]).collect::<Vec<_>>()
     });
     property.cases(6).forall_in_cluster(scripts, |case| {

@@ -5,7 +5,7 @@ use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::invariants::keeps_data;
-use crate::judge::{InCluster, each_response, operation};
+use crate::judge::{InCluster, NO_SNAPSHOTS, each_response, operation};
 
 /// The number of entries between snapshots.
 const EVERY: u8 = 8;
@@ -48,7 +48,7 @@ pub fn log_is_compacted_by_the_snapshot_policy(property: &mut PropertyRunner<Scr
         })
         .and_then(|| {
             property.every(
-                shrink::never([[start_cluster(1, 0), fill(110), purged()]]),
+                shrink::never([[start_cluster(1, NO_SNAPSHOTS), fill(110), purged()]]),
                 matches_reference,
             )
         })

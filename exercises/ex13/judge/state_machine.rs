@@ -7,7 +7,9 @@ use runner::schedule::Schedule;
 use std::collections::BTreeMap;
 
 use crate::judge::invariants::keeps_state;
-use crate::judge::{binary_value, each_response, key, matches_where, related_keys, script, set_op, value};
+use crate::judge::{
+    LONG_VALUE, MANY, binary_value, each_response, key, matches_where, related_keys, script, set_op, value,
+};
 
 const CASES: u32 = 48;
 
@@ -150,7 +152,7 @@ pub fn apply_returns_one_response_per_entry(property: &mut PropertyRunner<Script
         .forall(script(vec![], apply_any(), 12, vec![]), responds_to_each_entry)
         .and_then(|| {
             property.every(
-                shrink::never([[apply(0, vec![Op::Delete("a".into()); 1100])]]),
+                shrink::never([[apply(0, vec![Op::Delete("a".into()); MANY])]]),
                 responds_to_each_entry,
             )
         })
@@ -214,14 +216,14 @@ pub fn snapshot_holds_data_last_entry_and_voters(property: &mut PropertyRunner<S
             )
         })
         .and_then(|| {
-            let keys = || (0..1100).map(|n| format!("k{n}"));
+            let keys = || (0..MANY).map(|n| format!("k{n}"));
             let mut script = vec![apply(0, keys().map(|key| set_op(&key, 1)).collect())];
             script.extend(transfer());
             script.extend(keys().map(|key| value_of(1, key)));
             property.every(shrink::never([&script]), keeps_state)
         })
         .and_then(|| {
-            let write = apply(0, vec![Op::Set("a".into(), vec![7; 66_000])]);
+            let write = apply(0, vec![Op::Set("a".into(), vec![7; LONG_VALUE])]);
             property.every(
                 shrink::never([[&[write][..], &transfer(), &[value_of(1, "a".into())]].concat()]),
                 keeps_state,
@@ -277,7 +279,7 @@ pub fn current_snapshot_is_the_last_built_or_installed(property: &mut PropertyRu
         })
 }
 
-/// R7, R8: `KvStateMachine::open` resumes at least from the last snapshot in the storage.
+/// R8, R7: `KvStateMachine::open` resumes at least from the last snapshot in the storage.
 pub fn open_resumes_from_the_last_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = snapshot_exchanges(machine().prop_map(reopen), read_both_machines());
     property.cases(CASES).forall(scripts, keeps_state).and_then(|| {
