@@ -146,6 +146,17 @@ impl Transactions for Driver {
         })
     }
 
+    fn log_commits(&mut self, count: Id) -> usize {
+        self.wait(async {
+            let mut log = TransactionLog::new();
+            for txn in 0..count {
+                log.log_phase(&txn.to_string(), TwoPCPhase::Prepare);
+                log.log_phase(&txn.to_string(), TwoPCPhase::Commit);
+            }
+            phases(&log).iter().filter(|phase| **phase == Phase::Commit).count()
+        })
+    }
+
     fn recover(&mut self, behaviors: Vec<Behavior>, messages: u8) -> Crash {
         self.wait(async {
             let (group, log) = (Group::new(vec![behaviors]), TransactionLog::new());

@@ -289,6 +289,10 @@ runner::protocol! {
         /// Executes transactions with two-phase commit and returns the log.
         fn log_of(transactions: Vec<Vec<Behavior>>) -> Vec<(String, Phase)> =>
             "let mut c = TwoPhaseCoordinator::with_log(participants, {TIMEOUT}ms, log.clone()); for txn in {transactions:?} {{ c.execute(txn).await; }} log.records()";
+        /// Logs `Prepare` and `Commit` for `count` transactions. Returns the number of records with
+        /// `Commit`.
+        fn log_commits(count: Id) -> usize =>
+            "let mut log = TransactionLog::new(); for n in 0..{count} {{ log.log_phase(&n.to_string(), TwoPCPhase::Prepare); log.log_phase(&n.to_string(), TwoPCPhase::Commit); }} log.records() // those with Commit, counted";
         /// Drops a coordinator once `messages` requests have arrived or it has finished. Another
         /// then recovers from its log.
         fn recover(behaviors: Vec<Behavior>, messages: u8) -> Crash =>

@@ -10,17 +10,19 @@ use ex25_protocol::{
 };
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 
-use crate::judge::check_steps;
 use crate::judge::recovery::{
     SECOND_RECOVERY, check_crashes, check_logs, hard_recoveries, is_logged_first, survivor_states,
 };
 use crate::judge::scenarios::*;
-use crate::judge::transactions::{Execution, TICKS, check};
+use crate::judge::transactions::{Execution, TICKS, check, check_executions};
+use crate::judge::{BURST, check_burst, check_steps, check_unless_panic};
 
 /// R2: `Commit` is sent only after all have voted for it. If `execute` returns `Ok`, all receive
 /// `Commit`; otherwise none does, and all that may have voted to commit receive `Abort`.
 pub fn two_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, two_phases, scenarios(), is_atomic).and_then(|| require_commit(property, two_phases))
+    check(property, two_phases, scenarios(), is_atomic)
+        .and_then(|| check_other_timeouts(property, two_phases))
+        .and_then(|| require_commit(property, two_phases))
 }
 
 /// R9, R18: `PreCommit` is sent only after all have voted for it, and `Commit` only after all have
@@ -31,6 +33,7 @@ pub fn three_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Ve
         is_atomic(txn)?;
         commits_after_pre_commit(txn)
     })
+    .and_then(|| check_other_timeouts(property, three_phases))
     .and_then(|| require_commit(property, three_phases))
 }
 
@@ -44,6 +47,12 @@ fn scenarios() -> Vec<Scenario> {
     }
     let four = singles(groups(&COMMON[..3], 4).split_off(3 + 9 + 27));
     [mixed(), same_names, four, unanimous(), sequences()].concat()
+}
+
+/// Checks atomicity with timeouts from zero to over a minute.
+fn check_other_timeouts(property: &mut PropertyRunner<Script>, step: fn(Scenario) -> Step) -> Verdict {
+    let scripts = boundaries().into_iter().map(|scenario| vec![step(scenario)]);
+    check_unless_panic(property, scripts, |case| check_executions(case, is_atomic))
 }
 
 fn require_commit(property: &mut PropertyRunner<Script>, step: fn(Scenario) -> Step) -> Verdict {
@@ -203,6 +212,20 @@ pub fn recovery_never_changes_a_decision(property: &mut PropertyRunner<Script>) 
             Ok(())
         },
     )
+    .and_then(|| check_burst(property, &[log_commits(BURST)], keeps_every_commit))
+}
+
+/// The property that a log forgets no commit, which `recover` would turn into an abort.
+fn keeps_every_commit(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        if let (Step::log_commits { count }, Response::log_commits(logged)) = (step, response) {
+            ensure!(
+                *logged >= usize::from(*count),
+                Violation::new(at, format!("{count} records with Commit"), logged)
+            );
+        }
+    }
+    Ok(())
 }
 
 /// Checks that the `waiting` participants receive `decision`, and that nothing contradicts it.

@@ -1,10 +1,10 @@
 //! The events of sagas, and the states derived from them.
 
 use ex25_protocol::{Call, Event, Kind, Outcome, Plan, Response, Script, State, Step, name, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 
-use crate::judge::check_steps;
 use crate::judge::sagas::{expected_calls, plan, plans, plans_with_repeated_names};
+use crate::judge::{BURST, check_burst, check_steps};
 
 /// The ID of a saga from `SagaOrchestrator::new`.
 const SAGA: &str = "saga";
@@ -53,7 +53,13 @@ pub fn the_store_keeps_every_event(property: &mut PropertyRunner<Script>) -> Ver
         .rev()
         .map(|(_, events)| store(events));
     let executed = [plan(&[], Outcome::Ok, 1), short_plan()].map(saga_state);
+    let first = expected_events(SAGA, &short_plan()).remove(0);
+    let burst = (0..BURST).map(|id| Event {
+        saga_id: name(SAGA, id),
+        ..first.clone()
+    });
     check(property, executed.into_iter().chain(stored))
+        .and_then(|| check_burst(property, &[store(burst.collect())], matches_model))
 }
 
 /// Returns a saga that produces every kind of event.
@@ -172,27 +178,30 @@ fn expected_state(saga_id: &str, events: &[Event]) -> Option<State> {
 
 /// Compares the result of each step with the model's.
 fn check(property: &mut PropertyRunner<Script>, steps: impl Iterator<Item = Step>) -> Verdict {
-    fn compare<T: PartialEq + std::fmt::Debug>(at: usize, expected: Option<T>, actual: &T) -> Result<(), Violation> {
-        match expected {
-            Some(expected) if expected != *actual => Err(Violation::wrong_value(at, expected, actual)),
-            _ => Ok(()),
-        }
+    check_steps(property, steps, matches_model)
+}
+
+fn compare<T: PartialEq + std::fmt::Debug>(at: usize, expected: Option<T>, actual: &T) -> Result<(), Violation> {
+    match expected {
+        Some(expected) if expected != *actual => Err(Violation::wrong_value(at, expected, actual)),
+        _ => Ok(()),
     }
-    check_steps(property, steps, |case| {
-        case.steps()
-            .try_for_each(|(at, step, response)| match (step, response) {
-                (Step::saga_events { id, plan }, Response::saga_events(actual)) => {
-                    compare(at, Some(expected_events(id.as_deref().unwrap_or(SAGA), plan)), actual)
-                }
-                (Step::store { events }, Response::store(actual)) => compare(at, Some(events.clone()), actual),
-                (Step::saga_state { plan }, Response::saga_state(actual)) => {
-                    compare(at, expected_state(SAGA, &expected_events(SAGA, plan)), actual)
-                }
-                (
-                    Step::rebuild { id, events } | Step::fold { id, events },
-                    Response::rebuild(actual) | Response::fold(actual),
-                ) => compare(at, expected_state(id, events), actual),
-                _ => Ok(()),
-            })
-    })
+}
+
+fn matches_model(case: &Case<'_, Script>) -> Result<(), Violation> {
+    case.steps()
+        .try_for_each(|(at, step, response)| match (step, response) {
+            (Step::saga_events { id, plan }, Response::saga_events(actual)) => {
+                compare(at, Some(expected_events(id.as_deref().unwrap_or(SAGA), plan)), actual)
+            }
+            (Step::store { events }, Response::store(actual)) => compare(at, Some(events.clone()), actual),
+            (Step::saga_state { plan }, Response::saga_state(actual)) => {
+                compare(at, expected_state(SAGA, &expected_events(SAGA, plan)), actual)
+            }
+            (
+                Step::rebuild { id, events } | Step::fold { id, events },
+                Response::rebuild(actual) | Response::fold(actual),
+            ) => compare(at, expected_state(id, events), actual),
+            _ => Ok(()),
+        })
 }

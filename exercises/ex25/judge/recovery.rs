@@ -10,7 +10,7 @@ use ex25_protocol::{
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 
 use crate::judge::check_steps;
-use crate::judge::scenarios::{COMMON, REFUSING, SLOW, groups, large_groups};
+use crate::judge::scenarios::{COMMON, PAST_64_BITS, REFUSING, SLOW, groups, large_groups};
 use crate::judge::transactions::{agrees, is_specified};
 
 /// R6: the log has `Prepare` and then the decision for each transaction, and nothing else.
@@ -89,7 +89,7 @@ pub fn recovery_resends_the_logged_decision(property: &mut PropertyRunner<Script
     })
 }
 
-/// R6, R7: `Prepare` is logged before it is sent, and `recover` aborts a transaction that has no
+/// R7, R6: `Prepare` is logged before it is sent, and `recover` aborts a transaction that has no
 /// logged decision.
 pub fn recovery_aborts_undecided_transactions(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check_crashes(property, |at, behaviors, crash| {
@@ -130,7 +130,7 @@ pub fn hard_recoveries() -> Vec<Step> {
         phases[committed] = Phase::Commit;
         steps.push(recover_all(overlapping(&phases), vec![Yes], false));
     }
-    steps.push(recover_all(overlapping(&PHASES), vec![Yes; 65], false));
+    steps.push(recover_all(overlapping(&PHASES), vec![Yes; PAST_64_BITS], false));
     steps.extend([22, 90].map(|rounds| recover_all(overlapping(&PHASES.repeat(rounds)), vec![Yes], false)));
     steps
 }

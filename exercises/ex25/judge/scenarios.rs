@@ -5,6 +5,15 @@ use ex25_protocol::{Scenario, TIMEOUT};
 
 /// A participant that votes to commit well within the usual timeout.
 pub const SLOW: Behavior = YesAfterMs(TIMEOUT / 2);
+/// Other timeouts, in milliseconds.
+const VERY_SHORT: u64 = 20;
+const OVER_A_SECOND: u64 = 1500;
+const OVER_A_MINUTE: u64 = 70_000;
+
+/// More participants than a mask of 64 bits holds, and more transactions than a byte counts.
+pub const PAST_64_BITS: usize = 65;
+const PAST_A_BYTE: usize = 260;
+
 /// Behaviours that are combined exhaustively.
 pub const COMMON: [Behavior; 5] = [Yes, No, Silent, DropsReply, YesNeverAcks];
 /// Behaviours that prevent a commit.
@@ -87,7 +96,7 @@ pub fn sequences() -> Vec<Scenario> {
         vec![YesThenGone, Gone, Gone],
         vec![Gone, Gone],
         [Yes, Yes, No].repeat(6),
-        vec![Yes; 260],
+        vec![Yes; PAST_A_BYTE],
     ]);
     all.into_iter()
         .map(|turns| scenario(TIMEOUT, turns.into_iter().map(|turn| vec![Yes, turn]).collect()))
@@ -109,7 +118,7 @@ pub fn boundaries() -> Vec<Scenario> {
     };
     let zero = scenario(0, vec![vec![YesAfterMs(50)]]);
     // A much longer timeout would be too costly for a coordinator that retries at a fixed interval.
-    [TIMEOUT, 20, 1500, 70_000]
+    [TIMEOUT, VERY_SHORT, OVER_A_SECOND, OVER_A_MINUTE]
         .into_iter()
         .flat_map(around)
         .chain([zero])
@@ -120,7 +129,7 @@ pub fn boundaries() -> Vec<Scenario> {
 pub fn unresponsive() -> Vec<Scenario> {
     let groups = [
         groups(&[Silent, YesNeverAcks, SLOW], 3),
-        vec![vec![Silent; 65], vec![YesNeverAcks; 65]],
+        vec![vec![Silent; PAST_64_BITS], vec![YesNeverAcks; PAST_64_BITS]],
     ];
     let repeated = scenario(TIMEOUT, vec![vec![Silent]; 3]);
     [singles(groups.concat()), boundaries(), vec![repeated]].concat()

@@ -2,7 +2,7 @@
 
 use ex25_protocol::Behavior::{self, *};
 use ex25_protocol::{CommitError, Message, Received, Response, Run, Scenario, Script, Step, name};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::check_steps;
 
@@ -31,34 +31,39 @@ pub fn check(
     rule: Rule,
 ) -> Verdict {
     check_steps(property, scenarios.into_iter().map(step), |case| {
-        for (at, step, response) in case.steps() {
-            let (
-                Step::two_phases { scenario } | Step::three_phases { scenario },
-                Response::two_phases(runs) | Response::three_phases(runs),
-            ) = (step, response)
-            else {
-                continue;
-            };
-            if !is_specified(&scenario.transactions, scenario.timeout) {
-                continue;
-            }
-            for ((behaviors, run), txn) in scenario.transactions.iter().zip(runs).zip(0..) {
-                let execution = Execution {
-                    at,
-                    txn: name("txn", txn),
-                    timeout: scenario.timeout,
-                    behaviors,
-                    run,
-                };
-                if run.received.is_empty() && !behaviors.contains(&Gone) {
-                    let violation = execution.violation("a request to vote", "no participant receives anything");
-                    return Err(violation.rule("`execute` asks the participants to vote, with the transaction's ID."));
-                }
-                rule(&execution)?;
-            }
-        }
-        Ok(())
+        check_executions(case, rule)
     })
+}
+
+/// Checks `rule` on every transaction of a script.
+pub fn check_executions(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (
+            Step::two_phases { scenario } | Step::three_phases { scenario },
+            Response::two_phases(runs) | Response::three_phases(runs),
+        ) = (step, response)
+        else {
+            continue;
+        };
+        if !is_specified(&scenario.transactions, scenario.timeout) {
+            continue;
+        }
+        for ((behaviors, run), txn) in scenario.transactions.iter().zip(runs).zip(0..) {
+            let execution = Execution {
+                at,
+                txn: name("txn", txn),
+                timeout: scenario.timeout,
+                behaviors,
+                run,
+            };
+            if run.received.is_empty() && !behaviors.contains(&Gone) {
+                let violation = execution.violation("a request to vote", "no participant receives anything");
+                return Err(violation.rule("`execute` asks the participants to vote, with the transaction's ID."));
+            }
+            rule(&execution)?;
+        }
+    }
+    Ok(())
 }
 
 /// Rejects scenarios that only shrinking produces: empty or changing groups, and votes at the very
