@@ -6,7 +6,7 @@ use ex26_protocol::{Event, Happening, PROCESSES, Relation, Response, Script, Sta
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::scenarios;
+use crate::judge::{BURST, check_burst, scenarios};
 
 /// Generates histories with many messages.
 fn history() -> impl Strategy<Value = Vec<Event>> {
@@ -206,34 +206,44 @@ pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Sc
     for script in &mut scripts {
         script.retain(|step| !matches!(step, Step::vector_get { .. }));
     }
-    property.every(scripts, |case| {
-        // The least count that each clock may send for each node.
-        let mut floors = BTreeMap::<u32, BTreeMap<u32, u64>>::new();
-        for (at, step, response) in case.steps() {
-            match (step, response) {
-                (Step::vector_receive { node, entries }, _) => {
-                    for (other, count) in entries {
-                        let floor = floors.entry(*node).or_default().entry(*other).or_default();
-                        *floor = (*floor).max(*count);
-                    }
+    let burst = [
+        vector_receive(0, (1..BURST).map(|node| (node, 1)).collect()),
+        vector_send(0),
+    ];
+
+    property
+        .every(scripts, forgets_no_count)
+        .and_then(|| check_burst(property, &burst, forgets_no_count))
+}
+
+/// The property that a clock sends at least the counts that it has received or sent before.
+fn forgets_no_count(case: &Case<'_, Script>) -> Result<(), Violation> {
+    // The least count that each clock may send for each node.
+    let mut floors = BTreeMap::<u32, BTreeMap<u32, u64>>::new();
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::vector_receive { node, entries }, _) => {
+                for (other, count) in entries {
+                    let floor = floors.entry(*node).or_default().entry(*other).or_default();
+                    *floor = (*floor).max(*count);
                 }
-                (Step::vector_send { node }, Response::vector_send(sent)) => {
-                    let count = |other: &u32| sent.get(other).copied().unwrap_or(0);
-                    let floors = floors.entry(*node).or_default();
-                    if let Some((other, floor)) = floors.iter().find(|(other, floor)| count(other) < **floor) {
-                        return Err(Violation::new(
-                            at,
-                            format!("at least {floor} for node {other}"),
-                            count(other),
-                        ));
-                    }
-                    floors.insert(*node, count(node).saturating_add(1));
-                }
-                _ => {}
             }
+            (Step::vector_send { node }, Response::vector_send(sent)) => {
+                let count = |other: &u32| sent.get(other).copied().unwrap_or(0);
+                let floors = floors.entry(*node).or_default();
+                if let Some((other, floor)) = floors.iter().find(|(other, floor)| count(other) < **floor) {
+                    return Err(Violation::new(
+                        at,
+                        format!("at least {floor} for node {other}"),
+                        count(other),
+                    ));
+                }
+                floors.insert(*node, count(node).saturating_add(1));
+            }
+            _ => {}
         }
-        Ok(())
-    })
+    }
+    Ok(())
 }
 
 /// Returns the causal relation between events `a` and `b`.

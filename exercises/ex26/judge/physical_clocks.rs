@@ -4,8 +4,12 @@ use ex26_protocol::{Moment, Response, Sample, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::{BURST, check_burst, check_unless_panic};
+
 const SECOND: i128 = 1_000_000_000;
-const YEAR: i128 = 365 * 86_400 * SECOND;
+const HOUR: i128 = 3600 * SECOND;
+const DAY: i128 = 24 * HOUR;
+const YEAR: i128 = 365 * DAY;
 
 /// Times around the epoch, the end of NTP era 0, and the limits of 32-bit seconds and 64-bit
 /// nanoseconds.
@@ -151,7 +155,7 @@ pub fn signed_skew_is_antisymmetric(property: &mut PropertyRunner<Script>) -> Ve
 
 /// Checks rates up to 1000 ppm, also after another rate, over durations up to a century.
 fn check_drift(property: &mut PropertyRunner<Script>, step: fn(Vec<f64>, u64) -> Step) -> Verdict {
-    let century = 36_524 * 86_400 * SECOND as u64;
+    let century = 36_524 * DAY as u64;
     let rate = (-1_000_000..=1_000_000).prop_map(|ppb| f64::from(ppb) / 1e3);
     let nanos = prop_oneof![0..1_000_000_000_u64, 0..100_000_000_000_000_u64, 0..century];
     let mut fixed = Vec::new();
@@ -248,7 +252,7 @@ pub fn synchronized_time_is_local_time_plus_offset(property: &mut PropertyRunner
         extreme_exchanges(&[1, -1], |sample| apply(vec![sample], sample.t4)),
     )
     .and_then(|| {
-        let samples = [3600 * SECOND, -SECOND / 2].map(|offset| exchange(YEAR, offset, [0; 3]));
+        let samples = [HOUR, -SECOND / 2].map(|offset| exchange(YEAR, offset, [0; 3]));
         property.every(
             shrink::never([[synchronized_time(samples.to_vec())]]),
             matches_reference,
@@ -293,32 +297,43 @@ pub fn corrected_time_is_near_the_server(property: &mut PropertyRunner<Script>) 
         .prop_map(|(start, offset)| exchange(start, offset, [0; 3]));
     let jump = (outdated, vec(exchanges(Just(500 * SECOND)), WINDOW))
         .prop_map(|(outdated, recent)| vec![correction([vec![outdated], recent].concat(), YEAR)]);
-    property.cases(64).forall(prop_oneof![script, jump], |case| {
-        for (at, step, response) in case.steps() {
-            let (Step::correction { samples, .. }, Response::correction(actual)) = (step, response) else {
-                continue;
-            };
-            let Some(offset) = samples.last().map(offset_of) else {
-                continue;
-            };
-            // Shrinking can produce exchanges that are slow, or that disagree about the offset.
-            let is_plausible = |sample: &Sample| {
-                (0..=5 * SECOND).contains(&(sample.t4 - sample.t1))
-                    && (0..=4 * SECOND).contains(&delay_of(sample))
-                    && (offset_of(sample) - offset).abs() <= 2 * SECOND
-            };
-            if samples.iter().rev().take(WINDOW).all(is_plausible)
-                && actual.abs_diff(offset) > 15 * SECOND.unsigned_abs()
-            {
-                return Err(Violation::new(
-                    at,
-                    format!("a correction of about {offset} ns"),
-                    format!("{actual} ns"),
-                ));
-            }
+    // A clock that was never set is off by decades, and 32 bits of milliseconds hold 50 days.
+    let far = [60 * DAY, -60 * DAY, 25 * YEAR, -25 * YEAR]
+        .map(|offset| vec![correction(vec![exchange(30 * YEAR, offset, [0; 3]); WINDOW], 30 * YEAR)]);
+    let history =
+        [(BURST as usize, 0), (WINDOW, HOUR)].map(|(count, offset)| vec![exchange(YEAR, offset, [0; 3]); count]);
+
+    property
+        .cases(64)
+        .forall(prop_oneof![script, jump], follows_the_server)
+        .and_then(|| check_unless_panic(property, far, follows_the_server))
+        .and_then(|| check_burst(property, &[correction(history.concat(), YEAR)], follows_the_server))
+}
+
+/// The property that the correction is near the offset on which the last exchanges agree.
+fn follows_the_server(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (Step::correction { samples, .. }, Response::correction(actual)) = (step, response) else {
+            continue;
+        };
+        let Some(offset) = samples.last().map(offset_of) else {
+            continue;
+        };
+        // Shrinking can produce exchanges that are slow, or that disagree about the offset.
+        let is_plausible = |sample: &Sample| {
+            (0..=5 * SECOND).contains(&(sample.t4 - sample.t1))
+                && (0..=4 * SECOND).contains(&delay_of(sample))
+                && (offset_of(sample) - offset).abs() <= 2 * SECOND
+        };
+        if samples.iter().rev().take(WINDOW).all(is_plausible) && actual.abs_diff(offset) > 15 * SECOND.unsigned_abs() {
+            return Err(Violation::new(
+                at,
+                format!("a correction of about {offset} ns"),
+                format!("{actual} ns"),
+            ));
         }
-        Ok(())
-    })
+    }
+    Ok(())
 }
 
 /// R6, R12: `sync` returns `NoServers` exactly if the client has no server.
@@ -330,11 +345,7 @@ pub fn sync_without_servers_fails(property: &mut PropertyRunner<Script>) -> Verd
 /// R6, R12: `sync` replaces any earlier offset with the server's, and returns its magnitude.
 pub fn sync_replaces_the_offset(property: &mut PropertyRunner<Script>) -> Verdict {
     // Transit times are not 0, so that common mistakes in the formula still leave an offset.
-    let samples = [
-        (30 * YEAR, 3600 * SECOND),
-        (200 * YEAR, -3600 * SECOND),
-        (30 * YEAR, -SECOND / 11),
-    ];
-    let samples = samples.map(|(start, offset)| exchange(start, offset, [7200 * SECOND, 0, 7200 * SECOND]));
+    let samples = [(30 * YEAR, HOUR), (200 * YEAR, -HOUR), (30 * YEAR, -SECOND / 11)];
+    let samples = samples.map(|(start, offset)| exchange(start, offset, [2 * HOUR, 0, 2 * HOUR]));
     property.every(shrink::never([[resync(samples.to_vec())]]), matches_reference)
 }

@@ -6,6 +6,10 @@ use judge::generators::boundary_values;
 /// Node IDs that collide or change order when narrowed, signed or compared as text.
 const NODES: [u32; 9] = [0, 2, 10, 64, 256, 1 << 16, 1 << 31, u32::MAX - 1, u32::MAX];
 
+/// The nodes of two vector clocks that are compared.
+const FIRST: u32 = 1;
+const SECOND: u32 = 3;
+
 /// The statement leaves times close to `u64::MAX` open.
 fn times() -> impl Iterator<Item = u64> {
     boundary_values(0..=3 << 62).into_iter()
@@ -95,8 +99,11 @@ pub fn vector_rules() -> Vec<Vec<Step>> {
     counts.chain(wide).collect()
 }
 
+/// The highest node ID of a vector that exceeds common batch sizes.
+const LAST_OF_MANY: u32 = 1039;
+
 fn many_nodes() -> Entries {
-    (10..1040).map(|node| (node, 1)).collect()
+    (10..=LAST_OF_MANY).map(|node| (node, 1)).collect()
 }
 
 /// Returns comparisons of two clocks. The second is ahead in one entry; the first is ahead in
@@ -104,21 +111,21 @@ fn many_nodes() -> Entries {
 pub fn comparisons(is_concurrent: bool) -> Vec<Vec<Step>> {
     let script = |common: Entries, ahead: (u32, u64)| {
         // Each message includes the other node's reception, so that the own entries cancel out.
-        let mut first = [common.clone(), vec![(3, 1), (5, u64::from(is_concurrent))]].concat();
+        let mut first = [common.clone(), vec![(SECOND, 1), (5, u64::from(is_concurrent))]].concat();
         first.retain(|(_, count)| *count > 0);
-        let mut second = [common, vec![(1, 1)]].concat();
+        let mut second = [common, vec![(FIRST, 1)]].concat();
         second.retain(|(node, _)| *node != ahead.0);
         second.push(ahead);
         vec![
-            vector_receive(1, first),
-            vector_receive(3, second),
-            vector_compare(1, 3),
-            vector_compare(3, 1),
+            vector_receive(FIRST, first),
+            vector_receive(SECOND, second),
+            vector_compare(FIRST, SECOND),
+            vector_compare(SECOND, FIRST),
         ]
     };
     let mut scripts: Vec<_> = NODES.map(|node| script(vec![(0, 1)], (node, 2))).to_vec();
     scripts.extend(times().flat_map(|time| [time, 0].map(|old| script(vec![(2, old)], (2, time + 1)))));
-    scripts.push(script(many_nodes(), (1039, 2)));
+    scripts.push(script(many_nodes(), (LAST_OF_MANY, 2)));
     scripts
 }
 
@@ -131,17 +138,17 @@ pub fn dominations(is_concurrent: bool) -> Vec<Vec<Step>> {
             let others = common.iter().copied().filter(|(other, _)| *other != node);
             Entries::from_iter(others.chain((count > 0).then_some((node, count))))
         });
-        second.push((1, 1000));
+        second.push((FIRST, 1000));
         vec![
-            vector_receive(1, first),
-            vector_receive(3, second),
-            vector_compare(1, 3),
-            vector_compare(3, 1),
+            vector_receive(FIRST, first),
+            vector_receive(SECOND, second),
+            vector_compare(FIRST, SECOND),
+            vector_compare(SECOND, FIRST),
         ]
     };
     let mut scripts = NODES.map(|node| script(&[(0, 5)], node, [1, 2])).to_vec();
     scripts.extend(times().flat_map(|time| [time, 0].map(|old| script(&[], 2, [old, time + 1]))));
-    scripts.push(script(&many_nodes(), 1039, [1, 2]));
+    scripts.push(script(&many_nodes(), LAST_OF_MANY, [1, 2]));
     scripts
 }
 
@@ -162,10 +169,10 @@ pub fn restarts() -> Vec<Vec<Step>> {
 pub fn zero_entries() -> Vec<Vec<Step>> {
     let zeros = [(5, 0), (5, 1), (2, 0), (2, 1), (6, 1)].map(|entry| {
         vec![
-            vector_receive(1, vec![(3, 1), (5, 0)]),
-            vector_receive(3, vec![(1, 1), entry]),
-            vector_compare(1, 3),
-            vector_compare(3, 1),
+            vector_receive(FIRST, vec![(SECOND, 1), (5, 0)]),
+            vector_receive(SECOND, vec![(FIRST, 1), entry]),
+            vector_compare(FIRST, SECOND),
+            vector_compare(SECOND, FIRST),
         ]
     });
     zeros.to_vec()
