@@ -6,6 +6,21 @@ use ex27_protocol::{NodeIndex, NodeSet, NodeState, Response, Role, Script, Step,
 use judge::{Case, Violation};
 use proptest::{collection::vec, prelude::*};
 
+/// The nodes, as reports name them.
+pub const N1: NodeIndex = 0;
+pub const N2: NodeIndex = 1;
+pub const N3: NodeIndex = 2;
+pub const N4: NodeIndex = 3;
+pub const N5: NodeIndex = 4;
+
+/// The reach of a message that is lost.
+pub const NOBODY: NodeSet = 0;
+
+/// Returns the reach of a message that arrives at these nodes.
+pub fn reaching(nodes: &[NodeIndex]) -> NodeSet {
+    nodes.iter().fold(NOBODY, |set, node| set | 1 << node)
+}
+
 /// The last observed state of each node. Absent nodes are in their initial state.
 pub type Nodes = BTreeMap<NodeIndex, NodeState>;
 

@@ -9,6 +9,7 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::election::{extreme_logs, repeated_candidacies, started};
 use crate::judge::election_rounds::histories;
+use crate::judge::excuse_panic;
 
 /// The term, votes and log that node 1 has reported, and the votes that it has received.
 #[derive(Default)]
@@ -146,12 +147,17 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// Returns IDs outside a cluster of `members`. Truncation turns three of them into node 2.
+fn outsiders(members: u64) -> [u64; 6] {
+    [0, members + 1, 66, 258, (1 << 32) + 2, u64::MAX]
+}
+
 /// Generates up to three elections in a cluster of any small size, with repeated, late and foreign
 /// votes. Only the last one can be won, because a leader does not stand again.
 fn elections() -> impl Strategy<Value = Vec<Step>> {
     (2..9_u16, 1..4_u64).prop_flat_map(|(size, last)| {
         let members = u64::from(size);
-        let from = prop_oneof![8 => 1..=members, 1 => select(vec![0, members + 1, 66, 258, (1 << 32) + 2, u64::MAX])];
+        let from = prop_oneof![8 => 1..=members, 1 => select(outsiders(members).to_vec())];
         let term = prop_oneof![1 => 1..=last, 3 => Just(last)];
         vec((from, term), 1..12).prop_map(move |responses| {
             let vote = |from: u64, term: u64| vote_response(0, from, term, from % 5 != (term + 3) % 5);
@@ -208,7 +214,12 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
         .forall(histories(false), is_safe)
         .and_then(|| property.cases(128).forall(elections(), is_safe))
         .and_then(|| property.every(scripts, is_safe));
-    require_a_leader(property, verdict)
+
+    let foreign_votes = outsiders(3).map(|from| vote_response(0, from, 1, true));
+    let ignored = [&[node(0, 3), start_election(0)][..], &foreign_votes].concat();
+    excuse_panic(property, verdict, &ignored, |property| {
+        require_a_leader(property, Verdict::Passed)
+    })
 }
 
 /// R3, R19: across changes of leader and of the log, a node keeps its vote and its term, votes only

@@ -5,7 +5,7 @@ use judge::generators::long_lengths;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::log_cases::{self, conflicts};
+use crate::judge::log_cases::{self, LARGE_COMMAND, conflicts};
 use crate::judge::{agree, entries_of, requests, slot};
 
 /// Generates requests with commit indexes up to `highest`, each followed by `question`.
@@ -49,7 +49,7 @@ pub fn append_stores_the_entry_at_the_next_index(property: &mut PropertyRunner<S
         let unusual = vec![
             append(0, 1, 0, 0),
             append(0, 1, 0, 3),
-            append(0, 1 << 40, 255, 70_000),
+            append(0, 1 << 40, 255, LARGE_COMMAND),
             entries(0),
             commit(0),
         ];

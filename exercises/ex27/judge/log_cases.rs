@@ -2,6 +2,9 @@
 
 use ex27_protocol::{AppendRequest, Entry, Response, Slot, Step, steps::*};
 
+/// A length in bytes that 16 bits cannot hold.
+pub const LARGE_COMMAND: u32 = 70_000;
+
 /// Returns an entry or snapshot with `len` bytes.
 pub fn sized(index: u64, term: u64, len: u32) -> Entry {
     Entry {
@@ -48,7 +51,7 @@ fn observed(steps: Vec<Step>, question: impl Fn(Slot) -> Vec<Step>) -> Vec<Step>
 
 /// Returns scripts in which a deposed leader's entries conflict with equal commands of later terms.
 pub fn conflicts(question: fn(Slot) -> Step) -> [Vec<Step>; 4] {
-    [(1, 1), (0, 1), (70_000, 256), (2, 1 << 32)].map(|(len, gap)| {
+    [(1, 1), (0, 1), (LARGE_COMMAND, 256), (2, 1 << 32)].map(|(len, gap)| {
         let [t1, t2, t3, t4] = [1, 1 + gap, 1 + 2 * gap, 1 + 3 * gap];
         let steps = vec![
             request(t1, (0, 0), &[t1], 0, len),
@@ -105,7 +108,7 @@ pub fn overwrites() -> [Vec<Step>; 3] {
 /// Returns a script that reaches a threshold of 2 three times, without committing first.
 pub fn repeated_snapshots(question: fn(Slot) -> Vec<Step>) -> Vec<Step> {
     let mut script = vec![new_manager(0, 2)];
-    for (term, len) in [(1, 1), (2, 70_000), (2, 1), (2, 0), (3, 1), (1 << 33, 0)] {
+    for (term, len) in [(1, 1), (2, LARGE_COMMAND), (2, 1), (2, 0), (3, 1), (1 << 33, 0)] {
         script.extend([append(0, term, 1, 1), create_snapshot(0, 7, len)]);
         script.extend(question(0));
     }

@@ -6,11 +6,11 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::log::long_appends;
 use crate::judge::log_cases::{
-    after_compaction, after_restore, conflicts, gaps, overwrites, repeated_snapshots, sized,
+    LARGE_COMMAND, after_compaction, after_restore, conflicts, gaps, overwrites, repeated_snapshots, sized,
 };
 use crate::judge::log_model::{changed_slot, log_is_safe};
 use crate::judge::snapshots::{committed_log, every_restore, with_snapshots};
-use crate::judge::{agree, requests, slot};
+use crate::judge::{BURST, agree, check_burst, excuse_panic, requests, slot};
 
 /// Inserts the reads that [`log_is_safe`] needs after each change, in place of existing ones.
 fn observed(script: Vec<Step>) -> Vec<Step> {
@@ -50,7 +50,7 @@ pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> 
         (vec(requests(n, 9), 1..12), vec(last, 0..2)).prop_map(|(requests, last)| observed([requests, last].concat()))
     });
     let writes = [
-        vec![append(0, 1, 0, 0), append(0, 1 << 40, 255, 70_000)],
+        vec![append(0, 1, 0, 0), append(0, 1 << 40, 255, LARGE_COMMAND)],
         vec![write(0, 1); 70],
     ];
     let scripts = [
@@ -64,7 +64,12 @@ pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> 
     let verdict = property
         .forall(script, log_is_safe)
         .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe));
-    require_a_commit(property, verdict)
+
+    let [gap, ..] = gaps();
+    let [overwrite, ..] = overwrites();
+    excuse_panic(property, verdict, &[gap, overwrite].concat(), |property| {
+        require_a_commit(property, Verdict::Passed)
+    })
 }
 
 /// R12, R13, R19: across snapshots, a log keeps its later entries and its indices, and hands out
@@ -89,14 +94,36 @@ pub fn snapshots_lose_and_repeat_no_entry(property: &mut PropertyRunner<Script>)
     let verdict = property
         .forall(script, log_is_safe)
         .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe));
-    require_a_commit(property, verdict)
+    require_a_commit(property, verdict).and_then(|| check_burst(property, &observed(long_request()), log_is_safe))
+}
+
+/// Returns a script that receives, commits and applies a burst of entries, and then one more.
+fn long_request() -> Vec<Step> {
+    let request = |prev: (u64, u64), last: u64| {
+        let entries = (prev.0 + 1..=last).map(|index| sized(index, 1, 1)).collect();
+        deliver(
+            0,
+            AppendRequest {
+                term: 1,
+                prev,
+                entries,
+                commit: last,
+            },
+        )
+    };
+    vec![
+        request((0, 0), BURST),
+        apply(0),
+        request((BURST, 1), BURST + 1),
+        apply(0),
+    ]
 }
 
 /// R13: the manager holds the newest snapshot that it has made or received, with its data intact.
 pub fn manager_keeps_the_newest_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let received = select(vec![
         (1, 1, 1),
-        (2, 1, 70_000),
+        (2, 1, LARGE_COMMAND),
         (9, 2, 5),
         (10, 2, 0),
         (11, 2, 1),

@@ -4,6 +4,7 @@
 use ex27_protocol::{Change, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 
+use crate::judge::excuse_panic;
 use crate::judge::membership::{changes, last_server_removals, near_majority, small_and_large_quorums, toggle};
 
 /// Follows the changes that the submission accepts, and checks them and each quorum.
@@ -59,7 +60,15 @@ pub fn changes_never_overlap_or_empty_the_cluster(property: &mut PropertyRunner<
     let progress = Progress::new(&script, "the first change is refused", |response| {
         *response == Response::change(true)
     });
-    property.require_progress(verdict, progress)
+    let refused = [
+        new_members(vec![1]),
+        change(Change::Remove(1)),
+        change(Change::Add(2)),
+        change(Change::Add(3)),
+    ];
+    excuse_panic(property, verdict, &refused, |property| {
+        property.require_progress(Verdict::Passed, progress)
+    })
 }
 
 /// R15: a quorum always includes a majority of the current servers and, during a change, of the

@@ -10,7 +10,7 @@ use judge::invariants::{ElectionSafety, log_matching, never_decreases};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, with_suffix};
 use proptest::prelude::*;
 
-use crate::judge::cluster::{Transition, follow, name, schedule};
+use crate::judge::cluster::{N1, N2, N3, N4, N5, Transition, follow, name, reaching, schedule};
 use crate::judge::search;
 
 /// The kind of progress without which a property holds vacuously.
@@ -38,7 +38,7 @@ impl About {
         let text = format!("{idle}, although all nodes are connected");
         let seen_to_happen =
             move |seen: &Response| matches!(seen, Response::stabilize(touched) if self.happens(&touched.0));
-        Progress::new(&[cluster(3), stabilize(0b111)], &text, seen_to_happen)
+        Progress::new(&[cluster(3), stabilize(reaching(&[N1, N2, N3]))], &text, seen_to_happen)
     }
 
     fn happens(self, views: &[NodeState]) -> bool {
@@ -71,7 +71,7 @@ fn one_leader(transition: &Transition<'_>, elections: &mut ElectionSafety) -> Re
     Ok(())
 }
 
-/// R4, R16: no two nodes lead the same term.
+/// R16, R4: no two nodes lead the same term.
 pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = |case: &Case<'_, Script>| {
         let mut elections = ElectionSafety::default();
@@ -79,9 +79,14 @@ pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
     };
     let rivals = vec![
         // n1 gets one vote in each of two terms, and n2 wins the second.
-        vec![cluster(5), campaign(0, 0b10), campaign(0, 0b100), campaign(1, 0b1_1000)],
+        vec![
+            cluster(5),
+            campaign(N1, reaching(&[N2])),
+            campaign(N1, reaching(&[N3])),
+            campaign(N2, reaching(&[N4, N5])),
+        ],
         // n3 asks for the vote of n2, which has elected n1 and heard its heartbeat.
-        vec![cluster(3), campaign(0, 0b10), campaign(2, 0b10)],
+        vec![cluster(3), campaign(N1, reaching(&[N2])), campaign(N3, reaching(&[N2]))],
     ];
     always(property, 128, About::Leaders, predicate).and_then(|| property.every(rivals, predicate))
 }
@@ -95,7 +100,7 @@ fn nothing_decreases(transition: &Transition<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R5, R10, R16: no node goes back to an older term or a lower commit index.
+/// R16, R5, R10: no node goes back to an older term or a lower commit index.
 pub fn terms_and_commits_never_decrease(property: &mut PropertyRunner<Script>) -> Verdict {
     always(property, 96, About::Terms, |case| follow(case, nothing_decreases))
 }
@@ -116,7 +121,7 @@ fn appends_take_nothing_back(transition: &Transition<'_>) -> Result<(), Violatio
     Ok(())
 }
 
-/// R8, R11, R16: a delayed or duplicated request never removes an entry of the current term.
+/// R16, R8, R11: a delayed or duplicated request never removes an entry of the current term.
 pub fn delayed_append_removes_no_current_term_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     always(property, 192, About::Logs, |case| {
         follow(case, appends_take_nothing_back)
@@ -143,7 +148,7 @@ fn logs_match(transition: &Transition<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R8, R16: two logs with an entry of the same index and term are the same up to there.
+/// R16, R8: two logs with an entry of the same index and term are the same up to there.
 pub fn logs_agree_up_to_a_shared_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     always(property, 128, About::Logs, |case| follow(case, logs_match))
 }
@@ -174,7 +179,7 @@ fn leaders_are_complete(transition: &Transition<'_>, committed: &mut Committed) 
     Ok(())
 }
 
-/// R3, R16: a committed entry is in the log of every leader of a later term.
+/// R16, R3: a committed entry is in the log of every leader of a later term.
 pub fn leader_has_all_committed_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     always(property, 192, About::Commits, |case| {
         let mut committed = Committed::new();
@@ -209,7 +214,7 @@ fn states_agree(transition: &Transition<'_>, longest: &mut Vec<u8>) -> Result<()
     Ok(())
 }
 
-/// R10, R16: every node applies the same commands in the same order, without gap or repetition,
+/// R16, R10: every node applies the same commands in the same order, without gap or repetition,
 /// snapshots included.
 pub fn all_nodes_apply_the_same_commands(property: &mut PropertyRunner<Script>) -> Verdict {
     always(property, 192, About::Commits, |case| {
@@ -237,21 +242,19 @@ pub fn safety_holds_on_all_short_schedules(property: &mut PropertyRunner<Script>
 /// R17: after any schedule, three nodes that can all talk elect a leader, repair their logs and
 /// apply a new command.
 pub fn a_majority_makes_progress(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(96)
-        .forall(with_suffix(schedule(Just(3)), &[stabilize(0b111)]), |case| {
-            follow(case, settled)
-        })
+    property.cases(96).forall(
+        with_suffix(schedule(Just(3)), &[stabilize(reaching(&[N1, N2, N3]))]),
+        |case| follow(case, settled),
+    )
 }
 
 /// R17: after any schedule, three nodes of five that can all talk elect a leader, repair their logs
 /// and apply a new command.
 pub fn three_of_five_make_progress(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(96)
-        .forall(with_suffix(schedule(Just(5)), &[stabilize(0b1_0110)]), |case| {
-            follow(case, settled)
-        })
+    property.cases(96).forall(
+        with_suffix(schedule(Just(5)), &[stabilize(reaching(&[N2, N3, N5]))]),
+        |case| follow(case, settled),
+    )
 }
 
 /// R17: once all faults have ended, the nodes elect a leader and all apply a new command.

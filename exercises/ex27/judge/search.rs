@@ -6,7 +6,7 @@ use ex27_protocol::{NodeIndex, Role, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Search, State, Verdict, Violation};
 use proptest::prelude::Just;
 
-use crate::judge::cluster::{Nodes, follow, schedule};
+use crate::judge::cluster::{N1, N2, N3, NOBODY, Nodes, follow, reaching, schedule};
 
 /// Checks `predicate` on three nodes: exhaustively for five steps, then from deep states.
 pub fn explore(
@@ -14,19 +14,29 @@ pub fn explore(
     predicate: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
     // By symmetry, n1 starts the first election and reaches n2.
-    let elected = vec![cluster(3), campaign(0, 0b010)];
+    let elected = vec![cluster(3), campaign(N1, reaching(&[N2]))];
     let deep: [&[Step]; 3] = [
         // Two leaders have written different entries at index 1, as in figure 8 of the paper.
-        &[propose(0, 0), campaign(2, 0b010), campaign(2, 0b010), propose(2, 0)],
+        &[
+            propose(N1, NOBODY),
+            campaign(N3, reaching(&[N2])),
+            campaign(N3, reaching(&[N2])),
+            propose(N3, NOBODY),
+        ],
         // n3 lacks entries that the leader has compacted.
-        &[propose(0, 0b010), propose(0, 0b010), take_snapshot(0), propose(0, 0)],
+        &[
+            propose(N1, reaching(&[N2])),
+            propose(N1, reaching(&[N2])),
+            take_snapshot(N1),
+            propose(N1, NOBODY),
+        ],
         // The log of a deposed leader conflicts with its successor's snapshot.
         &[
-            propose(0, 0),
-            propose(0, 0),
-            campaign(1, 0b100),
-            propose(1, 0b100),
-            take_snapshot(1),
+            propose(N1, NOBODY),
+            propose(N1, NOBODY),
+            campaign(N2, reaching(&[N3])),
+            propose(N2, reaching(&[N3])),
+            take_snapshot(N2),
         ],
     ];
     let mut prefixes = property.sample(schedule(Just(3)), 2);

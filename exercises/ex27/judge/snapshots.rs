@@ -6,7 +6,7 @@ use judge::{PropertyRunner, Verdict, assuming, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::log::{applied, hints_go_back};
-use crate::judge::log_cases::{after_compaction, after_restore, outcome, repeated_snapshots, sized};
+use crate::judge::log_cases::{LARGE_COMMAND, after_compaction, after_restore, outcome, repeated_snapshots, sized};
 use crate::judge::{agree, entries_of, requests, slot};
 
 /// Returns a request with exactly the entries that the leader of `term` has committed.
@@ -49,7 +49,7 @@ pub fn log_indices_continue_after_a_snapshot(property: &mut PropertyRunner<Scrip
         .and_then(|| property.every(shrink::never([repeated_snapshots(|_| Vec::new())]), agree(outcome)))
 }
 
-/// R8, R12: after a snapshot, a log handles requests as if no entry had been removed.
+/// R12, R8: after a snapshot, a log handles requests as if no entry had been removed.
 pub fn append_entries_works_after_a_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (slot(), 1..=TERMS).prop_flat_map(|(n, term)| {
         let event = prop_oneof![
@@ -83,7 +83,7 @@ pub fn an_older_snapshot_is_ignored(property: &mut PropertyRunner<Script>) -> Ve
     let predicate = assuming(exist, agree(pick));
     property.cases(64).forall(script, predicate).and_then(|| {
         let received = [
-            (2, 1, 70_000),
+            (2, 1, LARGE_COMMAND),
             (1, 1, 1),
             (10, 2, 0),
             (9, 2, 5),
