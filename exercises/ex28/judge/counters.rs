@@ -1,10 +1,17 @@
 //! The counter: counts, equality and merging.
 
+use crate::judge::{BURST, check_burst};
 use ex28_protocol::{NODES, Response, Script, Slot, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::replicas::{self, Replicas};
 use judge::{Progress, PropertyRunner, Verdict, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
+
+/// More increments than 16 bits count.
+const PAST_16_BITS: u32 = 65_537;
+
+/// A number of nodes that exceeds common batch sizes.
+const MANY_NODES: u64 = 1025;
 
 /// Checks random increments, merges and clones of three counters, observed with `query`.
 fn check_random(property: &mut PropertyRunner<Script>, query: fn(Slot) -> Vec<Step>) -> Verdict {
@@ -35,8 +42,8 @@ pub fn counter_sums_the_increments_of_each_node(property: &mut PropertyRunner<Sc
         .flat_map(|node| [count_of(0, *node), count(0, *node), value(0)]);
     let fixed = vec![
         extreme.collect(),
-        vec![count_many(0, 1, 65_537), value(0), counts(0)],
-        vec![count_many(0, 1025, 1), value(0), count_of(0, 1024)],
+        vec![count_many(0, 1, PAST_16_BITS), value(0), counts(0)],
+        vec![count_many(0, MANY_NODES, 1), value(0), count_of(0, MANY_NODES - 1)],
     ];
     verdict.and_then(|| property.every(fixed, matches_reference))
 }
@@ -79,8 +86,8 @@ fn fixed_merges(merge: fn(Slot, Slot) -> Step, read: fn(Slot) -> Step) -> Vec<Ve
         ((1, 2), (2, 1)),
         ((2, 1), (1, 2)),
         ((0, 0), (3, 1)),
-        ((17, 2), (1025, 1)),
-        ((2, 300), (1, 65_537)),
+        ((17, 2), (MANY_NODES, 1)),
+        ((2, 300), (1, PAST_16_BITS)),
     ]
     .map(script)
     .into()
@@ -101,7 +108,10 @@ pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) ->
         [&[count(0, node)][..], &others].concat()
     });
     let fixed = fixed_merges(merge, value).into_iter().chain(neighbours);
-    check_random(property, |c| vec![value(c)]).and_then(|| property.every(fixed, matches_reference))
+    let burst = [count_many(1, BURST, 1), merge(0, 1), value(0)];
+    check_random(property, |c| vec![value(c)])
+        .and_then(|| property.every(fixed, matches_reference))
+        .and_then(|| check_burst(property, &burst, matches_reference))
 }
 
 /// R3: after a merge, `count` returns the larger count of each node.
@@ -110,7 +120,7 @@ pub fn count_reflects_merges(property: &mut PropertyRunner<Script>) -> Verdict {
         .and_then(|| property.every(fixed_merges(merge, counts)[..4].to_vec(), matches_reference))
 }
 
-/// R4: `Mergeable::merge` on counters keeps the larger count of each node.
+/// R3, R4: `Mergeable::merge` on counters keeps the larger count of each node.
 pub fn mergeable_trait_merges_counters(property: &mut PropertyRunner<Script>) -> Verdict {
     property.every(fixed_merges(merge_by_trait, value)[..4].to_vec(), matches_reference)
 }

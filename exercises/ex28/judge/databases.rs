@@ -1,6 +1,6 @@
 //! The database and its two fail points.
 
-use crate::judge::similar_names;
+use crate::judge::{BURST, check_burst, excuse_panic, similar_names};
 use ex28_protocol::{DatabaseOp, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -8,7 +8,7 @@ use runner::Protocol;
 use runner::schedule::Schedule;
 use std::collections::{BTreeMap, BTreeSet};
 
-const WRITE: &str = "db_write_fail";
+pub const WRITE: &str = "db_write_fail";
 const READ: &str = "db_read_timeout";
 
 fn key() -> impl Strategy<Value = String> {
@@ -70,7 +70,19 @@ pub fn failed_writes_never_change_what_reads_return(property: &mut PropertyRunne
     let verdict = check_values(property, follows_successful_writes)
         .and_then(|| check_point(property, WRITE, follows_successful_writes))
         .and_then(|| check_point(property, READ, follows_successful_writes));
-    require_storage(property, verdict)
+
+    // Reading a sample of the keys is enough to notice that some were evicted or never stored.
+    let writes = (0..BURST).map(|key| put(&key.to_string(), "stored"));
+    let reads = (0..BURST)
+        .step_by(100)
+        .chain([BURST - 1])
+        .map(|key| get(&key.to_string()));
+    let burst: Vec<Step> = writes.chain(reads).collect();
+
+    excuse_panic(property, verdict, &[get("missing")], |property| {
+        require_storage(property, Verdict::Passed)
+    })
+    .and_then(|| check_burst(property, &burst, follows_successful_writes))
 }
 
 /// Compares reads with the writes that the submission accepted. A write may always fail.

@@ -1,6 +1,7 @@
 //! Fail points.
 
-use crate::judge::similar_names;
+use crate::judge::databases::WRITE;
+use crate::judge::{check_unless_panic, similar_names};
 use ex28_protocol::{PointOp, Response, Script, Slot, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -172,11 +173,22 @@ pub fn fail_points_never_fire_more_than_configured(property: &mut PropertyRunner
         [cfg(a(), false), times(a(), 1), chance(a(), 0.0)]
             .map(|new| vec![old.clone(), hold(a(), 0), new, firings(0, 3)])
     });
+    // The macro and the database must use up a count too.
+    let counted = |name: &str, calls: &[Step]| [&[times(name.to_owned(), 2)], calls].concat();
+    let writes = [vec![database()], vec![write(a(), a()); 4]].concat();
+    let extremes = [
+        vec![chance(a(), -0.5), hold(a(), 0), firings(0, 200)],
+        counted("a", &vec![guarded(a()); 4]),
+        counted("a", &vec![with_action(a()); 4]),
+        counted(WRITE, &writes),
+    ];
+
     let verdict = property
         .cases(96)
         .forall(vec(step, 6..24), respects_settings)
         .and_then(|| property.every(changed.concat(), respects_settings))
         .and_then(|| property.every(shrink::by_steps([similar_name_script(fires)]), respects_settings))
+        .and_then(|| check_unless_panic(property, extremes, respects_settings))
         .and_then(|| property.races([1, 2, 0].map(racing).into(), respects_settings));
     let script = [times("a".to_owned(), 2), fires("a".to_owned())];
     let progress = Progress::new(&script, "the point does not fire", |response| {
@@ -187,6 +199,7 @@ pub fn fail_points_never_fire_more_than_configured(property: &mut PropertyRunner
 
 /// Checks that no point fires more often than it may. Firing less often passes.
 fn respects_settings(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let write_point = WRITE.to_owned();
     let mut remaining = BTreeMap::<&String, u32>::new();
     let mut handles = BTreeMap::<Slot, &String>::new();
     let unlimited_if = |is_on: bool| if is_on { u32::MAX } else { 0 };
@@ -199,7 +212,10 @@ fn respects_settings(case: &Case<'_, Script>) -> Result<(), Violation> {
             _ => {}
         }
         let (name, fired) = match (step, response) {
-            (Step::fires { name }, Response::fires(Some(true))) => (Some(name), 1),
+            (Step::fires { name }, Response::fires(Some(true)))
+            | (Step::guarded { name }, Response::guarded(Err(_)))
+            | (Step::with_action { name }, Response::with_action((1.., _))) => (Some(name), 1),
+            (_, Response::write(Err(_))) => (Some(&write_point), 1),
             (Step::firings { handle, .. }, Response::firings(count)) => (handles.get(handle).copied(), *count),
             (_, Response::race_point(raced)) => {
                 let fired = raced.results.iter().map(|result| u32::from(*result == Some(true)));
