@@ -44,6 +44,8 @@
 //!   if the property called [`Case::expected`].
 //! - Every step must return: a panic, exit, signal, hang or invalid reply fails the check at that
 //!   step. So does a property that panics on the submission's responses but not on the reference's.
+//! - [`PropertyRunner::burst`] and [`PropertyRunner::tolerating_panics`] keep slowness and harmless
+//!   panics from failing a critical check.
 //! - Shrinking removes steps and simplifies arguments, so the driver and the property must accept
 //!   every subsequence of a script. Arguments stay within the generated domain. A shrunk script on
 //!   which the reference violates the property is discarded.
@@ -90,8 +92,8 @@ pub use process::monitor;
 pub use process::remote::Remote;
 pub use program::{Check, main, test};
 pub use property::{
-    Case, Generated, Listed, Progress, PropertyRunner, Search, State, Verdict, Violation, assuming,
-    matches_reference, pairs, shrink, with_suffix,
+    BURST, Case, Generated, Listed, Progress, PropertyRunner, Search, State, Verdict, Violation,
+    assuming, matches_reference, pairs, shrink, with_suffix,
 };
 pub use replay::{ReplayedCall, StoredScript};
 pub use subject::{Subject, Termination, Traced, Transcript};

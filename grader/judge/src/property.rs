@@ -19,6 +19,7 @@ mod replaying;
 mod search;
 pub mod shrink;
 mod shrinker;
+mod tolerance;
 mod verdict;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -36,6 +37,7 @@ pub use listed::Listed;
 pub use progress::Progress;
 pub(crate) use races::UNCONTROLLED;
 pub use races::pairs;
+pub use tolerance::BURST;
 pub use verdict::Verdict;
 
 /// Default number of scripts per check.
@@ -64,6 +66,8 @@ pub struct PropertyRunner<'a, L: Protocol> {
     parts: u32,
     /// The reason for the first script on which a property was undecided.
     undecided: Option<String>,
+    /// The faults for which a script is skipped.
+    tolerance: tolerance::Tolerance,
     replaying: Option<replaying::Replaying>,
 }
 
@@ -86,6 +90,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             shrinks: true,
             parts: 0,
             undecided: None,
+            tolerance: tolerance::Tolerance::Nothing,
             replaying: None,
         }
     }

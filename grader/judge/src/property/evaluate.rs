@@ -148,7 +148,10 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 }
 
 /// Returns the fault of the first step that did not return, in a script of `step_count` steps.
-fn find_unfinished_step<R>(transcript: &Transcript<R>, step_count: usize) -> Option<Fault> {
+pub(super) fn find_unfinished_step<R>(
+    transcript: &Transcript<R>,
+    step_count: usize,
+) -> Option<Fault> {
     for (step, answer) in transcript.answers.iter().enumerate() {
         match answer {
             Answer::Returned(_) => {}

@@ -101,6 +101,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             let Some(failure) = self.find_failure(script, transcript, property) else {
                 continue;
             };
+            if self.tolerance.covers(&failure.fault) {
+                return Verdict::Passed;
+            }
 
             // Only a violation or a panic of the property can be due to a stale script.
             let comes_from_property =

@@ -98,7 +98,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             self.runs += transcripts.len() as u32;
 
             for transcript in transcripts {
-                if let Some(failure) = self.find_failure(&batch[index], transcript, property) {
+                if let Some(failure) = self.find_failure(&batch[index], transcript, property)
+                    && !self.tolerance.covers(&failure.fault)
+                {
                     return BatchOutcome::Failed { index, failure };
                 }
                 index += 1;

@@ -1,0 +1,172 @@
+//! Lets a critical check skip scripts that end in a fault which breaks no invariant.
+//!
+//! Normally every step must return. But a critical check caps the mark, which neither slowness on a
+//! huge input nor a panic on a call that must be refused deserves. Ordinary checks and budgets
+//! report those. A skipped script is not judged or shrunk, and the search goes on with the next.
+
+use runner::Protocol;
+
+use super::evaluate::find_unfinished_step;
+use super::failure::Fault;
+use super::{Case, PropertyRunner, Verdict, Violation, shrink};
+use crate::subject::Termination;
+use crate::timeouts::Hang;
+
+#[cfg(test)]
+mod tests;
+
+/// The usual number of items in a [burst](PropertyRunner::burst): more than a buffer of 10,000
+/// holds.
+pub const BURST: u16 = 11_000;
+
+/// The faults for which a script is skipped.
+#[derive(Clone, Copy)]
+pub(super) enum Tolerance {
+    Nothing,
+    Panics,
+    /// Panics, and steps that do not compile.
+    PanicsAndMissingItems,
+    /// The CPU limit of a script, and the total time limit.
+    Slowness,
+    /// Every time limit, and deadlocks.
+    SlownessAndBlocking,
+}
+
+impl Tolerance {
+    /// Returns whether a script that ends in `fault` is skipped.
+    pub(super) fn covers(self, fault: &Fault) -> bool {
+        let is_panic = matches!(fault, Fault::Panicked { .. });
+        let is_missing = matches!(fault, Fault::Missing(_));
+        let is_slow = matches!(
+            fault.termination(),
+            Some(Termination::Hung(Hang::Busy) | Termination::TooSlow)
+        );
+        let is_blocked = matches!(
+            fault.termination(),
+            Some(Termination::Hung(Hang::Deadlock | Hang::Idle))
+        );
+
+        match self {
+            Self::Nothing => false,
+            Self::Panics => is_panic,
+            Self::PanicsAndMissingItems => is_panic || is_missing,
+            Self::Slowness => is_slow,
+            Self::SlownessAndBlocking => is_slow || is_blocked,
+        }
+    }
+}
+
+impl<L: Protocol> PropertyRunner<'_, L> {
+    /// Checks a script that is far larger than usual, to find a buffer that loses data when full.
+    ///
+    /// A submission that is too slow for the script passes. One that deadlocks or keeps waiting
+    /// fails. The script is not shrunk.
+    ///
+    /// ```ignore
+    /// property.burst(&[push_many(BURST), pop_all()], loses_no_value)
+    /// ```
+    pub fn burst(
+        &mut self,
+        script: &[L::Step],
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        self.run_burst(Tolerance::Slowness, script, property)
+    }
+
+    /// Like [`Self::burst`], but a submission that blocks passes too. Use this if the statement
+    /// lets a call wait for room in a full buffer.
+    pub fn burst_that_may_block(
+        &mut self,
+        script: &[L::Step],
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        self.run_burst(Tolerance::SlownessAndBlocking, script, property)
+    }
+
+    /// Runs `check`, whose scripts contain calls that must be refused or ignored. Each of `probes`
+    /// is a short script that makes such calls.
+    ///
+    /// If a probe panics, [`Self::forall`] and [`Self::every`] skip the scripts that panic.
+    /// Otherwise a panic fails the check as usual. Use [`Self::require_progress`] outside `check`,
+    /// or a submission that always panics would pass.
+    ///
+    /// ```ignore
+    /// let verdict = property.tolerating_panics(&[[pop()]], |property| {
+    ///     property.forall(scripts(), loses_no_value)
+    /// });
+    /// property.require_progress(verdict, pops_a_value())
+    /// ```
+    pub fn tolerating_panics(
+        &mut self,
+        probes: &[impl AsRef<[L::Step]>],
+        check: impl FnOnce(&mut Self) -> Verdict,
+    ) -> Verdict {
+        let has_panicked = probes
+            .iter()
+            .any(|probe| matches!(self.probe(probe.as_ref()), Some(Fault::Panicked { .. })));
+
+        if has_panicked {
+            self.with_tolerance(Tolerance::Panics, check)
+        } else {
+            check(self)
+        }
+    }
+
+    /// Like [`Self::every`], but skips the scripts that panic or do not compile, and shrinks none.
+    ///
+    /// Use this for scripts with extreme arguments or calls outside the core operations. A wrong
+    /// result or a hang still fails.
+    pub fn every_unless_panic(
+        &mut self,
+        scripts: impl IntoIterator<Item = Vec<L::Step>>,
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        self.with_tolerance(Tolerance::PanicsAndMissingItems, |runner| {
+            runner.every(shrink::never(scripts), property)
+        })
+    }
+
+    /// Returns whether every step of `script` compiles and returns. A check can then leave out the
+    /// calls that do not, and still judge the rest of each script.
+    pub fn returns(&mut self, script: &[L::Step]) -> bool {
+        self.probe(script).is_none()
+    }
+
+    /// Runs `script` and returns the fault of the step that did not return, if there is one.
+    ///
+    /// A probe is not a part of the check. It also runs in a replay, which must tolerate the same
+    /// faults as the search did.
+    fn probe(&mut self, script: &[L::Step]) -> Option<Fault> {
+        self.runs += 1;
+        let transcript = self.subject.run(script);
+        find_unfinished_step(&transcript, script.len())
+    }
+
+    /// Runs a burst with an allowance of time of its own, so that a slow one does not make the rest
+    /// of the check exceed the total time limit.
+    fn run_burst(
+        &mut self,
+        tolerance: Tolerance,
+        script: &[L::Step],
+        property: impl Fn(&Case<'_, L>) -> Result<(), Violation>,
+    ) -> Verdict {
+        self.subject.begin();
+        let verdict = self.with_tolerance(tolerance, |runner| {
+            runner.every(shrink::never([script]), property)
+        });
+        self.subject.begin();
+        verdict
+    }
+
+    /// Runs `check` with `tolerance` in place of the current one.
+    fn with_tolerance(
+        &mut self,
+        tolerance: Tolerance,
+        check: impl FnOnce(&mut Self) -> Verdict,
+    ) -> Verdict {
+        let previous = std::mem::replace(&mut self.tolerance, tolerance);
+        let verdict = check(self);
+        self.tolerance = previous;
+        verdict
+    }
+}
