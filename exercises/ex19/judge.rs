@@ -12,8 +12,8 @@ mod meters;
 mod parents;
 mod spans;
 
-use ex19_protocol::{Response, Script, Slot, Step};
-use judge::{PropertyRunner, Verdict, Violation, ensure, shrink};
+use ex19_protocol::{Response, Script, Slot};
+use judge::{Case, Violation, ensure};
 use proptest::{prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
@@ -59,11 +59,9 @@ const PAST_1024: u16 = 1100;
 /// More spans, instruments or values than a limit of 2,048 allows.
 const PAST_2048: u16 = 2100;
 
-/// Helper: checks that all `count` spans or values of a burst are kept.
-///
-/// A submission that is too slow for the burst passes, because its cost must not cap the mark.
-fn check_burst(property: &mut PropertyRunner<Script>, burst: fn(u32) -> Step, count: u32) -> Verdict {
-    let verdict = property.every(shrink::never([[burst(count)]]), |case| {
+/// Returns the property that all `count` spans or values of a burst are kept.
+fn keeps_all(count: u32) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+    move |case| {
         for (at, _, response) in case.steps() {
             if let Response::exported_burst(kept) | Response::count_recorded(kept) = response {
                 // How many are lost may depend on the schedule, so the message does not say.
@@ -72,10 +70,5 @@ fn check_burst(property: &mut PropertyRunner<Script>, burst: fn(u32) -> Step, co
             }
         }
         Ok(())
-    });
-
-    match verdict {
-        Verdict::TimedOut(_) => Verdict::Passed,
-        other => other,
     }
 }

@@ -4,7 +4,7 @@
 //! each kind of call once, and leave it out of their scripts unless it returns.
 
 use ex01_protocol::{Script, Step, key, steps::*};
-use judge::{PropertyRunner, Verdict, shrink};
+use judge::PropertyRunner;
 
 use crate::judge::model::Rings;
 use crate::judge::{RING, TWO_COPIES, ring};
@@ -22,7 +22,7 @@ impl EdgeCalls {
     pub fn probe(property: &mut PropertyRunner<Script>) -> Self {
         let mut returns = |calls: &[Step]| {
             let script = [&ring(RING, 2, TWO_COPIES, &[]), calls].concat();
-            property.every(shrink::never([&script]), |_| Ok(())) == Verdict::Passed
+            property.returns(&script)
         };
         let lookup = || holders(RING, key(0));
         Self {

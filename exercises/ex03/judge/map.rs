@@ -33,7 +33,7 @@ type Remove = fn(Slot, String) -> Step;
 fn removes_absent_keys(property: &mut PropertyRunner<Script>) -> bool {
     let remove = || map_remove(A, "x".into());
     let script = [remove(), map_insert(A, "x".into(), 1), remove(), remove()];
-    property.every(shrink::never([&script]), |_| Ok(())) == Verdict::Passed
+    property.returns(&script)
 }
 
 fn removal(of_absent_keys: bool) -> Remove {

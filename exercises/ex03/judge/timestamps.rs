@@ -5,8 +5,6 @@ use judge::generators::boundary_values;
 use judge::{PropertyRunner, Verdict, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::{A, B};
-
 /// Generates IDs whose lexicographic order differs from their order by length, case or number.
 fn name() -> impl Strategy<Value = String> {
     select(vec!["", "A", "AB", "B", "b", "node-10", "node-9", "é"]).prop_map(str::to_owned)

@@ -1,7 +1,7 @@
 //! Checks that a removal is remembered, however many others follow it.
 
 use ex03_protocol::{Response, Script, Step};
-use judge::{Hang, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{PropertyRunner, Verdict, Violation, ensure};
 
 /// The number of removals that must be remembered. With several, any order of eviction shows.
 pub const REMOVED: u32 = 32;
@@ -12,7 +12,7 @@ pub const CHURN: u32 = 17_000;
 /// Requires that each count in `script` is 0. Code that is too slow for the script is not judged,
 /// because slowness brings no value back.
 pub fn require_none_restored(property: &mut PropertyRunner<Script>, script: &[Step]) -> Verdict {
-    let verdict = property.every(shrink::never([script]), |case| {
+    property.burst(script, |case| {
         for (at, _, response) in case.steps() {
             if let Response::set_count(count) | Response::map_count(count) = response {
                 ensure!(
@@ -22,9 +22,5 @@ pub fn require_none_restored(property: &mut PropertyRunner<Script>, script: &[St
             }
         }
         Ok(())
-    });
-    match verdict {
-        Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
-        other => other,
-    }
+    })
 }

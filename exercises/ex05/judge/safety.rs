@@ -2,7 +2,7 @@
 //! service makes some progress.
 
 use ex05_protocol::{Answer, At, Response, Script, Step, Term, Token, steps::*};
-use judge::{Case, Hang, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use runner::Protocol;
 
 use crate::judge::histories::{stale_handles, successions};
@@ -120,7 +120,7 @@ pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<
 /// Helper: requires that no lock is evicted from a large table. Code that is too slow for it loses
 /// the points of the budgets instead.
 fn check_large_table(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.every(shrink::never([[contend_for_many(LARGE_TABLE)]]), |case| {
+    property.burst(&[contend_for_many(LARGE_TABLE)], |case| {
         for (at, _, response) in case.steps() {
             if let Response::contend_for_many(shared) = response {
                 let actual = "a held lock is granted to a second client";
@@ -128,11 +128,7 @@ fn check_large_table(property: &mut PropertyRunner<Script>) -> Verdict {
             }
         }
         Ok(())
-    });
-    match verdict {
-        Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
-        other => other,
-    }
+    })
 }
 
 /// Releases a guard's lock by hand, and grants it to `next` while the guard lives.

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use ex06_protocol::{Script, Semantics, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, shrink};
+use judge::PropertyRunner;
 use proptest::{collection::vec, prelude::*, sample::select, strategy::Union};
 
 use crate::judge::scenarios::fill;
@@ -134,7 +134,7 @@ fn seeks(seek: fn(Slot, Slot, Slot, u8) -> Step) -> Vec<Step> {
 /// Returns whether `calls` compile and return, after one message was published.
 fn all_return(property: &mut PropertyRunner<Script>, calls: &[Step]) -> bool {
     let script = [&published(1), calls].concat();
-    property.every(shrink::never([&script]), |_| Ok(())) == Verdict::Passed
+    property.returns(&script)
 }
 
 /// Returns a function that removes the calls of non-members from a script, unless they all return.

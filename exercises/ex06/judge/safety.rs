@@ -1,7 +1,7 @@
 //! The critical checks.
 
 use ex06_protocol::{Contents, DEAD_LETTERS, Drained, Record, Response, Script, Semantics, Step, steps::*};
-use judge::{Hang, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::histories::{
@@ -121,7 +121,7 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
 /// Helper: requires that a long backlog is delivered whole. Code that is too slow for it loses the
 /// points of the budgets instead.
 fn check_backlog(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.every(shrink::never([[read_backlog(BACKLOG)]]), |case| {
+    property.burst(&[read_backlog(BACKLOG)], |case| {
         for (at, _, response) in case.steps() {
             if let Response::read_backlog((accepted, delivered)) = response {
                 let expected = format!("all {accepted} accepted messages, in order");
@@ -130,11 +130,7 @@ fn check_backlog(property: &mut PropertyRunner<Script>) -> Verdict {
             }
         }
         Ok(())
-    });
-    match verdict {
-        Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
-        other => other,
-    }
+    })
 }
 
 fn retained_messages_are_delivered(case: &Case<'_>) -> Result<(), Violation> {

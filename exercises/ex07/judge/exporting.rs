@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex07_protocol::{ExportCall, Response, SamplerKind, Script, Slot, Step, name, steps::*};
-use judge::{Case, Hang, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
@@ -133,13 +133,9 @@ pub fn a_full_queue_drops_no_span(property: &mut PropertyRunner<Script>) -> Verd
         Ok(())
     };
     let short = [export_backlog(OVER_A_BATCH.into())];
-    property.every(shrink::never([short]), exports_all).and_then(|| {
-        match property.every(shrink::never([[export_backlog(BACKLOG)]]), exports_all) {
-            // Code that is too slow for so many spans loses the points of the budgets instead.
-            Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
-            other => other,
-        }
-    })
+    property
+        .every(shrink::never([short]), exports_all)
+        .and_then(|| property.burst(&[export_backlog(BACKLOG)], exports_all))
 }
 
 /// R11: `StdoutExporter` exports spans without an error.

@@ -395,7 +395,7 @@ pub fn sampling_decision_reaches_all_descendants(property: &mut PropertyRunner<S
 
     // `set_error` is no core operation, so it is called only if it returns.
     let probe = [start(FAILED), set_error(FAILED, "no".into())];
-    let has_set_error = property.every(shrink::never([&probe]), |_| Ok(())) == Verdict::Passed;
+    let has_set_error = property.returns(&probe);
 
     // The sampler's answer never changes, so a child may consult it or follow its parent.
     let script = |decision| {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
 use ex08_protocol::{Code, Response, Script, State, Step, TaskView, steps::*};
-use judge::{Case, Hang, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
@@ -255,11 +255,5 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
             shrink::if_short([(1, 2), (3, 9), (1, 260)].map(script)),
             skips_no_change,
         )
-        .and_then(
-            || match property.every(shrink::never([[lag(LONG_LAG)]]), skips_no_change) {
-                // A server that is too slow for so many changes has lost none.
-                Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
-                other => other,
-            },
-        )
+        .and_then(|| property.burst(&[lag(LONG_LAG)], skips_no_change))
 }

@@ -3,7 +3,7 @@
 
 use ex09_protocol::Operation::{self, Delete, GetPrefix, GetPrefixAt, Put, PutLeased};
 use ex09_protocol::{End, Moment, Relation, Response, Script, Step, Wanted, steps::*};
-use judge::{Case, Hang, PropertyRunner, Verdict, Violation, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 
@@ -56,14 +56,6 @@ fn check(
 
 /// More commits than a history or a channel of 10,000 or 16,384 holds.
 const BURST: u16 = 17_000;
-
-/// Requires safety on a script with a [`BURST`]. A design that is too slow for it is not unsafe.
-fn check_burst(property: &mut PropertyRunner<Script>, script: &[Step]) -> Verdict {
-    match property.every(shrink::never([script]), is_safe) {
-        Verdict::TimedOut(found) if found.violation.contains(&Hang::Busy.to_string()) => Verdict::Passed,
-        other => other,
-    }
-}
 
 /// Generates operations of which one may be impossible: a write with a lease that has ended, or a
 /// read at a compacted revision.
@@ -187,7 +179,7 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
     let simple = [write("/a".into(), 1), write("/a".into(), 2), at(1)];
     let scripts = script(steps, 30).prop_map(with_leases);
     check(property, &simple, scripts, &[list("/".into()), revisions()], examples)
-        .and_then(|| check_burst(property, &[rewrite("/a".into(), BURST), at(1)]))
+        .and_then(|| property.burst(&[rewrite("/a".into(), BURST), at(1)], is_safe))
 }
 
 /// R7: a transaction runs the branch that its comparisons select, entirely or not at all.
@@ -330,7 +322,7 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
         drain(W0),
         drain(W1),
     ];
-    check(property, &simple, scripts, &[W0, W1, W2].map(drain), examples).and_then(|| check_burst(property, &burst))
+    check(property, &simple, scripts, &[W0, W1, W2].map(drain), examples).and_then(|| property.burst(&burst, is_safe))
 }
 
 /// R10: a key is deleted with its current lease and with no other, and a lease that has ended

@@ -176,7 +176,7 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
         .cases(160)
         .forall(with_suffix(histories.prop_map(observe), &ending), is_safe)
         .and_then(|| check_each(property, scripts))
-        .and_then(|| property.every(shrink::never([observe(missed_burst(Kind::AP))]), is_safe));
+        .and_then(|| property.burst(&observe(missed_burst(Kind::AP)), is_safe));
     property.require_progress(verdict, stores_a_value(Kind::AP))
 }
 

@@ -165,13 +165,13 @@ pub fn find_value_returns_the_stored_value(property: &mut PropertyRunner<Script>
             .map(|n| receive(n, Message::Ping))
             .chain([store(1, node_id(255), vec![1]), read(node_id(255))])
             .collect(),
-        vec![count_lost_values(0, BURST)],
         vec![store(1, a, vec![7; LONG_VALUE]), read(a)],
     ];
     property
         .cases(64)
         .forall(script, returns_the_last_value)
         .and_then(|| property.every(shrink::if_short(examples), returns_the_last_value))
+        .and_then(|| property.burst(&[count_lost_values(0, BURST)], returns_the_last_value))
 }
 
 fn returns_the_last_value(case: &Case<'_, Script>) -> Result<(), Violation> {

@@ -1,34 +1,24 @@
 //! Backlogs that exceed the buffers and retention limits that a student is likely to choose.
 
-use ex18_protocol::{Response, Script, Step};
-use judge::{PropertyRunner, Verdict, Violation, shrink};
+use ex18_protocol::{Response, Script};
+use judge::{Case, Violation};
 
 /// More messages than a log or a queue of 10,000 or 16,384 keeps.
 pub const BURST: u32 = 20_000;
 /// More messages than `broadcast::channel(100_000)` keeps, which rounds up to a power of two.
 pub const SUBSCRIBER_BURST: u32 = 140_000;
 
-/// Helper: checks that no message of a burst is lost.
-///
-/// A submission that is too slow for the burst passes: its cost is a matter for the budgets, and
-/// must not cap the mark.
-pub fn check_burst(property: &mut PropertyRunner<Script>, burst: Step) -> Verdict {
-    let verdict = property.every(shrink::never([[burst]]), |case| {
-        for (at, _, response) in case.steps() {
-            if let Response::send_burst(Some(number))
-            | Response::publish_burst(Some(number))
-            | Response::put_burst(Some(number))
-            | Response::add_burst(Some(number)) = response
-            {
-                let actual = format!("message {number}, counted from 0, does not arrive in its turn");
-                return Err(Violation::new(at, "every accepted message, in order", actual));
-            }
+/// The property that no message of a burst is lost.
+pub fn loses_no_message(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::send_burst(Some(number))
+        | Response::publish_burst(Some(number))
+        | Response::put_burst(Some(number))
+        | Response::add_burst(Some(number)) = response
+        {
+            let actual = format!("message {number}, counted from 0, does not arrive in its turn");
+            return Err(Violation::new(at, "every accepted message, in order", actual));
         }
-        Ok(())
-    });
-
-    match verdict {
-        Verdict::TimedOut(_) => Verdict::Passed,
-        other => other,
     }
+    Ok(())
 }

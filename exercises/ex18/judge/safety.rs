@@ -6,7 +6,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_s
 use proptest::sample::{select, subsequence};
 use proptest::{collection::vec, option, prelude::*};
 
-use crate::judge::bursts::{BURST, SUBSCRIBER_BURST, check_burst};
+use crate::judge::bursts::{BURST, SUBSCRIBER_BURST, loses_no_message};
 use crate::judge::kafka::sending;
 use crate::judge::model::delivers_once;
 use crate::judge::redis::adding;
@@ -87,7 +87,8 @@ pub fn groups_receive_each_message_once(property: &mut PropertyRunner<Script>) -
         .concat(),
     ];
     let scripts = after(vec![member(0), member(1)], kafka_steps(), 40);
-    check(property, scripts, &kafka_ending(), &examples).and_then(|| check_burst(property, send_burst(BURST)))
+    check(property, scripts, &kafka_ending(), &examples)
+        .and_then(|| property.burst(&[send_burst(BURST)], loses_no_message))
 }
 
 /// R4, R7: a key stays in one partition, and a group receives each partition once, in order.
@@ -145,7 +146,7 @@ pub fn subscribers_receive_each_message_once(property: &mut PropertyRunner<Scrip
         vec![listen(0, 0), publish(0, BACKLOG), receive_all(0), receive_all(0)],
     ];
     check(property, scripts, &[0, 1, 2].map(receive_all), &examples)
-        .and_then(|| check_burst(property, publish_burst(SUBSCRIBER_BURST)))
+        .and_then(|| property.burst(&[publish_burst(SUBSCRIBER_BURST)], loses_no_message))
 }
 
 /// The consumers of generated scripts. 0 and 10 have the same tag, on different channels.
@@ -259,7 +260,7 @@ pub fn unacknowledged_messages_are_redelivered(property: &mut PropertyRunner<Scr
     ];
     check(property, scripts, &requeue_everything(), &examples)
         .and_then(|| property.every(shrink::never([equal.concat()]), keeps_two))
-        .and_then(|| check_burst(property, put_burst(BURST)))
+        .and_then(|| property.burst(&[put_burst(BURST)], loses_no_message))
 }
 
 /// Checks that one acknowledgement, made twice, removes at most one of three equal messages.
@@ -357,7 +358,7 @@ pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Scri
     ];
     let ending = GROUPS.map(|(x, g)| group_read_all(x, g));
     check(property, redis_scripts(redis_steps()), &ending, &examples)
-        .and_then(|| check_burst(property, add_burst(BURST)))
+        .and_then(|| property.burst(&[add_burst(BURST)], loses_no_message))
 }
 
 /// R19, R18: an entry can be claimed from its delivery until its acknowledgement, and only then.

@@ -1,6 +1,6 @@
 //! Checks of span export.
 
-use crate::judge::{FLAGS, PAST_1024, PAST_2048, check_burst, flags, long_text, one_of, slot};
+use crate::judge::{FLAGS, PAST_1024, PAST_2048, flags, keeps_all, long_text, one_of, slot};
 use ex19_protocol::{ExportCall, KEYS, Operation, Record, Response, Script, Status, Step, name, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::btree_map, collection::vec, prelude::*};
@@ -48,7 +48,7 @@ pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> V
                 matches_reference,
             )
         })
-        .and_then(|| check_burst(property, exported_burst, BURST))
+        .and_then(|| property.burst_that_may_block(&[exported_burst(BURST)], keeps_all(BURST)))
 }
 
 /// R8: an export error affects neither other exporters nor later spans.

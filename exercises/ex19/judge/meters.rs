@@ -1,6 +1,6 @@
 //! Counters and histograms.
 
-use crate::judge::{PAST_2048, check_burst};
+use crate::judge::{PAST_2048, keeps_all};
 use ex19_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::generators::related_names;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
@@ -120,7 +120,7 @@ pub fn histograms_keep_all_values(property: &mut PropertyRunner<Script>) -> Verd
             let script = [record_many(PAST_2048), values(0, "a".into())];
             property.every(shrink::never([&script]), matches_reference)
         })
-        .and_then(|| check_burst(property, count_recorded, BURST))
+        .and_then(|| property.burst(&[count_recorded(BURST)], keeps_all(BURST)))
 }
 
 /// R14: a histogram keeps tiny, huge and infinite values.
