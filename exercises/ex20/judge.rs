@@ -9,9 +9,8 @@ mod retry;
 mod system;
 mod vocabulary;
 
-use ex20_protocol::{Script, Step};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
-use std::cell::Cell;
+use ex20_protocol::Script;
+use judge::Violation;
 
 judge::main!(crate::driver::Driver);
 
@@ -35,26 +34,4 @@ fn check_frequency(at: usize, what: &str, count: u32, total: u32, probability: f
         format!("{about}{mean:.0} of {total} {what}"),
         format!("{count} of {total}"),
     ))
-}
-
-/// Checks scripts on which a panic is only a slip, because their arguments are unusual or a call is
-/// outside the core API. Ordinary checks report the panic. A wrong result or a hang still fails.
-fn check_unless_panic(
-    property: &mut PropertyRunner<Script>,
-    scripts: impl IntoIterator<Item = Vec<Step>>,
-    check: fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> Verdict {
-    for script in scripts {
-        let is_violated = Cell::new(false);
-        let verdict = property.every(shrink::never([script]), |case| {
-            check(case).inspect_err(|_| is_violated.set(true))
-        });
-
-        match verdict {
-            Verdict::Passed | Verdict::NotCompiled(_) => {}
-            Verdict::Failed(_) if !is_violated.get() => {}
-            failure => return failure,
-        }
-    }
-    Verdict::Passed
 }

@@ -21,7 +21,6 @@ mod versions;
 mod writes;
 
 use ex21_protocol::{Script, Slot, Step};
-use judge::{PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
 judge::main!(crate::driver::Driver);
@@ -42,42 +41,3 @@ const UNUSED: Slot = 2_000;
 
 /// More items than a bounded buffer is likely to hold.
 const BURST: u16 = 17_000;
-
-/// Checks a script with a [`BURST`]. A design that is too slow for it loses no data, so it passes.
-fn check_burst(
-    property: &mut PropertyRunner<Script>,
-    script: &[Step],
-    check: impl Fn(&Case<'_>) -> Result<(), Violation>,
-) -> Verdict {
-    match property.every(shrink::never([script]), check) {
-        Verdict::TimedOut(_) => Verdict::Passed,
-        verdict => verdict,
-    }
-}
-
-/// Completes a critical check whose scripts contain calls that must be refused or ignored.
-///
-/// A panic on such a call breaks no invariant, and ordinary checks report it. So if `verdict` is a
-/// panic, it passes if the script `refused` panics too. Either way, the submission must make
-/// `progress`.
-fn excuse_panic(
-    property: &mut PropertyRunner<Script>,
-    verdict: Verdict,
-    refused: &[Step],
-    progress: impl FnOnce(&mut PropertyRunner<Script>) -> Verdict,
-) -> Verdict {
-    if verdict == Verdict::Passed {
-        return progress(property);
-    }
-
-    let is_slip = is_panic(&verdict) && is_panic(&property.every(shrink::never([refused]), |_| Ok(())));
-    if is_slip && progress(property) == Verdict::Passed {
-        Verdict::Passed
-    } else {
-        verdict
-    }
-}
-
-fn is_panic(verdict: &Verdict) -> bool {
-    matches!(verdict, Verdict::Failed(failure) if failure.violation.starts_with("panicked:"))
-}

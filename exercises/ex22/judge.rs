@@ -13,11 +13,9 @@ mod members;
 mod progress;
 mod rounds;
 
-use ex22_protocol::{Node, Script, State, Step, Update};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use ex22_protocol::{Node, Script, State, Update};
 use proptest::prelude::*;
 use proptest::{collection::vec, sample::select};
-use std::cell::Cell;
 
 judge::main!(crate::driver::Driver);
 
@@ -53,42 +51,5 @@ fn alive(node: Node, heartbeat: u64) -> Update {
         node,
         heartbeat,
         state: State::Alive,
-    }
-}
-
-/// Checks scripts on which a panic is only a slip, because their arguments are unusual or a call is
-/// outside the core API. Ordinary checks report the panic. A wrong result or a hang still fails.
-fn check_unless_panic(
-    property: &mut PropertyRunner<Script>,
-    scripts: impl IntoIterator<Item = Vec<Step>>,
-    check: fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> Verdict {
-    for script in scripts {
-        let is_violated = Cell::new(false);
-        let verdict = property.every(shrink::never([script]), |case| {
-            check(case).inspect_err(|_| is_violated.set(true))
-        });
-
-        match verdict {
-            Verdict::Passed | Verdict::NotCompiled(_) => {}
-            Verdict::Failed(_) if !is_violated.get() => {}
-            failure => return failure,
-        }
-    }
-    Verdict::Passed
-}
-
-/// More items than a bounded buffer is likely to hold.
-const BURST: Node = 11_000;
-
-/// Checks a script with a [`BURST`]. A design that is too slow for it loses no data, so it passes.
-fn check_burst(
-    property: &mut PropertyRunner<Script>,
-    script: &[Step],
-    check: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> Verdict {
-    match property.every(shrink::never([script]), check) {
-        Verdict::TimedOut(_) => Verdict::Passed,
-        verdict => verdict,
     }
 }

@@ -12,9 +12,8 @@ mod three_phase;
 mod transactions;
 mod two_phase;
 
-use ex25_protocol::{Id, Script, Step};
+use ex25_protocol::{Script, Step};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
-use std::cell::Cell;
 
 judge::main!(crate::driver::Driver);
 
@@ -28,41 +27,4 @@ fn check_steps(
     let (short, long): (Vec<_>, Vec<_>) = steps.into_iter().partition(|step| step.to_string().len() < 1000);
     let verdict = property.every(short.chunks(8).map(<[Step]>::to_vec), &predicate);
     verdict.and_then(|| property.every(shrink::never(long.chunks(1)), &predicate))
-}
-
-/// Checks scripts on which a panic is only a slip, because their arguments are unusual or a call is
-/// outside the core API. Ordinary checks report the panic. A wrong result or a hang still fails.
-fn check_unless_panic(
-    property: &mut PropertyRunner<Script>,
-    scripts: impl IntoIterator<Item = Vec<Step>>,
-    check: fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> Verdict {
-    for script in scripts {
-        let is_violated = Cell::new(false);
-        let verdict = property.every(shrink::never([script]), |case| {
-            check(case).inspect_err(|_| is_violated.set(true))
-        });
-
-        match verdict {
-            Verdict::Passed | Verdict::NotCompiled(_) => {}
-            Verdict::Failed(_) if !is_violated.get() => {}
-            failure => return failure,
-        }
-    }
-    Verdict::Passed
-}
-
-/// More items than a bounded buffer is likely to hold.
-const BURST: Id = 11_000;
-
-/// Checks a script with a [`BURST`]. A design that is too slow for it loses no data, so it passes.
-fn check_burst(
-    property: &mut PropertyRunner<Script>,
-    script: &[Step],
-    check: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
-) -> Verdict {
-    match property.every(shrink::never([script]), check) {
-        Verdict::TimedOut(_) => Verdict::Passed,
-        verdict => verdict,
-    }
 }

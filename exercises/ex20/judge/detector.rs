@@ -1,7 +1,6 @@
 //! The failure detector. Generated silences are whole hours; fixed ones test limits in
 //! milliseconds.
 
-use crate::judge::check_unless_panic;
 use ex20_protocol::{Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
@@ -110,7 +109,7 @@ pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<
     ];
     verdict
         .and_then(|| check_limits(property, scripts, is_safe))
-        .and_then(|| check_unless_panic(property, extremes.map(|step| vec![step]), is_safe))
+        .and_then(|| property.every_unless_panic(extremes.map(|step| vec![step]), is_safe))
 }
 
 /// R8: after the timeout, a node is alive until it has missed `suspicion_threshold` heartbeats.
@@ -121,7 +120,7 @@ pub fn node_is_alive_until_the_missed_heartbeat_threshold(property: &mut Propert
     verdict
         .and_then(|| check_limits(property, scripts, is_safe))
         .and_then(|| property.every(shrink::by_steps([around_the_limit(HEARTBEATS_DECIDE)]), is_safe))
-        .and_then(|| check_unless_panic(property, extremes, is_safe))
+        .and_then(|| property.every_unless_panic(extremes, is_safe))
 }
 
 /// R8: a node that has missed `suspicion_threshold` heartbeats is alive until the timeout.
@@ -133,7 +132,7 @@ pub fn node_is_alive_until_the_timeout(property: &mut PropertyRunner<Script>) ->
     let extremes = [NO_INTERVAL, NO_THRESHOLD].map(around_the_limit);
     verdict
         .and_then(|| property.every(shrink::by_steps([fixed.into()]), is_safe))
-        .and_then(|| check_unless_panic(property, extremes, is_safe))
+        .and_then(|| property.every_unless_panic(extremes, is_safe))
 }
 
 /// Returns queries about a node that must be alive, and then about one that must be dead.

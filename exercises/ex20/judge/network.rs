@@ -1,6 +1,6 @@
 //! The network: rates, latencies and deadlines.
 
-use crate::judge::{TICKS, check_frequency, check_unless_panic};
+use crate::judge::{TICKS, check_frequency};
 use ex20_protocol::{Delivery, Response, Script, Step, Tally, steps::*};
 use judge::generators::{boundary_values, long_lengths};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
@@ -149,7 +149,7 @@ pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Scr
 
     let verdict = property
         .every(scripts.concat(), loses_what_it_must)
-        .and_then(|| check_unless_panic(property, extremes.concat(), loses_what_it_must));
+        .and_then(|| property.every_unless_panic(extremes.concat(), loses_what_it_must));
     let progress = Progress::new(
         &[lossless(1, 20), traffic(20)],
         "no message arrives",

@@ -1,6 +1,6 @@
 //! Retries and backoff. Time is virtual, so delays are exact up to the timer's rounding.
 
-use crate::judge::{TICKS, check_frequency, check_unless_panic, network};
+use crate::judge::{TICKS, check_frequency, network};
 use ex20_protocol::{Attempt, Response, RetryLog, Script, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
@@ -316,7 +316,7 @@ pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunne
         .cases(32)
         .forall(scripts, terminates)
         .and_then(|| property.every(fixed, terminates))
-        .and_then(|| check_unless_panic(property, extremes.map(|step| vec![step]), terminates));
+        .and_then(|| property.every_unless_panic(extremes.map(|step| vec![step]), terminates));
     property.require_progress(verdict, retries_once())
 }
 

@@ -1,6 +1,5 @@
 //! The system: states of nodes, failures, and messages between nodes.
 
-use crate::judge::check_unless_panic;
 use crate::judge::network::{DRAWS, Network, instant, lossless};
 use crate::judge::vocabulary::any_failure;
 use ex20_protocol::{Delivery, Failure, Node, Response, Script, State, Step, name, steps::*};
@@ -227,7 +226,7 @@ pub fn stopped_nodes_neither_send_nor_receive(property: &mut PropertyRunner<Scri
         .cases(64)
         .forall(scripts, is_safe)
         .and_then(|| property.every(fixed, is_safe))
-        .and_then(|| check_unless_panic(property, extremes, is_safe));
+        .and_then(|| property.every_unless_panic(extremes, is_safe));
     let without_faults = [lossless(1, 20), healthy(2), message(0, 1, CONTENT)];
     let progress = Progress::new(&without_faults, "the message does not arrive", |seen| {
         *seen == Response::message(Delivery::Arrived(CONTENT))

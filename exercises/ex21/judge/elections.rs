@@ -8,7 +8,7 @@ use proptest::prelude::*;
 
 use crate::judge::scripts::*;
 use crate::judge::single_leader_model::{refusals, require_writes};
-use crate::judge::{Case, after, excuse_panic};
+use crate::judge::{Case, after};
 
 /// R1: the nodes are those that were added and not removed, each with its lag.
 pub fn nodes_lists_current_members_and_lags(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -142,15 +142,17 @@ pub fn election_marks_exactly_one_leader(property: &mut PropertyRunner<Script>) 
 
 /// R2, R22: no two nodes have `is_leader` at the same time.
 pub fn at_most_one_node_leads(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_elections(property, |case| {
-        case.steps().try_for_each(|(at, _, response)| match response {
-            Response::leaders(marked) if marked.len() > 1 => {
-                Err(Violation::new(at, "at most one leader", format!("{marked:?}")))
-            }
-            _ => Ok(()),
+    let verdict = property.tolerating_panics(&[refusals()], |property| {
+        check_elections(property, |case| {
+            case.steps().try_for_each(|(at, _, response)| match response {
+                Response::leaders(marked) if marked.len() > 1 => {
+                    Err(Violation::new(at, "at most one leader", format!("{marked:?}")))
+                }
+                _ => Ok(()),
+            })
         })
     });
-    excuse_panic(property, verdict, &refusals(), require_writes)
+    verdict.and_then(|| require_writes(property))
 }
 
 /// Checks elections among nodes that come and go.

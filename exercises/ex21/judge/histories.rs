@@ -12,7 +12,7 @@ use crate::judge::quorums::{quorum_reads, quorums, some_of};
 use crate::judge::repair::stale_node;
 use crate::judge::scripts::*;
 use crate::judge::single_leader_model::{answers_exactly, keeps_confirmed_writes, refusals, require_failover};
-use crate::judge::{BURST, LONG, UNUSED, check_burst, excuse_panic};
+use crate::judge::{BURST, LONG, UNUSED};
 
 /// Generates writes between failovers, elections, lost nodes and new ones. Lags stay the same, so
 /// that followers receive writes in order in every design.
@@ -66,12 +66,14 @@ pub fn failovers_lose_no_confirmed_write(property: &mut PropertyRunner<Script>) 
         ];
         [&start[..], &change, &ending].concat()
     });
-    let verdict = property
-        .cases(96)
-        .forall(with_suffix(numbered(with_failovers()), &ending), keeps_confirmed_writes)
-        .and_then(|| property.every(numbered_list(in_flight.into()), keeps_confirmed_writes))
-        .and_then(|| property.every(numbered_list(without_leader.into()), keeps_confirmed_writes));
-    excuse_panic(property, verdict, &refusals(), require_failover)
+    let verdict = property.tolerating_panics(&[refusals()], |property| {
+        property
+            .cases(96)
+            .forall(with_suffix(numbered(with_failovers()), &ending), keeps_confirmed_writes)
+            .and_then(|| property.every(numbered_list(in_flight.into()), keeps_confirmed_writes))
+            .and_then(|| property.every(numbered_list(without_leader.into()), keeps_confirmed_writes))
+    });
+    verdict.and_then(|| require_failover(property))
 }
 
 /// R6, R2, R22: `write` succeeds whenever there is a leader with enough followers, and otherwise
@@ -151,13 +153,16 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
         repair(),
     ];
 
-    let verdict = property
-        .cases(96)
-        .forall(
-            with_suffix(numbered(with_any_outages()), &ending),
-            keeps_accepted_writes,
-        )
-        .and_then(|| property.every(numbered_list(fixed), keeps_accepted_writes));
-    excuse_panic(property, verdict, &refused, require_reads)
-        .and_then(|| check_burst(property, &[&burst[..], &ending].concat(), keeps_accepted_writes))
+    let verdict = property.tolerating_panics(&[refused], |property| {
+        property
+            .cases(96)
+            .forall(
+                with_suffix(numbered(with_any_outages()), &ending),
+                keeps_accepted_writes,
+            )
+            .and_then(|| property.every(numbered_list(fixed), keeps_accepted_writes))
+    });
+    verdict
+        .and_then(|| require_reads(property))
+        .and_then(|| property.burst(&[&burst[..], &ending].concat(), keeps_accepted_writes))
 }

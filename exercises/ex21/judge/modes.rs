@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
 use crate::judge::single_leader_model::{acks, keeps_confirmed_writes, refusals, require_writes};
-use crate::judge::{BURST, Case, LONG, check_burst, excuse_panic};
+use crate::judge::{BURST, Case, LONG};
 
 /// Generates lags halfway between multiples of 50 ms, at which scripts observe.
 pub fn some_lags(followers: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u32>> {
@@ -156,11 +156,13 @@ pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut Property
         let writes = vec![[put(KEY), copies(KEY)]; writes].concat();
         [vec![single_leader(Mode::SemiSynchronous(acks), lags)], writes].concat()
     });
-    let verdict = property
-        .cases(48)
-        .forall(numbered(script), keeps_confirmed_writes)
-        .and_then(|| property.every(numbered_list([fixed, shrinking].concat()), keeps_confirmed_writes));
-    excuse_panic(property, verdict, &refusals(), require_writes)
+    let verdict = property.tolerating_panics(&[refusals()], |property| {
+        property
+            .cases(48)
+            .forall(numbered(script), keeps_confirmed_writes)
+            .and_then(|| property.every(numbered_list([fixed, shrinking].concat()), keeps_confirmed_writes))
+    });
+    verdict.and_then(|| require_writes(property))
 }
 
 /// R6, R22: a semi-synchronous write is refused if there are fewer than `min_acks` followers.
@@ -318,7 +320,7 @@ pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
         .forall(with_suffix(numbered(script), &ending), keeps_confirmed_writes)
         .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
-        .and_then(|| check_burst(property, &burst, keeps_confirmed_writes))
+        .and_then(|| property.burst(&burst, keeps_confirmed_writes))
 }
 
 /// R1, R7: `set_lag` changes the lag of later writes, and not of those already sent.

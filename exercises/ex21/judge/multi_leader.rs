@@ -5,7 +5,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, wit
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
-use crate::judge::{Case, after, excuse_panic};
+use crate::judge::{Case, after};
 
 fn writing(leaders: u16) -> impl Strategy<Value = Step> {
     (0..leaders, 0..2_u16).prop_map(|(l, key)| put_at(l, key))
@@ -144,14 +144,16 @@ pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) ->
         1 => (3..5_u16).prop_map(join_region),
     ];
     let beginning = vec![regions(Resolver::LastWrite, 3)];
-    let verdict = property
-        .cases(64)
-        .forall(
-            with_suffix(numbered(after(beginning, steps, 12)), &replicate_and_read()),
-            replicates_like_reference,
-        )
-        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference));
-    excuse_panic(property, verdict, &unknown_leader(), require_replication)
+    let verdict = property.tolerating_panics(&[unknown_leader()], |property| {
+        property
+            .cases(64)
+            .forall(
+                with_suffix(numbered(after(beginning, steps, 12)), &replicate_and_read()),
+                replicates_like_reference,
+            )
+            .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
+    });
+    verdict.and_then(|| require_replication(property))
 }
 
 /// R11, R13: after `replicate`, all leaders hold the merge of each leader's last write of a key.
@@ -191,20 +193,22 @@ pub fn replicate_merges_only_concurrent_writes(property: &mut PropertyRunner<Scr
         let rounds = writes.into_iter().flat_map(|write| [write, replicate()]);
         [vec![regions(Resolver::Union, 3)], rounds.collect()].concat()
     });
-    let verdict = property
-        .cases(48)
-        .forall(
-            with_suffix(numbered(script), &replicate_and_read()),
-            replicates_like_reference,
-        )
-        .and_then(|| {
-            property.forall(
-                with_suffix(numbered(rounds), &replicate_and_read()),
+    let verdict = property.tolerating_panics(&[unknown_leader()], |property| {
+        property
+            .cases(48)
+            .forall(
+                with_suffix(numbered(script), &replicate_and_read()),
                 replicates_like_reference,
             )
-        })
-        .and_then(|| property.every(numbered_list(fixed), replicates_like_reference));
-    excuse_panic(property, verdict, &unknown_leader(), require_replication)
+            .and_then(|| {
+                property.forall(
+                    with_suffix(numbered(rounds), &replicate_and_read()),
+                    replicates_like_reference,
+                )
+            })
+            .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
+    });
+    verdict.and_then(|| require_replication(property))
 }
 
 /// Generates writes that often repeat a value.

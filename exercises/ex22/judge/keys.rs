@@ -2,11 +2,10 @@
 
 use crate::judge::fixed;
 use crate::judge::progress::About;
-use crate::judge::{BURST, check_burst};
 use ex22_protocol::{KeyCall, Replica, Response, Script, Step, steps::*};
 use judge::replicas::traffic::{REPLICAS, some};
 use judge::replicas::{self, Replicas};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::prelude::*;
 use runner::Protocol;
 use runner::schedule::Schedule;
@@ -112,7 +111,7 @@ pub fn keys_are_never_lost_or_stale(property: &mut PropertyRunner<Script>) -> Ve
                 holds_the_latest_keys,
             )
         })
-        .and_then(|| check_burst(property, &large_merge(), holds_the_latest_keys))
+        .and_then(|| property.burst(&large_merge(), holds_the_latest_keys))
 }
 
 /// Returns a merge of a burst of nodes, one of which has a burst of keys.

@@ -1,6 +1,6 @@
 //! The invariants of one node's member table. They accept late updates, but not wrong ones.
 
-use crate::judge::{NEXT_PORT, PORT, alive, any_state, check_unless_panic, fixed};
+use crate::judge::{NEXT_PORT, PORT, alive, any_state, fixed};
 use ex22_protocol::State::{self, Alive, Dead, Suspect};
 use ex22_protocol::{MemberCall, Mode, Node, Own, Response, SELF, Script, Step, Update, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
@@ -228,7 +228,7 @@ pub fn detect_failures_marks_only_timed_out_members(property: &mut PropertyRunne
     check_histories(property.cases(96), step, &[detect(1500), members(), own()])
         .and_then(|| property.every(shrink::by_steps([addressed]), check_table))
         .and_then(|| require_detection(property))
-        .and_then(|| check_unless_panic(property, long_silences(), check_table))
+        .and_then(|| property.every_unless_panic(long_silences(), check_table))
         .and_then(|| property.races(vec![vec![receive(before), advance(500), race, members()]], check_table))
 }
 

@@ -2,9 +2,9 @@
 
 use crate::judge::fixed;
 use crate::judge::progress::About;
-use crate::judge::{BURST, PORT, alive, any_state, check_burst, some_updates};
+use crate::judge::{PORT, alive, any_state, some_updates};
 use ex22_protocol::{Difference, Mode, Own, Response, SELF, Script, State, Step, Update, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 /// R1: a new node has no members, an interval of one second, a `fanout` of 3 and the given mode.
@@ -92,7 +92,7 @@ pub fn update_with_a_higher_heartbeat_is_adopted(property: &mut PropertyRunner<S
         .cases(64)
         .forall(vec(step, 1..10), matches_reference)
         .and_then(|| property.every(fixed::higher_heartbeats(), matches_reference))
-        .and_then(|| check_burst(property, &[receive(fixed::many(BURST)), members()], matches_reference))
+        .and_then(|| property.burst(&[receive(fixed::many(BURST)), members()], matches_reference))
 }
 
 /// R3: at equal heartbeats, the worse state wins in any order of arrival.

@@ -1,6 +1,5 @@
 //! Hot spot detection, and the scheme with a fixed number of partitions.
 
-use crate::judge::check_unless_panic;
 use ex23_protocol::{Response, Script, Step, node, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
@@ -201,7 +200,7 @@ pub fn existing_partitions_keep_their_last_node(property: &mut PropertyRunner<Sc
     property
         .cases(64)
         .forall(script, follows_assignments)
-        .and_then(|| check_unless_panic(property, beyond, follows_assignments))
+        .and_then(|| property.every_unless_panic(beyond, follows_assignments))
 }
 
 /// The property that each existing partition is on the node that it was last assigned to.

@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use crate::judge::routes::{PAST_16_BITS, dense_entries, large_indexes};
-use crate::judge::{BURST, check_burst, check_unless_panic, excuse_panic};
 use ex23_protocol::{Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// A step on an entry: its partition, key and value.
@@ -31,13 +30,13 @@ pub fn queries_find_every_indexed_entry(property: &mut PropertyRunner<Script>) -
         [0, 1, PAST_16_BITS].map(|partition| local_part(partition, 1)).into(),
     ]
     .concat();
-    let burst = [index_values(BURST), local_query(0), global_query(0)];
+    let burst = [index_values(BURST.into()), local_query(0), global_query(0)];
     property
         .cases(32)
         .forall(histories(vec![[local_add, global_add]]), finds_the_entries)
         .and_then(|| property.every(large.concat(), finds_the_entries))
-        .and_then(|| check_unless_panic(property, [by_partition], finds_the_entries))
-        .and_then(|| check_burst(property, &burst, finds_the_entries))
+        .and_then(|| property.every_unless_panic([by_partition], finds_the_entries))
+        .and_then(|| property.burst(&burst, finds_the_entries))
 }
 
 /// R11, R13: after `remove`, queries no longer find that entry, and still find all others.
@@ -76,16 +75,16 @@ pub fn index_queries_omit_only_removed_entries(property: &mut PropertyRunner<Scr
         global_query(0),
     ];
 
-    let verdict = property
-        .cases(96)
-        .forall(
-            histories(vec![[local_add, global_add], [local_remove, global_remove]]),
-            finds_the_entries,
-        )
-        .and_then(|| property.every(large, finds_the_entries));
-    excuse_panic(property, verdict, &refused, |property| {
-        property.every(shrink::never([removal]), finds_the_entries)
-    })
+    let verdict = property.tolerating_panics(&[refused], |property| {
+        property
+            .cases(96)
+            .forall(
+                histories(vec![[local_add, global_add], [local_remove, global_remove]]),
+                finds_the_entries,
+            )
+            .and_then(|| property.every(large, finds_the_entries))
+    });
+    verdict.and_then(|| property.every(shrink::never([removal]), finds_the_entries))
 }
 
 /// Compares queries with the entries that the script has indexed. Results of `remove` are ignored.

@@ -3,7 +3,7 @@
 //! New IDs, split points, the merged neighbour and the meaning of `range_end` are left to the
 //! student, so each step is checked against the partitions before it.
 
-use crate::judge::{Mismatch, excuse_panic};
+use crate::judge::Mismatch;
 use ex23_protocol::{RangePartition, Response, Script, Step, THRESHOLDS, named, steps::*, thresholds};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -142,10 +142,8 @@ fn check_invariant(
     ];
     let plain = [&plain, probe].concat();
 
-    let verdict = check(property, fixed, probe, rule);
-    excuse_panic(property, verdict, &[start(), merge(0)], |property| {
-        property.every(shrink::never([plain]), |case| check_changes(case, rule))
-    })
+    let verdict = property.tolerating_panics(&[[start(), merge(0)]], |property| check(property, fixed, probe, rule));
+    verdict.and_then(|| property.every(shrink::never([plain]), |case| check_changes(case, rule)))
 }
 
 fn start() -> Step {

@@ -1,6 +1,6 @@
 //! Rebalancing. The checks execute each plan and inspect the resulting placement.
 
-use crate::judge::{Mismatch, check_unless_panic};
+use crate::judge::Mismatch;
 use ex23_protocol::{
     Move, PlanStrategy, Response, Script, Step, UPPER_CASE_NODE, distinct, node, partition_id, steps::*,
 };
@@ -264,7 +264,7 @@ pub fn plan_moves_all_partitions_off_removed_nodes(property: &mut PropertyRunner
         .forall(script, leaves_removed_nodes)
         .and_then(|| property.every(related, leaves_removed_nodes))
         .and_then(|| property.every([large], leaves_removed_nodes))
-        .and_then(|| check_unless_panic(property, [without_nodes, by_capacity].concat(), leaves_removed_nodes))
+        .and_then(|| property.every_unless_panic([without_nodes, by_capacity].concat(), leaves_removed_nodes))
 }
 
 /// The property that a plan can be executed, and then leaves no partition on a removed node.

@@ -1,9 +1,8 @@
 //! Scatter-gather with responses in any order.
 
-use crate::judge::{BURST, check_burst};
 use ex23_protocol::{Response, Script, Step, distinct, steps::*};
 use judge::generators::long_lengths;
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 /// Generates a `scatter` step.
@@ -60,8 +59,8 @@ pub fn gather_returns_responses_in_request_order(property: &mut PropertyRunner<S
 /// R12: `scatter` finishes, and `gather` returns every response once, in any order.
 pub fn gather_returns_each_response_once(property: &mut PropertyRunner<Script>) -> Verdict {
     // All respond at once, because polling every query after each response is quadratic.
-    let burst = [scatter((0..BURST).collect(), vec![0; BURST as usize]), gather()];
-    check_responses(property, sorted).and_then(|| check_burst(property, &burst, |case| has_the_responses(case, sorted)))
+    let burst = [scatter((0..BURST.into()).collect(), vec![0; BURST.into()]), gather()];
+    check_responses(property, sorted).and_then(|| property.burst(&burst, |case| has_the_responses(case, sorted)))
 }
 
 fn sorted(responses: &[u32]) -> Vec<u32> {

@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 
 use ex24_protocol::{EMPTY, LONG, RequestId, Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::hotstuff::matches_on_steps;
-use crate::judge::{BURST, check_burst};
 
 /// Values, some of which are prefixes of others.
 const VALUES: &[RequestId] = &[1, 1, 2, 10, EMPTY];
@@ -234,10 +233,10 @@ pub fn tendermint_keeps_locks_and_decisions(property: &mut PropertyRunner<Script
     let progress = Progress::new(&[prevote(1, None)], "an unlocked replica does not prevote", |seen| {
         matches!(seen, Response::prevote(Some(_)))
     });
-    let burst = [vec![decide(1); BURST], vec![decide(2), decisions()]].concat();
+    let burst = [vec![decide(1); BURST.into()], vec![decide(2), decisions()]].concat();
     property
         .require_progress(verdict, progress)
-        .and_then(|| check_burst(property, &burst, is_safe))
+        .and_then(|| property.burst(&burst, is_safe))
 }
 
 /// The property that prevotes respect the lock. Nil, and the locked value, are always safe.

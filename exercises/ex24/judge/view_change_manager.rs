@@ -6,8 +6,6 @@ use ex24_protocol::{Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::excuse_panic;
-
 /// R11: a view counts as requested when `quorum` distinct replicas have requested it.
 pub fn view_change_quorum_counts_distinct_replicas(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
@@ -42,15 +40,15 @@ pub fn complete_view_change_enters_a_higher_view_with_a_quorum(property: &mut Pr
 /// R11: `complete_view_change` never moves to a view that lacks a quorum of distinct replicas, or
 /// that is not higher than the current one.
 pub fn complete_view_change_rejects_old_or_unsupported_views(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = complete_views(property, |case| compare_with_model(case, true));
     let unanimous = [votes(3), vote(1, 0), vote(1, 1), vote(1, 2), vote(1, 3), complete(1)];
     let progress = Progress::new(&unanimous, "view 1 never begins", |seen| {
         *seen == Response::complete(true)
     });
     let unrequested = [votes(3), complete(1), complete(0)];
-    excuse_panic(property, verdict, &unrequested, |property| {
-        property.require_progress(Verdict::Passed, progress)
-    })
+    let verdict = property.tolerating_panics(&[unrequested], |property| {
+        complete_views(property, |case| compare_with_model(case, true))
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// Checks `predicate` on requests for several views, mixed with attempts to enter them.

@@ -8,14 +8,14 @@ use ex25_protocol::{
     Crash, CrashPoint, EXECUTED, Message, Phase, Progress, Received, Recovery, Response, Scenario, Script, Step,
     TIMEOUT, ThreePhase, UNDECIDED, name, steps::*,
 };
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 
+use crate::judge::check_steps;
 use crate::judge::recovery::{
     SECOND_RECOVERY, check_crashes, check_logs, hard_recoveries, is_logged_first, survivor_states,
 };
 use crate::judge::scenarios::*;
 use crate::judge::transactions::{Execution, TICKS, check, check_executions};
-use crate::judge::{BURST, check_burst, check_steps, check_unless_panic};
 
 /// R2: `Commit` is sent only after all have voted for it. If `execute` returns `Ok`, all receive
 /// `Commit`; otherwise none does, and all that may have voted to commit receive `Abort`.
@@ -52,7 +52,7 @@ fn scenarios() -> Vec<Scenario> {
 /// Checks atomicity with timeouts from zero to over a minute.
 fn check_other_timeouts(property: &mut PropertyRunner<Script>, step: fn(Scenario) -> Step) -> Verdict {
     let scripts = boundaries().into_iter().map(|scenario| vec![step(scenario)]);
-    check_unless_panic(property, scripts, |case| check_executions(case, is_atomic))
+    property.every_unless_panic(scripts, |case| check_executions(case, is_atomic))
 }
 
 fn require_commit(property: &mut PropertyRunner<Script>, step: fn(Scenario) -> Step) -> Verdict {
@@ -212,7 +212,7 @@ pub fn recovery_never_changes_a_decision(property: &mut PropertyRunner<Script>) 
             Ok(())
         },
     )
-    .and_then(|| check_burst(property, &[log_commits(BURST)], keeps_every_commit))
+    .and_then(|| property.burst(&[log_commits(BURST)], keeps_every_commit))
 }
 
 /// The property that a log forgets no commit, which `recover` would turn into an abort.

@@ -1,10 +1,10 @@
 //! The events of sagas, and the states derived from them.
 
 use ex25_protocol::{Call, Event, Kind, Outcome, Plan, Response, Script, State, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 
+use crate::judge::check_steps;
 use crate::judge::sagas::{expected_calls, plan, plans, plans_with_repeated_names};
-use crate::judge::{BURST, check_burst, check_steps};
 
 /// The ID of a saga from `SagaOrchestrator::new`.
 const SAGA: &str = "saga";
@@ -59,7 +59,7 @@ pub fn the_store_keeps_every_event(property: &mut PropertyRunner<Script>) -> Ver
         ..first.clone()
     });
     check(property, executed.into_iter().chain(stored))
-        .and_then(|| check_burst(property, &[store(burst.collect())], matches_model))
+        .and_then(|| property.burst(&[store(burst.collect())], matches_model))
 }
 
 /// Returns a saga that produces every kind of event.

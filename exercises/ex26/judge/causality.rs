@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use ex26_protocol::{Event, Happening, PROCESSES, Relation, Response, Script, Stamp, Step, happenings, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{BURST, check_burst, scenarios};
+use crate::judge::scenarios;
 
 /// Generates histories with many messages.
 fn history() -> impl Strategy<Value = Vec<Event>> {
@@ -207,13 +207,13 @@ pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Sc
         script.retain(|step| !matches!(step, Step::vector_get { .. }));
     }
     let burst = [
-        vector_receive(0, (1..BURST).map(|node| (node, 1)).collect()),
+        vector_receive(0, (1..BURST.into()).map(|node| (node, 1)).collect()),
         vector_send(0),
     ];
 
     property
         .every(scripts, forgets_no_count)
-        .and_then(|| check_burst(property, &burst, forgets_no_count))
+        .and_then(|| property.burst(&burst, forgets_no_count))
 }
 
 /// The property that a clock sends at least the counts that it has received or sent before.

@@ -1,10 +1,8 @@
 //! Checks of skew, drift and NTP. All times are in nanoseconds.
 
 use ex26_protocol::{Moment, Response, Sample, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
-
-use crate::judge::{BURST, check_burst, check_unless_panic};
 
 const SECOND: i128 = 1_000_000_000;
 const HOUR: i128 = 3600 * SECOND;
@@ -301,13 +299,13 @@ pub fn corrected_time_is_near_the_server(property: &mut PropertyRunner<Script>) 
     let far = [60 * DAY, -60 * DAY, 25 * YEAR, -25 * YEAR]
         .map(|offset| vec![correction(vec![exchange(30 * YEAR, offset, [0; 3]); WINDOW], 30 * YEAR)]);
     let history =
-        [(BURST as usize, 0), (WINDOW, HOUR)].map(|(count, offset)| vec![exchange(YEAR, offset, [0; 3]); count]);
+        [(usize::from(BURST), 0), (WINDOW, HOUR)].map(|(count, offset)| vec![exchange(YEAR, offset, [0; 3]); count]);
 
     property
         .cases(64)
         .forall(prop_oneof![script, jump], follows_the_server)
-        .and_then(|| check_unless_panic(property, far, follows_the_server))
-        .and_then(|| check_burst(property, &[correction(history.concat(), YEAR)], follows_the_server))
+        .and_then(|| property.every_unless_panic(far, follows_the_server))
+        .and_then(|| property.burst(&[correction(history.concat(), YEAR)], follows_the_server))
 }
 
 /// The property that the correction is near the offset on which the last exchanges agree.

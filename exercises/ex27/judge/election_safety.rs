@@ -9,7 +9,6 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::election::{extreme_logs, repeated_candidacies, started};
 use crate::judge::election_rounds::histories;
-use crate::judge::excuse_panic;
 
 /// The term, votes and log that node 1 has reported, and the votes that it has received.
 #[derive(Default)]
@@ -209,17 +208,16 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
         [2, 4, 6, 66, 258, 600].map(unanimous).into(),
     ]
     .concat();
-    let verdict = property
-        .cases(96)
-        .forall(histories(false), is_safe)
-        .and_then(|| property.cases(128).forall(elections(), is_safe))
-        .and_then(|| property.every(scripts, is_safe));
-
     let foreign_votes = outsiders(3).map(|from| vote_response(0, from, 1, true));
     let ignored = [&[node(0, 3), start_election(0)][..], &foreign_votes].concat();
-    excuse_panic(property, verdict, &ignored, |property| {
-        require_a_leader(property, Verdict::Passed)
-    })
+    let verdict = property.tolerating_panics(&[ignored], |property| {
+        property
+            .cases(96)
+            .forall(histories(false), is_safe)
+            .and_then(|| property.cases(128).forall(elections(), is_safe))
+            .and_then(|| property.every(scripts, is_safe))
+    });
+    require_a_leader(property, verdict)
 }
 
 /// R3, R19: across changes of leader and of the log, a node keeps its vote and its term, votes only

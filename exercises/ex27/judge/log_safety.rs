@@ -1,7 +1,7 @@
 //! Critical checks of a single log and of its snapshots.
 
 use ex27_protocol::{AppendRequest, History, LONG, Response, Script, Step, TERMS, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, shrink};
+use judge::{BURST, Progress, PropertyRunner, Verdict, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::log::long_appends;
@@ -10,7 +10,7 @@ use crate::judge::log_cases::{
 };
 use crate::judge::log_model::{changed_slot, log_is_safe};
 use crate::judge::snapshots::{committed_log, every_restore, with_snapshots};
-use crate::judge::{BURST, agree, check_burst, excuse_panic, requests, slot};
+use crate::judge::{agree, requests, slot};
 
 /// Inserts the reads that [`log_is_safe`] needs after each change, in place of existing ones.
 fn observed(script: Vec<Step>) -> Vec<Step> {
@@ -37,6 +37,14 @@ fn require_a_commit(property: &mut PropertyRunner<Script>, verdict: Verdict) -> 
     property.require_progress(verdict, progress)
 }
 
+/// Returns scripts with requests that no valid leader sends: one skips an index, and one overwrites
+/// a committed entry.
+fn invalid_requests() -> [Vec<Step>; 2] {
+    let [gap, ..] = gaps();
+    let [overwrite, ..] = overwrites();
+    [gap, overwrite]
+}
+
 /// R8, R10: a log removes only conflicting, uncommitted entries, accepts only valid requests that
 /// match, and acknowledges and commits only entries known to match the leader's.
 pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -61,15 +69,12 @@ pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> 
         gaps().into(),
         writes.into(),
     ];
-    let verdict = property
-        .forall(script, log_is_safe)
-        .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe));
-
-    let [gap, ..] = gaps();
-    let [overwrite, ..] = overwrites();
-    excuse_panic(property, verdict, &[gap, overwrite].concat(), |property| {
-        require_a_commit(property, Verdict::Passed)
-    })
+    let verdict = property.tolerating_panics(&invalid_requests(), |property| {
+        property
+            .forall(script, log_is_safe)
+            .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe))
+    });
+    require_a_commit(property, verdict)
 }
 
 /// R12, R13, R19: across snapshots, a log keeps its later entries and its indices, and hands out
@@ -91,10 +96,12 @@ pub fn snapshots_lose_and_repeat_no_entry(property: &mut PropertyRunner<Script>)
             backlog.concat(),
         ],
     ];
-    let verdict = property
-        .forall(script, log_is_safe)
-        .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe));
-    require_a_commit(property, verdict).and_then(|| check_burst(property, &observed(long_request()), log_is_safe))
+    let verdict = property.tolerating_panics(&invalid_requests(), |property| {
+        property
+            .forall(script, log_is_safe)
+            .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe))
+    });
+    require_a_commit(property, verdict).and_then(|| property.burst(&observed(long_request()), log_is_safe))
 }
 
 /// Returns a script that receives, commits and applies a burst of entries, and then one more.
@@ -111,10 +118,11 @@ fn long_request() -> Vec<Step> {
             },
         )
     };
+    let count = u64::from(BURST);
     vec![
-        request((0, 0), BURST),
+        request((0, 0), count),
         apply(0),
-        request((BURST, 1), BURST + 1),
+        request((count, 1), count + 1),
         apply(0),
     ]
 }

@@ -4,7 +4,6 @@
 use ex27_protocol::{Change, Response, Script, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 
-use crate::judge::excuse_panic;
 use crate::judge::membership::{changes, last_server_removals, near_majority, small_and_large_quorums, toggle};
 
 /// Follows the changes that the submission accepts, and checks them and each quorum.
@@ -52,10 +51,6 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
 pub fn changes_never_overlap_or_empty_the_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut removals = last_server_removals();
     removals.retain(|step| !matches!(step, Step::joint {} | Step::config {}));
-    let verdict = property
-        .cases(128)
-        .forall(changes(|_| Vec::new()), is_safe)
-        .and_then(|| property.every(shrink::never([&removals]), is_safe));
     let script = [new_members(vec![1, 2, 3]), change(Change::Add(4))];
     let progress = Progress::new(&script, "the first change is refused", |response| {
         *response == Response::change(true)
@@ -66,9 +61,13 @@ pub fn changes_never_overlap_or_empty_the_cluster(property: &mut PropertyRunner<
         change(Change::Add(2)),
         change(Change::Add(3)),
     ];
-    excuse_panic(property, verdict, &refused, |property| {
-        property.require_progress(Verdict::Passed, progress)
-    })
+    let verdict = property.tolerating_panics(&[refused], |property| {
+        property
+            .cases(128)
+            .forall(changes(|_| Vec::new()), is_safe)
+            .and_then(|| property.every(shrink::never([&removals]), is_safe))
+    });
+    property.require_progress(verdict, progress)
 }
 
 /// R15: a quorum always includes a majority of the current servers and, during a change, of the

@@ -1,10 +1,9 @@
 //! The counter: counts, equality and merging.
 
-use crate::judge::{BURST, check_burst};
 use ex28_protocol::{NODES, Response, Script, Slot, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::replicas::{self, Replicas};
-use judge::{Progress, PropertyRunner, Verdict, matches_reference, with_suffix};
+use judge::{BURST, Progress, PropertyRunner, Verdict, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 /// More increments than 16 bits count.
@@ -108,10 +107,10 @@ pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) ->
         [&[count(0, node)][..], &others].concat()
     });
     let fixed = fixed_merges(merge, value).into_iter().chain(neighbours);
-    let burst = [count_many(1, BURST, 1), merge(0, 1), value(0)];
+    let burst = [count_many(1, BURST.into(), 1), merge(0, 1), value(0)];
     check_random(property, |c| vec![value(c)])
         .and_then(|| property.every(fixed, matches_reference))
-        .and_then(|| check_burst(property, &burst, matches_reference))
+        .and_then(|| property.burst(&burst, matches_reference))
 }
 
 /// R3: after a merge, `count` returns the larger count of each node.

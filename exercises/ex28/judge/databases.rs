@@ -1,8 +1,8 @@
 //! The database and its two fail points.
 
-use crate::judge::{BURST, check_burst, excuse_panic, similar_names};
+use crate::judge::similar_names;
 use ex28_protocol::{DatabaseOp, Response, Script, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 use runner::schedule::Schedule;
@@ -67,10 +67,6 @@ pub fn database_read_returns_the_last_write(property: &mut PropertyRunner<Script
 /// R8: `read` returns no value but that of the key's last successful `write`. While `db_write_fail`
 /// is enabled, `write` fails and changes nothing.
 pub fn failed_writes_never_change_what_reads_return(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = check_values(property, follows_successful_writes)
-        .and_then(|| check_point(property, WRITE, follows_successful_writes))
-        .and_then(|| check_point(property, READ, follows_successful_writes));
-
     // Reading a sample of the keys is enough to notice that some were evicted or never stored.
     let writes = (0..BURST).map(|key| put(&key.to_string(), "stored"));
     let reads = (0..BURST)
@@ -79,10 +75,12 @@ pub fn failed_writes_never_change_what_reads_return(property: &mut PropertyRunne
         .map(|key| get(&key.to_string()));
     let burst: Vec<Step> = writes.chain(reads).collect();
 
-    excuse_panic(property, verdict, &[get("missing")], |property| {
-        require_storage(property, Verdict::Passed)
-    })
-    .and_then(|| check_burst(property, &burst, follows_successful_writes))
+    let verdict = property.tolerating_panics(&[[get("missing")]], |property| {
+        check_values(property, follows_successful_writes)
+            .and_then(|| check_point(property, WRITE, follows_successful_writes))
+            .and_then(|| check_point(property, READ, follows_successful_writes))
+    });
+    require_storage(property, verdict).and_then(|| property.burst(&burst, follows_successful_writes))
 }
 
 /// Compares reads with the writes that the submission accepted. A write may always fail.

@@ -1,7 +1,7 @@
 //! Fail points.
 
 use crate::judge::databases::WRITE;
-use crate::judge::{check_unless_panic, similar_names};
+use crate::judge::similar_names;
 use ex28_protocol::{PointOp, Response, Script, Slot, Step, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
@@ -188,7 +188,7 @@ pub fn fail_points_never_fire_more_than_configured(property: &mut PropertyRunner
         .forall(vec(step, 6..24), respects_settings)
         .and_then(|| property.every(changed.concat(), respects_settings))
         .and_then(|| property.every(shrink::by_steps([similar_name_script(fires)]), respects_settings))
-        .and_then(|| check_unless_panic(property, extremes, respects_settings))
+        .and_then(|| property.every_unless_panic(extremes, respects_settings))
         .and_then(|| property.races([1, 2, 0].map(racing).into(), respects_settings));
     let script = [times("a".to_owned(), 2), fires("a".to_owned())];
     let progress = Progress::new(&script, "the point does not fire", |response| {

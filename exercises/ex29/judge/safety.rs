@@ -10,8 +10,8 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 use runner::schedule::Schedule;
 
+use crate::judge::BURST;
 use crate::judge::scenarios::{self, DEFAULT_TTL, PAST_ONE_SECOND, PAST_THREE_SECONDS, almost, each_key, fill};
-use crate::judge::{BURST, check_burst, excuse_panic};
 
 const CASES: u32 = 64;
 
@@ -137,17 +137,18 @@ fn check(
     property
         .every(shrink::never([simple]), |case| compare(case, false))
         .and_then(|| {
-            let verdict = property
-                .cases(CASES)
-                .forall(scripts, |case| compare(case, true))
-                .and_then(|| property.every(examples, |case| compare(case, true)));
-            excuse_refusal(property, verdict)
+            property.tolerating_panics(&[refusals()], |property| {
+                property
+                    .cases(CASES)
+                    .forall(scripts, |case| compare(case, true))
+                    .and_then(|| property.every(examples, |case| compare(case, true)))
+            })
         })
 }
 
-/// Excuses a panic if the submission panics on a lease, key or instance that does not exist.
-fn excuse_refusal(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let refused = [
+/// Returns calls on a lease, key or instance that does not exist.
+fn refusals() -> Vec<Step> {
+    vec![
         keep_alive(0),
         lease_put("a".into(), "x".into(), 0),
         revoke(0),
@@ -156,9 +157,7 @@ fn excuse_refusal(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Ve
         deregister("web".into(), "h:80".into()),
         update("web-1".into(), Health::Passing),
         deregister_service("web-1".into()),
-    ];
-    // Each check has required progress before.
-    excuse_panic(property, verdict, &refused, |_| Verdict::Passed)
+    ]
 }
 
 fn one_of(names: &'static [&'static str]) -> impl Strategy<Value = String> {
@@ -286,7 +285,7 @@ pub fn keys_and_watches_follow_writes_and_leases(property: &mut PropertyRunner<S
         vec![put("a".into(), "y".into()), delete("a".into()), read(), events(0)],
     ];
     check(property, &simple.concat(), scripts, examples)
-        .and_then(|| check_burst(property, &[backlog(BURST)], delivers_the_backlog))
+        .and_then(|| property.burst(&[backlog(BURST)], delivers_the_backlog))
 }
 
 /// The property that a watch delivers all writes that were accepted before its first `next`.
@@ -427,9 +426,23 @@ pub fn concurrent_calls_lose_no_update(property: &mut PropertyRunner<Script>) ->
             compare(case, false)
         })
         .and_then(|| {
-            let verdict = property.atomic_by(scripts, reads);
-            excuse_refusal(property, verdict)
+            // In one order, some races make a call that must be refused. A panic there is harmless.
+            if !property.returns(&refusals()) {
+                scripts.retain(|script| returns_in_both_orders(property, script));
+            }
+            property.atomic_by(scripts, reads)
         })
+}
+
+/// Returns whether a script with a race returns if either call ends before the other starts.
+fn returns_in_both_orders(property: &mut PropertyRunner<Script>, script: &[Step]) -> bool {
+    let mut reversed = script.to_vec();
+    for step in &mut reversed {
+        if let Step::race { schedule, .. } = step {
+            schedule.is_reversed = true;
+        }
+    }
+    property.returns(script) && property.returns(&reversed)
 }
 
 /// R3, R5: no call reports success for a lease or a registration that has ended.
@@ -450,7 +463,8 @@ pub fn ended_leases_are_refused(property: &mut PropertyRunner<Script>) -> Verdic
     property
         .every(shrink::never([&start]), |case| compare(case, false))
         .and_then(|| {
-            let verdict = property.every(scripts, |case| compare(case, false));
-            excuse_refusal(property, verdict)
+            property.tolerating_panics(&[refusals()], |property| {
+                property.every(scripts, |case| compare(case, false))
+            })
         })
 }
