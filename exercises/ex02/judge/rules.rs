@@ -33,8 +33,11 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
         scenarios::depositions,
     ]);
     always(property, [scripts, elections()].concat(), |model, event| {
-        check_vote(model, event)?;
-        check_leadership(model, event)
+        let voting = "R3: a node votes once per term, and only for an up-to-date log.";
+        check_vote(model, event).map_err(|violation| violation.rule(voting))?;
+
+        let leading = "R4: a node leads only with the votes of a majority, until it hears from a later term.";
+        check_leadership(model, event).map_err(|violation| violation.rule(leading))
     })
 }
 
@@ -117,9 +120,11 @@ pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> V
         scenarios::leading_twice,
     ]);
     always(property, [scripts, backlogs()].concat(), |_, event| {
+        let appending = "R5: a follower changes its log only as a matching request of the current leader asks.";
+        let proposing = "R7: without a request, a log gains only the commands proposed to a leader.";
         match &event.request {
-            Some(request) => check_append(event, request),
-            None => check_proposals(event),
+            Some(request) => check_append(event, request).map_err(|violation| violation.rule(appending)),
+            None => check_proposals(event).map_err(|violation| violation.rule(proposing)),
         }
     })
 }
