@@ -40,6 +40,8 @@ struct Tracked {
 struct Model {
     config: Config,
     peers: BTreeMap<Peer, Tracked>,
+    /// Whether a round has passed. Until then, only a message can change a record.
+    has_aged: bool,
 }
 
 fn normalize(state: State) -> State {
@@ -180,6 +182,8 @@ impl Model {
     }
 
     fn pass_round(&mut self) {
+        self.has_aged = true;
+
         let is_healthy = |tracked: &Tracked| {
             tracked.answers == Answers::Always
                 && tracked.doubt == 0
@@ -232,6 +236,24 @@ impl Model {
         Ok(())
     }
 
+    /// Names the broken requirement, given the state and incarnation that a read `found`.
+    fn name_rule(&self, violation: Violation, found: Option<(State, u64)>, allowed: &[Option<Entry>]) -> Violation {
+        let has_allowed_state = allowed
+            .iter()
+            .flatten()
+            .any(|entry| found == Some((entry.state, entry.incarnation)));
+
+        let rule = match found {
+            _ if has_allowed_state => "R8: a record has the address and metadata of the updates that won.",
+            _ if !self.has_aged => "R6: an update replaces a record only if it wins, and is then not lost.",
+            Some((Dead, _)) => "R13: no member is declared dead before its suspicion has lasted.",
+            None => "R16: a member is forgotten only after it has been dead for `dead_retention`.",
+            // A wrong suspicion may come from a direct probe or from an indirect one.
+            Some(_) => return violation,
+        };
+        violation.rule(rule)
+    }
+
     fn read_members(&mut self, at: usize, members: &[Update]) -> Result<(), Violation> {
         for peer in Vec::from_iter(self.peers.keys().copied()) {
             let found = known(members, peer);
@@ -243,7 +265,8 @@ impl Model {
                 let actual = found.map_or("it is missing".to_owned(), |(state, incarnation)| {
                     format!("it is {state:?} {incarnation}")
                 });
-                Violation::new(at, describe(peer, &allowed, false), actual)
+                let violation = Violation::new(at, describe(peer, &allowed, false), actual);
+                self.name_rule(violation, summary, &allowed)
             })?;
         }
         Ok(())
@@ -253,7 +276,9 @@ impl Model {
         let found = record.and_then(Entry::of);
         self.narrow(peer, |entry| entry == found.as_ref()).map_err(|allowed| {
             let actual = record.map_or("it is missing".to_owned(), |record| format!("{record:?}"));
-            Violation::new(at, describe(peer, &allowed, true), actual)
+            let summary = found.as_ref().map(|entry| (entry.state, entry.incarnation));
+            let violation = Violation::new(at, describe(peer, &allowed, true), actual);
+            self.name_rule(violation, summary, &allowed)
         })?;
         self.peer(peer)
             .candidates
