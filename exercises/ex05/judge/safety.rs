@@ -235,7 +235,15 @@ pub fn locks_are_granted_and_become_free_again(property: &mut PropertyRunner<Scr
 }
 
 fn every_call_succeeds(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut grant_rule = "R1: a free lock is granted.";
     for (at, step, response) in case.steps() {
+        match step {
+            Step::release { .. } => grant_rule = "R3: a released lock is granted again.",
+            Step::wait { .. } => grant_rule = "R6: an expired lock is granted again.",
+            Step::drop_guard { .. } => grant_rule = "R10: a lock is granted again after the drop of its guard.",
+            _ => {}
+        }
+
         let (succeeds, expected) = match response {
             Response::try_acquire(answer) => {
                 // A short lease that was made much longer delays the next grant, which is harmless.
@@ -259,7 +267,18 @@ fn every_call_succeeds(case: &Case<'_, Script>) -> Result<(), Violation> {
             Response::renew(answer) => (answer.value.is_ok(), "Ok, because the caller holds the lock"),
             _ => continue,
         };
-        ensure!(succeeds, Violation::new(at, expected, Script::show(response)));
+        if succeeds {
+            continue;
+        }
+
+        let violation = Violation::new(at, expected, Script::show(response));
+        return Err(match response {
+            Response::try_acquire(_) => violation.rule(grant_rule),
+            Response::guard(_) => violation.rule("R10: a guard acquires a free lock."),
+            Response::renew(_) => violation.rule("R4: the holder can renew its lease."),
+            // Either the grant or `is_valid` may be at fault.
+            _ => violation,
+        });
     }
     Ok(())
 }

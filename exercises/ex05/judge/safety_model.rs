@@ -109,9 +109,9 @@ pub fn holds(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
 }
 
 impl Ledger {
-    fn report(&mut self, rule: Rule, expected: String, actual: &str) {
+    fn report(&mut self, rule: Rule, violation: Violation) {
         if rule == self.rule && self.violation.is_none() {
-            self.violation = Some(Violation::new(self.at, expected, actual));
+            self.violation = Some(violation);
         }
     }
 
@@ -189,7 +189,8 @@ impl Ledger {
                     "a refusal, because {:?} has not given up its lease, which has not expired",
                     tenure.holder
                 );
-                self.report(Rule::Exclusion, expected, "the lock is granted to a second client");
+                let violation = Violation::new(self.at, expected, "the lock is granted to a second client");
+                self.report(Rule::Exclusion, violation);
             }
         }
         self.last.insert(lock.to_owned(), self.tenures.len());
@@ -211,7 +212,7 @@ impl Ledger {
         let floor = if tenure.unread > 0 { tenure.floor } else { floor };
         if tenure.tokens.insert(token) && !is_first && !(is_fresh && (token > floor || floor == 0)) {
             let expected = format!("a new token, greater than {floor}");
-            self.report(Rule::Order, expected, &format!("token {token}"));
+            self.report(Rule::Order, Violation::new(self.at, expected, format!("token {token}")));
         }
     }
 
@@ -254,7 +255,8 @@ impl Ledger {
             }
             Some(own) if own != token && !self.tenures[index].is_reentered => {
                 let expected = format!("{own}, the token of the guard's own grant");
-                self.report(Rule::Fencing, expected, &token.to_string());
+                let violation = Violation::new(self.at, expected, token).rule("R10: a guard keeps its own token.");
+                self.report(Rule::Fencing, violation);
             }
             Some(_) => {}
         }
@@ -290,18 +292,18 @@ impl Ledger {
             }
         }
         if let Some(reason) = refusal {
-            self.report(
-                Rule::Fencing,
-                format!("an error, because {reason}"),
-                "the lease is renewed",
-            );
+            let violation = Violation::new(self.at, format!("an error, because {reason}"), "the lease is renewed")
+                .rule("R4: `renew` accepts only the holder, with the token of the current lease.");
+            self.report(Rule::Fencing, violation);
         }
     }
 
     fn validate(&mut self, lock: &str, token: u64, answer: &Timed<bool>) {
         if answer.value {
             if let Some(reason) = self.staleness(lock, token, answer.from) {
-                self.report(Rule::Fencing, format!("false, because {reason}"), "true");
+                let violation = Violation::new(self.at, format!("false, because {reason}"), "true")
+                    .rule("R5: `is_valid` accepts only the token of the current lease.");
+                self.report(Rule::Fencing, violation);
             }
         } else if let Some(tenure) = self.owner(lock, token)
             && tenure.tokens.contains(&token)
