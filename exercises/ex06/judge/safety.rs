@@ -138,11 +138,8 @@ fn retained_messages_are_delivered(case: &Case<'_>) -> Result<(), Violation> {
         if let Response::poll_after_cleanup(Some(polls)) = response
             && let Some(ids) = polls.iter().find(|ids| !ids.ends_with(&["m5", "m6"].map(String::from)))
         {
-            return Err(Violation::new(
-                at,
-                "m5 and m6, which have not expired",
-                format!("{ids:?}"),
-            ));
+            let violation = Violation::new(at, "m5 and m6, which have not expired", format!("{ids:?}"));
+            return Err(violation.rule("R13: the messages that a cleanup retains are still delivered."));
         }
     }
     Ok(())
@@ -322,11 +319,8 @@ fn redelivers_only_unacknowledged(case: &Case<'_>) -> Result<(), Violation> {
         if let Response::time_out(Some(offsets)) = response
             && (offsets.is_empty() || offsets.contains(&0))
         {
-            return Err(Violation::new(
-                at,
-                "unacknowledged messages only",
-                format!("offsets {offsets:?}"),
-            ));
+            let violation = Violation::new(at, "unacknowledged messages only", format!("offsets {offsets:?}"));
+            return Err(violation.rule("R8: a timeout brings back the unacknowledged messages, and no other."));
         }
     }
     Ok(())

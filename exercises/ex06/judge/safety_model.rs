@@ -62,7 +62,16 @@ pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
         match history.take(step, response) {
             Ok(()) => {}
             Err(Stop::Unspecified) => break,
-            Err(Stop::Unsafe(expected, actual)) => return Err(Violation::new(at, expected, actual)),
+            Err(Stop::Unsafe(expected, actual)) => {
+                let violation = Violation::new(at, expected, actual);
+                return Err(match step {
+                    Step::publish { .. } | Step::publish_batch { .. } => {
+                        violation.rule("R2: keys keep their partition, and offsets are not reused.")
+                    }
+                    // A wrong delivery may come from any earlier call.
+                    _ => violation,
+                });
+            }
         }
     }
     Ok(())
