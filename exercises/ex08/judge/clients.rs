@@ -435,12 +435,16 @@ pub fn concurrent_acquisitions_choose_different_servers(property: &mut PropertyR
     ];
     let scripts = strategies.map(|strategy| vec![race_acquire(strategy, Schedule::default())]);
     property.races(scripts.to_vec(), |case| match case.steps().next() {
-        Some((at, _, Response::race_acquire(raced))) if !matches!(raced.results, [Some(a), Some(b)] if a != b) => {
-            Err(Violation::new(
-                at,
-                "one connection to each server",
-                format!("the servers {:?}", raced.results),
-            ))
+        Some((at, step, Response::race_acquire(raced))) if !matches!(raced.results, [Some(a), Some(b)] if a != b) => {
+            let rule = match step {
+                Step::race_acquire {
+                    strategy: Balance::LeastConnections,
+                    ..
+                } => "R13: concurrent calls count each other's connections.",
+                _ => "R11: concurrent calls choose as consecutive calls would.",
+            };
+            let actual = format!("the servers {:?}", raced.results);
+            Err(Violation::new(at, "one connection to each server", actual).rule(rule))
         }
         _ => Ok(()),
     })

@@ -143,6 +143,27 @@ fn keeps_tasks(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// The property [`keeps_tasks`] for scripts without imports, which names the broken requirement.
+fn keeps_created_tasks(case: &Case<'_, Script>) -> Result<(), Violation> {
+    keeps_tasks(case).map_err(|violation| {
+        let has_update = case
+            .steps()
+            .take(violation.step)
+            .any(|(_, step, _)| matches!(step, Step::update { .. }));
+
+        match case.steps().nth(violation.step) {
+            Some((_, Step::get { .. }, _)) if has_update => {
+                violation.rule("R4: an update stores the new status of its task, and changes nothing else.")
+            }
+            Some((_, Step::create { .. } | Step::get { .. }, _)) => {
+                violation.rule("R1: a task with a title is created, and `GetTask` returns its fields.")
+            }
+            // A list also shows the mistakes of creations and updates.
+            _ => violation,
+        }
+    })
+}
+
 /// R1, R2, R4: reads and lists show every acknowledged task once, with its fields and its last
 /// acknowledged status.
 pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -169,8 +190,8 @@ pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>
     ]];
     property
         .cases(4)
-        .forall(scripts, keeps_tasks)
-        .and_then(|| property.every(shrink::if_short(examples), keeps_tasks))
+        .forall(scripts, keeps_created_tasks)
+        .and_then(|| property.every(shrink::if_short(examples), keeps_created_tasks))
 }
 
 /// R3: an import that succeeds creates all its tasks, and one that fails creates none, whether a
