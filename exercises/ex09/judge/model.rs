@@ -65,8 +65,20 @@ struct Model {
 pub fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, response) in case.steps() {
-        let judged = model.take(step, response);
-        judged.map_err(|[expected, actual]| Violation::new(at, expected, actual))?;
+        let Err([expected, actual]) = model.take(step, response) else {
+            continue;
+        };
+
+        let violation = Violation::new(at, expected, actual);
+        return Err(match response {
+            Response::revisions(_) => violation.rule("R2: each commit has a greater revision than all earlier ones."),
+            Response::read_at(_) if model.compacted.is_some() => {
+                violation.rule("R5: after a compaction, a read at a revision returns its state or is refused.")
+            }
+            Response::read_at(_) => violation.rule("R4: a read at a revision returns the state after that commit."),
+            // Other responses show the mistakes of any earlier call.
+            _ => violation,
+        });
     }
     Ok(())
 }

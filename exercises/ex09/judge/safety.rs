@@ -92,7 +92,7 @@ fn with_leases(script: Vec<Step>) -> Vec<Step> {
     [vec![grant(L0, ONE_HOUR), grant(L1, ONE_HOUR)], script].concat()
 }
 
-/// R1, R6, R7: a read returns the values of the last acknowledged writes, and a deletion removes
+/// R1, R6: a read returns the values of the last acknowledged writes, and a deletion removes
 /// exactly its key or prefix.
 pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let values = [
