@@ -23,6 +23,10 @@ const LIFETIME_MS: Range<u32> = 30_000..90_000;
 /// The longest generated wait.
 const LONGEST_WAIT_MS: u32 = 60_000;
 
+const OFF_RULE: &str = "R1: a failpoint that is unknown or disabled never fires.";
+const ACTION_RULE: &str = "R2: a `CountedAction` runs at most `remaining` times.";
+const COUNT_RULE: &str = "R3: a failpoint fires at most `count` times.";
+
 fn error() -> Action {
     Action::Return("e".into())
 }
@@ -32,6 +36,8 @@ fn error() -> Action {
 struct Point {
     left: u32,
     must_fire: bool,
+    /// The rule that sets `left`. `None` if the failpoint is unknown or disabled.
+    limit_rule: Option<&'static str>,
 }
 
 fn limit(action: &Action) -> u32 {
@@ -58,11 +64,13 @@ fn respects_limits(case: &Case<'_, Script>) -> Result<(), Violation> {
                 _,
             ) => {
                 let left = limit(action).min(count.unwrap_or(u32::MAX));
+                let limit_rule = if left < limit(action) { COUNT_RULE } else { ACTION_RULE };
                 points.insert(
                     name,
                     Point {
                         left,
                         must_fire: left == u32::MAX && condition.is_none(),
+                        limit_rule: Some(limit_rule),
                     },
                 );
                 continue;
@@ -76,6 +84,7 @@ fn respects_limits(case: &Case<'_, Script>) -> Result<(), Violation> {
                     Point {
                         left: limit(action),
                         must_fire,
+                        limit_rule: Some(ACTION_RULE),
                     },
                 );
                 continue;
@@ -100,10 +109,16 @@ fn respects_limits(case: &Case<'_, Script>) -> Result<(), Violation> {
                 "at most {} errors, because the failpoint is off or its count runs out",
                 point.left
             );
-            return Err(Violation::new(at, expected, errors));
+            let violation = Violation::new(at, expected, errors);
+            return Err(match step {
+                Step::check { .. } => violation.rule(point.limit_rule.unwrap_or(OFF_RULE)),
+                // Concurrent hits have a requirement of their own.
+                _ => violation,
+            });
         };
         if point.must_fire && errors < hits {
-            return Err(Violation::new(at, "an error, because the failpoint has no limit", "Ok"));
+            let violation = Violation::new(at, "an error, because the failpoint has no limit", "Ok");
+            return Err(violation.rule("R1: a failpoint without a limit fires at every hit."));
         }
         point.left = left;
     }
