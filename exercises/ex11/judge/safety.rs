@@ -96,7 +96,11 @@ fn check_quorum(at: usize, cluster: &Cluster) -> Result<(), Violation> {
     let Cluster { kind, size, .. } = cluster;
     let expected =
         format!("an error, because the client reaches {reachable} of the {size} nodes of this {kind:?} system");
-    Err(Violation::new(at, expected, "the write is acknowledged"))
+    let violation = Violation::new(at, expected, "the write is acknowledged");
+    match kind {
+        Kind::CP => Err(violation.rule("R4: a CP system acknowledges a write only with its quorum.")),
+        Kind::AP | Kind::CA => Err(violation),
+    }
 }
 
 fn floor(cluster: &Cluster, key: &str, level: Level) -> Floor {

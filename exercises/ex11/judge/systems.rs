@@ -1,16 +1,17 @@
 //! Checks of reads, writes and convergence under partitions.
 
 use ex11_protocol::{Kind, Level, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink, with_suffix};
+use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::fixed::{
     PAST_A_BATCH, cluster_sizes, conflicts, get, isolate, missed_burst, missed_write, put, related_keys, splits,
     three_nodes,
 };
+use crate::judge::model::Cluster;
 use crate::judge::safety::{check_each, is_safe, observe, stores_a_value};
 use crate::judge::{
-    KINDS, LEVELS, history, key, network, same_outcomes, same_responses, shifting_sides, value, writes,
+    Case, KINDS, LEVELS, history, key, network, same_outcomes, same_responses, shifting_sides, value, writes,
 };
 
 const STRONG: [Level; 2] = [Level::Sequential, Level::Linearizable];
@@ -51,9 +52,27 @@ pub fn writes_report_the_reachable_nodes(property: &mut PropertyRunner<Script>) 
         .cases(128)
         .forall(
             history(&KINDS, prop_oneof![network(), writes()].boxed()),
-            matches_reference,
+            writes_match_reference,
         )
-        .and_then(|| property.every(scripts, matches_reference))
+        .and_then(|| property.every(scripts, writes_match_reference))
+}
+
+/// Matches the reference, and names the requirement on the writes of the script's kind of system.
+fn writes_match_reference(case: &Case<'_>) -> Result<(), Violation> {
+    matches_reference(case).map_err(|violation| {
+        let Some((_, Step::write { .. }, _)) = case.steps().nth(violation.step) else {
+            return violation;
+        };
+        let Some(cluster) = case.steps().find_map(|(_, step, _)| Cluster::created_by(step)) else {
+            return violation;
+        };
+
+        violation.rule(match cluster.kind {
+            Kind::CP => "R4: a CP write needs `w` reachable nodes, and `acks` and `QuorumNotMet` count them.",
+            Kind::AP => "R6: an AP system accepts every write, and `acks` counts the reachable nodes.",
+            Kind::CA => "R8: a CA system refuses writes exactly while it is partitioned.",
+        })
+    })
 }
 
 /// R5, R10: a read returns exactly the bytes that were last written to that key.
