@@ -42,17 +42,29 @@ pub fn proposal_numbers_are_unique_and_increase(property: &mut PropertyRunner<Sc
 pub fn proposers_send_only_safe_values(property: &mut PropertyRunner<Script>) -> Verdict {
     let predicate = |case: &Case<'_, Script>| {
         let mut proposers = BTreeMap::<RoleIndex, Knowledge>::new();
-        check_events(case, |total, event| {
+        let mut has_quorum = false;
+        let result = check_events(case, |total, event| {
             match *event {
                 Event::Began(p, number) => proposers.entry(p).or_default().begin(number),
                 Event::Heard(p, from, Reply::Promise { number, accepted }) => {
                     proposers.entry(p).or_default().hear(from.into(), number, accepted);
                 }
-                Event::Offered(p, own, offer) => proposers.entry(p).or_default().check_offer(own, total, offer)?,
+                Event::Offered(p, own, offer) => {
+                    let knowledge = proposers.entry(p).or_default();
+                    has_quorum = is_majority(knowledge.promises.len(), total);
+                    knowledge.check_offer(own, total, offer)?;
+                }
                 _ => {}
             }
             Ok(())
-        })
+        });
+
+        let rule = if has_quorum {
+            "R7: an `Accept` has the current number, and the one value that the promises allow."
+        } else {
+            "R5: a proposer sends `Accept` only after a majority has promised its current proposal."
+        };
+        result.map_err(|violation| violation.rule(rule))
     };
     // Random schedules seldom make a proposer hear of its own earlier value and of a newer one.
     let overtaken = vec![

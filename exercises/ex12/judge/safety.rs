@@ -119,7 +119,9 @@ pub fn only_proposed_values_are_sent_or_learned(property: &mut PropertyRunner<Sc
 pub fn acceptors_keep_their_promises(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = check_schedules(property, SCHEDULES, |case| {
         let mut bound = BTreeMap::<RoleIndex, Number>::new();
-        check_events(case, |_, event| {
+        let mut has_acceptance = false;
+        let result = check_events(case, |_, event| {
+            has_acceptance |= matches!(event, Event::Voted(_, _, _, Vote::Accepted(_)));
             let (acceptor, number, verb) = match event {
                 Event::Asked(acceptor, asked, Reply::Promise { .. }) => (acceptor, asked, "promises"),
                 Event::Voted(acceptor, number, _, Vote::Accepted(_)) => (acceptor, number, "accepts"),
@@ -134,7 +136,14 @@ pub fn acceptors_keep_their_promises(property: &mut PropertyRunner<Script>) -> V
             }
             *bound = *number;
             Ok(())
-        })
+        });
+
+        let rule = if has_acceptance {
+            "R3: promising and accepting both bind an acceptor, which then refuses lower numbers."
+        } else {
+            "R2: an acceptor promises no number below one that it has promised."
+        };
+        result.map_err(|violation| violation.rule(rule))
     });
     property.require_progress(verdict, About::Acceptances.progress())
 }
