@@ -1,7 +1,7 @@
 //! Client operations on a single node and on a healthy cluster.
 
 use ex13_protocol::{InvalidConfig, Reply, Response, Role, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::prelude::*;
 
 use crate::judge::invariants::keeps_data;
@@ -167,7 +167,7 @@ pub fn follower_returns_not_leader_with_the_leader_id(property: &mut PropertyRun
     ];
     property
         .cases(7)
-        .forall_in_cluster(script(vec![], steps, 12, read_all()), matches_reference)
+        .forall_in_cluster(script(vec![], steps, 12, read_all()), redirects_like_reference)
         .and_then(|| {
             // Requests that would change nothing are redirected too, and to the current leader.
             let requests = [
@@ -189,9 +189,25 @@ pub fn follower_returns_not_leader_with_the_leader_id(property: &mut PropertyRun
                     ]
                     .concat(),
                 ],
-                matches_reference,
+                redirects_like_reference,
             )
         })
+}
+
+/// Matches the reference, and names the requirement of a request that a follower did not redirect.
+fn redirects_like_reference(case: &Case<'_, Script>) -> Result<(), Violation> {
+    matches_reference(case).map_err(|violation| match case.steps().nth(violation.step) {
+        Some((_, Step::set_at_follower { .. } | Step::delete_at_follower { .. }, _)) => {
+            violation.rule("R2: a follower answers a write with `NotLeader` and the leader's ID.")
+        }
+        Some((_, Step::get_at_follower { .. }, _)) => {
+            violation.rule("R3: a follower answers a read with `NotLeader` and the leader's ID.")
+        }
+        Some((_, Step::change_at_follower { .. }, _)) => {
+            violation.rule("R10: a follower answers a change of voters with `NotLeader` and the leader's ID.")
+        }
+        _ => violation,
+    })
 }
 
 /// R1, R14: initializing an existing cluster again is an error and has no effect.
