@@ -432,9 +432,15 @@ fn keeps_payloads(case: &Case<'_>) -> Result<(), Violation> {
                 .any(|read| fields.iter().all(|(name, value)| read.get(name) == Some(value))),
             _ => true,
         };
+        let rule = match response {
+            Response::poll_payload(_) => "R5: `poll` returns a message as it was sent.",
+            Response::receive_payload(_) => "R9: a subscriber receives a message as it was published.",
+            Response::take_payload(_) => "R11: a queue delivers a message as it was published.",
+            _ => "R14: an entry keeps its fields.",
+        };
         ensure!(
             is_intact,
-            Violation::new(at, "the content that was just sent", "other content, or none")
+            Violation::new(at, "the content that was just sent", "other content, or none").rule(rule)
         );
     }
     Ok(())
