@@ -109,7 +109,7 @@ impl Cluster {
         let available = self.available().len();
         if available == 0 {
             return Err(Violation::new(at, "an error, because no node is available", "Ok(())")
-                .rule("A write is accepted only if a node can store it."));
+                .rule("R17: a write is accepted only if a node can store it."));
         }
         if available < self.w {
             self.sloppy.insert(key);
@@ -142,7 +142,7 @@ impl Cluster {
         let available = self.available();
         if read.is_some() && available.len() < self.r {
             let expected = format!("None, because R is {} and only {available:?} are available", self.r);
-            return Err(Violation::new(at, expected, format!("{read:?}")).rule("A read needs R available nodes."));
+            return Err(Violation::new(at, expected, format!("{read:?}")).rule("R16: a read needs R available nodes."));
         }
         // With exactly R nodes, `None` may be a needless refusal rather than a lost write.
         if self.sloppy.contains(&key) || (read.is_none() && available.len() <= self.r) {
