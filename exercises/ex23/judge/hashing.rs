@@ -56,7 +56,7 @@ pub fn require_spread(property: &mut PropertyRunner<Script>, verdict: Verdict, s
     })
 }
 
-/// R4, R2, R3: every strategy treats a `num_partitions` of 0 as 1.
+/// R4: every strategy treats a `num_partitions` of 0 as 1.
 pub fn zero_partitions_are_treated_as_one(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (-3..=3_i64, key())
         .prop_map(|(number, key)| vec![range_of(vec![0], 0, number), hash(0, key.clone()), ring(0, 8, key)]);
