@@ -74,15 +74,35 @@ fn is_all_or_nothing(at: usize, plan: &[Plan], calls: &[Call], result: &Result<(
             distinct.push(*call);
         }
     }
-    compare_calls(at, plan, &distinct, |_| true)?;
+    compare_calls(at, plan, &distinct, |_| true).map_err(|violation| violation.rule(broken_rule(plan, &distinct)))?;
+
     match (failed_step(plan), result) {
-        (Some(index), Ok(())) => Err(Violation::new(
-            at,
-            format!("an error, because Action({index}) fails"),
-            "Ok(())",
-        )),
-        (None, Err(_)) => compare(at, &Ok(()), result),
+        (Some(index), Ok(())) => {
+            let violation = Violation::new(at, format!("an error, because Action({index}) fails"), "Ok(())");
+            Err(violation.rule("R13: a saga whose action fails returns an error."))
+        }
+        (None, Err(_)) => {
+            let rule = "R12: a saga whose actions all succeed returns `Ok`.";
+            compare(at, &Ok(()), result).map_err(|violation| violation.rule(rule))
+        }
         _ => Ok(()),
+    }
+}
+
+/// Returns the rule that `calls` break, given that they are not the expected ones.
+fn broken_rule(plan: &[Plan], calls: &[Call]) -> &'static str {
+    let expected = expected_calls(plan);
+    let is_action = |call: &&Call| matches!(call, Call::Action(_));
+    let has_right_actions = calls.iter().filter(is_action).eq(expected.iter().filter(is_action));
+    let ends_with_failed_compensation =
+        matches!(calls.last(), Some(Call::Compensation(index)) if plan[*index].compensation != Outcome::Ok);
+
+    if !has_right_actions {
+        "R12: actions run once each and in order, up to the first that fails."
+    } else if ends_with_failed_compensation && expected.starts_with(calls) {
+        "R14: a failed compensation does not prevent the remaining ones."
+    } else {
+        "R13: after a failed action, exactly the completed steps are compensated, in reverse order."
     }
 }
 
