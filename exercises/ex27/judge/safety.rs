@@ -94,8 +94,10 @@ pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
 fn nothing_decreases(transition: &Transition<'_>) -> Result<(), Violation> {
     for (was, now) in transition.changes() {
         let name = name(now.node);
-        never_decreases(transition.at, &name, "term", was.term, now.term)?;
-        never_decreases(transition.at, &name, "commit index", was.commit, now.commit)?;
+        never_decreases(transition.at, &name, "term", was.term, now.term)
+            .map_err(|violation| violation.rule("R5: a node never goes back to an older term."))?;
+        never_decreases(transition.at, &name, "commit index", was.commit, now.commit)
+            .map_err(|violation| violation.rule("R10: the commit index never decreases."))?;
     }
     Ok(())
 }
@@ -121,7 +123,7 @@ fn appends_take_nothing_back(transition: &Transition<'_>) -> Result<(), Violatio
     Ok(())
 }
 
-/// R16, R8, R11: a delayed or duplicated request never removes an entry of the current term.
+/// R16, R8: a delayed or duplicated request never removes an entry of the current term.
 pub fn delayed_append_removes_no_current_term_entry(property: &mut PropertyRunner<Script>) -> Verdict {
     always(property, 192, About::Logs, |case| {
         follow(case, appends_take_nothing_back)
