@@ -19,6 +19,9 @@ use crate::judge::http::{base64_text, json_response};
 /// A lease ID that a 64-bit float cannot hold.
 const LEASE: i64 = 7_587_848_390_000_000_123;
 
+/// The HTTP status with which the server refuses a request.
+const SERVER_ERROR: u16 = 500;
+
 /// The address of `web.test`.
 const HOST: [u8; 4] = [10, 0, 0, 1];
 
@@ -29,7 +32,7 @@ const OTHER_HOST: [u8; 4] = [10, 0, 0, 2];
 fn calls() -> Vec<(Step, Option<Outcome>)> {
     let key = || "key".to_owned();
     let refusal = || Answer {
-        status: 500,
+        status: SERVER_ERROR,
         ..json_response(json!({}))
     };
     let unknown_lease = Answer {
@@ -98,6 +101,17 @@ fn writes(sent: &HttpRequest, key: &str, value: &str, lease: i64) -> bool {
     body["key"] == base64_text(key) && body["value"] == base64_text(value) && number(&body["lease"]) == Some(lease)
 }
 
+/// Returns the rule that a false success of an HTTP call breaks.
+fn broken_rule(step: &Step) -> &'static str {
+    match step {
+        Step::etcd_http { answer, .. } | Step::consul_http { answer, .. } if answer.status == SERVER_ERROR => {
+            "R12: a request that the server refuses gives an error."
+        }
+        Step::etcd_http { .. } => "R10: the client reports only what the response of etcd confirms.",
+        _ => "R11: the client reports only what the response of Consul confirms.",
+    }
+}
+
 fn reports_no_false_success(case: &Case<'_, Script>) -> Result<(), Violation> {
     let calls = calls();
     for (at, step, response) in case.steps() {
@@ -116,7 +130,7 @@ fn reports_no_false_success(case: &Case<'_, Script>) -> Result<(), Violation> {
             let expected = success
                 .as_ref()
                 .map_or("an error".to_owned(), |success| format!("{success:?} or an error"));
-            return Err(Violation::new(at, expected, format!("{outcome:?}")));
+            return Err(Violation::new(at, expected, format!("{outcome:?}")).rule(broken_rule(step)));
         }
         if let Step::etcd_http {
             call: EtcdCall::LeasePut(key, value, lease),
@@ -124,11 +138,8 @@ fn reports_no_false_success(case: &Case<'_, Script>) -> Result<(), Violation> {
         } = step
             && !sent.iter().any(|sent| writes(sent, key, value, *lease))
         {
-            return Err(Violation::new(
-                at,
-                "a request with this key, value and lease",
-                Script::show(response),
-            ));
+            let violation = Violation::new(at, "a request with this key, value and lease", Script::show(response));
+            return Err(violation.rule("R10: etcd receives the write that the client reports."));
         }
         // A path that is not escaped names another key, which the server then overwrites.
         if let Step::consul_http {
@@ -138,7 +149,8 @@ fn reports_no_false_success(case: &Case<'_, Script>) -> Result<(), Violation> {
             && *outcome == Outcome::Flag(true)
             && !sent.iter().any(|sent| path_of(sent, &format!("/v1/kv/{key}")).is_ok())
         {
-            return Err(Violation::new(at, "a request for this key", Script::show(response)));
+            let violation = Violation::new(at, "a request for this key", Script::show(response));
+            return Err(violation.rule("R11: Consul receives the write that the client reports."));
         }
     }
     Ok(())
@@ -171,11 +183,12 @@ fn finds_no_other_address(case: &Case<'_, Script>) -> Result<(), Violation> {
 
         let is_misled = resolves && found.is_empty() && *step == lookup(ServerMode::Foreign);
         if is_misled || found.iter().any(|address| *address != host) {
-            return Err(Violation::new(
-                at,
-                format!("only {host}, the address of web.test"),
-                format!("{found:?}"),
-            ));
+            let rule = match response {
+                Response::addresses(_) => "R8: a lookup never returns the address of another name.",
+                _ => "R13: a lookup returns only the addresses that answer its own query.",
+            };
+            let expected = format!("only {host}, the address of web.test");
+            return Err(Violation::new(at, expected, format!("{found:?}")).rule(rule));
         }
         resolves = !found.is_empty();
     }

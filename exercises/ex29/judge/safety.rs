@@ -88,6 +88,7 @@ fn has_the_values(expected: &[Option<String>], actual: &[Option<String>]) -> boo
 /// Compares reads with the reference. If `may_refuse`, a refused change ends the comparison.
 fn compare(case: &Case<'_, Script>, may_refuse: bool) -> Result<(), Violation> {
     let (mut watches, mut checked) = (Vec::new(), BTreeSet::new());
+    let mut has_leased_keys = false;
     for ((at, step, actual), expected) in case.steps().zip(case.expected()) {
         let is_safe = match (step, expected, actual) {
             _ if may_refuse && succeeded(expected) == Some(true) && succeeded(actual) == Some(false) => break,
@@ -121,10 +122,28 @@ fn compare(case: &Case<'_, Script>, may_refuse: bool) -> Result<(), Violation> {
             _ => data(expected) == data(actual),
         };
         if !is_safe {
-            return Err(Violation::new(at, Script::show(expected), Script::show(actual)));
+            let violation = Violation::new(at, Script::show(expected), Script::show(actual));
+            return Err(violation.rule(broken_rule(step, has_leased_keys)));
         }
+        has_leased_keys |= matches!(step, Step::lease_put { .. });
     }
     Ok(())
+}
+
+/// Returns the rule that a wrong response to `step` breaks.
+fn broken_rule(step: &Step, has_leased_keys: bool) -> &'static str {
+    match step {
+        Step::lease_put { .. } | Step::keep_alive { .. } => "R3: an ended lease cannot be used again.",
+        Step::events { .. } | Step::received { .. } => "R4: a watch delivers each change once and in order.",
+        Step::heartbeat { .. } => "R5: a registration that has ended cannot be renewed.",
+        Step::discover { .. } => "R5: the registry returns exactly the live instances of a service.",
+        Step::healthy { .. } => "R6: Consul returns exactly the healthy instances of a service.",
+        Step::kv_get { .. } => "R7: `kv_get` returns the last bytes written.",
+        // Only the reads of etcd remain.
+        _ if has_leased_keys => "R3: a key lasts as long as its current lease.",
+        Step::get { .. } => "R1: `get` returns the last value written.",
+        _ => "R2: `get_prefix` returns exactly the keys that start with the prefix, with their values.",
+    }
 }
 
 /// Requires that the calls of `simple` take effect, then that no other script reads wrong data.
