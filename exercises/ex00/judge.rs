@@ -29,6 +29,9 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
 
+/// A counter that becomes 1 in 16 bits.
+const WRAPS_U16: u32 = 65_537;
+
 /// The number of random scripts per check.
 const CASES: u32 = 160;
 

@@ -5,7 +5,10 @@ use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{CASES, FIRST, SECOND, THIRD, clock, scenarios, unusual_node, with_queries};
+use crate::judge::{CASES, FIRST, SECOND, THIRD, WRAPS_U16, clock, scenarios, unusual_node, with_queries};
+
+/// Lengths of names around the limits of a length prefix of 7 or 8 bits, and beyond one of 16.
+const NAME_LENGTHS: [usize; 5] = [127, 128, 255, 256, 66_000];
 
 /// R5: encoding and decoding a clock preserves its counters, for any node names.
 pub fn byte_round_trip_preserves_a_clock(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -35,7 +38,7 @@ pub fn byte_round_trip_preserves_a_clock(property: &mut PropertyRunner<Script>) 
                 let name = "x".repeat(length);
                 vec![tick(FIRST, name.clone()), transport(FIRST, SECOND), get(SECOND, name)]
             };
-            property.every([127, 128, 255, 256, 66_000].map(script).to_vec(), matches_reference)
+            property.every(NAME_LENGTHS.map(script).to_vec(), matches_reference)
         })
 }
 
@@ -51,7 +54,7 @@ pub fn byte_round_trip_preserves_a_large_clock(property: &mut PropertyRunner<Scr
         .concat()
     });
     property.cases(48).forall(script, matches_reference).and_then(|| {
-        let sizes = [(1, 128), (1, 256), (1, 65_537), (256, 1), (1030, 1)];
+        let sizes = [(1, 128), (1, 256), (1, WRAPS_U16), (256, 1), (1030, 1)];
         let script = |(nodes, rounds)| {
             let reads = [0, 999, nodes - 1].map(|node| get(SECOND, format!("n{node}")));
             [&[tick_all(FIRST, nodes, rounds), transport(FIRST, SECOND)][..], &reads].concat()

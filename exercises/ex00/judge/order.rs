@@ -7,7 +7,8 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink,
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{
-    CASES, CLOCKS, FIRST, MANY_NODES, SECOND, clock, nested_tick, nested_ticks_with, scenarios, tick_every_node,
+    CASES, CLOCKS, FIRST, MANY_NODES, SECOND, WRAPS_U16, clock, nested_tick, nested_ticks_with, scenarios,
+    tick_every_node,
 };
 
 /// Generates nested ticks mixed with `query` on two clocks, which may be the same.
@@ -29,7 +30,7 @@ pub fn compare_is_componentwise(property: &mut PropertyRunner<Script>) -> Verdic
                 scenarios::diverging(2, 1, ["n0", "n1"], &queries),
                 scenarios::diverging(MANY_NODES, 1, ["n0", "n999"], &queries),
                 vec![
-                    tick_all(FIRST, 1, 65_537),
+                    tick_all(FIRST, 1, WRAPS_U16),
                     tick_all(SECOND, 1, 2),
                     compare(FIRST, SECOND),
                 ],
