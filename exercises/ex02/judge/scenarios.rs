@@ -4,6 +4,9 @@ use ex02_protocol::{AppendRequest, Entry, Step, steps::*};
 
 use crate::judge::{COMMAND, HEARTBEAT, MAX_TIMEOUT, MIN_TIMEOUT, NODE};
 
+/// A term after which the next few overflow a byte.
+const ALMOST_A_BYTE: u64 = 253;
+
 /// The parameters of a scenario in a cluster of five.
 #[derive(Clone, Copy)]
 pub struct Setup {
@@ -33,7 +36,7 @@ const USUAL: [Setup; 3] = [
     Setup {
         id: 7,
         peers: [0, 256, 64, 3],
-        base: 253,
+        base: ALMOST_A_BYTE,
         batch: 1100,
     },
 ];
