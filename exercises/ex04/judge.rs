@@ -20,6 +20,9 @@ use proptest::prelude::*;
 
 judge::main!(crate::driver::Driver);
 
+/// More peers than a byte can count.
+const PAST_A_BYTE: Peer = 257;
+
 // The peers of fixed scripts, named as in reports. Most updates come from p1 and are about p2.
 const P1: Peer = 1;
 const P2: Peer = 2;

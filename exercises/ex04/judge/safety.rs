@@ -12,6 +12,9 @@ use crate::judge::scenario_builder::{Scenario, actions, play};
 use crate::judge::scenarios::{precedence, probes};
 use crate::judge::{LIKE_A_TIMER, P1, P2, P10, WITH_PUNCTUATION, WITH_UNDERSCORES, alive, gossiped, known, news};
 
+/// The `seq` of another member's probe, unlike those that the member has used itself.
+const RELAYED_SEQ: u64 = 77;
+
 /// More members than a table of 1000 or 1024 holds.
 const LARGE_CLUSTER: Peer = 1100;
 
@@ -100,7 +103,7 @@ pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunne
         probes::suspicions(),
     ]);
     // Without a working relay, others would suspect a member that only they cannot reach.
-    let relay = Scenario::new(3).emits(ping_req(P1, P2, 77, true), [Action::Ack(P1, 77, P2)]);
+    let relay = Scenario::new(3).emits(ping_req(P1, P2, RELAYED_SEQ, true), [Action::Ack(P1, RELAYED_SEQ, P2)]);
     property
         .cases(96)
         .forall(peer_histories(), check_records)

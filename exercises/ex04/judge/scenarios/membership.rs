@@ -7,11 +7,22 @@ use judge::Violation;
 
 use super::{is_change, record, report};
 use crate::judge::scenario_builder::{Scenario, actions};
-use crate::judge::{P1, P2, P3, P4, P5, P6, P8, P9, P10, alive, news};
+use crate::judge::{P1, P2, P3, P4, P5, P6, P8, P9, P10, PAST_A_BYTE, alive, news};
+
+/// More seeds than a set of 64 bits holds.
+const MANY_SEEDS: u16 = 65;
+
+/// More peers than a message with 1000 or 1024 records holds.
+const PAST_A_BATCH: u16 = 1025;
 
 /// Many seeds, some of them known, and a second attempt.
 pub fn repeated_bootstrap() -> Vec<Scenario> {
-    let ask = |scenario: Scenario| scenario.emits(bootstrap((1..=65).collect()), (1..=65).map(Action::SyncRequest));
+    let ask = |scenario: Scenario| {
+        scenario.emits(
+            bootstrap((1..=MANY_SEEDS).collect()),
+            (1..=MANY_SEEDS).map(Action::SyncRequest),
+        )
+    };
     vec![
         ask(ask(Scenario::new(2))),
         Scenario::new(1)
@@ -49,7 +60,7 @@ pub fn full_syncs() -> Vec<Scenario> {
         Scenario::new(1)
             .then([sync_record(full.clone()), sync_request(P1)])
             .returns(last_sent(P2), Response::last_sent(Some(full))),
-        answers(Scenario::new(1025), alive(2..=1025)),
+        answers(Scenario::new(PAST_A_BATCH), alive(2..=PAST_A_BATCH)),
     ]
 }
 
@@ -74,7 +85,7 @@ pub fn requesters() -> Vec<Scenario> {
 
 /// `cluster_size` with a suspect, and in a large cluster.
 pub fn view_sizes() -> Vec<Scenario> {
-    [2, 257]
+    [2, PAST_A_BYTE]
         .map(|peers| {
             Scenario::new(peers).then([report(P2, Suspect, 0)]).expect(
                 ex04_protocol::steps::alive(),
@@ -133,6 +144,10 @@ pub fn selections() -> Vec<Scenario> {
         selects(mixed(), select(vec![], 9), vec![1, 2, 5, 6]),
         selects(mixed(), select(vec![0, 3, 10], 4), vec![1, 2, 5, 6]),
         selects(Scenario::new(70), select(vec![1], 256), (2..=70).collect()),
-        selects(Scenario::new(257), select((3..=257).collect(), 2), vec![1, 2]),
+        selects(
+            Scenario::new(PAST_A_BYTE),
+            select((3..=PAST_A_BYTE).collect(), 2),
+            vec![1, 2],
+        ),
     ]
 }

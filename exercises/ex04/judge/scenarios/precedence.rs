@@ -7,7 +7,7 @@ use judge::generators::boundary_values;
 
 use super::{record, report};
 use crate::judge::scenario_builder::Scenario;
-use crate::judge::{P1, P2, P8, P9, P10, alive, news};
+use crate::judge::{P1, P2, P8, P9, P10, PAST_A_BYTE, alive, news};
 
 /// Large incarnations, similar names, new suspects and long messages.
 pub fn newer_updates() -> Vec<Scenario> {
@@ -57,8 +57,8 @@ pub fn newer_updates() -> Vec<Scenario> {
     }
     all.push(
         Scenario::new(1)
-            .then([gossip(P1, alive(1..=257))])
-            .returns(members(), Response::members(alive(1..=257))),
+            .then([gossip(P1, alive(1..=PAST_A_BYTE))])
+            .returns(members(), Response::members(alive(1..=PAST_A_BYTE))),
     );
     all
 }

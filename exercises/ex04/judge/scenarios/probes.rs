@@ -11,6 +11,9 @@ use crate::judge::{
     LIKE_A_TIMER, P1, P2, P3, P4, P5, P9, P10, UPPERCASE, WITH_PUNCTUATION, WITH_UNDERSCORES, alive, news,
 };
 
+/// More peers than a set of 64 bits holds.
+const MANY_PEERS: u16 = 66;
+
 /// Repeated pings with extreme numbers, from a member at a new address in every state.
 pub fn pings() -> Vec<Scenario> {
     [Alive, Suspect, Dead, Left]
@@ -40,8 +43,8 @@ pub fn probe_targets() -> Vec<Scenario> {
                 sync_request(P5),
             ])
             .emits(pass(12), (1..=5).map(Action::Ping)),
-        Scenario::with(66, |config| (config.fanout, config.piggyback) = (1, 66))
-            .emits(pass(134), (1..=66).map(Action::Ping)),
+        Scenario::with(MANY_PEERS, |config| (config.fanout, config.piggyback) = (1, MANY_PEERS))
+            .emits(pass(2 * MANY_PEERS + 2), (1..=MANY_PEERS).map(Action::Ping)),
     ]
 }
 
