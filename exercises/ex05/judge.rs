@@ -29,6 +29,12 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
 
+/// A duration that does not fit in 16 bits and is not a whole number of seconds.
+const PAST_U16_MS: u64 = 65_999;
+
+/// A duration that becomes a quarter of a second in 32 bits.
+const PAST_U32_MS: u64 = (1 << 32) + 250;
+
 /// The number of random scripts in a check that sleeps.
 const WAITING: u32 = 4;
 /// The number of random scripts in a check that also has long fixed scripts.

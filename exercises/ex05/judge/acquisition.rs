@@ -6,8 +6,8 @@ use proptest::prelude::*;
 
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, OTHER, SHORT, each, expired, many, related, wrong_tokens};
 use crate::judge::{
-    Aspect, FEWER, MANY, PAST_U8, acquiring, after, check_aspects, client, everything_held, lock, long, predicate,
-    releasing, script, slot, token,
+    Aspect, FEWER, MANY, PAST_U8, PAST_U16_MS, PAST_U32_MS, acquiring, after, check_aspects, client, everything_held,
+    lock, long, predicate, releasing, script, slot, token,
 };
 
 /// R1: a free lock is granted, and a held lock is refused to other clients.
@@ -48,7 +48,7 @@ pub fn a_lease_lasts_as_long_as_asked(property: &mut PropertyRunner<Script>) -> 
     )
     .and_then(|| {
         let mut scripts = Vec::from(
-            [1, 50, 999, 1500, 65_999, (1 << 32) + 250].map(|millis| vec![FIRST.acquire(Term::Exact(millis))]),
+            [1, 50, 999, 1500, PAST_U16_MS, PAST_U32_MS].map(|millis| vec![FIRST.acquire(Term::Exact(millis))]),
         );
         scripts.extend([AGAIN, NEXT].map(|next| expired(&[next.acquire(Term::Default)])));
         scripts.push(vec![

@@ -6,7 +6,8 @@ use proptest::prelude::*;
 
 use crate::judge::scenarios::{AGAIN, FIRST, LONG, NEXT, each, many, related, wrong_tokens};
 use crate::judge::{
-    Aspect, FEWER, PAST_U8, after, check_aspects, client, everything_held, lock, long, releasing, script, slot, token,
+    Aspect, FEWER, PAST_U8, PAST_U16_MS, PAST_U32_MS, after, check_aspects, client, everything_held, lock, long,
+    releasing, script, slot, token,
 };
 
 fn held_for_hours() -> impl Strategy<Value = Vec<Step>> {
@@ -50,7 +51,7 @@ pub fn a_renewal_prolongs_the_lease(property: &mut PropertyRunner<Script>) -> Ve
             |_| vec![FIRST.renew(LONG)],
             &[FIRST.info()],
         );
-        for millis in [999, 1999, 65_999, (1 << 32) + 250] {
+        for millis in [999, 1999, PAST_U16_MS, PAST_U32_MS] {
             scripts.push(vec![
                 FIRST.acquire(Term::Exact(200)),
                 pause(6),
