@@ -47,6 +47,9 @@ const DAY_MS: u64 = 86_400_000;
 /// A `max_messages` above the number of messages in a generated script.
 const ALL: usize = 255;
 
+/// More messages than a batch or a segment of 1000 or 1024 holds.
+const PAST_A_BATCH: usize = 1025;
+
 /// Generates one of a few keys, or none.
 fn key() -> impl Strategy<Value = Option<u8>> {
     option::weighted(0.7, 0..6_u8)

@@ -6,7 +6,9 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::consumer_model::{delivers_in_order, matches_logs};
 use crate::judge::scenarios::{compare, fill, one_topic, two_topics, unusual_contents, with};
-use crate::judge::{ALICE, BOB, CASES, Case, GROUP, GROUP_B, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to};
+use crate::judge::{
+    ALICE, BOB, CASES, Case, GROUP, GROUP_B, PAST_A_BATCH, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to,
+};
 
 fn polling() -> impl Strategy<Value = Step> {
     poll_size().prop_map(|max| poll(GROUP, ALICE, max))
@@ -174,7 +176,7 @@ pub fn at_most_once_ignores_max_unacked_messages(property: &mut PropertyRunner<S
                 shrink::by_steps([vec![
                     create(TOPIC, 1),
                     join(GROUP, ALICE, vec![TOPIC], Semantics::AtMostOnce),
-                    fill(TOPIC, 1025),
+                    fill(TOPIC, PAST_A_BATCH),
                     poll(GROUP, ALICE, 2000),
                 ]]),
                 matches_logs,

@@ -11,6 +11,9 @@ use crate::judge::{
     ALICE, ALL, BOB, CAROL, CASES, Case, GROUP, GROUP_B, TOPIC, after, consumer, joining, poll_size, publishing_to,
 };
 
+/// Timeouts that become 1 ms in 16 bits and in 32 bits.
+const WRAPPING_TIMEOUTS_MS: [u64; 2] = [65_537, (1 << 32) + 1];
+
 fn polling() -> impl Strategy<Value = Step> {
     (consumer(), poll_size()).prop_map(|(c, max)| poll(GROUP, c, max))
 }
@@ -174,7 +177,7 @@ pub fn unacknowledged_messages_are_redelivered_after_timeout(property: &mut Prop
 /// R8: a message is redelivered `ack_timeout_ms` after its latest delivery, and no sooner.
 pub fn each_delivery_has_its_own_timeout(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = two_topics(1, &[poll(GROUP, ALICE, 2), wait(), poll(GROUP, ALICE, 2)]);
-    let scripts = [65_537, (1 << 32) + 1].map(|millis| with(ack_timeout(millis), script.clone()));
+    let scripts = WRAPPING_TIMEOUTS_MS.map(|millis| with(ack_timeout(millis), script.clone()));
     compare(property, &scripts)
         .and_then(|| property.every(shrink::never([[poll_around_timeouts()]]), redelivers_once_per_timeout))
         .and_then(|| {

@@ -10,7 +10,9 @@ use proptest::{
 
 use crate::judge::consumer_model::{delivers_in_order, matches_logs};
 use crate::judge::scenarios::{compare, fill, one_topic, unusual_contents};
-use crate::judge::{ALICE, CASES, GROUP, GROUP_B, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to};
+use crate::judge::{
+    ALICE, CASES, GROUP, GROUP_B, PAST_A_BATCH, TOPIC, TOPIC_B, after, joining, poll_size, publishing_to,
+};
 
 /// R4: a message arrives with the key, the payload and the headers with which it was published.
 pub fn messages_arrive_as_they_were_published(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -80,7 +82,7 @@ pub fn groups_read_independently(property: &mut PropertyRunner<Script>) -> Verdi
                     ],
                 )
             };
-            property.every([2, 1025].map(script), delivers_in_order)
+            property.every([2, PAST_A_BATCH].map(script), delivers_in_order)
         })
 }
 

@@ -9,7 +9,10 @@ use runner::Protocol;
 
 use crate::judge::progress::require_storage;
 use crate::judge::scenarios::{compare, fill};
-use crate::judge::{ALICE, CASES, Case, GROUP, TOPIC, TOPIC_B, after, key, publishing_to};
+use crate::judge::{ALICE, CASES, Case, GROUP, PAST_A_BATCH, TOPIC, TOPIC_B, after, key, publishing_to};
+
+/// A prime number of partitions, more than one byte of a hash can reach.
+const MANY_PARTITIONS: u16 = 263;
 
 /// Returns the records of the messages that a step published.
 fn records(seen: &Response) -> &[Record] {
@@ -57,7 +60,7 @@ pub fn offsets_count_from_zero_without_gaps(property: &mut PropertyRunner<Script
         .and_then(|| {
             compare(
                 property,
-                &[vec![create(TOPIC, 1), fill(TOPIC, 1025), publish(TOPIC, None)]],
+                &[vec![create(TOPIC, 1), fill(TOPIC, PAST_A_BATCH), publish(TOPIC, None)]],
             )
         })
 }
@@ -145,7 +148,7 @@ pub fn a_key_stays_in_its_partition(property: &mut PropertyRunner<Script>) -> Ve
     let script = vec![
         create(TOPIC, 5),
         keys(),
-        publish_batch(TOPIC, vec![Some(0); 1025]),
+        publish_batch(TOPIC, vec![Some(0); PAST_A_BATCH]),
         create(TOPIC_B, 2),
         crate::judge::joining(GROUP, ALICE, &[TOPIC]),
         keys(),
@@ -165,7 +168,7 @@ pub fn keys_reach_every_partition(property: &mut PropertyRunner<Script>) -> Verd
             spread(TOPIC, partitions * 32, pattern.into()),
         ]
     };
-    let mut scripts = Vec::from([1, 2, 3, 4, 6, 8, 17, 263].map(|partitions| script(partitions, "user-#")));
+    let mut scripts = Vec::from([1, 2, 3, 4, 6, 8, 17, MANY_PARTITIONS].map(|partitions| script(partitions, "user-#")));
     // Hashing only one end of the key is not enough.
     let padding = "x".repeat(70);
     scripts.push(script(5, &format!("{padding}#{padding}")));

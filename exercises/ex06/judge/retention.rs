@@ -7,7 +7,7 @@ use judge::{PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::scenarios::{compare, fill};
-use crate::judge::{ALICE, ALL, Case, DAY_MS, GROUP, TOPIC, TOPIC_B, TOPIC_C, after, joining};
+use crate::judge::{ALICE, ALL, Case, DAY_MS, GROUP, PAST_A_BATCH, TOPIC, TOPIC_B, TOPIC_C, after, joining};
 
 /// Creates topics with a short, a long and the default retention.
 fn beginning() -> Vec<Step> {
@@ -129,7 +129,7 @@ pub fn expired_messages_are_removed_and_counted(property: &mut PropertyRunner<Sc
                 vec![
                     create_with(TOPIC, partitions, Some(1), None),
                     joining(GROUP, ALICE, &[TOPIC]),
-                    fill(TOPIC, 1025),
+                    fill(TOPIC, PAST_A_BATCH),
                     cleanup(),
                 ]
             }));

@@ -11,7 +11,8 @@ use crate::judge::progress::require_delivery;
 use crate::judge::safety_model::is_safe;
 use crate::judge::scenarios::{unusual_contents, with};
 use crate::judge::{
-    ALICE, BOB, CASES, Case, DAY_MS, GROUP, GROUP_B, GROUP_C, TOPIC, TOPIC_B, TOPIC_C, consumer, joining, publishing_to,
+    ALICE, BOB, CASES, Case, DAY_MS, GROUP, GROUP_B, GROUP_C, PAST_A_BATCH, TOPIC, TOPIC_B, TOPIC_C, consumer, joining,
+    publishing_to,
 };
 
 /// More messages than a bounded log or queue is likely to have room for.
@@ -32,7 +33,7 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     let keys = || (0..32).map(|key| publish(TOPIC, Some(key))).collect::<Vec<_>>();
     let mut examples = vec![
         [
-            published(1025),
+            published(PAST_A_BATCH),
             vec![
                 poll(GROUP, ALICE, 600),
                 drain(GROUP),
