@@ -23,6 +23,9 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
 
+/// One character more than a key or a value of `tracestate` may have.
+const TOO_LONG: usize = 257;
+
 // The slots of fixed scripts. Spans, contexts, carriers and baggage are numbered separately.
 const SPAN_A: Slot = 0;
 const SPAN_B: Slot = 1;

@@ -6,7 +6,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::progress::require_parsed_header;
-use crate::judge::{CTX_A, CTX_B, HEADERS, HEADERS_B, matches_if_specified, one_of, script, span, trace};
+use crate::judge::{CTX_A, CTX_B, HEADERS, HEADERS_B, TOO_LONG, matches_if_specified, one_of, script, span, trace};
 
 const TRACE: &str = "12345678901234567890123456789012";
 const SPAN: &str = "1234567890123456";
@@ -223,7 +223,7 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
     let usual = ["00", "01"].map(|flags| read_both_ways(format!("00-{TRACE}-{SPAN}-{flags}")));
     let later = ["", "-x", "é", "-é"].map(|tail| format!("cc-{TRACE}-{SPAN}-01{tail}"));
     let too_many = Vec::from_iter((0..33).map(|member| format!("k{member}=1"))).join(",");
-    let too_long = format!("{0}={0}", "k".repeat(257));
+    let too_long = format!("{0}={0}", "k".repeat(TOO_LONG));
     let states = [
         "a=1", "é", "=", "a", ",a=é", "", " ", "a=", "A=1", "a=1,a=2", &too_many, &too_long,
     ];

@@ -5,8 +5,8 @@ use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::{
-    CTX_A, CTX_B, HEADERS, VALID_STATES, longest_state, matches_if_specified, one_of, script, slot, span, trace,
-    unsampled_context,
+    CTX_A, CTX_B, HEADERS, TOO_LONG, VALID_STATES, longest_state, matches_if_specified, one_of, script, slot, span,
+    trace, unsampled_context,
 };
 
 const GOOD: &str = "00-12345678901234567890123456789012-1234567890123456-01";
@@ -159,8 +159,8 @@ pub fn extract_drops_an_invalid_tracestate_but_keeps_the_context(property: &mut 
     ]);
     let member = prop_oneof![
         8 => member,
-        1 => Just(format!("{}=1", "k".repeat(257))),
-        1 => Just(format!("k={}", "v".repeat(257))),
+        1 => Just(format!("{}=1", "k".repeat(TOO_LONG))),
+        1 => Just(format!("k={}", "v".repeat(TOO_LONG))),
     ];
     let among = (
         vec(one_of(&["a=1", "b=2", "c@d=3"]), 0..4),
