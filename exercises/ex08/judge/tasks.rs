@@ -7,6 +7,9 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::{T0, T1, T2, T3, UNKNOWN_TASK, W0, W1};
 
+/// More tasks than a byte can count.
+const MANY_TASKS: u16 = 260;
+
 fn title() -> impl Strategy<Value = String> {
     select(vec!["buy", "sell", "é", "a long title with blanks"]).prop_map(str::to_owned)
 }
@@ -133,10 +136,10 @@ pub fn an_import_creates_what_was_streamed(property: &mut PropertyRunner<Script>
             list(None),
         ],
         vec![
-            import(titles(260)),
+            import(titles(MANY_TASKS)),
             get(T0),
-            get(259),
-            update(vec![(259, Failed)]),
+            get(MANY_TASKS - 1),
+            update(vec![(MANY_TASKS - 1, Failed)]),
             list(Some(Failed)),
             list(None),
         ],
