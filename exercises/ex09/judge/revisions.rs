@@ -42,7 +42,7 @@ pub fn get_at_a_revision_returns_the_historical_value(property: &mut PropertyRun
             rewrite("/a".into(), MANY_COMMITS),
             get_at("/a".into(), 1),
             get_at("/a".into(), 300),
-            get_at("/a".into(), 1099),
+            get_at("/a".into(), MANY_COMMITS - 1),
         ],
     ];
     property
@@ -69,8 +69,8 @@ pub fn compacted_revisions_are_refused(property: &mut PropertyRunner<Script>) ->
         ],
         vec![
             fill("/a".into(), MANY_COMMITS),
-            compact(1099),
-            get_compacted("/a0".into(), 1097),
+            compact(MANY_COMMITS - 1),
+            get_compacted("/a0".into(), MANY_COMMITS - 3),
         ],
     ];
     property
