@@ -6,6 +6,9 @@ use proptest::prelude::*;
 
 use crate::judge::script;
 
+/// IDs that start with the digit 2, or that become 2 in 6, 8 or 32 bits.
+const LIKE_NODE_2: [u64; 4] = [20, 66, 258, (1 << 32) + 2];
+
 fn node() -> impl Strategy<Value = u8> {
     1..4_u8
 }
@@ -54,7 +57,7 @@ pub fn isolated_node_sends_and_receives_no_rpc(property: &mut PropertyRunner<Scr
                 vec![cut(1), cut(2)],
                 vec![cut(2), replace_node(2)],
                 vec![call(1, 2, 1), cut(2), replace_node(2)],
-                vec![cut(20), cut(66), cut(258), cut((1 << 32) + 2)],
+                LIKE_NODE_2.map(cut).to_vec(),
             ];
             let probe = [
                 call(1, 2, 9),
