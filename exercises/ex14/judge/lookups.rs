@@ -8,6 +8,9 @@ use std::ops::Range;
 
 use crate::judge::{FARTHEST, K, NODES, SIMILAR, any_id, dead_at, distance, must_find, ranked, size};
 
+/// The number of a node that is not in the network until it joins.
+const NEWCOMER: u16 = 254;
+
 /// The nodes of a ring, whose IDs differ only in their last byte.
 const RING: Range<u16> = SIMILAR..SIMILAR + 40;
 /// A similar ID that is not in the ring.
@@ -290,11 +293,11 @@ pub fn bootstrap_makes_neighbours_mutual_contacts(property: &mut PropertyRunner<
         joins.chain(asks).chain(finds).collect::<Vec<Step>>()
     });
     let mutual_addresses = |a, b| vec![addresses_of(a, node_id(b)), addresses_of(b, node_id(a))];
-    let mut large = vec![network(128), join(254, 1)];
+    let mut large = vec![network(128), join(NEWCOMER, 1)];
     large.extend(
-        ranked(0..128, &node_id(254))[..16]
+        ranked(0..128, &node_id(NEWCOMER))[..16]
             .iter()
-            .flat_map(|n| mutual_addresses(254, *n)),
+            .flat_map(|n| mutual_addresses(NEWCOMER, *n)),
     );
     let examples = [
         large,
