@@ -10,6 +10,9 @@ use crate::judge::{BEATS, LONG_SILENCE, LONGER_SILENCE, SHARDS, THRESHOLD};
 type Scripts = Vec<Vec<Step>>;
 type Property<'a> = &'a dyn Fn(&Case<'_, Script>) -> Result<(), Violation>;
 
+/// The shortest silence in milliseconds whose microseconds do not fit in 32 bits.
+const WRAPS_IN_MICROS: u32 = 4_294_968;
+
 /// IDs that collide or change order when narrowed, signed or converted to `f64`.
 pub const EXTREME_IDS: [u64; 5] = [0, 1 << 32, 1 << 63, u64::MAX - 1, u64::MAX];
 /// A number of shards, nodes or samples that a `u8` would wrap to 1.
@@ -54,7 +57,7 @@ pub fn silences() -> Scripts {
         6000,
         65_535,
         65_537,
-        4_294_968,
+        WRAPS_IN_MICROS,
         1 << 31,
         u32::MAX,
     ];
