@@ -6,6 +6,12 @@ use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
+/// A threshold that becomes 1 in 8 bits.
+const WRAPS_U8: u32 = 257;
+
+/// A threshold that becomes 1 in 16 bits.
+const WRAPS_U16: u32 = 65_537;
+
 /// A node must be dead once its silence is this many times the limit.
 const MAX_DELAY_FACTOR: u64 = 10;
 
@@ -115,8 +121,8 @@ pub fn silent_node_is_dead_only_after_the_timeout(property: &mut PropertyRunner<
 /// R8: after the timeout, a node is alive until it has missed `suspicion_threshold` heartbeats.
 pub fn node_is_alive_until_the_missed_heartbeat_threshold(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property.cases(48).forall(vec(short_timeout_query(), 1..6), is_safe);
-    let scripts = [(100_000, 4), (900_000, 1), (900_000, 257)].map(missed_beats);
-    let extremes = [around_the_limit(NO_TIMEOUT), missed_beats((10_000, 65_537)).to_vec()];
+    let scripts = [(100_000, 4), (900_000, 1), (900_000, WRAPS_U8)].map(missed_beats);
+    let extremes = [around_the_limit(NO_TIMEOUT), missed_beats((10_000, WRAPS_U16)).to_vec()];
     verdict
         .and_then(|| check_limits(property, scripts, is_safe))
         .and_then(|| property.every(shrink::by_steps([around_the_limit(HEARTBEATS_DECIDE)]), is_safe))
@@ -186,7 +192,7 @@ pub fn node_is_dead_exactly_when_both_limits_are_reached(property: &mut Property
         .map(|interval| (1000 * interval, 4))
         .chain([
             (900_000, 1),
-            (10_000, 65_537),
+            (10_000, WRAPS_U16),
             (500, 2000),
             (1500, 2000),
             (1000, u32::MAX),
