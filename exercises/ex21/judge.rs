@@ -25,6 +25,9 @@ use proptest::{collection::vec, prelude::*};
 
 judge::main!(crate::driver::Driver);
 
+/// A count of writes or of acknowledgements that becomes 1 in 8 bits.
+const WRAPS_U8: u16 = 257;
+
 /// Generates `beginning` followed by fewer than `longest` steps.
 fn after(beginning: Vec<Step>, steps: impl Strategy<Value = Step>, longest: usize) -> impl Strategy<Value = Vec<Step>> {
     vec(steps, 1..longest).prop_map(move |steps| [beginning.clone(), steps].concat())

@@ -4,10 +4,10 @@ use ex21_protocol::{Mode, Script, Step};
 use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
-use crate::judge::LONG;
 use crate::judge::modes::{any_mode, some_lags};
 use crate::judge::scripts::*;
 use crate::judge::single_leader_model::{keeps_confirmed_writes, require_failover, require_writes};
+use crate::judge::{LONG, WRAPS_U8};
 
 /// Generates follower lags that differ widely, in any order.
 fn uneven_lags() -> impl Strategy<Value = Vec<u32>> {
@@ -239,7 +239,7 @@ pub fn failovers() -> Vec<Vec<Step>> {
     }
     scripts.push(vec![
         single_leader(none, vec![5]),
-        put_keys(257),
+        put_keys(WRAPS_U8),
         drain_and_remove(FIRST_LEADER),
         join(2, 5),
         elect(),

@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
 use crate::judge::single_leader_model::{acks, keeps_confirmed_writes, refusals, require_writes};
-use crate::judge::{BURST, Case, LONG};
+use crate::judge::{BURST, Case, LONG, WRAPS_U8};
 
 /// Generates lags halfway between multiples of 50 ms, at which scripts observe.
 pub fn some_lags(followers: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u32>> {
@@ -148,7 +148,7 @@ pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut Property
             copies(KEY),
         ]
     });
-    let shrinking = [1, 2, 257].map(|acks| {
+    let shrinking = [1, 2, WRAPS_U8].map(|acks| {
         let start = single_leader(Mode::SemiSynchronous(acks), vec![FAST, 75]);
         vec![start, put(KEY), remove_node(1), put(KEY), remove_node(2), put(KEY)]
     });
@@ -167,7 +167,7 @@ pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut Property
 
 /// R6, R22: a semi-synchronous write is refused if there are fewer than `min_acks` followers.
 pub fn write_fails_with_fewer_than_min_acks_followers(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [0, 1, 2, 257].map(|acks| {
+    let fixed = [0, 1, 2, WRAPS_U8].map(|acks| {
         vec![
             single_leader(Mode::SemiSynchronous(acks), vec![FAST]),
             put(KEY),
@@ -214,7 +214,7 @@ pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunn
     fixed.push(vec![
         single_leader(Mode::Asynchronous, vec![SLOW]),
         put_timed(KEY),
-        put_keys(257),
+        put_keys(WRAPS_U8),
         copies(KEY),
     ]);
     let steps = prop_oneof![

@@ -5,7 +5,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, wit
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
-use crate::judge::{Case, after};
+use crate::judge::{Case, WRAPS_U8, after};
 
 fn writing(leaders: u16) -> impl Strategy<Value = Step> {
     (0..leaders, 0..2_u16).prop_map(|(l, key)| put_at(l, key))
@@ -100,7 +100,7 @@ pub fn write_stays_on_its_leader_until_replicate(property: &mut PropertyRunner<S
         put_at(0, KEY),
         put_at(4, KEY),
         views(KEY),
-        put_keys_at(257),
+        put_keys_at(WRAPS_U8),
         leader_sizes(),
     ]);
     let steps = prop_oneof![1 => writing(4), 1 => (0..2_u16).prop_map(views)];
