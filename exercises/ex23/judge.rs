@@ -16,5 +16,11 @@ use ex23_protocol::Script;
 
 judge::main!(crate::driver::Driver);
 
+/// A count that becomes 1 in 8 bits.
+const WRAPS_U8: u32 = 257;
+
+/// A count that becomes 1 in 16 bits.
+const WRAPS_U16: u32 = 65_537;
+
 /// The expected and the actual outcome of a step.
 type Mismatch = (String, String);

@@ -6,6 +6,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// A prime number of partitions, more than 16 bits of a hash can reach.
+const HUGE_COUNT: u32 = 200_003;
+
 fn key() -> impl Strategy<Value = Vec<u8>> {
     prop_oneof![
         vec(any::<u8>(), 0..12),
@@ -145,7 +148,7 @@ pub fn hash_partitioning_spreads_keys_evenly(property: &mut PropertyRunner<Scrip
         hashed(5, Keys::LongUrls, 1000),
         hashed(4, Keys::Spaced(1), 1000),
         hashed(601, Keys::Names, 300),
-        hashed(200_003, Keys::Names, 300),
+        hashed(HUGE_COUNT, Keys::Names, 300),
     ];
     more.extend(PATTERNS.map(|keys| hashed(5, keys, 100)));
     property.every([scripts.as_slice(), &[more]].concat(), |case| {

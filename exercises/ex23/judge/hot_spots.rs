@@ -5,6 +5,11 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
+use crate::judge::{WRAPS_U8, WRAPS_U16};
+
+/// More partitions than a table of 1000 or 1024 holds.
+const PAST_A_BATCH: u32 = 1_025;
+
 /// Generates ratios in sixteenths, which `f64` represents exactly.
 fn ratios() -> impl Strategy<Value = u32> {
     prop_oneof![(0..7_u32).prop_map(|halves| 8 * halves), 1..48_u32]
@@ -110,10 +115,10 @@ pub fn hot_partitions_exceed_the_mean(property: &mut PropertyRunner<Script>) -> 
             access(0, 1),
             hot(),
         ],
-        vec![detector(16), access(0, 65_537), access(1, 65_535), hot()],
+        vec![detector(16), access(0, WRAPS_U16), access(1, 65_535), hot()],
         [detector(16)]
             .into_iter()
-            .chain((0..1_025).map(|partition| access(partition, 1 + partition % 2)))
+            .chain((0..PAST_A_BATCH).map(|partition| access(partition, 1 + partition % 2)))
             .chain([hot()])
             .collect(),
     ];
@@ -127,7 +132,7 @@ pub fn hot_partitions_exceed_the_mean(property: &mut PropertyRunner<Script>) -> 
 
 /// R5, R13: with `with_partitions`, the mean includes partitions without accesses.
 pub fn hot_spot_mean_includes_idle_partitions(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [2, 257, 1_025].map(|count| {
+    let fixed = [2, WRAPS_U8, PAST_A_BATCH].map(|count| {
         vec![
             detector_with_partitions(16 * count - 8, count),
             hot(),
@@ -154,7 +159,7 @@ pub fn hot_spot_mean_includes_idle_partitions(property: &mut PropertyRunner<Scri
 /// R6: `get_node` returns the node last assigned to a partition below `num_partitions`, and
 /// otherwise `None`.
 pub fn get_node_returns_the_assigned_node_or_none(property: &mut PropertyRunner<Script>) -> Verdict {
-    let sizes = [0, 1, 257, 65_537].map(|count| {
+    let sizes = [0, 1, WRAPS_U8, WRAPS_U16].map(|count| {
         let ids = [0, 256, 65_536, count, u32::MAX];
         [
             vec![fixed(count)],
@@ -177,7 +182,7 @@ pub fn get_node_returns_the_assigned_node_or_none(property: &mut PropertyRunner<
 
 /// R6: a partition below `num_partitions` is on the node that it was last assigned to.
 pub fn existing_partitions_keep_their_last_node(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = prop_oneof![1..8_u32, Just(257), Just(65_537)].prop_flat_map(|count| {
+    let script = prop_oneof![1..8_u32, Just(WRAPS_U8), Just(WRAPS_U16)].prop_flat_map(|count| {
         let partition = move || prop_oneof![3 => 0..count.min(4), 1 => Just(count - 1)];
         let step = prop_oneof![
             (partition(), 0..3_u32).prop_map(|(partition, n)| assign(partition, n)),

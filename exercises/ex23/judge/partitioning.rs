@@ -1,6 +1,7 @@
 //! Range partitioning and table splitting.
 
 use crate::judge::hashing::require_spread;
+use crate::judge::{WRAPS_U8, WRAPS_U16};
 use ex23_protocol::{Columns, Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
@@ -139,7 +140,7 @@ pub fn range_keys_decode_as_signed_big_endian(property: &mut PropertyRunner<Scri
 /// R2: a partition number is below `num_partitions`: if there are too many boundaries, the
 /// remaining keys go to the last partition.
 pub fn extra_boundaries_map_to_the_last_partition(property: &mut PropertyRunner<Script>) -> Verdict {
-    let fixed = [1, 256, 257, 65_537].map(|partitions| range_of((0..300).collect(), partitions, i64::MAX));
+    let fixed = [1, 256, WRAPS_U8, WRAPS_U16].map(|partitions| range_of((0..300).collect(), partitions, i64::MAX));
     let script = (vec(-5..=5_i64, 1..6), 1..8_u32, -6..=6_i64);
     let script = script.prop_map(|(boundaries, partitions, key)| vec![range_of(boundaries, partitions, key)]);
     property
