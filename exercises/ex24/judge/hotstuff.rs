@@ -6,6 +6,9 @@ use ex24_protocol::{Certificate, Phase, RequestId, Response, Script, Step, steps
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
+/// IDs outside the group that become 2 in 6, 8 or 32 bits.
+const LIKE_REPLICA_2: [u64; 3] = [66, 258, (1 << 32) + 2];
+
 /// The number of ways in which [`spoil`] invalidates a certificate.
 pub const FLAWS: u8 = 15;
 
@@ -96,7 +99,7 @@ pub fn spoil(right: &Certificate, flaw: u8) -> Option<Certificate> {
         5 => spoiled.phase = Phase::Prepare,
         6 => spoiled.signers = vec![3, 0, 3],
         7 => spoiled.signers = vec![0, 1, 4],
-        8 => spoiled.signers = vec![0, 1, 66, 258, (1 << 32) + 2],
+        8 => spoiled.signers = [0, 1].into_iter().chain(LIKE_REPLICA_2).collect(),
         9 => spoiled.signers.clear(),
         10 => spoiled.view += 1,
         11 => spoiled.view += 1 << 32,
