@@ -9,6 +9,9 @@ const HOUR: i128 = 3600 * SECOND;
 const DAY: i128 = 24 * HOUR;
 const YEAR: i128 = 365 * DAY;
 
+/// The time in February 2036 at which the 32-bit seconds of NTP wrap.
+const NTP_ERA_1: i128 = 2_085_978_496 * SECOND;
+
 /// Times around the epoch, the end of NTP era 0, and the limits of 32-bit seconds and 64-bit
 /// nanoseconds.
 const DATES: [Moment; 9] = [
@@ -16,7 +19,7 @@ const DATES: [Moment; 9] = [
     -1,
     -3 * SECOND / 2,
     -80 * YEAR,
-    2_085_978_496 * SECOND - 1,
+    NTP_ERA_1 - 1,
     (1 << 31) * SECOND - 1,
     (1 << 32) * SECOND - 1,
     (1 << 63) - 1,
