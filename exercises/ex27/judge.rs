@@ -25,6 +25,15 @@ use runner::Protocol;
 
 judge::main!(crate::driver::Driver);
 
+/// An ID that a set of 64 bits takes for node 2.
+const TWO_IN_6_BITS: u64 = 66;
+
+/// An ID that becomes 2 in 8 bits.
+const TWO_IN_8_BITS: u64 = 258;
+
+/// An ID that becomes 2 in 32 bits.
+const TWO_IN_32_BITS: u64 = (1 << 32) + 2;
+
 /// Generates a slot. Each slot has its own history of leaders and entries.
 fn slot() -> impl Strategy<Value = Slot> {
     0..HISTORIES

@@ -7,7 +7,7 @@ use judge::generators::{boundary_values, long_lengths};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, assuming, shrink};
 use proptest::{collection::vec, prelude::*};
 
-use crate::judge::{agree, mismatch};
+use crate::judge::{TWO_IN_6_BITS, TWO_IN_8_BITS, TWO_IN_32_BITS, agree, mismatch};
 
 /// The only node of a script.
 const N: Slot = 0;
@@ -159,7 +159,7 @@ pub fn a_vote_is_given_once_a_term(property: &mut PropertyRunner<Script>) -> Ver
     let asks = (2..6_u64, 1..5_u64).prop_map(|(from, term)| request_vote(N, from, term, 0, 0));
     let script = vec(prop_oneof![6 => asks, 1 => Just(start_election(N))], 1..16).prop_map(started);
     let predicate = assuming(could_happen, no_extra_vote);
-    let rivals = [3, 66, 258].map(|rival| {
+    let rivals = [3, TWO_IN_6_BITS, TWO_IN_8_BITS].map(|rival| {
         let requests = [(2, 2), (rival, 2), (rival, 2), (2, 1), (rival, 1), (rival, 2)];
         [node(N, 300)]
             .into_iter()
@@ -286,7 +286,7 @@ pub fn votes_from_non_members_do_not_count(property: &mut PropertyRunner<Script>
     let predicate = agree_if_possible(role_of);
     property.cases(64).forall(script, predicate).and_then(|| {
         // The candidate's own vote, from node 1, is already counted.
-        let scripts = [0, 1, 4, 66, 258, (1 << 32) + 2, u64::MAX]
+        let scripts = [0, 1, 4, TWO_IN_6_BITS, TWO_IN_8_BITS, TWO_IN_32_BITS, u64::MAX]
             .map(|from| vec![node(N, 3), start_election(N), vote_response(N, from, 1, true), state(N)]);
         property.every(shrink::never(scripts), agree(role_of))
     })

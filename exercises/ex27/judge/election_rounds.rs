@@ -6,6 +6,10 @@ use ex27_protocol::{Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+/// The terms at which scripts start: half of them 0, the others just below the limit of 8, 16 or 32
+/// bits.
+const FIRST_TERMS: [u64; 6] = [0, 0, 0, 254, 65_534, (1 << 32) - 2];
+
 /// Tracks enough of a history to exclude impossible calls and those with an unspecified result.
 #[derive(Default)]
 struct Context {
@@ -83,7 +87,7 @@ impl Context {
 pub fn histories(extended: bool) -> impl Strategy<Value = Vec<Step>> {
     let kinds = if extended { 15_u8 } else { 10 };
     let offset = select(&[-2_i64, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 2000][..]);
-    let start = select(&[0, 0, 0, 254, 65_534, (1_u64 << 32) - 2][..]);
+    let start = select(FIRST_TERMS.to_vec());
     (start, vec((0..kinds, 2..6_u64, offset, 0..4_u64, 1..4_u64), 10..60)).prop_map(|(start, events)| {
         let mut context = Context::default();
         let mut script = vec![node(0, 5), request_vote(0, 2, start, 0, 0)];

@@ -9,6 +9,7 @@ use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::election::{extreme_logs, repeated_candidacies, started};
 use crate::judge::election_rounds::histories;
+use crate::judge::{TWO_IN_6_BITS, TWO_IN_8_BITS, TWO_IN_32_BITS};
 
 /// The term, votes and log that node 1 has reported, and the votes that it has received.
 #[derive(Default)]
@@ -148,7 +149,7 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Returns IDs outside a cluster of `members`. Truncation turns three of them into node 2.
 fn outsiders(members: u64) -> [u64; 6] {
-    [0, members + 1, 66, 258, (1 << 32) + 2, u64::MAX]
+    [0, members + 1, TWO_IN_6_BITS, TWO_IN_8_BITS, TWO_IN_32_BITS, u64::MAX]
 }
 
 /// Generates up to three elections in a cluster of any small size, with repeated, late and foreign
@@ -195,7 +196,7 @@ fn require_a_leader(property: &mut PropertyRunner<Script>, verdict: Verdict) -> 
 /// R3, R4: a node votes at most once per term and never in a stale one, and leads only with the
 /// votes of a majority of the cluster in its current term.
 pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rivals = [66, 258].map(|rival| {
+    let rivals = [TWO_IN_6_BITS, TWO_IN_8_BITS].map(|rival| {
         vec![
             node(0, 300),
             request_vote(0, 2, 1, 0, 0),
