@@ -6,6 +6,9 @@ use judge::{PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The ends of the range of ports, and ports that are equal modulo a power of two.
+const TRICKY_PORTS: [u16; 8] = [65_535, 1, 257, 256, 65, 1025, 32_768, 32_769];
+
 /// The variables that identify a node.
 const IDS: [&str; 2] = ["NODE_ID", "KAFKA_BROKER_ID"];
 
@@ -253,7 +256,7 @@ fn valid_cluster() -> impl Strategy<Value = Cluster> {
 pub fn validate_accepts_valid_clusters(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut fixed = vec![
         vec![node(&[], &[]); 2],
-        vec![node(&[65_535, 1, 257, 256, 65, 1025, 32_768, 32_769], &[]); 2],
+        vec![node(&TRICKY_PORTS, &[]); 2],
         vec![node(&[80], &[(IDS[0], "1")]), node(&[80], &[(IDS[1], "1")])],
         numbered(2),
     ];
