@@ -20,5 +20,11 @@ use ex29_protocol::Script;
 
 judge::main!(crate::driver::Driver);
 
+/// More keys than a page or a table of 1000 or 1024 holds.
+const PAST_A_PAGE: u16 = 1_025;
+
+/// More items than a byte can count.
+const PAST_A_BYTE: u16 = 257;
+
 /// More items than a bounded buffer is likely to hold.
 const BURST: u32 = 70_000;

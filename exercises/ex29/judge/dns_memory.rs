@@ -5,6 +5,8 @@ use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 use std::net::IpAddr;
 
+use crate::judge::PAST_A_BYTE;
+
 /// Generates IPv4 and IPv6 addresses.
 pub fn address() -> impl Strategy<Value = IpAddr> {
     prop_oneof![3 => (1..9_u8).prop_map(|last| IpAddr::from([10, 0, 0, last])), 1 => Just(IpAddr::from([0, 0, 0, 0, 0, 0, 0, 1_u16]))]
@@ -79,7 +81,7 @@ pub fn srv_endpoints_are_sorted_by_priority_then_weight(property: &mut PropertyR
 
 /// R8, R14: `discover_srv` returns an endpoint for each address of each SRV target.
 pub fn discover_srv_resolves_every_target(property: &mut PropertyRunner<Script>) -> Verdict {
-    let many = (0..257)
+    let many = (0..PAST_A_BYTE)
         .rev()
         .map(|weight| pointer("_web._tcp.test", weight, "h.test"))
         .chain([host("h.test", 1)]);

@@ -6,6 +6,9 @@ use judge::{Case, PropertyRunner, Verdict, Violation, ensure};
 use proptest::prelude::*;
 use std::net::IpAddr;
 
+/// The most bytes that a label of a name may have (RFC 1035, 2.3.4).
+const LONGEST_LABEL: usize = 63;
+
 /// Generates IPv4 addresses, the only kind looked up over the network.
 fn ipv4() -> impl Strategy<Value = IpAddr> {
     (1..9_u8).prop_map(|last| IpAddr::from([10, 0, 0, last]))
@@ -151,7 +154,7 @@ fn service_zone(targets: &[&str]) -> Records {
 
 /// R13: a lookup returns the records of the answer section, including those after a CNAME.
 pub fn dns_lookup_returns_the_answer_records(property: &mut PropertyRunner<Script>) -> Verdict {
-    let label = "x".repeat(63);
+    let label = "x".repeat(LONGEST_LABEL);
     let long = vec![(format!("{label}.a-1.test"), Record::Address([192, 0, 255, 0].into()))];
     let many = (1..=19).map(|last| ("web.test".to_owned(), Record::Address([10, 0, 0, last].into())));
     let fixed = vec![

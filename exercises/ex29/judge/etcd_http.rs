@@ -1,5 +1,6 @@
 //! etcd over HTTP: requests and the decoding of responses.
 
+use crate::judge::PAST_A_BYTE;
 use crate::judge::http::{Mismatch, Predicate, base64_text, check_calls, json_response, request, require};
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use ex29_protocol::{Answer, EtcdCall, Failure, HttpRequest, Outcome, Script, Step, steps::*};
@@ -154,7 +155,9 @@ pub fn etcd_http_get_prefix_requests_the_key_range(property: &mut PropertyRunner
             Outcome::Pairs(vec![(text(prefix), text(""))]),
         ));
     }
-    let many: Vec<_> = (0..257).map(|key| (format!("k{key:03}"), "x".repeat(180))).collect();
+    let many: Vec<_> = (0..PAST_A_BYTE)
+        .map(|key| (format!("k{key:03}"), "x".repeat(180)))
+        .collect();
     let entries: Vec<_> = many
         .iter()
         .map(|(key, value)| json!({ "key": base64_text(key), "value": base64_text(value) }))
@@ -188,6 +191,7 @@ pub fn etcd_http_get_prefix_requests_the_key_range(property: &mut PropertyRunner
 
 /// R10: lease calls send and decode 64-bit numbers, and an ended lease gives `LeaseNotFound`.
 pub fn etcd_http_grants_renews_and_revokes_leases(property: &mut PropertyRunner<Script>) -> Verdict {
+    // A 64-bit float cannot hold this ID.
     let id = 7_587_848_390_000_000_123_i64;
     let alive = json_response(json!({ "result": { "ID": id.to_string(), "TTL": "30" } }));
     let over = json_response(json!({ "result": { "ID": id.to_string() } }));

@@ -2,6 +2,7 @@
 //!
 //! Scripts never read within 10 ms of the end of a lease.
 
+use crate::judge::PAST_A_PAGE;
 use crate::judge::scenarios::{self, each_key, fill};
 use ex29_protocol::{Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
@@ -88,7 +89,7 @@ pub fn delete_returns_whether_the_key_existed(property: &mut PropertyRunner<Scri
 /// R2: `get_prefix` finds all keys that begin with the prefix, and no others.
 pub fn get_prefix_returns_exactly_the_matching_keys(property: &mut PropertyRunner<Script>) -> Verdict {
     let related = [fill(), each_key(prefix), vec![all_keys()]].concat();
-    let many = (0..1_025)
+    let many = (0..PAST_A_PAGE)
         .map(|key| put(format!("k{key}"), "x".into()))
         .chain([prefix("k".into())]);
     let writes = vec(

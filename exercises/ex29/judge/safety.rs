@@ -10,8 +10,8 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 use runner::schedule::Schedule;
 
-use crate::judge::BURST;
 use crate::judge::scenarios::{self, DEFAULT_TTL, PAST_ONE_SECOND, PAST_THREE_SECONDS, almost, each_key, fill};
+use crate::judge::{BURST, PAST_A_PAGE};
 
 const CASES: u32 = 64;
 
@@ -224,7 +224,7 @@ pub fn reads_return_the_last_write(property: &mut PropertyRunner<Script>) -> Ver
     examples.push([fill(), each_key(prefix)].concat());
     examples.push([each_key(|key| kv_put(key.clone(), key.into())), each_key(kv_get)].concat());
     examples.push(
-        (0..1_025)
+        (0..PAST_A_PAGE)
             .map(|key| put(format!("k{key}"), "x".into()))
             .chain([all_keys()])
             .collect(),

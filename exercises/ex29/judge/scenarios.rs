@@ -3,7 +3,12 @@
 use ex29_protocol::{Health, Slot, Step, steps::*};
 use judge::generators::related_names;
 
+use crate::judge::PAST_A_BYTE;
+
 type Scripts = Vec<Vec<Step>>;
+
+/// More bytes than a length of 16 bits can count.
+const LONG_VALUE: usize = 65_537;
 
 /// Waits in milliseconds that outlast a lease of one second, or of three.
 pub const PAST_ONE_SECOND: u32 = 1_500;
@@ -85,7 +90,7 @@ fn remove() -> Step {
 
 /// Overwrites a key with unusual values, and reads related keys.
 pub fn values() -> Scripts {
-    let long = "x".repeat(65_537);
+    let long = "x".repeat(LONG_VALUE);
     let values = ["x", "X", "", " x\n", "\0é🦀", &long];
     vec![
         values.into_iter().flat_map(|value| [write(value), read()]).collect(),
@@ -125,7 +130,7 @@ pub fn expiries() -> Scripts {
             revoke(1),
             read(),
         ]);
-        let keys = (0..257).map(|key| lease_put(format!("k{key}"), "x".into(), 0));
+        let keys = (0..PAST_A_BYTE).map(|key| lease_put(format!("k{key}"), "x".into(), 0));
         scripts.push(
             [grant(1), put("k1/a".into(), "x".into())]
                 .into_iter()
@@ -134,7 +139,7 @@ pub fn expiries() -> Scripts {
                 .collect(),
         );
     }
-    for count in [17, 257] {
+    for count in [17, PAST_A_BYTE] {
         let keys = (0..count).flat_map(|lease| [grant(1), lease_put(format!("k{lease}"), "x".into(), lease)]);
         scripts.push(
             keys.chain([revoke(0), all_keys(), wait(PAST_ONE_SECOND), all_keys()])
@@ -146,14 +151,21 @@ pub fn expiries() -> Scripts {
 
 /// Renews a lease early, late, often and after its end.
 pub fn renewals() -> Scripts {
-    [(1, 100), (1, 1_975), (3, 700), (17, 1_500), (257, 30), (1, 2_025)]
-        .map(|(count, pause)| {
-            let mut script = vec![grant(2), grant(3), attach(0), lease_put("b".into(), "x".into(), 1)];
-            script.extend((0..count).flat_map(|_| [wait(pause), keep_alive(0)]));
-            script.extend([almost(2), all_keys(), cross_the_end(), all_keys()]);
-            script
-        })
-        .into()
+    [
+        (1, 100),
+        (1, 1_975),
+        (3, 700),
+        (17, 1_500),
+        (PAST_A_BYTE, 30),
+        (1, 2_025),
+    ]
+    .map(|(count, pause)| {
+        let mut script = vec![grant(2), grant(3), attach(0), lease_put("b".into(), "x".into(), 1)];
+        script.extend((0..count).flat_map(|_| [wait(pause), keep_alive(0)]));
+        script.extend([almost(2), all_keys(), cross_the_end(), all_keys()]);
+        script
+    })
+    .into()
 }
 
 /// Writes the same value three times with each combination of leases.
@@ -430,7 +442,7 @@ pub fn instances() -> Scripts {
             .into_iter()
             .chain(names.iter().map(|id| add(id, id, false)))
             .collect(),
-        (0..257).map(|id| add(&id.to_string(), "web", false)).collect(),
+        (0..PAST_A_BYTE).map(|id| add(&id.to_string(), "web", false)).collect(),
     ];
     rounds
         .map(|steps| steps.into_iter().chain(names.iter().cloned().map(healthy)).collect())
