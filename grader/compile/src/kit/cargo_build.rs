@@ -21,6 +21,10 @@ use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::progress::{Event, Observer};
 
+/// The dependencies of the judge's runtime that some exercises link into a student's process too.
+/// They are optimised in every kit, or else each combination would compile the runtime again.
+const OFTEN_ALLOWED: [&str; 2] = ["libc", "serde_json"];
+
 /// One build of the kit of one exercise.
 pub(super) struct Build<'a> {
     pub workspace: &'a Path,
@@ -87,7 +91,7 @@ impl Build<'_> {
     }
 
     /// Returns the packages whose speed can change a verdict: all that a student's process links,
-    /// and the reference, whose time sets the limits after a hang.
+    /// and the reference, whose time sets the limits after a hang. Adds [`OFTEN_ALLOWED`].
     fn always_optimised<'m>(&self, metadata: &'m Metadata) -> BTreeSet<&'m PackageId> {
         let id = self.exercise;
         let names = [
@@ -98,7 +102,8 @@ impl Build<'_> {
 
         let mut roots = Vec::from_iter(self.reference(metadata));
         for package in &metadata.packages {
-            if names.iter().any(|name| package.name == name.as_str()) {
+            let name = package.name.as_str();
+            if names.iter().any(|it| it == name) || OFTEN_ALLOWED.contains(&name) {
                 roots.push(&package.id);
             }
         }
