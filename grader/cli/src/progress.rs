@@ -1,9 +1,9 @@
 //! Shows progress on standard error: a bar on a terminal, plain lines elsewhere, nothing with
 //! `--quiet`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, IsTerminal, Write};
-use std::sync::Mutex;
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
@@ -23,7 +23,7 @@ pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
             open: Mutex::default(),
         })
     } else {
-        Box::new(Lines)
+        Box::new(Lines::default())
     }
 }
 
@@ -31,19 +31,40 @@ pub(super) fn observer(common: &Common) -> Box<dyn Observer> {
 const CASES_PER_LINE: usize = 25;
 
 /// For logs: one line when something long begins and when an exercise is done.
-pub(super) struct Lines;
+#[derive(Default)]
+pub(super) struct Lines {
+    /// The exercises whose kits are still to be built.
+    queued: Mutex<BTreeSet<ExerciseId>>,
+}
 
-impl Observer for Lines {
-    /// Prints one line for the event, unless it is a minor step.
-    fn on(&self, event: Event) {
-        let (exercise, text) = match event {
+impl Lines {
+    /// Returns the line for the event with its exercise, or `None` for a minor step.
+    fn describe(&self, event: Event) -> Option<(ExerciseId, String)> {
+        let mut queued = self.queued.lock().unwrap_or_else(PoisonError::into_inner);
+
+        let line = match event {
+            Event::KitQueued { exercise } => {
+                queued.insert(exercise);
+                return None;
+            }
+            // Another grader may have built the kit.
+            Event::Entered { exercise, .. } => {
+                queued.remove(&exercise);
+                return None;
+            }
             Event::KitStarted { exercise, packages } => {
                 (exercise, tr!("kit-started", count = packages))
             }
             Event::KitDamaged { exercise, file } => {
                 (exercise, tr!("kit-damaged", file = file.display()))
             }
-            Event::KitFinished { exercise } => (exercise, tr!("kit-ready")),
+            Event::KitFinished { exercise } => {
+                queued.remove(&exercise);
+                match queued.len() {
+                    0 => (exercise, tr!("kit-ready")),
+                    count => (exercise, tr!("kit-ready-with-more", count = count)),
+                }
+            }
             Event::Graded {
                 exercise,
                 cached: true,
@@ -54,8 +75,18 @@ impl Observer for Lines {
                 done,
                 total,
             } if done % CASES_PER_LINE == 0 => (exercise, format!("{done} of {total} cases run")),
-            Event::KitCompiled { .. } | Event::Entered { .. } | Event::Verified { .. } => return,
+            Event::KitCompiled { .. } | Event::Verified { .. } => return None,
         };
+        Some(line)
+    }
+}
+
+impl Observer for Lines {
+    fn on(&self, event: Event) {
+        let Some((exercise, text)) = self.describe(event) else {
+            return;
+        };
+
         // A closed standard error must not stop grading.
         let _ = writeln!(
             io::stderr().lock(),
@@ -74,10 +105,7 @@ struct Bars {
 impl Bars {
     /// Returns the exercise's bar, which is created as a spinner if there is none.
     fn bar(&self, exercise: &ExerciseId) -> ProgressBar {
-        let mut open = self
-            .open
-            .lock()
-            .unwrap_or_else(std::sync::PoisonError::into_inner);
+        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
         open.entry(exercise.clone())
             .or_insert_with(|| {
                 let bar = self.all.add(ProgressBar::new_spinner());
@@ -90,10 +118,7 @@ impl Bars {
 
     /// Removes the exercise's bar. A later event creates a new one.
     fn close(&self, exercise: &ExerciseId) {
-        let mut open = self
-            .open
-            .lock()
-            .unwrap_or_else(std::sync::PoisonError::into_inner);
+        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(bar) = open.remove(exercise) {
             bar.finish_and_clear();
         }
@@ -104,6 +129,7 @@ impl Observer for Bars {
     /// Updates the bar of the event's exercise, which is removed once the exercise is done.
     fn on(&self, event: Event) {
         match event {
+            Event::KitQueued { exercise } => self.bar(&exercise).set_message(tr!("kit-queued")),
             Event::KitStarted { exercise, packages } => {
                 let bar = self.bar(&exercise);
                 bar.set_length(packages as u64);
@@ -142,5 +168,28 @@ impl Observer for Bars {
             }
             Event::Graded { exercise, .. } => self.close(&exercise),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_finished_kit_says_how_many_are_left() {
+        let lines = Lines::default();
+        let id = |name: &str| name.parse::<ExerciseId>().unwrap();
+        // The students of a class each queue the same kit.
+        for name in ["a", "b", "b", "c"] {
+            lines.on(Event::KitQueued { exercise: id(name) });
+        }
+        let finish = |name| {
+            let event = Event::KitFinished { exercise: id(name) };
+            lines.describe(event).unwrap().1
+        };
+
+        assert_eq!(finish("a"), "kit ready, 2 more to build");
+        assert_eq!(finish("b"), "kit ready, 1 more to build");
+        assert_eq!(finish("c"), "kit ready");
     }
 }

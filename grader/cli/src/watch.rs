@@ -199,6 +199,6 @@ impl Status {
 
 impl Observer for Status {
     fn on(&self, event: Event) {
-        self.0.suspend(|| progress::Lines.on(event));
+        self.0.suspend(|| progress::Lines::default().on(event));
     }
 }

@@ -92,6 +92,12 @@ impl Context {
         let kit = if is_built {
             queue.run(Stage::Kit, validate_or_build).await?
         } else {
+            // Only kits with a judge take long enough to be announced.
+            let exercise = package.exercise.id.clone();
+            if env.course.has_judge(&exercise) {
+                env.observer.on(Event::KitQueued { exercise });
+            }
+
             let _building = BUILDING.lock().await;
             queue.run_now(Stage::Kit, validate_or_build).await?
         };

@@ -7,6 +7,11 @@ use crate::ids::ExerciseId;
 /// A step of grading or verification.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Event {
+    /// The kit of an exercise with hidden checks is missing, and is built when its turn comes.
+    KitQueued {
+        /// The exercise.
+        exercise: ExerciseId,
+    },
     /// Building an exercise's kit has started.
     KitStarted {
         /// The exercise.

@@ -316,7 +316,9 @@ replay-written =
 
 kit-started = building the kit ({ $count } packages, once per course version)
 kit-damaged = `{ $file }` was changed since it was built; building it again
+kit-queued = waiting for its kit to be built
 kit-ready = kit ready
+kit-ready-with-more = kit ready, { $count } more to build
 waiting-slots = waiting for other graders, which are using all CPUs of this host
 waiting-lock = waiting for another grader, which holds `{ $path }`
 waiting-lock-process = waiting for another grader (process { $pid }), which holds `{ $path }`

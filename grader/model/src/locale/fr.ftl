@@ -324,7 +324,9 @@ replay-written =
 
 kit-started = compilation du kit ({ $count } paquets, une fois par version du cours)
 kit-damaged = `{ $file }` a changé depuis sa compilation ; nouvelle compilation
+kit-queued = en attente de la compilation de son kit
 kit-ready = kit prêt
+kit-ready-with-more = kit prêt, encore { $count } à compiler
 waiting-slots = en attente d'autres correcteurs, qui occupent tous les processeurs de cette machine
 waiting-lock = en attente d'un autre correcteur, qui détient `{ $path }`
 waiting-lock-process = en attente d'un autre correcteur (processus { $pid }), qui détient `{ $path }`
