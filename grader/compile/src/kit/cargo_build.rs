@@ -23,7 +23,14 @@ use moulinette_model::progress::{Event, Observer};
 
 /// The dependencies of the judge's runtime that some exercises link into a student's process too.
 /// They are optimised in every kit, or else each combination would compile the runtime again.
-const OFTEN_ALLOWED: [&str; 2] = ["libc", "serde_json"];
+const OFTEN_ALLOWED: [&str; 6] = [
+    "bitflags",
+    "cfg-if",
+    "cpufeatures",
+    "libc",
+    "num-traits",
+    "serde_json",
+];
 
 /// One build of the kit of one exercise.
 pub(super) struct Build<'a> {
