@@ -19,11 +19,13 @@ use crate::wire::{Budget, Event, Request, Status};
 
 mod check_result;
 mod error;
+mod pending;
 mod sampling;
 mod streams;
 
 use check_result::CheckResult;
 use error::JudgeError;
+use pending::Pending;
 use streams::{Events, read_request};
 
 /// One hidden check, as [`main!`](crate::main!) finds it.
@@ -55,6 +57,7 @@ fn serve<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> Result<(), J
         checks,
         reference,
         events: Events::take_standard_output()?,
+        pending: Pending::default(),
     };
 
     let result = answer_request(&mut judge);
@@ -92,6 +95,7 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
                 let task = Task::Search { seed, shrinks };
                 judge.run_check(name, task, &mut submission, &mut InProcess::new(reference))?;
             }
+            judge.emit_results(&mut submission)?;
         }
         Request::Replay {
             launcher,
@@ -158,6 +162,7 @@ struct Judge<'a, L: Protocol> {
     checks: &'a [Check<L>],
     reference: Driver<L>,
     events: Events,
+    pending: Pending<L>,
 }
 
 impl<'a, L: Protocol> Judge<'a, L> {
@@ -207,12 +212,25 @@ impl<'a, L: Protocol> Judge<'a, L> {
                 self.run_check(&name, task, &mut submission, &mut reference)?;
             }
         }
+        self.emit_results(&mut submission)
+    }
+
+    /// Confirms the tests that the checks have derived, and emits the results of all checks.
+    fn emit_results(&mut self, submission: &mut Remote<L>) -> Result<(), JudgeError> {
+        let events = self.pending.confirm(submission);
+        if let Some(error) = submission.fault() {
+            return Err(error.into());
+        }
+
+        for event in &events {
+            self.events.emit(event)?;
+        }
         Ok(())
     }
 
-    /// Runs the check `name` on `submission` and emits its result. `task` says whether to search
-    /// for a failing script or to replay a stored one. A detailed replay emits its calls before the
-    /// result.
+    /// Runs the check `name` on `submission` and adds its result to the pending ones. `task` says
+    /// whether to search for a failing script or to replay a stored one. A detailed replay adds its
+    /// calls before the result.
     ///
     /// # Errors
     ///
@@ -235,6 +253,12 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let raw_verdict = runner.run_check(check.run);
         let (verdict, calls) = runner.finish_replay(raw_verdict);
         let runs = runner.runs();
+
+        let result = CheckResult::new(name, verdict);
+        let test = result.as_ref().ok().and_then(CheckResult::test);
+        let confirmation = test.and_then(|test| runner.take_confirmation(test));
+
+        // A fault of the host may be the reason why the check seems faulty.
         if let Some(error) = submission.fault() {
             return Err(error.into());
         }
@@ -245,11 +269,11 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let restarts = submission.starts().saturating_sub(starts_before.max(1));
         let unreproduced = submission.take_unreproduced();
 
-        let result = CheckResult::new(name, verdict)?;
+        let result = result?;
         if !calls.is_empty() {
-            self.events.emit(&Event::Calls(calls))?;
+            self.pending.push(Event::Calls(calls), None);
         }
-        self.events.emit(&Event::Check {
+        let event = Event::Check {
             name: name.to_owned(),
             verdict: result.status,
             detail: result.detail,
@@ -259,7 +283,9 @@ impl<'a, L: Protocol> Judge<'a, L> {
             unreproduced: unreproduced.iter().map(ToString::to_string).collect(),
             cpu_ms,
             wall_ms,
-        })
+        };
+        self.pending.push(event, confirmation);
+        Ok(())
     }
 }
 

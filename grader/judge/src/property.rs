@@ -7,6 +7,7 @@
 mod calls;
 mod case;
 mod conclude;
+mod confirmation;
 mod derived_test;
 mod evaluate;
 mod explore;
@@ -22,6 +23,7 @@ mod shrinker;
 mod tolerance;
 mod verdict;
 
+use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
@@ -31,6 +33,7 @@ use crate::subject::Subject;
 
 pub use crate::violation::Violation;
 pub use case::{Case, assuming, matches_reference};
+pub(crate) use confirmation::Confirmation;
 pub use explore::{Search, State};
 pub use generated::{Generated, with_suffix};
 pub use listed::Listed;
@@ -69,6 +72,8 @@ pub struct PropertyRunner<'a, L: Protocol> {
     /// The faults for which a script is skipped.
     tolerance: tolerance::Tolerance,
     replaying: Option<replaying::Replaying>,
+    /// The confirmation of each derived test.
+    confirmations: HashMap<String, Confirmation<L>>,
 }
 
 impl<'a, L: Protocol> PropertyRunner<'a, L> {
@@ -92,6 +97,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             undecided: None,
             tolerance: tolerance::Tolerance::Nothing,
             replaying: None,
+            confirmations: HashMap::new(),
         }
     }
 

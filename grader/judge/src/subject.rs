@@ -36,9 +36,6 @@ pub trait Subject<L: Protocol> {
     /// Resets the cumulative time limit. Called before each check and before shrinking.
     fn begin(&mut self) {}
 
-    /// Discards the state that scripts leave in a process, such as the keys of its hash maps.
-    fn restart(&mut self) {}
-
     /// Returns whether the scripts since [`Self::begin`] have each taken most of their time limit.
     fn is_slow(&self) -> bool {
         false

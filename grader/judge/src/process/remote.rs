@@ -263,10 +263,6 @@ impl<L: Protocol> Subject<L> for Remote<L> {
         self.initial_script = self.next_script;
     }
 
-    fn restart(&mut self) {
-        self.end_process();
-    }
-
     fn is_slow(&self) -> bool {
         let scripts = self.next_script - self.initial_script;
         let half_of_limits = Duration::from_millis(self.timeouts.cpu_ms * scripts) / 2;

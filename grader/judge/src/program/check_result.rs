@@ -38,6 +38,11 @@ impl CheckResult {
         Ok(result)
     }
 
+    /// Returns the test that was derived from the counterexample, if there is one.
+    pub(super) fn test(&self) -> Option<&str> {
+        self.counterexample.as_ref()?.test.as_deref()
+    }
+
     fn with_message(status: Status, message: &str) -> Self {
         Self {
             status,

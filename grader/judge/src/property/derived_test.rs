@@ -1,29 +1,20 @@
 //! Derives from a failure a test that the student can run with `cargo test`.
 
-use std::thread;
-use std::time::{Duration, Instant};
-
 use nix::libc::SIGABRT;
 use runner::Protocol;
 use runner::wire::Answer;
 
+use super::confirmation::{Confirmation, Symptom};
 use super::failure::{Failure, Fault};
 use super::races::schedule_of;
 use super::replaying::show_results;
 use super::{Property, PropertyRunner, Violation};
-use crate::subject::{Termination, Transcript};
+use crate::subject::Termination;
 use crate::test_case::{self, Assertion};
 
-/// A violation or a panic must recur this often before a test is offered.
-const CONFIRMATIONS: usize = 3;
-/// A quick script is repeated more often, to reveal results that depend on chance or on the order
-/// of a `HashMap`. For a deterministic submission the number of runs makes no difference.
-const MAX_CONFIRMATIONS: usize = 100;
-const CONFIRMATION_TIME: Duration = Duration::from_millis(30);
-
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Returns the body of a test that fails reliably on the subject and passes on the reference,
-    /// if there is one. `message` describes the failure.
+    /// Returns the body of a test that fails on the subject and passes on the reference, if there
+    /// is one. `message` describes the failure. See [`Self::take_confirmation`].
     pub(super) fn derive_test(
         &mut self,
         failure: &Failure<L>,
@@ -66,10 +57,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
             return Some(test);
         }
 
-        let is_reliable = self.recurs(failure, &|rerun| {
-            matches!(rerun.answers.get(step), Some(Answer::Panicked(_)))
-        });
-        is_reliable.then_some(test)
+        Some(self.require_symptom(test, failure, Symptom::Panics(step)))
     }
 
     /// Returns a test that asserts the only correct value of the offending step. If there is no
@@ -92,9 +80,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         if let Some(expected) = reference.answers.get(step)
             && let Some(test) = self.write_value_test(script, violation, expected, message)
         {
-            let is_reliable =
-                self.recurs(failure, &|rerun| rerun.answers.get(step) != Some(expected));
-            return is_reliable.then_some(test);
+            let symptom = Symptom::DiffersFrom(step, expected.clone());
+            return Some(self.require_symptom(test, failure, symptom));
         }
 
         let wrong_results = show_results::<L>(&failure.transcript);
@@ -102,8 +89,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         if show_results::<L>(&reference) == wrong_results {
             return None;
         }
-        let is_reliable = self.recurs(failure, &|rerun| show_results::<L>(rerun) == wrong_results);
-        is_reliable.then_some(test)
+        Some(self.require_symptom(test, failure, Symptom::Gives(wrong_results)))
     }
 
     /// Returns a test that the offending step gives `expected`, the reference's answer, provided
@@ -132,34 +118,22 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         test_case::write::<L>(&script[..=violation.step], &assertion, message)
     }
 
-    /// Runs the failing script several more times, and returns whether `fails` holds for each run.
-    fn recurs(
+    /// Notes that `test` is reliable only if the failing script always shows `symptom`, and returns
+    /// the test.
+    fn require_symptom(
         &mut self,
+        test: String,
         failure: &Failure<L>,
-        fails: &dyn Fn(&Transcript<L::Response>) -> bool,
-    ) -> bool {
-        let is_slow = failure.transcript.gave_up;
-        let min_runs = if is_slow { 1 } else { CONFIRMATIONS };
+        symptom: Symptom<L::Response>,
+    ) -> String {
+        let confirmation = Confirmation::new(failure, symptom);
+        self.confirmations.insert(test.clone(), confirmation);
+        test
+    }
 
-        self.subject.begin();
-        // Results that contain a time in milliseconds must not look repeatable.
-        thread::sleep(Duration::from_millis(2));
-
-        let started = Instant::now();
-        let mut always_fails = true;
-        for run in 0..MAX_CONFIRMATIONS {
-            if run >= min_runs && started.elapsed() >= CONFIRMATION_TIME {
-                break;
-            }
-            let rerun = self.subject.run(&failure.script);
-            if !fails(&rerun) {
-                always_fails = false;
-                break;
-            }
-        }
-
-        // The number of runs depends on the host's load, so they must not affect later checks.
-        self.subject.restart();
-        always_fails
+    /// Returns the confirmation that must succeed before a derived `test` is offered, if it needs
+    /// one.
+    pub(crate) fn take_confirmation(&mut self, test: &str) -> Option<Confirmation<L>> {
+        self.confirmations.remove(test)
     }
 }

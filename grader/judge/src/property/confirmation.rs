@@ -1,0 +1,92 @@
+//! Confirms that a derived test fails reliably, by running its script again.
+//!
+//! The number of runs depends on the host's load. Confirmations therefore run after the last check,
+//! where the state that they leave in the runner cannot affect a verdict.
+
+use std::thread;
+use std::time::{Duration, Instant};
+
+use runner::Protocol;
+use runner::wire::Answer;
+
+use super::failure::Failure;
+use super::replaying::show_results;
+use crate::subject::{Subject, Transcript};
+
+/// A violation or a panic must recur this often before a test is offered.
+const MIN_RUNS: usize = 3;
+/// A quick script is repeated more often, to reveal results that depend on chance or on the order
+/// of a `HashMap`. For a deterministic submission the number of runs makes no difference.
+const MAX_RUNS: usize = 100;
+const MAX_TIME: Duration = Duration::from_millis(30);
+/// Scripts per request, after the first [`MIN_RUNS`].
+const BATCH: usize = 8;
+
+/// The property of a run that makes a derived test fail.
+#[derive(PartialEq)]
+pub(super) enum Symptom<R> {
+    /// The step with this index panics.
+    Panics(usize),
+    /// The step with this index does not give this answer.
+    DiffersFrom(usize, Answer<R>),
+    /// The steps have these results.
+    Gives(Vec<String>),
+}
+
+/// A failing script that must fail again before its test is offered.
+pub(crate) struct Confirmation<L: Protocol> {
+    script: Vec<L::Step>,
+    symptom: Symptom<L::Response>,
+    /// Whether the script waits for a result that never comes.
+    is_slow: bool,
+}
+
+// Deriving this would require `L: PartialEq`.
+impl<L: Protocol> PartialEq for Confirmation<L> {
+    fn eq(&self, other: &Self) -> bool {
+        self.script == other.script && self.symptom == other.symptom
+    }
+}
+
+impl<L: Protocol> Confirmation<L> {
+    pub(super) fn new(failure: &Failure<L>, symptom: Symptom<L::Response>) -> Self {
+        Self {
+            script: failure.script.clone(),
+            symptom,
+            is_slow: failure.transcript.gave_up,
+        }
+    }
+
+    /// Runs the script several times on `subject`, and returns whether each run has the symptom.
+    pub(crate) fn recurs(&self, subject: &mut dyn Subject<L>) -> bool {
+        let min_runs = if self.is_slow { 1 } else { MIN_RUNS };
+
+        subject.begin();
+        // Results that contain a time in milliseconds must not look repeatable.
+        thread::sleep(Duration::from_millis(2));
+
+        let started = Instant::now();
+        let mut runs = 0;
+        while runs < min_runs || (runs < MAX_RUNS && started.elapsed() < MAX_TIME) {
+            let count = if runs < min_runs {
+                min_runs - runs
+            } else {
+                BATCH
+            };
+            let reruns = subject.run_all(&vec![self.script.clone(); count]);
+            if reruns.is_empty() || !reruns.iter().all(|rerun| self.has_symptom(rerun)) {
+                return false;
+            }
+            runs += reruns.len();
+        }
+        true
+    }
+
+    fn has_symptom(&self, run: &Transcript<L::Response>) -> bool {
+        match &self.symptom {
+            Symptom::Panics(step) => matches!(run.answers.get(*step), Some(Answer::Panicked(_))),
+            Symptom::DiffersFrom(step, expected) => run.answers.get(*step) != Some(expected),
+            Symptom::Gives(results) => show_results::<L>(run) == *results,
+        }
+    }
+}
