@@ -60,3 +60,88 @@ impl<L: Protocol> Pending<L> {
         events
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicU32, Ordering};
+
+    use super::*;
+    use crate::in_process::InProcess;
+    use crate::property::{PropertyRunner, Verdict, matches_reference};
+    use crate::wire::Status;
+
+    runner::protocol! {
+        /// An echo.
+        pub trait Echo {
+            /// Returns its argument.
+            fn echo(number: u8) -> u8 => "echo({number})";
+        }
+    }
+
+    /// Answers with a function of the argument.
+    struct Driver(fn(u8) -> u8);
+
+    impl Echo for Driver {
+        fn echo(&mut self, number: u8) -> u8 {
+            self.0(number)
+        }
+    }
+
+    /// Adds the result of a check that finds a wrong echo.
+    fn push_failure(pending: &mut Pending<Script>) {
+        let mut subject = InProcess::<Script>::new(|| Box::new(Driver(|_| 0)));
+        let mut reference = InProcess::<Script>::new(|| Box::new(Driver(|number| number)));
+        let mut runner = PropertyRunner::new(&mut subject, &mut reference, 0, "echo");
+        let Verdict::Failed(found) = runner.every([vec![steps::echo(1)]], matches_reference) else {
+            panic!("the echo is wrong");
+        };
+
+        let confirmation = runner.take_confirmation(found.test.as_ref().unwrap());
+        let event = Event::Check {
+            name: "echo".to_owned(),
+            verdict: Status::Failed,
+            detail: String::new(),
+            counterexample: Some(found),
+            runs: 1,
+            restarts: 0,
+            unreproduced: Vec::new(),
+            cpu_ms: 0.0,
+            wall_ms: 0.0,
+        };
+        pending.push(event, confirmation);
+    }
+
+    /// Returns the number of tests that are left of two equal failures, once `driver` has run them.
+    fn count_confirmed_tests(driver: runner::Driver<Script>) -> usize {
+        let mut pending = Pending::default();
+        push_failure(&mut pending);
+        push_failure(&mut pending);
+        assert_eq!(pending.confirmations.len(), 1);
+
+        let events = pending.confirm(&mut InProcess::new(driver));
+        let has_test = |event: &&Event| match event {
+            Event::Check {
+                counterexample: Some(found),
+                ..
+            } => found.test.is_some(),
+            _ => false,
+        };
+        events.iter().filter(has_test).count()
+    }
+
+    #[test]
+    fn a_test_that_always_fails_is_kept() {
+        assert_eq!(count_confirmed_tests(|| Box::new(Driver(|_| 0))), 2);
+    }
+
+    #[test]
+    fn a_test_that_sometimes_passes_is_removed() {
+        static CALLS: AtomicU32 = AtomicU32::new(0);
+        fn is_right_once(number: u8) -> u8 {
+            let is_third_call = CALLS.fetch_add(1, Ordering::Relaxed) == 2;
+            if is_third_call { number } else { 0 }
+        }
+
+        assert_eq!(count_confirmed_tests(|| Box::new(Driver(is_right_once))), 0);
+    }
+}
