@@ -3,7 +3,9 @@
 //! `tests/compatibility/record` writes those of a version. All students in them are invented
 //! examples.
 
+use std::collections::BTreeMap;
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 use moulinette_cohort::Class;
@@ -40,6 +42,28 @@ fn versions() -> Vec<(String, TempDir)> {
         (name, folder)
     };
     versions.into_iter().map(unpack).collect()
+}
+
+/// Unpacks the versions that recorded `path`, which older ones lack. There is at least one.
+fn versions_with(path: &str) -> Vec<(String, TempDir)> {
+    let mut versions = versions();
+    versions.retain(|(_, site)| site.path().join(path).exists());
+    assert!(!versions.is_empty(), "no version has recorded `{path}`");
+    versions
+}
+
+/// Runs the program in `site`, and requires that it succeeds. Spaces separate the arguments.
+fn run(site: &TempDir, arguments: &str) {
+    let mut command = command();
+    command.args(arguments.split(' ')).current_dir(site);
+    finish(command).expect(0);
+}
+
+/// Reads a CSV file as an array with an object for each row.
+fn read_rows(path: &Path) -> Value {
+    let mut reader = csv::Reader::from_path(path).unwrap();
+    let rows = reader.deserialize::<BTreeMap<String, String>>();
+    rows.map(|row| Value::from_iter(row.unwrap())).collect()
 }
 
 /// Asserts that `new` has every field of `old` with the same value. It may have more.
@@ -95,25 +119,49 @@ fn a_recorded_scorecard_is_read_without_loss() {
 #[test]
 fn a_recorded_class_is_scored_again_with_the_same_grades() {
     for (version, site) in versions() {
-        let grades = || -> Value {
-            let mut reader = csv::Reader::from_path(site.path().join("class/grades.csv")).unwrap();
-            let rows = reader.deserialize::<std::collections::BTreeMap<String, String>>();
-            rows.map(|row| Value::from_iter(row.unwrap())).collect()
-        };
-        let recorded = grades();
+        let grades = site.path().join("class/grades.csv");
+        let recorded = read_rows(&grades);
         assert_eq!(recorded.as_array().unwrap().len(), 5);
-        fs::remove_file(site.path().join("class/grades.csv")).unwrap();
-        for arguments in ["history class", "rescore class --course course --apply"] {
-            let mut command = command();
-            command.args(arguments.split(' ')).current_dir(&site);
-            finish(command).expect(0);
-        }
-        assert_extends(&recorded, &grades(), &version);
+        fs::remove_file(&grades).unwrap();
+
+        run(&site, "history class");
+        run(&site, "rescore class --course course --apply");
+
+        assert_extends(&recorded, &read_rows(&grades), &version);
         assert!(
             site.path()
                 .join("class/reports/example-wrong.html")
                 .is_file()
         );
+    }
+}
+
+#[test]
+fn recorded_checks_lints_and_comments_reach_the_report() {
+    for (version, site) in versions_with("class/marks") {
+        run(&site, "rescore class --course course --apply");
+
+        let path = site.path().join("class/reports/example-wrong.html");
+        let report = fs::read_to_string(path).unwrap();
+        for text in [
+            "each_value_appears_once",
+            "no-dedup",
+            "An example of a comment",
+        ] {
+            assert!(report.contains(text), "{version}: `{text}` is missing");
+        }
+    }
+}
+
+#[test]
+fn a_recorded_term_gets_the_same_totals() {
+    for (version, site) in versions_with("totals.csv") {
+        run(&site, "term class exams.csv --course course --output term");
+
+        let recorded = read_rows(&site.path().join("totals.csv"));
+        let totals = read_rows(&site.path().join("term/grades.csv"));
+        assert_eq!(recorded.as_array().unwrap().len(), 5);
+        assert_extends(&recorded, &totals, &version);
     }
 }
 
@@ -132,10 +180,8 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
         }
 
         // The last of these parts has none of the uploads, so nothing is compiled.
-        let mut command = command();
         let arguments = "cohort uploads --course course --output class --partition 1000/1000";
-        command.args(arguments.split(' ')).current_dir(&site);
-        finish(command).expect(0);
+        run(&site, arguments);
 
         let again = Class::open(&class.dir).unwrap().manifest.uploads;
         assert_eq!(again.len(), class.manifest.uploads.len(), "{version}");
