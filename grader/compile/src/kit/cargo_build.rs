@@ -22,7 +22,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::progress::{Event, Observer};
 
 /// The dependencies of the judge's runtime that some exercises link into a student's process too.
-/// They are optimised in every kit, or else each combination would compile the runtime again.
+/// They are optimised in all kits, or else each combination would compile the runtime again.
 const OFTEN_ALLOWED: [&str; 6] = [
     "bitflags",
     "cfg-if",
@@ -98,7 +98,8 @@ impl Build<'_> {
     }
 
     /// Returns the packages whose speed can change a verdict: all that a student's process links,
-    /// and the reference, whose time sets the limits after a hang. Adds [`OFTEN_ALLOWED`].
+    /// and the reference, whose time sets the limits after a hang. Adds [`OFTEN_ALLOWED`] if other
+    /// kits can share them.
     fn always_optimised<'m>(&self, metadata: &'m Metadata) -> BTreeSet<&'m PackageId> {
         let id = self.exercise;
         let names = [
@@ -107,14 +108,23 @@ impl Build<'_> {
             judge_build::protocol_package(id),
         ];
 
+        let has_other_judges = self.has_other_judges();
         let mut roots = Vec::from_iter(self.reference(metadata));
         for package in &metadata.packages {
             let name = package.name.as_str();
-            if names.iter().any(|it| it == name) || OFTEN_ALLOWED.contains(&name) {
+            let is_shared = has_other_judges && OFTEN_ALLOWED.contains(&name);
+            if is_shared || names.iter().any(|it| it == name) {
                 roots.push(&package.id);
             }
         }
         collect::with_dependencies(metadata, roots)
+    }
+
+    /// Returns whether another exercise of the course has a judge.
+    fn has_other_judges(&self) -> bool {
+        let names = self.course.entries("exercises");
+        let mut ids = names.iter().filter_map(|name| name.parse().ok());
+        ids.any(|id| id != *self.exercise && self.course.has_judge(&id))
     }
 
     /// Runs `cargo metadata`, which also downloads the crates.
