@@ -135,17 +135,17 @@ fn has_the_right_outcome(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
-/// Requires that retries end. A few too many are only a miscount.
+/// Requires that retries end. A few attempts too many or too few, even none, are only a miscount.
 fn gives_up(case: &Case<'_, Script>) -> Result<(), Violation> {
-    each_call(case, |_, _, (_, allowed), call| {
-        if call.intervals_ms.len() < ENDLESS {
-            return Ok(());
+    for (at, step, response) in case.steps() {
+        if let (Step::retry { policy, .. }, Response::retry(calls)) = (step, response)
+            && calls.iter().any(|call| call.intervals_ms.len() >= ENDLESS)
+        {
+            let expected = format!("no retry after attempt {}", policy.max_retries + 1);
+            return Err(Violation::new(at, expected, format!("at least {ENDLESS} attempts")));
         }
-        Err([
-            format!("no retry after attempt {allowed}"),
-            format!("at least {ENDLESS} attempts"),
-        ])
-    })
+    }
+    Ok(())
 }
 
 fn waits_as_configured(case: &Case<'_, Script>) -> Result<(), Violation> {
