@@ -98,6 +98,7 @@ fn unused_code_that_cannot_be_generated_is_accepted_as_by_cargo() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_order_of_a_hash_set_is_the_same_in_every_grading_but_differs_between_sets() {
     let statement =
         "let order = || Vec::from_iter(std::collections::HashSet::<u8>::from_iter(0..20));

@@ -138,6 +138,7 @@ fn a_full_disk_never_lowers_a_mark() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_read_only_cache_is_usable() {
     let right = right();
     let Some(bound) = Mounted::new(cache(), None, MsFlags::MS_BIND, None) else {

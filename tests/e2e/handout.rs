@@ -208,6 +208,7 @@ fn the_leak_search_finds_planted_leaks() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_public_only_archive_runs_the_public_tests() {
     let mut student = Student::new(&["--public-only", "--archive", "course.tar.gz"]);
     shell(

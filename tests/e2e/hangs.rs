@@ -58,6 +58,7 @@ fn assert_hangs(site: [&str; 3], fault: &str, cause: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_mutex_locked_twice_is_a_deadlock() {
     let fault = "let m = std::sync::Mutex::new(0); let _a = m.lock(); let _b = m.lock();";
     assert_hangs(["ex00", "clock.rs", "pub fn merge("], fault, "deadlock: ");

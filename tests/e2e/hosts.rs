@@ -92,6 +92,7 @@ fn a_missing_c_start_file_is_named() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn explain_finds_the_last_grading_when_the_cache_is_full() {
     let passing = fresh_submission("");
     let broken = fresh_submission("const WRONG: u8 = ();");

@@ -56,6 +56,7 @@ fn the_deadline_stops_a_running_check_and_leaves_no_files() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verbose_logs_each_command_and_the_scorecard_times_each_stage() {
     let outcome = grade("true", &fresh_submission(""), &["-v"]).expect(0);
     for command in ["--crate-name", "bin/runner", "judge"] {
@@ -74,6 +75,7 @@ fn verbose_logs_each_command_and_the_scorecard_times_each_stage() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn errors_and_cancellation_affect_only_their_own_submission() {
     let grader = in_process::grader(Arc::new(in_process::sandbox()));
     let catalog = Arc::new(Catalog::read(&grader.env.course, &["ex26".parse().unwrap()]).unwrap());

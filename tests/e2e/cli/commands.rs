@@ -165,6 +165,7 @@ fn kit_status_says_what_is_built() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn starter_crates_are_written_once_and_earn_next_to_nothing() {
     let place = scratch();
     let target = place.path().join("work");

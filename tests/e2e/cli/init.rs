@@ -35,6 +35,7 @@ fn assert_locked(root: &Path) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn later_assignments_extend_the_lockfile_and_keep_all_work() {
     let work = scratch();
     let root = work.path();

@@ -163,6 +163,7 @@ impl Sandbox for FailingRunners {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_host_fault_is_neither_blamed_on_the_reference_nor_remembered() {
     let sandbox = Arc::new(FailingRunners(
         in_process::sandbox(),

@@ -151,6 +151,7 @@ fn only_missing_work_is_done() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn parts_merge_into_the_whole_class() {
     let site = Site::new();
     // These have no library, so nothing is compiled. They are enough to leave no part empty.

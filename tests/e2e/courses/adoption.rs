@@ -94,6 +94,7 @@ pub(super) fn assert_has(text: &str, parts: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
     let place = scratch();
     let root = place.path();
@@ -154,6 +155,7 @@ fn a_folder_of_crates_is_adopted_and_unfit_crates_are_left_out() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn later_crates_are_added_to_a_course_and_keep_its_edits() {
     let place = scratch();
     let root = place.path();

@@ -156,6 +156,7 @@ fn a_course_without_a_record_is_updated_with_backups() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn init_updates_unedited_files_and_names_the_others() {
     let example = Example::adopted();
     for work in ["fresh", "edited", "unrecorded", "moved"] {

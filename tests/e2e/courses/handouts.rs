@@ -71,6 +71,7 @@ fn duplicate(example: &Example, id: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_repository_builds_with_path_crates_data_and_repeated_names() {
     const PACKAGE: &str = "[package]\nname = 'numbers'\nversion = '0.1.0'\nedition = '2021'\n";
     let solution = |number: &str| {

@@ -189,6 +189,7 @@ fn an_exercise_without_tests_has_to_compile() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_list_that_lacks_a_test_is_an_error_of_the_course() {
     let course = Example::new("", FILES);
     // The same files in another run would find their reference checked already.

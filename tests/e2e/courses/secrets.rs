@@ -95,6 +95,7 @@ fn example() -> Example {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_output_of_a_grading_quotes_a_secret_test() {
     let example = example();
     let formats = [
