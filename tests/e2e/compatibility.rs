@@ -61,9 +61,10 @@ fn run(site: &TempDir, arguments: &str) {
 
 /// Reads a CSV file as an array with an object for each row.
 fn read_rows(path: &Path) -> Value {
-    let mut reader = csv::Reader::from_path(path).unwrap();
+    let mut reader = csv::Reader::from_path(path).expect("the table exists");
     let rows = reader.deserialize::<BTreeMap<String, String>>();
-    rows.map(|row| Value::from_iter(row.unwrap())).collect()
+    rows.map(|row| Value::from_iter(row.expect("a valid row")))
+        .collect()
 }
 
 /// Asserts that `new` has every field of `old` with the same value. It may have more.
