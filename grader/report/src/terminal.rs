@@ -6,7 +6,7 @@ use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 
-use super::failures;
+use super::failures::{self, Failure};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::{Options, gates, hand_marks, overall, view};
 
@@ -24,6 +24,8 @@ const MARK_COLUMNS: usize = 8;
 const STATE_COLUMNS: usize = 19;
 /// With more exercises to fix than this, each gets only a heading.
 const MAX_DETAILED: usize = 6;
+/// Lines shown of an invariant.
+const MAX_INVARIANT_LINES: usize = 3;
 
 /// Renders the table of submitted exercises, the things to fix, the notices and the overall result.
 pub fn render(card: &Scorecard, options: &Options) -> String {
@@ -75,9 +77,24 @@ fn write_fixes(page: &mut Page, card: &Scorecard, exercises: &[&ExerciseScore]) 
         }
 
         if exercises.len() <= MAX_DETAILED {
+            write_broken_invariant(page, exercise, &failures);
             write_first_fix(page, card, exercise, &failures);
             page.blank();
         }
+    }
+}
+
+/// Says what the cap is for: the invariant of the first failure that breaks one.
+fn write_broken_invariant(page: &mut Page, exercise: &ExerciseScore, failures: &[Failure<'_>]) {
+    if exercise.cap.is_none() {
+        return;
+    }
+
+    let invariant = failures
+        .iter()
+        .find_map(|failure| view::invariant(exercise, failure));
+    if let Some(invariant) = invariant {
+        page.excerpt(2, WARNING, &invariant, MAX_INVARIANT_LINES);
     }
 }
 

@@ -104,6 +104,20 @@ fn a_check_of_many_requirements_is_filed_under_its_invariant() {
 }
 
 #[test]
+fn the_summary_states_the_invariant_behind_a_cap() {
+    let mut card = solved();
+    fail(&mut card, LEARNS, &["R1", "R2", "R3"]);
+    cap_by(&mut card, LEARNS);
+    fail(&mut card, NODES, &["R3"]);
+
+    let summary = render(&card, Format::Terminal);
+    assert!(summary.contains("Invariant I1: Nothing is lost."));
+
+    card.exercises[0].cap = None;
+    assert!(!render(&card, Format::Terminal).contains("Invariant"));
+}
+
+#[test]
 fn a_check_of_two_requirements_gets_both_hints() {
     let mut card = solved();
     fail(&mut card, THREADS, &["R1", "R3"]);
