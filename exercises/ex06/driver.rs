@@ -4,6 +4,7 @@
 //! reject them without knowing their partitions.
 
 mod acks;
+mod bursts;
 mod groups;
 mod offsets;
 mod publishing;
@@ -197,6 +198,10 @@ impl Broker for Driver {
         publishing::publish(self, t, key)
     }
 
+    fn publish_old(&mut self, t: Slot, key: Option<u8>) -> Result<Record, Refusal> {
+        publishing::publish_old(self, t, key)
+    }
+
     fn publish_batch(&mut self, t: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> {
         publishing::publish_batch(self, t, keys)
     }
@@ -259,7 +264,19 @@ impl Broker for Driver {
     }
 
     fn read_backlog(&mut self, messages: u32) -> (u32, u32) {
-        groups::read_backlog(self, messages)
+        bursts::read_backlog(self, messages)
+    }
+
+    fn return_backlog(&mut self, messages: u16, by_nack: bool) -> usize {
+        bursts::return_backlog(self, messages, by_nack)
+    }
+
+    fn publish_keys_twice(&mut self, keys: u16) -> usize {
+        bursts::publish_keys_twice(self, keys)
+    }
+
+    fn resume_groups(&mut self, groups: u16) -> usize {
+        bursts::resume_groups(self, groups)
     }
 
     fn owners(&mut self, g: Slot, t: Slot) -> Vec<(String, Vec<u32>)> {
@@ -346,6 +363,10 @@ impl Broker for Driver {
         self.broker
             .commit_offsets(&group(g), &consumer(c), entries.into_iter().collect())
             .map_err(group_refusal)
+    }
+
+    fn acknowledge_redelivery(&mut self) -> Option<Vec<u64>> {
+        timeouts::acknowledge_redelivery(self)
     }
 
     fn poll_around_timeouts(&mut self) -> Option<Vec<[Vec<u64>; 2]>> {

@@ -5,6 +5,7 @@
 //! determined scripts are compared with the reference. `notes.md` lists the designs that must pass.
 
 mod acks;
+mod bursts;
 mod consumer_model;
 mod dead_letters;
 mod group_model;
@@ -18,6 +19,7 @@ mod publishing;
 mod retention;
 mod safety;
 mod safety_model;
+mod safety_rules;
 mod scenarios;
 mod topics;
 

@@ -246,6 +246,10 @@ runner::protocol! {
         fn publish(t: Slot, key: Option<u8>) -> Result<Record, Refusal> => {
             format!("broker.publish(&\"{t}\".into(), Message {{ key: {}, .. }})", key_text(*key), t = topic(*t))
         };
+        /// Publishes a message whose timestamp is two days old, which exceeds the default retention.
+        fn publish_old(t: Slot, key: Option<u8>) -> Result<Record, Refusal> => {
+            format!("broker.publish(&\"{t}\".into(), Message {{ key: {}, timestamp: /* two days ago */, .. }})", key_text(*key), t = topic(*t))
+        };
         /// Publishes a batch.
         fn publish_batch(t: Slot, keys: Vec<Option<u8>>) -> Result<Vec<Record>, Refusal> => {
             let messages: Vec<_> = keys.chunk_by(|a, b| a == b).map(messages_text).collect();
@@ -310,6 +314,19 @@ runner::protocol! {
         /// messages were accepted, and how many were then delivered before the first gap.
         fn read_backlog(messages: u32) -> (u32, u32) =>
             "/* one partition, one AtMostOnce consumer; publish {messages} messages, then poll them all */ // (accepted, delivered in order)";
+        /// Lets a consumer of a new broker hold all messages, then reject them or leave. Returns how
+        /// many of them are not delivered again.
+        fn return_backlog(messages: u16, by_nack: bool) -> usize => {
+            let call = if *by_nack { "nack each, newest first" } else { "leave and join again" };
+            format!("/* max_unacked_messages: {messages}, AtLeastOnce; publish and poll {messages} messages, {call}, poll them all */ // how many are missing")
+        };
+        /// Publishes two messages with each key to a new broker. Returns how many keys changed partition.
+        fn publish_keys_twice(keys: u16) -> usize =>
+            "/* publish {keys} different keys, then the same keys in reverse order */ // how many changed partition";
+        /// Lets each group of a new broker consume one message and leave. Returns how many groups
+        /// receive it again when they come back.
+        fn resume_groups(groups: u16) -> usize =>
+            "/* publish m1; {groups} groups join, poll, acknowledge and leave; each joins and polls again */ // how many receive m1 twice";
         /// Publishes to every partition, and returns the partitions that each subscriber reads.
         fn owners(g: Slot, t: Slot) -> Vec<(String, Vec<u32>)> => {
             format!("/* publish to every partition of \"{t}\"; list the partitions that each subscriber in \"{g}\" receives */", g = group(*g), t = topic(*t))
@@ -404,6 +421,10 @@ runner::protocol! {
         /// Acknowledges some messages and lets the others time out, on a new broker. Returns the
         /// redelivered offsets, or `None` if the host was too slow.
         fn time_out(messages: u8, acknowledged: u8) -> Option<Vec<u64>> => "/* ack_timeout_ms: 30; publish and poll {messages}, acknowledge the first {acknowledged}, wait 40 ms, poll */";
+        /// Acknowledges a message that has timed out and been rejected before, on a new broker. Returns
+        /// the offsets delivered after another timeout, or `None` if the host was too slow.
+        fn acknowledge_redelivery() -> Option<Vec<u64>>
+            => "/* ack_timeout_ms: 30; publish and poll m1, wait 40 ms, poll and nack it, poll and acknowledge it, wait 40 ms, poll */";
         /// Returns the offsets of two polls in each of three timeout periods, on a new broker, or
         /// `None` if the host was too slow.
         fn poll_around_timeouts() -> Option<Vec<[Vec<u64>; 2]>> => "/* ack_timeout_ms: 30, max_unacked_messages: 3; three times: publish 1, wait 20 ms, poll 3, wait 15 ms, poll 1 */";

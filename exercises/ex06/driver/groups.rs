@@ -1,6 +1,6 @@
 //! Group membership and polling.
 
-use super::{Driver, Who, acks, group_refusal, lane, topics, trace_request};
+use super::{Driver, Who, acks, group_refusal, lane, trace_request};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics, TopicConfig};
 use ex06_protocol::{Contents, Drained, Record, Refusal, Semantics, Slot, consumer, group, topic};
 use runner::collections::{VecMap, VecSet, to_btree_map};
@@ -54,7 +54,7 @@ pub(super) fn rejoin(
 }
 
 /// Polls once, without waiting.
-fn get(driver: &mut Driver, (g, c): (&str, &str), max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
+pub(super) fn get(driver: &mut Driver, (g, c): (&str, &str), max: usize) -> Result<Vec<ConsumedMessage>, BrokerError> {
     driver.broker.poll(&g.to_owned(), &c.to_owned(), max, Duration::ZERO)
 }
 
@@ -108,39 +108,6 @@ pub(super) fn drain(driver: &mut Driver, g: Slot) -> Drained {
     Drained { polls, is_complete }
 }
 
-pub(super) fn read_backlog(driver: &mut Driver, messages: u32) -> (u32, u32) {
-    driver.restart(|_| {});
-    // A failure here shows up as refused messages or empty polls.
-    let _ = topics::create(driver, 0, 1, None, None);
-    let _ = join(driver, (0, 0), &[0], Semantics::AtMostOnce);
-
-    let name = topic(0);
-    let mut accepted = Vec::new();
-    for _ in 0..messages {
-        let message = driver.message(None);
-        let id = message.id.clone();
-        if driver.broker.publish(&name, message).is_ok() {
-            accepted.push(id);
-        }
-    }
-
-    let (g, c) = (group(0), consumer(0));
-    let mut delivered = 0;
-    'polls: while delivered < accepted.len() {
-        let batch = get(driver, (&g, &c), 1000).unwrap_or_default();
-        if batch.is_empty() {
-            break;
-        }
-        for consumed in batch {
-            if accepted.get(delivered) != Some(&consumed.message.id) {
-                break 'polls;
-            }
-            delivered += 1;
-        }
-    }
-    (accepted.len() as u32, delivered as u32)
-}
-
 pub(super) fn poll_contents(driver: &mut Driver, who: Who, max: usize) -> Vec<Contents> {
     let (g, c) = (group(who.0), consumer(who.1));
     let messages = get(driver, (&g, &c), max).unwrap_or_default();
@@ -162,8 +129,17 @@ pub(super) fn dead_letters(driver: &mut Driver, t: Slot) -> Vec<String> {
             .join_group(g.clone(), c.clone(), letters, DeliverySemantics::AtMostOnce);
         driver.letters.insert(t, joined.is_ok());
     }
-    let messages = get(driver, (&g, &c), 255).unwrap_or_default();
-    messages.into_iter().map(|message| message.message.id).collect()
+
+    // A poll may return fewer messages than there are.
+    let mut ids = Vec::new();
+    for _ in 0..=driver.messages {
+        let messages = get(driver, (&g, &c), 255).unwrap_or_default();
+        if messages.is_empty() {
+            break;
+        }
+        ids.extend(messages.into_iter().map(|message| message.message.id));
+    }
+    ids
 }
 
 /// Limits on the keys published and the polls made to discover partition owners.

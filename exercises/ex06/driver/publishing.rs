@@ -5,6 +5,10 @@ use ex06::{BrokerError, Message, PublishResult};
 use ex06_protocol::{Contents, Record, Refusal, Slot, key_bytes, topic};
 use runner::collections::VecSet;
 use runner::trace;
+use std::time::Duration;
+
+/// Twice the default retention.
+const TWO_DAYS: Duration = Duration::from_secs(2 * 24 * 3600);
 
 fn size_refusal(error: BrokerError) -> Refusal {
     match error {
@@ -31,6 +35,13 @@ fn record(driver: &mut Driver, result: PublishResult) -> Record {
 
 pub(super) fn publish(driver: &mut Driver, t: Slot, number: Option<u8>) -> Result<Record, Refusal> {
     let message = driver.message(number.map(key_bytes));
+    let result = driver.broker.publish(&topic(t), message).map_err(topic_refusal)?;
+    Ok(record(driver, result))
+}
+
+pub(super) fn publish_old(driver: &mut Driver, t: Slot, number: Option<u8>) -> Result<Record, Refusal> {
+    let mut message = driver.message(number.map(key_bytes));
+    message.timestamp = message.timestamp.checked_sub(TWO_DAYS).unwrap_or(message.timestamp);
     let result = driver.broker.publish(&topic(t), message).map_err(topic_refusal)?;
     Ok(record(driver, result))
 }

@@ -121,6 +121,26 @@ pub(super) fn time_out(driver: &mut Driver, messages: u8, acknowledged: u8) -> O
     })
 }
 
+pub(super) fn acknowledge_redelivery(driver: &mut Driver) -> Option<Vec<u64>> {
+    in_time(ACK_TIMEOUT, |timeout| {
+        start(driver, |config| config.ack_timeout_ms = timeout.as_millis() as u64);
+        publish(driver, 1);
+        offsets_polled(driver);
+        sleep(timeout + MARGIN);
+
+        let delivered = Instant::now();
+        groups::refuse(driver, (0, 0), 1);
+        let is_held = !offsets_polled(driver).is_empty();
+        let is_acknowledged = is_held && acks::acknowledge(driver, (0, 0)).is_ok();
+        if !is_acknowledged || delivered.elapsed() + SHORT >= timeout {
+            return None;
+        }
+
+        sleep(timeout + MARGIN);
+        Some(offsets_polled(driver))
+    })
+}
+
 pub(super) fn poll_around_timeouts(driver: &mut Driver) -> Option<Vec<[Vec<u64>; 2]>> {
     in_time(ACK_TIMEOUT, |timeout| {
         start(driver, |config| {

@@ -2,7 +2,7 @@
 
 use super::Driver;
 use ex06::{BrokerError, TopicConfig};
-use ex06_protocol::{Refusal, Slot, TopicSettings, topic};
+use ex06_protocol::{DEAD_LETTERS, Refusal, Slot, TopicSettings, topic};
 
 fn config(name: String, partitions: u32) -> TopicConfig {
     TopicConfig {
@@ -27,6 +27,9 @@ pub(super) fn create(
     });
     if created.is_ok() {
         driver.created.insert(t);
+        if t == DEAD_LETTERS {
+            driver.letters.insert(0, false);
+        }
     }
     created.map_err(|error| match error {
         BrokerError::TopicAlreadyExists(topic) => Refusal::TopicAlreadyExists(topic),

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use ex06_protocol::{Script, Semantics, Slot, Step, steps::*};
+use ex06_protocol::{DEAD_LETTERS, Script, Semantics, Slot, Step, steps::*};
 use judge::PropertyRunner;
 use proptest::{collection::vec, prelude::*, sample::select, strategy::Union};
 
@@ -83,7 +83,46 @@ pub fn histories(start: Vec<Step>, groups: Slot, moves: Moves) -> impl Strategy<
     })
 }
 
-/// Returns calls of the methods outside the core API that the submission has implemented.
+/// Generates histories of a group whose polls often exceed `max_unacked_messages`.
+pub fn histories_with_limit() -> impl Strategy<Value = Vec<Step>> {
+    histories(vec![limit_unacked(2)], 1, consuming(1)).prop_map(|mut script| {
+        // Members at their limit receive nothing, so only the last member must receive everything.
+        if let Some(first_drain) = script.iter().position(|step| matches!(step, Step::drain { .. })) {
+            script.remove(first_drain);
+        }
+        script
+    })
+}
+
+/// Generates histories in which cleanups find old and fresh messages in one partition, in any order.
+pub fn histories_with_old_messages() -> impl Strategy<Value = Vec<Step>> {
+    let mut moves = consuming(2);
+    moves.push(single(8, key().prop_map(|key| publish_old(TOPIC, key))));
+    moves.push(single(4, Just(cleanup())));
+    histories(Vec::new(), 2, moves)
+}
+
+/// Generates histories in which a group rejects messages often enough to make dead letters. Only the
+/// first topic has a dead letter topic, whose size limit is `max_size`.
+pub fn histories_with_dead_letters(max_size: Option<usize>) -> impl Strategy<Value = Vec<Step>> {
+    let rejections = (0..2_u8, 5..12_usize)
+        .prop_map(|(nth, rounds)| vec![[poll(GROUP, ALICE, 1), nack_nth(GROUP, ALICE, nth)]; rounds].concat());
+    let recreate = vec![
+        leave(GROUP, ALICE),
+        delete(TOPIC),
+        create(TOPIC, 1),
+        joining(GROUP, ALICE, &[TOPIC, TOPIC_B]),
+    ];
+
+    let mut moves = consuming(1);
+    moves.push(single(8, publishing_to(0..2_u8)));
+    moves.push((6, rejections.boxed()));
+    moves.push((1, Just(recreate).boxed()));
+    histories(vec![create_with(DEAD_LETTERS, 1, None, max_size)], 1, moves)
+}
+
+/// Returns the calls that need not return, if they do: those of methods outside the core API, and
+/// the creation of a topic that exists.
 pub fn optional_moves(property: &mut PropertyRunner<Script>) -> Moves {
     let place = || (0..3_u8, 0..2_u8, 0..2_u8);
     let batch = (0..2_u8, vec(key(), 1..5)).prop_map(|(t, keys)| publish_batch(t, keys));
@@ -96,6 +135,7 @@ pub fn optional_moves(property: &mut PropertyRunner<Script>) -> Moves {
     let back = (place(), 0..3_u8).prop_map(|((g, t, p), back)| seek_back(g, ALICE, t, p, back));
     let candidates = [
         (vec![fill(TOPIC, 1)], single(3, batch)),
+        (vec![create(TOPIC, 2)], single(1, (0..2_u8).prop_map(|t| create(t, 2)))),
         (rebalances, single(1, (0..3_u8).prop_map(rebalance))),
         (seeks(|g, c, t, p| seek_back(g, c, t, p, 0)), single(1, back)),
         (

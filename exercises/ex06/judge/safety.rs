@@ -1,22 +1,31 @@
 //! The critical checks.
 
-use ex06_protocol::{Contents, DEAD_LETTERS, Drained, Record, Response, Script, Semantics, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use ex06_protocol::{Contents, DEAD_LETTERS, Response, Script, Semantics, Step, steps::*};
+use judge::{Progress, PropertyRunner, Verdict, Violation, ensure, shrink, with_suffix};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::bursts::{check_consuming_bursts, check_publishing_bursts};
 use crate::judge::histories::{
-    SEMANTICS, caller_filter, consuming, histories, joining_group, optional_moves, published, single,
+    SEMANTICS, caller_filter, consuming, histories, histories_with_dead_letters, histories_with_limit,
+    histories_with_old_messages, joining_group, optional_moves, published, single,
 };
 use crate::judge::progress::require_delivery;
-use crate::judge::safety_model::is_safe;
+use crate::judge::safety_model::records_of;
+use crate::judge::safety_rules::{delivery_is_safe, membership_is_safe, rejections_are_safe, timeouts_are_safe};
 use crate::judge::scenarios::{unusual_contents, with};
 use crate::judge::{
-    ALICE, BOB, CASES, Case, DAY_MS, GROUP, GROUP_B, GROUP_C, PAST_A_BATCH, TOPIC, TOPIC_B, TOPIC_C, consumer, joining,
+    ALICE, BOB, CASES, Case, GROUP, GROUP_B, GROUP_C, PAST_A_BATCH, TOPIC, TOPIC_B, TOPIC_C, consumer, joining,
     publishing_to,
 };
 
-/// More messages than a bounded log or queue is likely to have room for.
-const BACKLOG: u32 = 101_000;
+/// The number of random scripts for each pair of features, such as rejections and dead letters.
+const PAIR_CASES: u32 = 48;
+
+/// A retention that becomes 1 ms in 32 bits.
+const WRAPPING_RETENTION_MS: u64 = (1 << 32) + 1;
+
+/// The number of rejections that makes a dead letter.
+const MAX_REJECTIONS: usize = 5;
 
 /// R4, R1, R2, R13: each group receives the messages of a partition once and in order, whatever
 /// happens to other topics, groups and partitions. Keys keep their partition, and offsets are not
@@ -26,7 +35,7 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     let mut moves = consuming(3);
     moves.extend(optional_moves(property));
     let recreate = (0..2_u8, 1..3_u16).prop_map(|(t, partitions)| vec![delete(t), create(t, partitions)]);
-    moves.extend([(1, recreate.boxed()), single(1, (0..2_u8).prop_map(|t| create(t, 2)))]);
+    moves.push((1, recreate.boxed()));
     let mut aging = consuming(2);
     aging.extend([single(6, publishing_to(2..3_u8)), single(3, Just(cleanup()))]);
     let short = || create_with(TOPIC_C, 1, Some(1), None);
@@ -43,6 +52,18 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
         ]
         .concat(),
         [vec![limit_unacked(2)], published(7), vec![drain(GROUP)]].concat(),
+        // A poll that would exceed the limit skips no message.
+        [
+            vec![limit_unacked(2)],
+            published(4),
+            vec![
+                poll(GROUP, ALICE, 3),
+                poll(GROUP, ALICE, 1),
+                acknowledge(GROUP, ALICE),
+                drain(GROUP),
+            ],
+        ]
+        .concat(),
         [
             vec![create(TOPIC, 5)],
             keys(),
@@ -65,7 +86,7 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
         .concat(),
         vec![
             short_retention(),
-            create_with(TOPIC, 1, Some(DAY_MS), None),
+            create_with(TOPIC, 1, Some(WRAPPING_RETENTION_MS), None),
             publish(TOPIC, None),
             cleanup(),
             joining(GROUP, ALICE, &[TOPIC]),
@@ -100,38 +121,46 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     }
     let verdict = property
         .cases(CASES)
-        .forall(histories(Vec::new(), 3, moves).prop_map(filter), is_safe)
+        .forall(histories(Vec::new(), 3, moves).prop_map(filter), delivery_is_safe)
         .and_then(|| {
             property
                 .cases(12)
-                .forall(histories(vec![short()], 2, aging).prop_map(filter), is_safe)
+                .forall(histories(vec![short()], 2, aging).prop_map(filter), delivery_is_safe)
         })
-        .and_then(|| property.every(examples.into_iter().map(filter), is_safe))
+        .and_then(|| property.every(examples.into_iter().map(filter), delivery_is_safe))
         .and_then(|| {
             property.every(
                 shrink::never([[poll_after_cleanup(4, 2)]]),
                 retained_messages_are_delivered,
             )
         })
-        .and_then(|| check_backlog(property));
+        .and_then(|| {
+            let scripts = histories_with_old_messages().prop_map(filter);
+            property.cases(PAIR_CASES).forall(scripts, delivery_is_safe)
+        })
+        .and_then(|| check_oversized_message(property))
+        .and_then(|| check_publishing_bursts(property));
     SEMANTICS.into_iter().fold(verdict, |verdict, semantics| {
         require_delivery(property, semantics, verdict)
     })
 }
 
-/// Helper: requires that a long backlog is delivered whole. Code that is too slow for it loses the
-/// points of the budgets instead.
-fn check_backlog(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.burst(&[read_backlog(BACKLOG)], |case| {
-        for (at, _, response) in case.steps() {
-            if let Response::read_backlog((accepted, delivered)) = response {
-                let expected = format!("all {accepted} accepted messages, in order");
-                let actual = format!("a message is missing after the first {delivered}");
-                ensure!(delivered == accepted, Violation::new(at, expected, actual));
-            }
-        }
-        Ok(())
-    })
+/// Helper: requires that refusing a message as too large loses none of those around it.
+fn check_oversized_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let max_size = 16;
+    let script = vec![
+        create_with(TOPIC, 1, None, Some(max_size)),
+        joining(GROUP, ALICE, &[TOPIC]),
+        publish(TOPIC, None),
+        publish_sized(TOPIC, max_size + 1),
+        publish(TOPIC, None),
+        drain(GROUP),
+        publish(TOPIC, None),
+        leave(GROUP, ALICE),
+        joining(GROUP, BOB, &[TOPIC]),
+        drain(GROUP),
+    ];
+    property.every_unless_panic([script], delivery_is_safe)
 }
 
 fn retained_messages_are_delivered(case: &Case<'_>) -> Result<(), Violation> {
@@ -207,11 +236,20 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
         ]
         .concat(),
     ];
-    let verdict = property.every(examples.into_iter().map(filter), is_safe).and_then(|| {
-        property
-            .cases(CASES)
-            .forall(histories(Vec::new(), 1, moves).prop_map(filter), is_safe)
-    });
+    let verdict = property
+        .every(examples.into_iter().map(filter), membership_is_safe)
+        .and_then(|| {
+            property
+                .cases(CASES)
+                .forall(histories(Vec::new(), 1, moves).prop_map(filter), membership_is_safe)
+        });
+    let verdict = verdict
+        .and_then(|| {
+            let scripts = histories_with_limit().prop_map(filter);
+            property.cases(PAIR_CASES).forall(scripts, membership_is_safe)
+        })
+        .and_then(|| check_consuming_bursts(property));
+
     let script = [
         published(1),
         vec![poll(GROUP, ALICE, 1), acknowledge(GROUP, ALICE), leave(GROUP, ALICE)],
@@ -285,10 +323,6 @@ fn acknowledges_all_or_nothing(case: &Case<'_>) -> Result<(), Violation> {
     }
 }
 
-fn records_of(drained: &Drained) -> impl Iterator<Item = &Record> {
-    drained.polls.iter().flat_map(|(_, records, _)| records)
-}
-
 /// R8, R7: after a timeout, `AtLeastOnce` delivers the unacknowledged messages again and no other,
 /// and `AtMostOnce` delivers none again.
 pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -305,13 +339,17 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
     ]
     .concat();
     let verdict = property
-        .every(shrink::by_steps([neglected, full]), is_safe)
+        .every(shrink::by_steps([neglected, full]), timeouts_are_safe)
         .and_then(|| {
-            property
-                .cases(24)
-                .forall(histories(vec![ack_timeout(1)], 2, moves).prop_map(filter), is_safe)
+            property.cases(24).forall(
+                histories(vec![ack_timeout(1)], 2, moves).prop_map(filter),
+                timeouts_are_safe,
+            )
         })
-        .and_then(|| property.every(shrink::never([[time_out(3, 1)]]), redelivers_only_unacknowledged));
+        .and_then(|| {
+            let scripts = [[time_out(3, 1)], [acknowledge_redelivery()]];
+            property.every(shrink::never(scripts), redelivers_only_unacknowledged)
+        });
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
@@ -323,6 +361,12 @@ fn redelivers_only_unacknowledged(case: &Case<'_>) -> Result<(), Violation> {
             let violation = Violation::new(at, "unacknowledged messages only", format!("offsets {offsets:?}"));
             return Err(violation.rule("R8: a timeout brings back the unacknowledged messages, and no other."));
         }
+        if let Response::acknowledge_redelivery(Some(offsets)) = response
+            && !offsets.is_empty()
+        {
+            let violation = Violation::new(at, "no message", format!("offsets {offsets:?}"));
+            return Err(violation.rule("R8: a redelivered message that is acknowledged in time does not come back."));
+        }
     }
     Ok(())
 }
@@ -330,40 +374,52 @@ fn redelivers_only_unacknowledged(case: &Case<'_>) -> Result<(), Violation> {
 /// R4: every delivery of a message has the key, payload and headers that were published.
 pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let large = Contents {
-        key: Some(vec![1; 300]),
-        payload: vec![2; 5000],
-        headers: (0..65).map(|number| (number.to_string(), String::new())).collect(),
+        key: Some(vec![1; PAST_A_BATCH]),
+        payload: vec![2; usize::from(u16::MAX) + 2],
+        headers: (0..PAST_A_BATCH)
+            .map(|number| (number.to_string(), String::new()))
+            .collect(),
     };
-    [unusual_contents(), large]
-        .into_iter()
-        .fold(Verdict::Passed, |verdict, contents| {
-            // Equal contents do not make the second message a duplicate.
-            let mut script = [published(0), vec![publish_contents(TOPIC, contents.clone()); 2]].concat();
-            script.extend([
-                poll_contents(GROUP, ALICE, 1),
-                leave(GROUP, ALICE),
-                joining(GROUP, BOB, &[TOPIC]),
-                poll_contents(GROUP, BOB, 1),
-            ]);
-            script.extend([
-                joining_group(GROUP_C, ALICE, &[TOPIC]),
-                poll_contents(GROUP_C, ALICE, 1),
-                poll_contents(GROUP_C, ALICE, 1),
-            ]);
-            verdict.and_then(|| {
-                property.every(shrink::never([&script]), |case| {
-                    for (at, _, response) in case.steps() {
-                        if let Response::poll_contents(actual) = response
-                            && actual.first() != Some(&contents)
-                        {
-                            return Err(Violation::new(at, "the published contents", format!("{actual:?}")));
-                        }
-                    }
-                    Ok(())
-                })
-            })
-        })
-        .and_then(|| check_equal_messages(property))
+    let plain = Contents {
+        key: Some(b"key".to_vec()),
+        payload: b"payload".to_vec(),
+        headers: [("name".to_owned(), "value".to_owned())].into(),
+    };
+    let scripts = [plain, unusual_contents(), large].map(|contents| {
+        // Equal contents do not make the second message a duplicate.
+        let mut script = [published(0), vec![publish_contents(TOPIC, contents); 2]].concat();
+        script.extend([
+            poll_contents(GROUP, ALICE, 1),
+            leave(GROUP, ALICE),
+            joining(GROUP, BOB, &[TOPIC]),
+            poll_contents(GROUP, BOB, 1),
+            joining_group(GROUP_C, ALICE, &[TOPIC]),
+            poll_contents(GROUP_C, ALICE, 1),
+            poll_contents(GROUP_C, ALICE, 1),
+        ]);
+        script
+    });
+
+    let verdict = property
+        .every(shrink::never(scripts), delivers_published_contents)
+        .and_then(|| check_equal_messages(property));
+    require_delivery(property, Semantics::AtLeastOnce, verdict)
+}
+
+fn delivers_published_contents(case: &Case<'_>) -> Result<(), Violation> {
+    let mut sent = None;
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            // Refusing a message does no harm.
+            (_, Response::publish_contents(false)) => break,
+            (Step::publish_contents { letter, .. }, _) => sent = Some(letter),
+            (_, Response::poll_contents(actual)) if actual.first() != sent => {
+                return Err(Violation::new(at, "the published contents", format!("{actual:?}")));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Helper: requires that `ExactlyOnce` delivers two messages with equal contents to one poll or to
@@ -378,6 +434,9 @@ fn check_equal_messages(property: &mut PropertyRunner<Script>) -> Verdict {
     ];
     property.every(shrink::never([&script]), |case| {
         for (at, _, response) in case.steps() {
+            if *response == Response::publish_contents(false) {
+                break;
+            }
             if let Response::drain(drained) = response {
                 let expected = "m1 and m2, which have different IDs";
                 ensure!(
@@ -391,7 +450,7 @@ fn check_equal_messages(property: &mut PropertyRunner<Script>) -> Verdict {
 }
 
 /// R11: a message that is rejected many times is still delivered or is a dead letter, with its
-/// contents. Other groups still receive it, and no earlier message is lost with it.
+/// contents. Other groups still receive it, and no other message is lost with it.
 pub fn rejected_messages_are_never_dropped(property: &mut PropertyRunner<Script>) -> Verdict {
     let rejected = [
         create_dead_letters(TOPIC),
@@ -427,13 +486,29 @@ pub fn rejected_messages_are_never_dropped(property: &mut PropertyRunner<Script>
     require_delivery(property, Semantics::AtLeastOnce, verdict)
         .and_then(|| check_earlier_message(property))
         .and_then(|| check_rejected_contents(property))
+        .and_then(|| check_dead_letter_histories(property))
+}
+
+/// Helper: requires that no message is lost among dead letters, even if their topic refuses them.
+fn check_dead_letter_histories(property: &mut PropertyRunner<Script>) -> Verdict {
+    let filter = caller_filter(property);
+    let below_any_payload = Some(1);
+    let scripts = prop_oneof![
+        2 => histories_with_dead_letters(None),
+        1 => histories_with_dead_letters(below_any_payload),
+    ];
+
+    let ending = [dead_letters(TOPIC)];
+    property
+        .cases(PAIR_CASES)
+        .forall(with_suffix(scripts.prop_map(filter), &ending), rejections_are_safe)
 }
 
 /// Helper: rejects `m2` five times while `m1` is unacknowledged. Neither may be lost.
 fn check_earlier_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut script = published(2);
     script.push(create_dead_letters(TOPIC));
-    script.extend(vec![[poll(GROUP, ALICE, 2), nack_offsets(GROUP, ALICE, vec![(TOPIC, 1)])]; 5].concat());
+    script.extend(vec![[poll(GROUP, ALICE, 2), nack_offsets(GROUP, ALICE, vec![(TOPIC, 1)])]; MAX_REJECTIONS].concat());
     script.extend([
         leave(GROUP, ALICE),
         joining(GROUP, BOB, &[TOPIC]),

@@ -6,9 +6,9 @@
 
 mod group;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ex06_protocol::{Record, Response, Semantics, Slot, Step, topic};
+use ex06_protocol::{Drained, Record, Response, Semantics, Slot, Step, topic};
 use judge::Violation;
 
 use crate::judge::consumer_model::Place;
@@ -28,8 +28,8 @@ type Judged = Result<(), Stop>;
 struct Message {
     id: String,
     offset: u64,
-    /// Whether its retention is so short that it may vanish at any time.
-    may_expire: bool,
+    /// Whether its deliveries may stop at any time, because it expires or becomes a dead letter.
+    may_vanish: bool,
 }
 
 type Logs = BTreeMap<Place, Vec<Message>>;
@@ -49,15 +49,25 @@ struct History {
     has_short_retention: bool,
     /// The number of messages that the driver has made.
     made: u32,
+    /// The IDs that the script finds in a dead letter topic, at any step.
+    dead_letters: BTreeSet<String>,
+    /// The IDs of the messages that were refused as too large.
+    oversized: BTreeSet<String>,
     topics: BTreeMap<String, Topic>,
     logs: Logs,
     groups: BTreeMap<Slot, Group>,
 }
 
 /// The property that no group loses a message, receives one out of order, or receives one again
-/// without cause.
-pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
+/// without cause. A wrong delivery is reported as a violation of `rule`.
+pub fn is_safe(case: &Case<'_>, rule: &str) -> Result<(), Violation> {
     let mut history = History::default();
+    for (_, _, response) in case.steps() {
+        if let Response::dead_letters(ids) = response {
+            history.dead_letters.extend(ids.iter().cloned());
+        }
+    }
+
     for (at, step, response) in case.steps() {
         match history.take(step, response) {
             Ok(()) => {}
@@ -65,16 +75,20 @@ pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
             Err(Stop::Unsafe(expected, actual)) => {
                 let violation = Violation::new(at, expected, actual);
                 return Err(match step {
-                    Step::publish { .. } | Step::publish_batch { .. } => {
+                    Step::publish { .. } | Step::publish_old { .. } | Step::publish_batch { .. } => {
                         violation.rule("R2: keys keep their partition, and offsets are not reused.")
                     }
-                    // A wrong delivery may come from any earlier call.
-                    _ => violation,
+                    _ => violation.rule(rule),
                 });
             }
         }
     }
     Ok(())
+}
+
+/// Returns the deliveries of all polls, in order.
+pub fn records_of(drained: &Drained) -> impl Iterator<Item = &Record> {
+    drained.polls.iter().flat_map(|(_, records, _)| records)
 }
 
 impl History {
@@ -101,11 +115,24 @@ impl History {
                 self.logs.retain(|(of, _), _| *of != name);
                 self.groups.values_mut().for_each(|group| group.forget(&name));
             }
-            (Step::publish { t, key }, Response::publish(receipt)) => {
-                return self.publish(*t, &[*key], receipt.as_ref().ok().map(std::slice::from_ref));
+            (Step::publish { t, key }, Response::publish(receipt))
+            | (Step::publish_old { t, key }, Response::publish_old(receipt)) => {
+                let is_old = matches!(step, Step::publish_old { .. });
+                return self.publish(*t, &[*key], receipt.as_ref().ok().map(std::slice::from_ref), is_old);
+            }
+            (_, Response::publish_sized(Ok(()))) => return Err(Stop::Unspecified),
+            (_, Response::publish_sized(Err(_))) => {
+                self.made += 1;
+                self.oversized.insert(format!("m{}", self.made));
+            }
+            // Delivering a message that was refused loses and repeats none.
+            (_, Response::drain(drained))
+                if records_of(drained).any(|record| self.oversized.contains(&record.message)) =>
+            {
+                return Err(Stop::Unspecified);
             }
             (Step::publish_batch { t, keys }, Response::publish_batch(receipts)) => {
-                return self.publish(*t, keys, receipts.as_deref().ok());
+                return self.publish(*t, keys, receipts.as_deref().ok(), false);
             }
             (
                 Step::join {
@@ -216,7 +243,7 @@ impl History {
         self.groups.entry(g).or_default().join(c, names, semantics);
     }
 
-    fn publish(&mut self, t: Slot, keys: &[Option<u8>], receipts: Option<&[Record]>) -> Judged {
+    fn publish(&mut self, t: Slot, keys: &[Option<u8>], receipts: Option<&[Record]>, is_old: bool) -> Judged {
         let (name, first) = (topic(t), self.made + 1);
         self.made += keys.len() as u32;
         let (topic, receipts) = match (self.topics.get_mut(&name), receipts) {
@@ -235,10 +262,13 @@ impl History {
                 let expected = format!("an offset after {}, which {} has", last.offset, last.id);
                 return Err(Stop::Unsafe(expected, format!("{receipt:?}")));
             }
+
+            let id = format!("m{number}");
+            let may_vanish = is_old || topic.has_short_retention || self.dead_letters.contains(&id);
             log.push(Message {
-                id: format!("m{number}"),
+                id,
                 offset: receipt.offset,
-                may_expire: topic.has_short_retention,
+                may_vanish,
             });
         }
         Ok(())

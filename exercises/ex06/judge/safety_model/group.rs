@@ -143,7 +143,7 @@ impl Group {
             let overtaken = states[..index]
                 .iter()
                 .zip(log)
-                .find(|(state, message)| is_due(state) && !message.may_expire);
+                .find(|(state, message)| is_due(state) && !message.may_vanish);
             if let Some((_, message)) = overtaken.filter(|_| !state.was_delivered) {
                 return unsafe_delivery(
                     format!("{} first, which precedes it in the partition", message.id),
@@ -153,7 +153,7 @@ impl Group {
             states[index] = State {
                 was_delivered: true,
                 holder: Some(c),
-                is_certain,
+                is_certain: is_certain && !log[index].may_vanish,
                 is_owed: false,
                 // The statement leaves `ExactlyOnce` after a failure open.
                 is_excused: state.is_excused || semantics != Some(Semantics::AtLeastOnce),
@@ -276,7 +276,7 @@ impl Group {
             }
             let mut all = self.states(place, log.len()).iter().zip(log);
             if let Some((_, message)) =
-                all.find(|(state, message)| !state.is_excused && state.holder.is_none() && !message.may_expire)
+                all.find(|(state, message)| !state.is_excused && state.holder.is_none() && !message.may_vanish)
             {
                 let expected = format!("a delivery of {}, which the group has not acknowledged", message.id);
                 return Err(Stop::Unsafe(expected, "no member receives it".to_owned()));

@@ -136,11 +136,11 @@ impl MessageBroker {
             if queue.refuse(offset) < MAX_REFUSALS || !can_bury {
                 continue;
             }
-            queue.remove(offset);
             let message = self.partition(&place.0, place.1)?.message(offset).cloned();
             if let Some(message) = message {
                 self.publish(&letters, message)?;
             }
+            self.queue(group_id, &place).remove(offset);
         }
         Ok(())
     }
