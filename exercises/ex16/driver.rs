@@ -141,6 +141,9 @@ impl Grpc for Driver {
     fn serve_others(&mut self, a: Port) -> bool {
         clients::serve_others(self, a)
     }
+    fn serve_twice(&mut self, ports: Port) -> usize {
+        clients::serve_twice(self, ports)
+    }
     fn serve_at(&mut self, address: String) -> Option<ErrorCode> {
         clients::serve_at(self, &address)
     }

@@ -302,6 +302,9 @@ runner::protocol! {
         fn serve_nothing(a: Port) -> bool => "Server::builder().serve(\"127.0.0.1:{a}\").await.is_ok()";
         /// Serves a value that is not a user service.
         fn serve_others(a: Port) -> bool => "Server::builder().add_service(1_u8).serve(\"127.0.0.1:{a}\").await.is_ok()";
+        /// Starts a server at each port from 1 to `ports`, and then again. Returns how many ports
+        /// accepted both.
+        fn serve_twice(ports: Port) -> usize => "/* twice */ for port in 1..={ports} {{ Server::builder().serve(&format!(\"127.0.0.1:{{port}}\")).await; }} // how many ports accept both";
         /// Returns the error of `serve`.
         fn serve_at(address: String) -> Option<ErrorCode> => "Server::builder().serve({address:?}).await.err()";
         /// Lets an hour pass on tokio's paused clock.

@@ -94,6 +94,13 @@ pub(super) fn serve_at(driver: &Driver, address: &str) -> Option<ErrorCode> {
     wait(driver, Server::builder().serve(address)).err()
 }
 
+pub(super) fn serve_twice(driver: &Driver, ports: Port) -> usize {
+    let is_accepted = |port: &Port| serve_at(driver, &address(driver, *port)).is_none();
+    let mut accepted: Vec<Port> = (1..=ports).filter(is_accepted).collect();
+    accepted.retain(is_accepted);
+    accepted.len()
+}
+
 pub(super) fn connect(driver: &mut Driver, a: Port) -> bool {
     let endpoint = format!("http://{}", address(driver, a));
     let Ok(client) = wait(driver, UserServiceClient::connect(&endpoint)) else {

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ex16_protocol::{Answer, Call, ErrorCode, Port, Response, Script, Slot, Step, email, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
+use ex16_protocol::{Answer, Call, ErrorCode, Port, Response, Script, Slot, Step, Typo, email, name, steps::*};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 use runner::schedule::Schedule;
 
@@ -58,6 +58,26 @@ impl Users {
 struct Services(BTreeMap<Option<Port>, Users>);
 
 impl Services {
+    /// Returns the rule that a wrong answer to `step` breaks.
+    fn rule(&self, step: &Step, has_raced: bool) -> &'static str {
+        let is_taken = |e: &Slot| self.0.get(&None).is_some_and(|users| users.names.contains_key(e));
+        match step {
+            Step::serve { .. } | Step::serve_others { .. } | Step::serve_twice { .. } | Step::race_servers { .. } => {
+                "R9: the first server at an address starts, and any later one is refused."
+            }
+            Step::client_create { .. }
+            | Step::client_get { .. }
+            | Step::race_clients { .. }
+            | Step::found_at_another_host { .. } => {
+                "R11: a client call returns what the service at its address returns."
+            }
+            Step::race { .. } => "R6: of two creations with one e-mail only one succeeds, and no user is changed.",
+            Step::create { e, .. } if is_taken(e) => "R6: an e-mail that a user has is refused.",
+            _ if has_raced => "R7: users that are created at the same time get different IDs.",
+            _ => "R5: a new user is created, and `get_user` returns it under its ID only.",
+        }
+    }
+
     fn apply(&mut self, step: &Step, response: &Response) -> Result<(), Mismatch> {
         match (step, response) {
             (Step::create { n, e }, Response::create(answer)) => self.call(None, Call::Create(*n, *e), answer, false),
@@ -77,7 +97,19 @@ impl Services {
                 "an error".to_owned(),
             )),
             (Step::serve { a, users }, Response::serve(true)) => self.serve(*a, users),
-            (Step::serve_others { a }, Response::serve_others(true)) => self.serve(*a, &[]),
+            (Step::serve_others { a }, Response::serve_others(true)) => {
+                self.serve(*a, &[])?;
+                // Without a `UserServiceServer`, no creation has to succeed.
+                self.0.entry(Some(*a)).or_default().tried.extend(0..=Slot::MAX);
+                Ok(())
+            }
+            (_, Response::serve_twice(ports @ 1..)) => Err((
+                "only one server at each port".to_owned(),
+                format!("{ports} ports accept a second one"),
+            )),
+            (_, Response::get_misspelt(Ok(user)) | Response::get_id(Ok(user))) => {
+                Err(("an error, because no user has this ID".to_owned(), format!("{user:?}")))
+            }
             (_, Response::found_at_another_host(true)) => Err((
                 "an error, because no server has this address".to_owned(),
                 "the user of another host's server".to_owned(),
@@ -142,10 +174,15 @@ impl Services {
 
 fn keeps_users(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut services = Services(BTreeMap::from([(None, Users::default())]));
-    case.steps().try_for_each(|(at, step, response)| {
-        let result = services.apply(step, response);
-        result.map_err(|(expected, actual)| Violation::new(at, expected, actual))
-    })
+    let mut has_raced = false;
+    for (at, step, response) in case.steps() {
+        has_raced |= matches!(step, Step::race { .. });
+        let rule = services.rule(step, has_raced);
+        if let Err((expected, actual)) = services.apply(step, response) {
+            return Err(Violation::new(at, expected, actual).rule(rule));
+        }
+    }
+    Ok(())
 }
 
 /// R5, R7: `get_user` returns each created user under its ID, and no other user.
@@ -161,29 +198,37 @@ pub fn created_users_are_found(property: &mut PropertyRunner<Script>) -> Verdict
         steps.retain(|step| !matches!(step, Step::create { e, .. } if !emails.insert(*e)));
         steps
     });
-    let names = ["Zoé O'Neil".to_owned(), "a".repeat(LONG)];
-    let unusual = names
-        .into_iter()
-        .zip(1..)
-        .map(|(name, e)| create_and_get(name, email(e)));
-    let examples = [vec![create(1, 1), count_found(MANY), get(1)], unusual.collect()];
+    let unusual = vec![
+        create_and_get("Zoé O'Neil".into(), "a.b+c@x.com".into()),
+        create_and_get("a".repeat(LONG), "a".repeat(LONG) + "@x.com"),
+    ];
+    let many_users = |count| vec![create(1, 1), count_found(count), get(1)];
+
+    // Another spelling of a user's ID, such as one with a leading zero, gives no wrong user.
+    let partial_ids = [get_misspelt(1, Typo::LastCharRemoved), get_id(String::new())];
+    let partial_ids = partial_ids.map(|lookup| vec![create(1, 1), lookup]);
+
     property
         .cases(32)
         .forall(scripts, keeps_users)
-        .and_then(|| property.every(shrink::if_short(examples), keeps_users))
+        .and_then(|| property.every(shrink::if_short([many_users(MANY), unusual]), keeps_users))
+        .and_then(|| property.every_unless_panic(partial_ids, keeps_users))
+        .and_then(|| property.burst(&many_users(BURST), keeps_users))
 }
 
 /// R6: no two users have the same e-mail, and a refused creation changes no user.
 pub fn create_user_rejects_a_duplicate_email(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => (0..4_u8, 1..4_u8).prop_map(|(n, e)| create(n, e)), 1 => (1..4_u8).prop_map(get)];
-    let examples = [vec![
-        create(1, 1),
-        ids(MANY),
-        create(2, 1),
-        create(2, 2),
-        create(3, 2),
-        get(1),
-    ]];
+    let many_users = |count| {
+        vec![
+            create(1, 1),
+            ids(count),
+            create(2, 1),
+            create(2, 2),
+            create(3, 2),
+            get(1),
+        ]
+    };
     // An index of normalised e-mails must be searched in the same form.
     let emails = [
         "Zoé@X.com".to_owned(),
@@ -192,11 +237,17 @@ pub fn create_user_rejects_a_duplicate_email(property: &mut PropertyRunner<Scrip
     ];
     let unusual = emails.map(|email| [1, 2].map(|n| create_and_get(name(n), email.clone())));
 
+    let ending = [get(1), get(2), get(3)];
+    let empty_name = [create(0, 1)];
     property
-        .cases(48)
-        .forall(with_suffix(vec(step, 2..14), &[get(1), get(2), get(3)]), keeps_users)
-        .and_then(|| property.every(shrink::if_short(examples), keeps_users))
+        .tolerating_panics(&[empty_name], |property| {
+            property
+                .cases(48)
+                .forall(with_suffix(vec(step, 2..14), &ending), keeps_users)
+        })
+        .and_then(|| property.every(shrink::if_short([many_users(MANY)]), keeps_users))
         .and_then(|| property.every(shrink::never(unusual), creates_one_user))
+        .and_then(|| property.burst(&many_users(BURST), keeps_users))
 }
 
 /// Checks that at most one of the creations succeeds, which have one e-mail and different names.
@@ -256,8 +307,16 @@ pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdi
     ];
     let script = (server(Just(PORT)), server(Just(OTHER_PORT)), vec(step, 1..10))
         .prop_map(|(first, second, steps)| [vec![first, second], steps].concat());
-    let examples = [
-        vec![serve(PORT, vec![1]), found_at_another_host(PORT, 1)],
+    let free_addresses = [
+        vec![
+            serve(PORT, vec![1]),
+            client_get(PORT, 1),
+            found_at_another_host(PORT, 1),
+        ],
+        // A client that was made before its server reaches it, even after a failed call.
+        vec![client_get(PORT, 1), serve(PORT, vec![1]), client_get(PORT, 1)],
+    ];
+    let taken_addresses = [
         vec![serve(PORT, vec![1]), serve_others(PORT), client_get(PORT, 1)],
         vec![serve_others(PORT), serve(PORT, vec![1])],
     ];
@@ -265,11 +324,28 @@ pub fn clients_reach_the_service(property: &mut PropertyRunner<Script>) -> Verdi
         let start = race_servers(PORT, other, Schedule::default());
         vec![start, client_get(PORT, 1), client_get(other, 2)]
     };
-    property
-        .cases(32)
-        .forall(script, keeps_users)
-        .and_then(|| property.every(shrink::by_steps(examples), keeps_users))
-        .and_then(|| property.races(vec![race(PORT), race(OTHER_PORT)], keeps_users))
+
+    let verdict = property
+        .every(shrink::by_steps(free_addresses), keeps_users)
+        .and_then(|| property.races(vec![race(OTHER_PORT)], keeps_users));
+
+    // A panic at a taken address replaces no server.
+    let second_server = [serve(PORT, Vec::new()), serve(PORT, Vec::new())];
+    let verdict = verdict.and_then(|| {
+        property.tolerating_panics(&[&second_server], |property| {
+            property
+                .cases(32)
+                .forall(script, keeps_users)
+                .and_then(|| property.every(shrink::by_steps(taken_addresses), keeps_users))
+        })
+    });
+    if !property.returns(&second_server) {
+        return verdict;
+    }
+
+    verdict
+        .and_then(|| property.races(vec![race(PORT)], keeps_users))
+        .and_then(|| property.burst(&[serve_twice(BURST)], keeps_users))
 }
 
 /// R11, R16: a user created through a client is stored once, at the client's address only.
@@ -292,6 +368,13 @@ pub fn clients_create_users(property: &mut PropertyRunner<Script>) -> Verdict {
         &[client_create(served + 256, 2, 2)],
     ]
     .concat();
+    // A server without the service must not pass the creation to another one.
+    let without_service = vec![
+        serve(OTHER_PORT, Vec::new()),
+        serve_others(PORT),
+        client_create(PORT, 1, 1),
+        client_create(OTHER_PORT, 2, 1),
+    ];
     let race = |(a, b)| {
         let calls = race_clients(PORT, a, b, Schedule::default());
         vec![serve(PORT, vec![3]), calls, client_get(PORT, 1), client_get(PORT, 2)]
@@ -300,5 +383,6 @@ pub fn clients_create_users(property: &mut PropertyRunner<Script>) -> Verdict {
         .cases(32)
         .forall(script, keeps_users)
         .and_then(|| property.every(shrink::by_steps([example]), keeps_users))
+        .and_then(|| property.every_unless_panic([without_service], keeps_users))
         .and_then(|| property.races([CONFLICTS[0], CONFLICTS[3]].map(race).into(), keeps_users))
 }
