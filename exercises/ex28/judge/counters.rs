@@ -12,6 +12,9 @@ const PAST_16_BITS: u32 = 65_537;
 /// A number of nodes that exceeds common batch sizes.
 const MANY_NODES: u64 = 1025;
 
+/// How many of the first [`fixed_merges`] have only a few nodes and increments.
+const SMALL_MERGES: usize = 4;
+
 /// Checks random increments, merges and clones of three counters, observed with `query`.
 fn check_random(property: &mut PropertyRunner<Script>, query: fn(Slot) -> Vec<Step>) -> Verdict {
     let slot = || 0..3_u8;
@@ -116,12 +119,14 @@ pub fn merging_keeps_the_larger_counts(property: &mut PropertyRunner<Script>) ->
 /// R3: after a merge, `count` returns the larger count of each node.
 pub fn count_reflects_merges(property: &mut PropertyRunner<Script>) -> Verdict {
     check_random(property, |c| vec![counts(c)])
-        .and_then(|| property.every(fixed_merges(merge, counts)[..4].to_vec(), matches_reference))
+        .and_then(|| property.every(fixed_merges(merge, counts)[..SMALL_MERGES].to_vec(), matches_reference))
 }
 
 /// R3, R4: `Mergeable::merge` on counters keeps the larger count of each node.
 pub fn mergeable_trait_merges_counters(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every(fixed_merges(merge_by_trait, value)[..4].to_vec(), matches_reference)
+    property.every(fixed_merges(merge_by_trait, value), |case| {
+        matches_reference(case).map_err(|violation| violation.rule("R3: a merge keeps the greater count of each node."))
+    })
 }
 
 /// R3: merging is commutative, associative and idempotent, and an old state changes nothing.

@@ -9,7 +9,7 @@ use runner::schedule::Schedule;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub const WRITE: &str = "db_write_fail";
-const READ: &str = "db_read_timeout";
+pub const READ: &str = "db_read_timeout";
 
 fn key() -> impl Strategy<Value = String> {
     select(vec!["a", "b"]).prop_map(str::to_owned)
@@ -73,12 +73,19 @@ pub fn failed_writes_never_change_what_reads_return(property: &mut PropertyRunne
         .step_by(100)
         .chain([BURST - 1])
         .map(|key| get(&key.to_string()));
-    let burst: Vec<Step> = writes.chain(reads).collect();
+    let overwrite = [put("0", "changed"), get("0")];
+    let burst: Vec<Step> = writes.chain(reads).chain(overwrite).collect();
 
-    let verdict = property.tolerating_panics(&[[get("missing")]], |property| {
+    // Switching one point must not switch the other.
+    let switches = [WRITE, READ].map(|point| [enable(point.to_owned()), disable(point.to_owned())]);
+    let step = prop_oneof![written(), key().prop_map(read), select(switches.concat())];
+
+    let probes = [[get("missing")], [put("", "")]];
+    let verdict = property.tolerating_panics(&probes, |property| {
         check_values(property, follows_successful_writes)
             .and_then(|| check_point(property, WRITE, follows_successful_writes))
             .and_then(|| check_point(property, READ, follows_successful_writes))
+            .and_then(|| property.cases(48).forall(vec(step, 6..20), follows_successful_writes))
     });
     require_storage(property, verdict).and_then(|| property.burst(&burst, follows_successful_writes))
 }
@@ -91,6 +98,7 @@ fn follows_successful_writes(case: &Case<'_, Script>) -> Result<(), Violation> {
             (Step::enable { name }, _) if name == WRITE => must_fail = true,
             (Step::enable { .. }, _) => reads_may_fail = true,
             (Step::disable { name }, _) if name == WRITE => must_fail = false,
+            (Step::disable { .. }, _) => reads_may_fail = false,
             (Step::write { key, value }, Response::write(Ok(()))) => {
                 ensure!(
                     !must_fail,

@@ -1,9 +1,9 @@
 //! Fail points.
 
-use crate::judge::databases::WRITE;
+use crate::judge::databases::{READ, WRITE};
 use crate::judge::similar_names;
 use ex28_protocol::{PointOp, Response, Script, Slot, Step, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
@@ -175,21 +175,35 @@ pub fn fail_points_never_fire_more_than_configured(property: &mut PropertyRunner
     });
     // The macro and the database must use up a count too.
     let counted = |name: &str, calls: &[Step]| [&[times(name.to_owned(), 2)], calls].concat();
-    let writes = [vec![database()], vec![write(a(), a()); 4]].concat();
-    let extremes = [
+    let mut extremes = vec![
         vec![chance(a(), -0.5), hold(a(), 0), firings(0, 200)],
         counted("a", &vec![guarded(a()); 4]),
         counted("a", &vec![with_action(a()); 4]),
-        counted(WRITE, &writes),
     ];
+    extremes.extend(database_scripts());
+
+    // A registry that evicts points would no longer reach their handles.
+    let mut many_points = vec![cfg(a(), true), hold(a(), 0)];
+    many_points.extend((0..BURST).map(|point| cfg(point.to_string(), false)));
+    many_points.extend([cfg(a(), false), firings(0, 3)]);
+
+    // A panic on a count of 0 or an empty name fires nothing.
+    let probes = [[times(a(), 0)], [cfg(String::new(), true)]];
+    let mut races = vec![racing(1), racing(2)];
+    races.extend(property.returns(&probes[0]).then(|| racing(0)));
 
     let verdict = property
-        .cases(96)
-        .forall(vec(step, 6..24), respects_settings)
+        .tolerating_panics(&probes, |property| {
+            property
+                .cases(96)
+                .forall(vec(step, 6..24), respects_settings)
+                .and_then(|| property.every(shrink::by_steps([similar_name_script(fires)]), respects_settings))
+        })
         .and_then(|| property.every(changed.concat(), respects_settings))
-        .and_then(|| property.every(shrink::by_steps([similar_name_script(fires)]), respects_settings))
         .and_then(|| property.every_unless_panic(extremes, respects_settings))
-        .and_then(|| property.races([1, 2, 0].map(racing).into(), respects_settings));
+        .and_then(|| property.races(races, respects_settings))
+        .and_then(|| check_small_probability(property))
+        .and_then(|| property.burst(&many_points, respects_settings));
     let script = [times("a".to_owned(), 2), fires("a".to_owned())];
     let progress = Progress::new(&script, "the point does not fire", |response| {
         *response == Response::fires(Some(true))
@@ -197,9 +211,57 @@ pub fn fail_points_never_fire_more_than_configured(property: &mut PropertyRunner
     property.require_progress(verdict, progress)
 }
 
+/// Returns scripts in which a database uses up the count of one of its points, or disables it.
+fn database_scripts() -> Vec<Vec<Step>> {
+    let store = || write("key".to_owned(), "value".to_owned());
+    let mut scripts = Vec::new();
+    for (point, call) in [(WRITE, store()), (READ, read("key".to_owned()))] {
+        let name = || point.to_owned();
+        let calls = vec![call; 4];
+        scripts.push([&[times(name(), 2), database(), store()], &calls[..]].concat());
+
+        for setting in [cfg(name(), true), times(name(), 9), chance(name(), 1.0)] {
+            for switches in [
+                vec![disable(name())],
+                vec![enable(name()), enable(name()), disable(name())],
+            ] {
+                let start = [setting.clone(), hold(name(), 0), database(), store()];
+                scripts.push([&start[..], &switches, &calls, &[firings(0, 3)]].concat());
+            }
+        }
+    }
+    scripts
+}
+
+/// Helper: requires that a point fires at most about twice as often as its probability says. That is
+/// 15 standard deviations above the mean.
+fn check_small_probability(property: &mut PropertyRunner<Script>) -> Verdict {
+    let (probability, calls, most) = (0.1, 2000, 400);
+    let script = [
+        chance("a".to_owned(), probability),
+        hold("a".to_owned(), 0),
+        firings(0, calls),
+    ];
+
+    property.every(shrink::never([&script]), |case| {
+        for (at, _, response) in case.steps() {
+            if let Response::firings(count) = response {
+                let expected = format!("about {:.0} firings", f64::from(calls) * probability);
+                ensure!(
+                    *count <= most,
+                    Violation::new(at, expected, format!("more than {most}"))
+                );
+            }
+        }
+        Ok(())
+    })
+}
+
 /// Checks that no point fires more often than it may. Firing less often passes.
 fn respects_settings(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let write_point = WRITE.to_owned();
+    let (write_point, read_point) = (WRITE.to_owned(), READ.to_owned());
+    // Until then, the error of a `read` may only mean that the key is missing.
+    let mut has_stored = false;
     let mut remaining = BTreeMap::<&String, u32>::new();
     let mut handles = BTreeMap::<Slot, &String>::new();
     let unlimited_if = |is_on: bool| if is_on { u32::MAX } else { 0 };
@@ -208,6 +270,9 @@ fn respects_settings(case: &Case<'_, Script>) -> Result<(), Violation> {
             Step::cfg { name, enabled } => remaining.extend([(name, unlimited_if(*enabled))]),
             Step::times { name, times } => remaining.extend([(name, *times)]),
             Step::chance { name, probability } => remaining.extend([(name, unlimited_if(*probability > 0.0))]),
+            Step::enable { name } => remaining.extend([(name, unlimited_if(true))]),
+            Step::disable { name } => remaining.extend([(name, unlimited_if(false))]),
+            Step::write { .. } => has_stored |= *response == Response::write(Ok(())),
             Step::hold { name, handle } => handles.extend([(*handle, name)]),
             _ => {}
         }
@@ -216,6 +281,7 @@ fn respects_settings(case: &Case<'_, Script>) -> Result<(), Violation> {
             | (Step::guarded { name }, Response::guarded(Err(_)))
             | (Step::with_action { name }, Response::with_action((1.., _))) => (Some(name), 1),
             (_, Response::write(Err(_))) => (Some(&write_point), 1),
+            (_, Response::read(Err(_))) if has_stored => (Some(&read_point), 1),
             (Step::firings { handle, .. }, Response::firings(count)) => (handles.get(handle).copied(), *count),
             (_, Response::race_point(raced)) => {
                 let fired = raced.results.iter().map(|result| u32::from(*result == Some(true)));
