@@ -3,6 +3,7 @@
 mod backlog;
 mod contexts;
 mod exporting;
+mod failures;
 mod overlap;
 mod propagation;
 mod recorder;
@@ -70,6 +71,10 @@ impl Tracing for Driver {
 
     fn generate_spans(&mut self, threads: u8, count: u16) -> Vec<u64> {
         contexts::generate_spans(threads, count)
+    }
+
+    fn count_repeated_ids(&mut self, count: u32) -> usize {
+        contexts::count_repeated_ids(count)
     }
 
     fn new_root(&mut self, c: Slot) {
@@ -364,6 +369,18 @@ impl Tracing for Driver {
 
     fn export_after_outage(&mut self, spans: u16, flushes: u8) -> usize {
         exporting::export_after_outage(spans, flushes)
+    }
+
+    fn export_with_failures(&mut self, spans: u16, failures: Vec<u32>) -> (usize, usize) {
+        failures::run(spans, failures)
+    }
+
+    fn export_active_spans(&mut self, traces: u16, depth: u16) -> usize {
+        exporting::export_active_spans(traces, depth)
+    }
+
+    fn export_attributes(&mut self, count: u16) -> usize {
+        exporting::export_attributes(count)
     }
 
     fn two_tracers(&mut self) -> [Vec<String>; 2] {

@@ -59,6 +59,11 @@ fn matches_if_specified(case: &Case<'_, Script>) -> Result<(), Violation> {
     matches_reference(case)
 }
 
+/// Like `matches_reference`, and reports a difference as a violation of `rule`.
+fn matches_reference_under(rule: &'static str) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+    move |case| matches_reference(case).map_err(|violation| violation.rule(rule))
+}
+
 /// Returns whether the statement leaves the result of a step unspecified.
 fn is_unspecified(step: &Step) -> bool {
     // A trailing dash in a later version.

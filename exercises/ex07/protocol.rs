@@ -285,6 +285,9 @@ runner::protocol! {
         /// So many new span identifiers from each of some threads.
         fn generate_spans(threads: u8, count: u16) -> Vec<u64> =>
             "SpanId::generate() // {count} times on each of {threads} threads";
+        /// Generates `count` IDs of each kind, and counts those that are equal to an earlier one.
+        fn count_repeated_ids(count: u32) -> usize =>
+            "(TraceId::generate(), SpanId::generate()) // {count} times; how many IDs are repeats";
         /// Generates a trace ID and a span ID on each of two threads.
         fn race_ids(schedule: Schedule) -> Raced<(String, u64)> => "race(|| (TraceId::generate(), SpanId::generate()), || /* the same */)";
 
@@ -464,6 +467,17 @@ runner::protocol! {
         fn export_burst(spans: u16) -> (usize, usize) => "for n in 0..{spans} {{ tracer.span(n.to_string()).start(); }} tracer.flush(); // (exported, distinct)";
         /// Counts the exports of a span that ends after an outage of the exporter.
         fn export_after_outage(spans: u16, flushes: u8) -> usize => "/* export fails for {flushes} flushes of {spans} spans, then works */ tracer.span(\"later\").start(); tracer.flush(); exported.count(\"later\")";
+        /// Drops `spans` spans while the calls of `export` with these numbers fail, counting from 1.
+        /// Returns how many spans were never passed to it, and how many it accepted more than once.
+        fn export_with_failures(spans: u16, failures: Vec<u32>) -> (usize, usize) =>
+            "/* only the calls {failures:?} of `export` fail; {spans} spans end */ tracer.flush(); /* again after each failure */ // (never passed to `export`, accepted twice)";
+        /// Starts `traces` chains of `depth` spans, and only then drops them. Returns the number of
+        /// exported spans.
+        fn export_active_spans(traces: u16, depth: u16) -> usize =>
+            "/* start {traces} traces of {depth} nested spans, then drop them all */ tracer.flush(); // how many were exported";
+        /// Returns how many of `count` attributes of a dropped span reach the exporter.
+        fn export_attributes(count: u16) -> usize =>
+            "for n in 0..{count} {{ span.set_attribute(format!(\"key-{{n}}\"), AttributeValue::Int(n)); }} drop(span); tracer.flush(); // how many attributes were exported";
         /// Returns the names that each of two tracers exports.
         fn two_tracers() -> [Vec<String>; 2] => "tracer_a.span(\"a\").start(); tracer_b.span(\"b\").start(); /* flush both */ [exported_a.names(), exported_b.names()]";
         /// Gives a context a parent.

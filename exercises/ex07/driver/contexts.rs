@@ -4,6 +4,7 @@ use super::Driver;
 use ex07::{SpanId, TraceContext, TraceFlags, TraceId};
 use ex07_protocol::{Ids, Remote, Slot, external, trace_id};
 use runner::schedule::{self, Raced, Schedule};
+use std::collections::HashSet;
 use std::thread;
 
 fn trace_text(id: &TraceId) -> String {
@@ -50,6 +51,12 @@ pub(super) fn generate_traces(threads: u8, count: u16) -> Vec<(u64, u64)> {
 
 pub(super) fn generate_spans(threads: u8, count: u16) -> Vec<u64> {
     on_threads(threads, count, || SpanId::generate().0)
+}
+
+pub(super) fn count_repeated_ids(count: u32) -> usize {
+    let traces: HashSet<u128> = (0..count).map(|_| TraceId::generate().0).collect();
+    let spans: HashSet<u64> = (0..count).map(|_| SpanId::generate().0).collect();
+    2 * count as usize - traces.len() - spans.len()
 }
 
 pub(super) fn race_ids(schedule: Schedule) -> Raced<(String, u64)> {

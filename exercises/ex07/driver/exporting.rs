@@ -2,10 +2,17 @@
 
 use super::recorder::Recorder;
 use super::{Driver, sampling};
-use ex07::{AlwaysOnSampler, JaegerExporter, Span, SpanBuilder, SpanExporter, StdoutExporter, Tracer};
+use ex07::{
+    ActiveSpan, AlwaysOnSampler, AttributeValue, JaegerExporter, Span, SpanBuilder, SpanExporter, StdoutExporter,
+    Tracer,
+};
 use ex07_protocol::{ExportCall, name};
 use runner::schedule::{self, Raced, Schedule};
 use std::sync::Arc;
+
+/// An outage ends early when its failed batches add up to this many spans. Retrying the whole queue
+/// whenever a span ends is correct, but takes quadratic time.
+const MAX_REFUSED: usize = 1_000_000;
 
 pub(super) fn flush(driver: &mut Driver) {
     sampling::tracer(driver).flush();
@@ -48,12 +55,44 @@ pub(super) fn export_after_outage(spans: u16, flushes: u8) -> usize {
     let (tracer, recorder) = recording();
     recorder.set_working(false);
     for _ in 0..flushes {
-        drop_and_flush(&tracer, spans);
+        for n in (0..spans).take_while(|_| recorder.refused() < MAX_REFUSED) {
+            drop(tracer.span(n.to_string()).start());
+        }
+        tracer.flush();
     }
     recorder.set_working(true);
     drop(tracer.span("later").start());
     tracer.flush();
     recorder.names().iter().filter(|name| *name == "later").count()
+}
+
+pub(super) fn export_active_spans(traces: u16, depth: u16) -> usize {
+    let (tracer, recorder) = recording();
+    let mut active: Vec<ActiveSpan> = (0..traces).map(|_| tracer.span("root").start()).collect();
+    for parent in 0..usize::from(traces) * usize::from(depth.saturating_sub(1)) {
+        let context = active[parent].context().clone();
+        active.push(tracer.span_with_parent("child", &context).start());
+    }
+
+    // Children end before their parents.
+    active.into_iter().rev().for_each(drop);
+    tracer.flush();
+    recorder.spans().len()
+}
+
+pub(super) fn export_attributes(count: u16) -> usize {
+    let (tracer, recorder) = recording();
+    let mut span = tracer.span("any").start();
+    for n in 0..count {
+        span.set_attribute(format!("key-{n}"), AttributeValue::Int(n.into()));
+    }
+    drop(span);
+    tracer.flush();
+
+    let exported = recorder.spans().pop();
+    exported.map_or(0, |span| {
+        span.attributes.keys().filter(|key| key.starts_with("key-")).count()
+    })
 }
 
 pub(super) fn two_tracers() -> [Vec<String>; 2] {

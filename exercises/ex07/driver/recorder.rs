@@ -2,7 +2,7 @@
 
 use ex07::{ExportError, Span, SpanExporter};
 use runner::sorting::sort;
-use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::SeqCst};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering::SeqCst};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Spans that were exported.
@@ -12,6 +12,8 @@ pub(super) struct Recorder {
     /// Calls with at least one span.
     calls: AtomicU32,
     broken: AtomicBool,
+    /// The total size of the batches that failed.
+    refused: AtomicUsize,
 }
 
 impl Recorder {
@@ -30,6 +32,10 @@ impl Recorder {
         self.calls.load(SeqCst)
     }
 
+    pub(super) fn refused(&self) -> usize {
+        self.refused.load(SeqCst)
+    }
+
     pub(super) fn set_working(&self, works: bool) {
         self.broken.store(!works, SeqCst);
     }
@@ -38,6 +44,7 @@ impl Recorder {
 impl SpanExporter for Recorder {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         if self.broken.load(SeqCst) {
+            self.refused.fetch_add(spans.len(), SeqCst);
             return Err(ExportError::Failed("told not to work".to_owned()));
         }
         if !spans.is_empty() {

@@ -32,7 +32,7 @@ fn ids_match_lineage(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// Generates a forest of contexts or spans. Entry `i` is the parent of slot `i`: an earlier slot,
 /// or `None` for a root.
-fn tree() -> impl Strategy<Value = Vec<Option<Slot>>> {
+pub fn tree() -> impl Strategy<Value = Vec<Option<Slot>>> {
     vec(any::<(bool, Index)>(), 1..8).prop_map(|draws| {
         let parent = |(number, (is_root, index)): (usize, &(bool, Index))| {
             (number > 0 && !(*is_root && number % 3 == 0)).then(|| index.index(number) as Slot)
@@ -96,16 +96,20 @@ pub fn traceparent_round_trip_preserves_the_context(property: &mut PropertyRunne
     })
 }
 
+/// Builds a span, alternating between the two ways to set a parent.
+pub fn building(s: Slot, parent: Option<Slot>) -> Vec<Step> {
+    match parent {
+        None => vec![build(s)],
+        Some(c) if s.is_multiple_of(2) => vec![build(s), with_parent(s, c)],
+        Some(c) => vec![build_under(s, c)],
+    }
+}
+
 /// Starts spans as a tree, each under the context of its parent.
 fn start_tree(parents: &[Option<Slot>]) -> Vec<Step> {
     let mut script = Vec::new();
     for (s, parent) in (0..).zip(parents) {
-        match parent {
-            None => script.push(build(s)),
-            // Alternate between the two ways to set a parent.
-            Some(of) if s % 2 == 0 => script.extend([build(s), with_parent(s, *of)]),
-            Some(of) => script.push(build_under(s, *of)),
-        }
+        script.extend(building(s, *parent));
         script.extend([start(s), note(s, s)]);
     }
     script
@@ -196,12 +200,21 @@ pub fn span_under_an_extracted_context_continues_the_trace(property: &mut Proper
         let mut script = vec![build(SPAN_A), start(SPAN_A), note(CTX_A, SPAN_A), ids(CTX_A)];
         for s in 1..services {
             // Each received context gets its own slot.
-            script.extend([inject(s, s - 1), receive(100 + s, s), build_under(s, 100 + s), start(s)]);
+            let received = services + s;
+            script.extend([
+                inject(s, s - 1),
+                receive(received, s),
+                build_under(s, received),
+                start(s),
+            ]);
             script.extend([note(s, s), ids(s)]);
         }
         script
     });
-    property.cases(24).forall(script, ids_match_lineage)
+    let rule = "R7: a span whose parent is in another service is in that parent's trace, and names it.";
+    property.cases(24).forall(script, |case: &Case<'_, Script>| {
+        ids_match_lineage(case).map_err(|violation| violation.rule(rule))
+    })
 }
 
 /// R7: a span has the `tracestate` of its parent, so that the next service gets it too.

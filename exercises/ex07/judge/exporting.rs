@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex07_protocol::{ExportCall, Response, SamplerKind, Script, Slot, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
@@ -17,6 +17,9 @@ pub const OVER_A_BATCH: u16 = 1100;
 
 /// More spans than a bounded queue is likely to have room for.
 const BACKLOG: u32 = 101_000;
+
+const FLUSH_RULE: &str = "R11: when `flush` returns, the exporter has every span that ended before it.";
+const THREADS_RULE: &str = "R12: threads that share a tracer neither lose nor duplicate a span.";
 
 /// R11: spans that end one after another share calls of `export`.
 pub fn spans_are_exported_in_batches(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -50,14 +53,41 @@ pub fn exporting_resumes_after_an_exporter_failure(property: &mut PropertyRunner
         2 => Just(flush()),
     ];
     let script = vec(step, 1..24).prop_map(|steps| [steps, vec![exporter_works(true), flush()]].concat());
-    property.cases(160).forall(script, exports_unless_failing).and_then(|| {
-        let many_flushes = 40;
-        let script = [
-            export_after_outage(1, many_flushes),
-            export_after_outage(OVER_A_BATCH, 1),
-        ];
-        property.every(shrink::never([&script]), matches_reference)
-    })
+    let many_flushes = 40;
+    let outages = [
+        export_after_outage(1, many_flushes),
+        export_after_outage(OVER_A_BATCH, 1),
+    ];
+    let single_failures = [
+        export_with_failures(BURST, vec![1]),
+        export_with_failures(BURST, vec![2, 4]),
+    ];
+
+    property
+        .cases(160)
+        .forall(script, exports_unless_failing)
+        .and_then(|| property.every(shrink::never([&outages]), matches_reference))
+        .and_then(|| property.burst(&[export_after_outage(BURST, 1)], matches_reference))
+        .and_then(|| property.burst(&single_failures, failure_affects_only_its_batch))
+}
+
+fn failure_affects_only_its_batch(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::export_with_failures((lost, duplicated)) = response {
+            let actual = format!("{lost} spans were never passed to it");
+            ensure!(
+                *lost == 0,
+                Violation::new(at, "each span is passed to `export`", actual)
+            );
+
+            let actual = format!("{duplicated} spans were accepted and then sent again");
+            ensure!(
+                *duplicated == 0,
+                Violation::new(at, "only failed batches are sent again", actual)
+            );
+        }
+    }
+    Ok(())
 }
 
 /// The numbers of ended spans with one name, which bound the number of its exports.
@@ -122,7 +152,7 @@ fn exports_unless_failing(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R11: no span is dropped, however many end while the exporter is slow.
+/// R11: no span is dropped, however many are active, or end while the exporter is slow.
 pub fn a_full_queue_drops_no_span(property: &mut PropertyRunner<Script>) -> Verdict {
     let exports_all = |case: &Case<'_, Script>| {
         for (at, step, response) in case.steps() {
@@ -136,6 +166,8 @@ pub fn a_full_queue_drops_no_span(property: &mut PropertyRunner<Script>) -> Verd
     property
         .every(shrink::never([short]), exports_all)
         .and_then(|| property.burst(&[export_backlog(BACKLOG)], exports_all))
+        .and_then(|| property.burst(&[export_active_spans(BURST, 2)], matches_reference))
+        .and_then(|| property.burst(&[export_active_spans(1, BURST)], matches_reference))
 }
 
 /// R11: `StdoutExporter` exports spans without an error.
@@ -194,14 +226,16 @@ fn check_flushes(case: &Case<'_, Script>) -> Result<(), Violation> {
                     };
                     if let Some(late) = due.iter().find(|span| !names.contains(span)) {
                         let expected = format!("the exporter has {late:?} when `flush` returns");
-                        return Err(Violation::new(at, expected, format!("it has {names:?}")));
+                        return Err(Violation::new(at, expected, format!("it has {names:?}")).rule(FLUSH_RULE));
                     }
                     if let ExportCall::Finish(s) | ExportCall::FinishAndFlush(s) = call {
                         ended.push(name(s));
                     }
                 }
             }
-            (_, Response::flush(names)) if *names != ended => return Err(Violation::wrong_value(at, ended, names)),
+            (_, Response::flush(names)) if *names != ended => {
+                return Err(Violation::wrong_value(at, ended, names).rule(THREADS_RULE));
+            }
             _ => {}
         }
     }
@@ -210,19 +244,16 @@ fn check_flushes(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 fn exports_each_span_once(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
-        let text = match response {
-            Response::overlap(found) if found.lost > 0 => "a span that ended was never exported",
-            Response::overlap(found) if found.duplicated > 0 => "a span was exported more than once",
+        let (actual, rule) = match response {
+            Response::overlap(found) if found.lost > 0 => ("a span that ended was never exported", THREADS_RULE),
+            Response::overlap(found) if found.duplicated > 0 => ("a span was exported more than once", THREADS_RULE),
             Response::overlap(found) if found.flush_returned_early => {
-                "`flush` returned before an ended span was exported"
+                ("`flush` returned before an ended span was exported", FLUSH_RULE)
             }
             _ => continue,
         };
-        return Err(Violation::new(
-            at,
-            "each ended span is exported once before `flush` returns",
-            text,
-        ));
+        let expected = "each ended span is exported once before `flush` returns";
+        return Err(Violation::new(at, expected, actual).rule(rule));
     }
     Ok(())
 }

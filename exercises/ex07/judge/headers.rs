@@ -6,7 +6,10 @@ use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink}
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::progress::require_parsed_header;
-use crate::judge::{CTX_A, CTX_B, HEADERS, HEADERS_B, TOO_LONG, matches_if_specified, one_of, script, span, trace};
+use crate::judge::{
+    CTX_A, CTX_B, HEADERS, HEADERS_B, TOO_LONG, matches_if_specified, matches_reference_under, one_of, script, span,
+    trace,
+};
 
 const TRACE: &str = "12345678901234567890123456789012";
 const SPAN: &str = "1234567890123456";
@@ -240,7 +243,7 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
         .and_then(|| {
             property.every(
                 shrink::never([[usual.concat(), states.concat()].concat()]),
-                matches_reference,
+                matches_reference_under("R5: a valid `traceparent` is read, whatever the `tracestate`."),
             )
         })
 }
@@ -251,21 +254,24 @@ fn is_not_corrupted(case: &Case<'_, Script>) -> Result<(), Violation> {
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
         match (actual, expected) {
             (Response::sent(actual), Response::sent(expected)) if actual != expected => {
-                return Err(Violation::wrong_value(at, expected, actual));
+                let violation = Violation::wrong_value(at, expected, actual);
+                return Err(violation.rule("R5: `inject` writes the `traceparent` of the given context."));
             }
             (Response::read(Some(actual)) | Response::extract(Some(actual)), _)
                 if is_zero(&actual.trace) || is_zero(&actual.span) =>
             {
-                return Err(Violation::new(
-                    at,
-                    "no context with an all-zero ID",
-                    format!("{actual:?}"),
-                ));
+                let violation = Violation::new(at, "no context with an all-zero ID", format!("{actual:?}"));
+                return Err(violation.rule("R3: a header with a zero trace or span ID is rejected."));
             }
             (
                 Response::read(actual @ Some(_)) | Response::extract(actual @ Some(_)),
                 Response::read(expected @ Some(_)) | Response::extract(expected @ Some(_)),
-            ) if actual != expected => return Err(Violation::wrong_value(at, expected, actual)),
+            ) if actual != expected => {
+                let violation = Violation::wrong_value(at, expected, actual);
+                return Err(
+                    violation.rule("R3: the IDs are read as written, and the lowest bit of the flags means sampled.")
+                );
+            }
             _ => {}
         }
     }

@@ -4,12 +4,19 @@ use std::collections::BTreeSet;
 
 use ex07_protocol::{Response, Script, Step, steps::*};
 use judge::randomness::{self, SAMPLE};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
 use crate::judge::progress::require_parsed_id;
 use crate::judge::{one_of, script, span, trace};
+
+/// More IDs than a generator with a state of 16 bits has.
+const LONG_RUN: u32 = 70_000;
+
+/// IDs with only 32 random bits repeat about once in a long run by chance. They exceed this limit with
+/// a probability below 1e-30.
+const CHANCE_REPEATS: usize = 32;
 
 /// R1: `to_hex` writes 32 and 16 hexadecimal digits in lower case, leading zeros included.
 pub fn ids_are_written_in_hexadecimal(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -98,6 +105,19 @@ pub fn generated_ids_never_repeat(property: &mut PropertyRunner<Script>) -> Verd
             }
             Ok(())
         })
+        .and_then(|| property.burst(&[count_repeated_ids(LONG_RUN)], has_no_period))
+}
+
+fn has_no_period(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        if let Response::count_repeated_ids(repeats) = response {
+            ensure!(
+                *repeats <= CHANCE_REPEATS,
+                Violation::new(at, "distinct IDs", "many IDs are repeats")
+            );
+        }
+    }
+    Ok(())
 }
 
 /// R1: generated IDs use the whole range: each bit is set in about half of them.

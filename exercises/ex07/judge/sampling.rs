@@ -6,10 +6,11 @@ use ex07_protocol::{Response, SamplerKind, Script, Slot, Step, name, ratio, step
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::contexts::{building, tree};
 use crate::judge::progress::{require_exported_span, require_sampled_trace};
 use crate::judge::{
-    CTX_A, HEADERS, LINKED, LONG_NAME, SPAN_A, SPAN_B, SPAN_C, lineage::Lineage, matches_if_specified, one_of, script,
-    slot, span,
+    CTX_A, HEADERS, LINKED, LONG_NAME, SPAN_A, SPAN_B, SPAN_C, lineage::Lineage, matches_if_specified,
+    matches_reference_under, one_of, receive_flags, script, slot, span,
 };
 
 /// Generates starts and ends of root spans, flushes and `other` steps.
@@ -338,13 +339,10 @@ pub fn all_or_no_spans_of_a_trace_are_exported(property: &mut PropertyRunner<Scr
     let parents = vec((0..4_u8, any::<bool>()), 2..10);
     let script = (select(vec![300, 500, 700]), parents).prop_map(|(per_mille, parents)| {
         let mut script = vec![trace_with(SamplerKind::Ratio(per_mille))];
-        for (s, (distance, is_root)) in (0..).zip(parents) {
+        for (s, (distance, is_root)) in (0_u8..).zip(parents) {
             let is_root = s == 0 || (is_root && distance == 0);
-            script.push(if is_root {
-                build(s)
-            } else {
-                build_under(s, (s - 1).saturating_sub(distance))
-            });
+            let parent = (!is_root).then(|| (s - 1).saturating_sub(distance));
+            script.extend(building(s, parent));
             script.extend([start(s), note(s, s), finish(s)]);
         }
         script.push(flush());
@@ -413,5 +411,82 @@ pub fn sampling_decision_reaches_all_descendants(property: &mut PropertyRunner<S
         script.extend([if decision { finish(ROOT) } else { end(ROOT) }, flush()]);
         script
     };
-    property.every(shrink::never([true, false].map(script)), matches_reference)
+    // Only the lowest bit of a remote parent's flags is the decision.
+    let mut unknown_flags = receive_flags(0x03);
+    unknown_flags.extend([build_under(REMOTE, CTX_A), start(REMOTE), finish(REMOTE), flush()]);
+
+    let rule = "R8: the decision on a root holds for its whole trace, and exactly the sampled spans are exported.";
+    let examples = [script(true), script(false), unknown_flags];
+    property
+        .every(shrink::never(examples), matches_reference_under(rule))
+        .and_then(|| {
+            property
+                .cases(48)
+                .forall(mixed_traces(has_set_error), |case: &Case<'_, Script>| {
+                    if !sampler_agrees_with_parents(case) {
+                        return Ok(());
+                    }
+                    matches_reference_under(rule)(case)
+                })
+        })
+}
+
+/// Generates sampled and unsampled traces that overlap. A span may fail, and may end before its
+/// children start.
+fn mixed_traces(has_set_error: bool) -> impl Strategy<Value = Vec<Step>> {
+    let endings = vec![finish as fn(Slot) -> Step, panic_with];
+    let fate = (any::<bool>(), any::<bool>(), prop::option::of(select(endings)));
+    (tree(), vec(fate, 8)).prop_map(move |(parents, fates)| {
+        let mut script = vec![trace_with(SamplerKind::Scripted)];
+        let mut decisions = Vec::new();
+        for (s, (parent, (root_decision, fails, ending))) in (0..).zip(parents.iter().zip(fates)) {
+            let decision = parent.map_or(root_decision, |parent| decisions[usize::from(parent)]);
+            decisions.push(decision);
+
+            script.push(set_decision(decision));
+            script.extend(building(s, *parent));
+            script.extend([start(s), note(s, s)]);
+            script.extend((fails && has_set_error).then(|| set_error(s, "no".into())));
+            script.extend(ending.map(|ending| ending(s)));
+        }
+
+        script.extend((0..parents.len() as Slot).map(finish));
+        script.push(flush());
+        script
+    })
+}
+
+/// Returns whether the sampler's answer for each child is the decision of its parent. If shrinking
+/// has broken that, the child may follow either.
+fn sampler_agrees_with_parents(case: &Case<'_, Script>) -> bool {
+    let mut is_scripted = false;
+    let mut answer = true;
+    let mut parents = BTreeMap::<Slot, bool>::new();
+    let mut spans = BTreeMap::<Slot, bool>::new();
+    let mut contexts = BTreeMap::<Slot, bool>::new();
+
+    for (_, step, _) in case.steps() {
+        match step {
+            Step::trace_with { decider } => is_scripted = *decider == SamplerKind::Scripted,
+            Step::set_decision { sample } => answer = *sample,
+            Step::build_under { s, c } | Step::with_parent { s, c } => {
+                let Some(decision) = contexts.get(c) else {
+                    return false;
+                };
+                parents.insert(*s, *decision);
+            }
+            Step::start { s } => {
+                if !is_scripted || parents.remove(s).is_some_and(|decision| decision != answer) {
+                    return false;
+                }
+                spans.insert(*s, answer);
+            }
+            Step::note { c, s } => contexts.extend(spans.get(s).map(|decision| (*c, *decision))),
+            Step::finish { s } | Step::panic_with { s } => {
+                spans.remove(s);
+            }
+            _ => {}
+        }
+    }
+    true
 }
