@@ -258,6 +258,14 @@ impl Clocks for Driver {
         Some([&clock, &copy].map(|other| order(clock.compare(other))))
     }
 
+    fn load_large(&mut self, c: Slot, count: u64) -> bool {
+        let Some(clock) = with_counter(count) else {
+            return false;
+        };
+        self.clocks.insert(c, clock);
+        true
+    }
+
     fn try_happened_before(&mut self, c: Slot, other: Slot) -> Option<bool> {
         let (left, right) = self.pair(c, other);
         optional::happened_before(left, right)

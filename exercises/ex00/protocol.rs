@@ -108,6 +108,10 @@ runner::protocol! {
         /// compares with itself and with its copy, or `None` if either cannot be built.
         fn transport_large(count: u64) -> Option<[Order; 2]> =>
             "[&c, &VectorClock::from_bytes(&c.to_bytes())?].map(|other| c.compare(other)) // where c, read with serde, has the counter {count}";
+        /// Replaces a clock by one in which `A` has a counter that is too large for `tick`. Returns
+        /// whether it could be built.
+        fn load_large(c: Slot, count: u64) -> bool =>
+            "let mut c{c}: VectorClock = serde_json::from_str(/* a clock in which \"A\" has the counter {count} */)?;";
 
         /// Like `happened_before`, but `None` if that method is missing or panics.
         fn try_happened_before(c: Slot, other: Slot) -> Option<bool> => "c{c}.happened_before(&c{other})";

@@ -5,24 +5,29 @@
 
 use ex00_protocol::{Order, Response, Script, Slot, Step, steps::*};
 use judge::generators::boundary_values;
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
 
 use crate::judge::bytes::has_replacement_character;
 use crate::judge::model::Model;
 use crate::judge::scenarios::{diverging, name_pairs, order_cases};
 use crate::judge::{
-    EVENT_A, EVENT_B, FIRST, MANY_NODES, NODES_PAST_U8, PAYLOAD, SECOND, clock, node, two_clocks, with_queries,
+    EVENT_A, EVENT_B, FIRST, MANY_NODES, NODES_PAST_U8, PAST_U16, PAYLOAD, SECOND, THIRD, clock, node, two_clocks,
+    with_queries,
 };
 
 /// The slot of the first timestamp. Processes have lower slots.
 const STAMPS: Slot = 100;
 
 /// The names of up to eight processes: plain ones, and ones that are easily confused.
-const NAMES: [[&str; 8]; 2] = [
+pub const NAMES: [[&str; 8]; 2] = [
     ["A", "B", "C", "D", "E", "F", "G", "H"],
     ["n1", "n10", "N1", "", "n1 ", "é", "a:1,b", "n2"],
 ];
+
+/// Counters that exceed an `i32` and a `u32`, and one whose successor an `f64` cannot hold. None is
+/// the maximum of a type, whose successor the statement leaves open.
+const LARGE_COUNTERS: [u64; 3] = [(1 << 31) + 1, 1 << 32, 1 << 53];
 
 /// Returns the steps that record a local event of a node in a clock.
 type Record = fn(Slot, &str) -> Vec<Step>;
@@ -38,10 +43,42 @@ pub fn compare_follows_the_causal_history(property: &mut PropertyRunner<Script>)
         name_pairs(|a, b| exchange(a, b, clone_to)),
         long_histories(clone_to),
     ];
-    property
-        .cases(96)
-        .forall(history(ticked, clone_to), is_causal)
-        .and_then(|| property.every(scripts.concat(), is_causal))
+    let is_causal = |case: &Case<'_, Script>| {
+        let has_merge = case.steps().any(|(_, step, _)| matches!(step, Step::merge { .. }));
+        let rule = if has_merge {
+            "R8: a timestamp precedes another exactly when a chain of events and messages leads to it."
+        } else {
+            "R3: `compare` considers every counter of both clocks."
+        };
+        is_causal(case).map_err(|violation| violation.rule(rule))
+    };
+
+    tolerating_refused_names(property, |property| {
+        property
+            .cases(96)
+            .forall(history(ticked, clone_to), is_causal)
+            .and_then(|| property.every(scripts.concat(), is_causal))
+    })
+    .and_then(|| property.burst(&many_nodes(clone_to), is_causal))
+}
+
+/// Helper: runs `check`. If the empty name panics although ordinary names work, the scripts that
+/// panic are skipped: refusing a name gives no wrong order.
+fn tolerating_refused_names(
+    property: &mut PropertyRunner<Script>,
+    check: impl FnOnce(&mut PropertyRunner<Script>) -> Verdict,
+) -> Verdict {
+    let probe = |name: &str| {
+        let mut script = exchange(name, "B", transport);
+        script.push(stamp(EVENT_A, FIRST, name.into(), PAYLOAD));
+        script
+    };
+
+    if property.returns(&probe("A")) {
+        property.tolerating_panics(&[probe("")], check)
+    } else {
+        check(property)
+    }
 }
 
 /// R5: a clock that was encoded and decoded keeps its place in the causal order.
@@ -50,7 +87,6 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
     let scripts = [
         name_pairs(|a, b| exchange(a, b, transport)),
         long_histories(transport),
-        long_names.into(),
         vec![
             boundary_values(1 << 14..=u64::MAX - 1)
                 .into_iter()
@@ -58,10 +94,16 @@ pub fn encoding_preserves_the_causal_order(property: &mut PropertyRunner<Script>
                 .collect(),
         ],
     ];
-    let verdict = property
-        .cases(32)
-        .forall(history(ticked, transport), is_causal)
-        .and_then(|| property.every(scripts.concat(), is_causal));
+    let verdict = tolerating_refused_names(property, |property| {
+        property
+            .cases(32)
+            .forall(history(ticked, transport), is_causal)
+            .and_then(|| property.every(scripts.concat(), is_causal))
+    })
+    // `to_bytes` can refuse a name that its format cannot hold only by a panic.
+    .and_then(|| property.every_unless_panic(long_names, is_causal))
+    .and_then(|| property.burst(&many_nodes(transport), is_causal));
+
     let script = [tick(FIRST, "A".into()), transport(FIRST, SECOND)];
     let progress = Progress::new(&script, "its own bytes are refused", |response| {
         *response == Response::transport(Ok(()))
@@ -115,13 +157,18 @@ pub fn event_stamps_follow_the_causal_history(property: &mut PropertyRunner<Scri
             clock_of(EVENT_A, c),
         ]
     };
-    let large = [vec![tick_all(FIRST, NODES_PAST_U8, 1)], stamped(FIRST, "n7")].concat();
+    let large = |nodes, rounds| [vec![tick_all(FIRST, nodes, rounds)], stamped(FIRST, "n0")].concat();
     let mut scripts = name_pairs(|a, b| [stamped(FIRST, a), stamped(SECOND, b), vec![compare(FIRST, SECOND)]].concat());
-    scripts.push(large);
-    property
-        .cases(32)
-        .forall(history(stamped, clone_to), is_causal)
-        .and_then(|| property.every(scripts, is_causal))
+    scripts.extend([large(NODES_PAST_U8, 1), large(1, PAST_U16)]);
+
+    tolerating_refused_names(property, |property| {
+        property
+            .cases(32)
+            .forall(history(stamped, clone_to), is_causal)
+            .and_then(|| property.every(scripts, is_causal))
+    })
+    .and_then(|| property.every_unless_panic(LARGE_COUNTERS.map(large_counter), is_causal))
+    .and_then(|| property.burst(&large(BURST, 1), is_causal))
 }
 
 /// R3, R6: `happened_before`, `is_concurrent_with` and `caused`, if they are written, never hide a
@@ -144,10 +191,28 @@ pub fn order_predicates_never_hide_concurrency(property: &mut PropertyRunner<Scr
         questions(SECOND, FIRST, ["A", "B"]),
     ]
     .concat();
-    property
-        .cases(32)
-        .forall(script, hides_no_conflict)
-        .and_then(|| property.every(order_cases(&queries), hides_no_conflict))
+    // The predicates also see clocks that were merged and decoded.
+    let histories = history(ticked, transport).prop_map(|script| {
+        let ask = |step| match step {
+            Step::compare { c, other } => [vec![compare(c, other)], questions(c, other, ["A", "B"])].concat(),
+            step => vec![step],
+        };
+        script.into_iter().flat_map(ask).collect::<Vec<_>>()
+    });
+    let has_core_operations = property.returns(&exchange("A", "B", transport));
+
+    tolerating_refused_names(property, |property| {
+        let verdict = property
+            .cases(32)
+            .forall(script, hides_no_conflict)
+            .and_then(|| property.every(order_cases(&queries), hides_no_conflict));
+
+        // Other checks report a `merge` or an encoding that is missing.
+        if !has_core_operations {
+            return verdict;
+        }
+        verdict.and_then(|| property.cases(12).forall(histories, hides_no_conflict))
+    })
 }
 
 fn ticked(c: Slot, node: &str) -> Vec<Step> {
@@ -237,6 +302,33 @@ fn long_histories(send: Carry) -> Vec<Vec<Step>> {
     vec![script(&one_node), script(&more_nodes)]
 }
 
+/// Returns a history in which a clock with a large counter is compared with an old message, has
+/// another event and is received.
+fn large_counter(count: u64) -> Vec<Step> {
+    let mut script = vec![
+        tick(FIRST, "A".into()),
+        clone_to(FIRST, THIRD),
+        load_large(FIRST, count),
+        clone_to(FIRST, STAMPS),
+        tick(FIRST, "A".into()),
+        merge(SECOND, FIRST, "B".into()),
+    ];
+    script.extend(compare_all(&[FIRST, SECOND, THIRD, STAMPS]));
+    script
+}
+
+/// Returns a history with more nodes than a clock that prunes its entries is likely to keep.
+fn many_nodes(send: Carry) -> Vec<Step> {
+    vec![
+        tick_all(FIRST, BURST, 1),
+        send(FIRST, STAMPS),
+        merge(SECOND, STAMPS, "receiver".into()),
+        compare(FIRST, SECOND),
+        tick(FIRST, "sender".into()),
+        compare(STAMPS, FIRST),
+    ]
+}
+
 /// Requires the true order. Equal clocks may be `Concurrent`, which only costs a needless merge.
 fn is_causal(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
@@ -269,7 +361,12 @@ fn hides_no_conflict(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, response) in case.steps() {
         model.record(step, response);
+        if !model.is_decided() {
+            break;
+        }
         let (order, expected) = match (step, response) {
+            // Other checks report a clock that is wrong already.
+            (Step::compare { c, other }, Response::compare(order)) if *order != model.clock_order(*c, *other) => break,
             (Step::try_happened_before { c, other }, Response::try_happened_before(Some(true))) => {
                 (model.clock_order(*c, *other), false)
             }
@@ -280,11 +377,12 @@ fn hides_no_conflict(case: &Case<'_, Script>) -> Result<(), Violation> {
             _ => continue,
         };
         if order == Order::Concurrent || (order == Order::After && !expected) {
-            return Err(Violation::new(
-                at,
-                format!("{expected}, because the order is {order:?}"),
-                !expected,
-            ));
+            let rule = match step {
+                Step::try_caused { .. } => "R6: an event causes another only if its timestamp precedes the other's.",
+                _ => "R3: `happened_before` and `is_concurrent_with` agree with the order of the clocks.",
+            };
+            let violation = Violation::new(at, format!("{expected}, because the order is {order:?}"), !expected);
+            return Err(violation.rule(rule));
         }
     }
     Ok(())

@@ -7,6 +7,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, option, prelude::*, sample::Index};
 
 use crate::judge::CASES;
+use crate::judge::causality::NAMES;
 
 /// Slot `STAMPS + e` holds the timestamp of event `e`, which is also its message. Slot `p` holds
 /// the clock of process `p`.
@@ -24,8 +25,11 @@ pub fn is_concurrent_with_follows_the_causal_history(property: &mut PropertyRunn
     property.cases(CASES).forall(history(is_concurrent_with), reachability)
 }
 
+/// Returns the name of a process. The names are those that the critical checks use before their
+/// bursts: in a table of names that all clocks share, a new one would come after thousands.
 fn name(process: Slot) -> String {
-    format!("P{process}")
+    let [plain, _] = NAMES;
+    plain[usize::from(process) % plain.len()].to_owned()
 }
 
 /// Generates a history of two to eight processes, then runs `query` on each pair of timestamps. An
@@ -54,7 +58,7 @@ type Past = BTreeSet<usize>;
 /// Returns whether a step fits a history: processes tick only themselves, and stamps never change.
 fn fits_a_history(step: &Step) -> bool {
     match step {
-        Step::tick { c, node } | Step::merge { c, node, .. } => *c < STAMPS && *node == name(*c),
+        Step::tick { c, node } | Step::merge { c, node, .. } => usize::from(*c) < NAMES[0].len() && *node == name(*c),
         Step::clone_to { c, copy } => *c < STAMPS && STAMPS <= *copy,
         _ => true,
     }

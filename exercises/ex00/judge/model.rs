@@ -39,6 +39,11 @@ impl Model {
             (Step::tick_all { c, nodes, rounds }, _) => {
                 (0..*nodes).for_each(|node| self.advance(*c, &format!("n{node}"), u64::from(*rounds)));
             }
+            (Step::load_large { c, count }, Response::load_large(true)) => {
+                let own = self.past(*c).get("A").copied().unwrap_or(0);
+                self.clocks.entry(*c).or_default().retain(|node, _| node == "A");
+                self.advance(*c, "A", count.saturating_sub(own));
+            }
             (Step::merge { c, other, node }, _) => {
                 for (sender, count) in self.past(*other) {
                     let own = self.clocks.entry(*c).or_default().entry(sender).or_default();
