@@ -8,7 +8,7 @@ use ex17::{
     CrdtList, CrdtMap, CustomCrdt, GCounter, GSet, MVReg, MaxRegister, OpCrdt, Orswot, PNCounter, StateCrdt,
     VectorClock,
 };
-use ex17_protocol::{Datum, Library, Slot, actor, counts_of, written};
+use ex17_protocol::{Datum, FIRST_EXTRA_ACTOR, Library, Slot, actor, counts_of, written};
 use runner::collections::VecSet;
 use runner::sorting::sort;
 use slots::Slots;
@@ -189,6 +189,19 @@ impl Library for Driver {
     fn orswot_remove(&mut self, c: Slot, value: String) {
         if let Some(set) = self.orswots.writer(c, Orswot::new) {
             set.remove(&Key(value));
+        }
+    }
+
+    fn orswot_try_remove(&mut self, c: Slot, value: String) {
+        let Some(set) = self.orswots.writer(c, Orswot::new) else {
+            return;
+        };
+
+        let key = Key(value);
+        if set.contains(&key) {
+            set.remove(&key);
+        } else {
+            let _ = catch_unwind(AssertUnwindSafe(|| set.remove(&key)));
         }
     }
 
@@ -416,6 +429,18 @@ impl Library for Driver {
         }
     }
 
+    fn gcounter_inc_actors(&mut self, c: Slot, count: u32) {
+        if let Some(counter) = self.gcounters.writer(c, GCounter::new) {
+            (0..count).for_each(|i| counter.inc(FIRST_EXTRA_ACTOR + u64::from(i)));
+        }
+    }
+
+    fn pncounter_dec_actors(&mut self, c: Slot, count: u32) {
+        if let Some(counter) = self.pncounters.writer(c, PNCounter::new) {
+            (0..count).for_each(|i| counter.dec(FIRST_EXTRA_ACTOR + u64::from(i)));
+        }
+    }
+
     fn gset_add_many(&mut self, c: Slot, count: u32) {
         (0..count).for_each(|i| self.gset_add(c, i.to_string()));
     }
@@ -426,6 +451,13 @@ impl Library for Driver {
 
     fn orswot_remove_many(&mut self, c: Slot, count: u32) {
         (0..count).for_each(|i| self.orswot_remove(c, i.to_string()));
+    }
+
+    fn orswot_add_and_remove_many(&mut self, c: Slot, count: u32) {
+        for i in 0..count {
+            self.orswot_add(c, format!("x{i}"), 0);
+            self.orswot_remove(c, format!("x{i}"));
+        }
     }
 
     fn gset_count(&mut self, c: Slot, count: u32) -> usize {

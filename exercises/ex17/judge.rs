@@ -7,6 +7,7 @@
 //!
 //! `notes.md` lists the designs that must pass.
 
+mod bursts;
 mod clocks;
 mod counters;
 mod document_cases;

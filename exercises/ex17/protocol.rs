@@ -16,6 +16,9 @@ pub type Slot = u8;
 /// Slots whose actors are easily confused, in consecutive pairs.
 pub const SIMILAR: Range<Slot> = 30..44;
 
+/// The first of the actors of a large counter. No slot uses them.
+pub const FIRST_EXTRA_ACTOR: u64 = 100_000;
+
 /// Returns one of the actors that only slot `c` uses.
 pub fn actor(c: Slot, name: u8) -> u64 {
     let pairs = [
@@ -101,9 +104,13 @@ pub fn written(counts: &[(u64, u64)]) -> String {
     counts.join(", ")
 }
 
-/// Renders a clock as its counts by actor.
+/// Declares the function that [`clock`] calls.
+const CLOCK_FUNCTION: &str = "let clock = |counts: &[(ActorId, u64)]| { let mut clock = VectorClock::new(); \
+    for &(actor, count) in counts { for _ in 0..count { clock.inc(actor); } } clock };";
+
+/// Renders a clock as Rust code.
 fn clock(counts: &[(u64, u64)]) -> String {
-    format!("/* clock */ {:?}", counts_of(counts))
+    format!("clock(&{:?})", Vec::from_iter(counts_of(counts)))
 }
 
 /// Renders an element or key. The driver's key type gives two of them the same hash.
@@ -135,7 +142,8 @@ fn declare_variables(script: &[Step]) -> Vec<String> {
         };
         Some(format!("let mut {word} = {new};"))
     };
-    let lines: BTreeSet<String> = words.filter_map(declare).collect();
+    let mut lines: BTreeSet<String> = words.filter_map(declare).collect();
+    lines.insert(CLOCK_FUNCTION.to_owned());
     runner::default_setup(&calls, &Vec::from_iter(lines.iter().map(String::as_str)))
 }
 
@@ -198,6 +206,10 @@ runner::protocol! {
         };
         /// Removes.
         fn orswot_remove(c: Slot, value: String) => { format!("o{c}.remove(&{});", element(value)) };
+        /// Removes, and ignores a panic if the value is absent.
+        fn orswot_try_remove(c: Slot, value: String) => {
+            format!("o{c}.remove(&{}); // may panic if absent", element(value))
+        };
         /// Whether a value is there.
         fn orswot_contains(c: Slot, value: String) -> bool => { format!("o{c}.contains(&{})", element(value)) };
         /// The values. Sorted: the contract fixes no order.
@@ -297,6 +309,10 @@ runner::protocol! {
         fn gcounter_inc_many(c: Slot, count: u32) => { format!("for _ in 0..{count} {{ g{c}.inc({}); }}", actor(*c, 0)) };
         /// Subtracts 1, `count` times.
         fn pncounter_dec_many(c: Slot, count: u32) => { format!("for _ in 0..{count} {{ p{c}.dec({}); }}", actor(*c, 0)) };
+        /// Adds 1 for each of `count` actors. Only one slot of a script may do this.
+        fn gcounter_inc_actors(c: Slot, count: u32) => "for i in 0..{count} {{ g{c}.inc({FIRST_EXTRA_ACTOR} + i); }}";
+        /// Subtracts 1 for each of `count` actors. Only one slot of a script may do this.
+        fn pncounter_dec_actors(c: Slot, count: u32) => "for i in 0..{count} {{ p{c}.dec({FIRST_EXTRA_ACTOR} + i); }}";
         /// Adds `count` numbered elements.
         fn gset_add_many(c: Slot, count: u32) => "for i in 0..{count} {{ s{c}.add(i.to_string()); }}";
         /// Adds `count` numbered elements.
@@ -305,6 +321,11 @@ runner::protocol! {
         };
         /// Removes `count` numbered elements.
         fn orswot_remove_many(c: Slot, count: u32) => "for i in 0..{count} {{ o{c}.remove(&i.to_string()); }}";
+        /// Adds `count` other elements, and removes each at once.
+        fn orswot_add_and_remove_many(c: Slot, count: u32) => {
+            let add = format!("o{c}.add(element.clone(), {});", actor(*c, 0));
+            format!("for i in 0..{count} {{ let element = format!(\"x{{i}}\"); {add} o{c}.remove(&element); }}")
+        };
         /// Counts the numbered elements of a `GSet`.
         fn gset_count(c: Slot, count: u32) -> usize => "(0..{count}).filter(|i| s{c}.contains(&i.to_string())).count()";
         /// Counts the numbered elements of an `Orswot`.

@@ -7,6 +7,7 @@ use judge::replicas::{Knowledge, Replicas};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::bursts::check_clock_actors;
 use crate::judge::{HISTORIES, MANY, READER, WRITER};
 
 /// More events than a `u8` counts.
@@ -87,6 +88,7 @@ pub fn a_clock_merges_by_maximum(property: &mut PropertyRunner<Script>) -> Verdi
             ];
             property.every(shrink::never([&script]), matches_reference)
         })
+        .and_then(|| check_clock_actors(property))
 }
 
 /// R1: clocks are equal exactly if their counts are.

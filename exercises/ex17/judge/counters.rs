@@ -10,6 +10,7 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::bursts::{check_gcounter_actors, check_pncounter_actors};
 use crate::judge::{HISTORIES, READER, WRITER};
 
 /// Successive numbers of updates. Their sum passes the limit of an `i8`, a `u8` and then a `u16`.
@@ -80,6 +81,7 @@ pub fn gcounter_merge_keeps_the_larger_counts(property: &mut PropertyRunner<Scri
             ]);
             property.every(vec![script], matches_reference)
         })
+        .and_then(|| check_gcounter_actors(property))
 }
 
 /// R18: the merge of two `GCounter` is commutative, associative and idempotent.
@@ -154,6 +156,7 @@ pub fn pncounter_merge_keeps_increments_and_decrements(property: &mut PropertyRu
             ]);
             property.every(vec![script], matches_reference)
         })
+        .and_then(|| check_pncounter_actors(property))
 }
 
 /// R18: the merge of two `PNCounter` is commutative, associative and idempotent.

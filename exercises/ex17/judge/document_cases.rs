@@ -68,37 +68,47 @@ pub fn check_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
     })
 }
 
-/// Returns values that a write could combine with their predecessors instead of replacing them.
-fn successive_values() -> [Datum; 6] {
+/// Returns values that a write could combine with their predecessors, or skip as unchanged.
+fn successive_values() -> Vec<Datum> {
     let map = |key: &str| Datum::Map([(key.to_owned(), Datum::Int(1))].into());
-    [
+    let mut values = vec![
         map("a"),
         map("b"),
         Datum::Null,
         Datum::List(vec![Datum::Int(1)]),
         Datum::List(vec![Datum::Int(2)]),
         Datum::List(Vec::new()),
-    ]
+    ];
+    for (one, other) in close_values() {
+        values.extend([one.clone(), other, one]);
+    }
+    values
 }
 
 /// Helper: checks that a write to an `AutoCommit` replaces the old value whole, whatever its kind.
 pub fn check_committed_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = successive_values().map(|value| commit_hold(WRITER, "x".into(), value));
-    property.every(shrink::never([script]), shows_no_replaced_value)
+    let write = |value: &Datum| commit_hold(WRITER, "x".into(), value.clone());
+    let values = successive_values();
+    let scripts = values.windows(2).map(|pair| pair.iter().map(write).collect::<Vec<_>>());
+    property.every(shrink::never(scripts), shows_no_replaced_value)
 }
 
 /// Helper: checks that a merged write replaces the receiver's value whole, whatever its kind.
 pub fn check_merged_overwrites(property: &mut PropertyRunner<Script>) -> Verdict {
-    let round = |value| {
+    let round = |value: &Datum| {
         [
-            document_hold(WRITER, "x".into(), value),
+            document_hold(WRITER, "x".into(), value.clone()),
             document_merge(WRITER, READER),
             document_merge(READER, WRITER),
             document_held(READER, "x".into()),
         ]
     };
-    let script = successive_values().map(round).concat();
-    property.every(shrink::never([script]), shows_no_replaced_value)
+    let values = successive_values();
+    // With three writes, a value also comes back after it was replaced.
+    let scripts = values
+        .windows(3)
+        .map(|writes| writes.iter().flat_map(round).collect::<Vec<_>>());
+    property.every(shrink::never(scripts), shows_no_replaced_value)
 }
 
 /// Compares with the reference, but accepts a refused write, and a `Null` that reads as absent.
@@ -109,7 +119,9 @@ fn shows_no_replaced_value(case: &Case<'_, Script>) -> Result<(), Violation> {
             Response::document_held(None) => *expected == Response::document_held(Some(Datum::Null)),
             _ => false,
         };
-        ensure!(is_harmless || actual == expected, case.wrong_response(at));
+        // NaN differs from itself.
+        let is_equal = Script::show(actual) == Script::show(expected);
+        ensure!(is_harmless || is_equal, case.wrong_response(at));
     }
     Ok(())
 }
@@ -122,9 +134,12 @@ pub fn close_values() -> Vec<(Datum, Datum)> {
         (Datum::Int(1), Datum::Float(1.0)),
         (Datum::Int(1), Datum::String("1".into())),
         (Datum::Int(i64::MAX), Datum::Int(i64::MAX - 1)),
+        (Datum::String("a".into()), Datum::String("A".into())),
+        (Datum::String(String::new()), Datum::Bool(false)),
         (Datum::Float(0.25), Datum::Float(0.5)),
         (Datum::Float(f64::NAN), Datum::Float(1.0)),
         (list(Datum::Int(1)), list(Datum::Int(2))),
+        (list(Datum::Int(1)), Datum::List(vec![Datum::Int(0)])),
         (map("a", 1), map("a", 2)),
         (map("a", 1), map("b", 1)),
     ]

@@ -9,6 +9,7 @@ use judge::replicas::{self, Replicas, Writes};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
 use proptest::{collection::btree_map, collection::vec, prelude::*, sample::select};
 
+use crate::judge::bursts::{check_commit_keys, check_document_keys};
 use crate::judge::document_cases::{
     check_committed_overwrites, check_merged_overwrites, check_overwrites, close_values, exchange, long_log,
     similar_keys,
@@ -66,7 +67,8 @@ pub fn accepted_puts_are_read_back(property: &mut PropertyRunner<Script>) -> Ver
         .cases(32)
         .forall(script, predicate)
         .and_then(|| property.every(vec![keys, long_log(commit_get(WRITER, "x".into()))], predicate))
-        .and_then(|| check_committed_overwrites(property));
+        .and_then(|| check_committed_overwrites(property))
+        .and_then(|| check_commit_keys(property, predicate));
     let progress = Progress::new(&[commit_put(0, "x".into(), 1)], "`put` fails", |response| {
         *response == Response::commit_put(true)
     });
@@ -193,6 +195,7 @@ pub fn documents_agree_on_one_causal_order_of_writes(property: &mut PropertyRunn
             script.insert(script.len() / 3 * 2, document_merge(1, 0));
             property.every(vec![script], illustrated(DOCUMENT, matches_reference))
         })
+        .and_then(|| check_document_keys(property))
 }
 
 fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {

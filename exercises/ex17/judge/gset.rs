@@ -9,6 +9,7 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::bursts::check_gset_elements;
 use crate::judge::{MANY, READER, WRITER};
 
 /// The number of elements that both large sets have.
@@ -72,6 +73,7 @@ pub fn gset_merge_is_union(property: &mut PropertyRunner<Script>) -> Verdict {
         .cases(128)
         .forall(script, illustrated(GSET, matches_reference))
         .and_then(|| property.every(shrink::never([&large]), matches_reference))
+        .and_then(|| check_gset_elements(property))
 }
 
 /// R18: the merge of two `GSet` is commutative, associative and idempotent.

@@ -15,6 +15,7 @@ use judge::replicas::{self, Knowledge, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
+use crate::judge::bursts::check_list_deletions;
 use crate::judge::{HISTORIES, READER, WRITER};
 
 /// More insertions into one gap than positions of 64 bits allow, if each halves the gap.
@@ -114,7 +115,8 @@ pub fn list_indices_skip_deleted_elements(property: &mut PropertyRunner<Script>)
 
     let length = 3;
     let mut beyond_the_end = vec![list_insert_many(WRITER, FRONT, length)];
-    for index in [length as usize, length as usize + 1, usize::MAX] {
+    // A cast to 32 bits turns the third index into 0.
+    for index in [length as usize, length as usize + 1, 1 << u32::BITS, usize::MAX] {
         beyond_the_end.extend([list_try_delete(WRITER, index), list_values(WRITER)]);
     }
 
@@ -217,6 +219,7 @@ pub fn lists_hold_what_was_inserted_and_not_deleted(property: &mut PropertyRunne
             ];
             property.every(shrink::never([&script]), illustrated(LIST, matches_reference))
         })
+        .and_then(|| check_list_deletions(property))
 }
 
 /// R13: each element stays where it was inserted, and all replicas show the elements in one order.

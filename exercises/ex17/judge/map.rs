@@ -11,6 +11,7 @@ use judge::replicas::{self, Replicas};
 use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::bursts::check_map_keys;
 use crate::judge::{HISTORIES, READER, WRITER};
 
 /// The number of keys of a large map: more than a `u8` counts.
@@ -115,6 +116,7 @@ pub fn maps_merge_key_by_key(property: &mut PropertyRunner<Script>) -> Verdict {
             ];
             property.every(shrink::never([&script]), matches_reference)
         })
+        .and_then(|| check_map_keys(property))
 }
 
 fn updates(maps: Range<Slot>) -> impl Strategy<Value = Vec<Step>> {

@@ -1,4 +1,7 @@
 //! Checks of `Orswot`. The causal history determines every answer, so dots are never inspected.
+//!
+//! A panic on the removal of an absent element does no harm, so critical checks use
+//! `orswot_try_remove`.
 
 use std::ops::Range;
 
@@ -9,6 +12,7 @@ use judge::replicas::{self, Presence, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{prelude::*, sample::select};
 
+use crate::judge::bursts::{check_orswot_elements, check_orswot_removals};
 use crate::judge::{HISTORIES, MANY, READER, THIRD, WRITER};
 
 /// More additions of one element than a `u8` counts.
@@ -30,8 +34,12 @@ fn query(c: Slot) -> Step {
 }
 
 fn writing(sets: Range<Slot>) -> impl Strategy<Value = Step> {
+    writing_with(sets, orswot_try_remove)
+}
+
+fn writing_with(sets: Range<Slot>, remove: fn(Slot, String) -> Step) -> impl Strategy<Value = Step> {
     let adding = (sets.clone(), value(), 0..2_u8).prop_map(|(c, value, name)| orswot_add(c, value, name));
-    let removing = (sets, value()).prop_map(|(c, value)| orswot_remove(c, value));
+    let removing = (sets, value()).prop_map(move |(c, value)| remove(c, value));
     prop_oneof![3 => adding, 2 => removing]
 }
 
@@ -51,9 +59,10 @@ fn observed() -> impl Strategy<Value = Slot> {
 /// R6: an `Orswot` contains exactly the elements that were added and not removed since.
 pub fn an_orswot_contains_what_was_added_and_not_removed(property: &mut PropertyRunner<Script>) -> Verdict {
     let read = (0..2_u8, value()).prop_map(|(c, value)| orswot_contains(c, value));
-    property
-        .cases(128)
-        .forall(some(prop_oneof![writing(0..2), read]), matches_reference)
+    property.cases(128).forall(
+        some(prop_oneof![writing_with(0..2, orswot_remove), read]),
+        matches_reference,
+    )
 }
 
 /// R6: `iter` gives each value once, however often it was added.
@@ -78,7 +87,7 @@ pub fn orswot_add_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
             let mut script = vec![add.clone(); REPEATS];
             script.extend([
                 orswot_merge(READER, WRITER),
-                orswot_remove(READER, "x".into()),
+                orswot_try_remove(READER, "x".into()),
                 orswot_merge(READER, WRITER),
                 query(READER),
                 add,
@@ -87,6 +96,7 @@ pub fn orswot_add_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
             ]);
             property.every(vec![script], illustrated(ORSWOT, observed_remove))
         })
+        .and_then(|| check_orswot_elements(property))
 }
 
 /// R7: merging an old state into an `Orswot` does not restore a removed element.
@@ -105,6 +115,7 @@ pub fn orswot_merge_does_not_restore_removed_elements(property: &mut PropertyRun
             let script = long_history(|c| orswot_count(c, MANY));
             property.every(shrink::never([&script]), illustrated(ORSWOT, matches_reference))
         })
+        .and_then(|| check_orswot_removals(property))
 }
 
 /// R7: after a merge, `Orswot::iter` returns each present element once.
@@ -146,7 +157,7 @@ fn long_history(read: fn(Slot) -> Step) -> Vec<Step> {
 /// Compares each query with a model of the observed additions and removals.
 fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
     let written = |step: &Step| match step {
-        Step::orswot_add { c, .. } | Step::orswot_remove { c, .. } => Some((*c, false)),
+        Step::orswot_add { c, .. } | Step::orswot_try_remove { c, .. } => Some((*c, false)),
         Step::orswot_copy { copy, .. } => Some((*copy, true)),
         _ => None,
     };
@@ -157,7 +168,7 @@ fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::orswot_add { c, value, .. }, _) => sets.insert(at, *c, value),
-            (Step::orswot_remove { c, value }, _) => sets.remove(at, *c, value),
+            (Step::orswot_try_remove { c, value }, _) => sets.remove(at, *c, value),
             (Step::orswot_merge { c, other }, _) => sets.merge(*c, *other),
             (Step::orswot_copy { c, copy }, _) => sets.copy(*c, *copy),
             (Step::orswot_contains { c, value }, Response::orswot_contains(answer)) => {
@@ -193,7 +204,7 @@ fn insert_key(c: Slot, key: usize, _: u32) -> Step {
 }
 
 fn remove_key(c: Slot, key: usize, _: u32) -> Step {
-    orswot_remove(c, KEYS[key].into())
+    orswot_try_remove(c, KEYS[key].into())
 }
 
 /// Reads replicas through `iter`.

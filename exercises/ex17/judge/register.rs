@@ -9,8 +9,10 @@ use judge::replicas::{self, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::Index};
 
-/// More concurrent writes than a mask of 64 bits holds.
-const MANY_AUTHORS: u8 = 66;
+use crate::judge::{READER, WRITER};
+
+/// More concurrent writes than a `u8` counts. A register compares every pair of them.
+const MANY_AUTHORS: u64 = 260;
 
 const REGISTER: Replicas<Script> = Replicas {
     copy: mvreg_copy,
@@ -177,13 +179,17 @@ pub fn merged_registers_show_the_latest_writes(property: &mut PropertyRunner<Scr
         .cases(160)
         .forall(script, illustrated(REGISTER, latest))
         .and_then(|| {
-            let mut scripts = fixed_scripts(|c, write| vec![mvreg_set(c, write), mvreg_merge(0, c), mvreg_read(0)]);
-            let mut wide: Vec<_> = (0..MANY_AUTHORS)
-                .map(|author| mvreg_set(author % REPLICAS.end, vec![(author.into(), 1)]))
-                .collect();
-            wide.extend([mvreg_merge(0, 1), mvreg_merge(0, 2), mvreg_read(0)]);
-            scripts.push(wide);
+            let scripts = fixed_scripts(|c, write| vec![mvreg_set(c, write), mvreg_merge(0, c), mvreg_read(0)]);
             property.every(scripts, illustrated(REGISTER, latest))
+        })
+        .and_then(|| {
+            let mut script = Vec::new();
+            for author in 0..MANY_AUTHORS {
+                let replica = if author < MANY_AUTHORS / 2 { WRITER } else { READER };
+                script.push(mvreg_set(replica, vec![(author, 1)]));
+            }
+            script.extend([mvreg_merge(READER, WRITER), mvreg_read(READER)]);
+            property.burst(&script, latest)
         })
 }
 
