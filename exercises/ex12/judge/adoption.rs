@@ -34,6 +34,7 @@ pub fn proposal_numbers_are_unique_and_increase(property: &mut PropertyRunner<Sc
 
             _ => Ok(()),
         })
+        .map_err(|violation| violation.rule("R1: no proposal number is used twice."))
     })
 }
 
@@ -59,12 +60,7 @@ pub fn proposers_send_only_safe_values(property: &mut PropertyRunner<Script>) ->
             Ok(())
         });
 
-        let rule = if has_quorum {
-            "R7: an `Accept` has the current number, and the one value that the promises allow."
-        } else {
-            "R5: a proposer sends `Accept` only after a majority has promised its current proposal."
-        };
-        result.map_err(|violation| violation.rule(rule))
+        result.map_err(|violation| violation.rule(offer_rule(has_quorum)))
     };
     // Random schedules seldom make a proposer hear of its own earlier value and of a newer one.
     let overtaken = vec![
@@ -79,6 +75,15 @@ pub fn proposers_send_only_safe_values(property: &mut PropertyRunner<Script>) ->
     let verdict = check_schedules(property, MANY_SCHEDULES, predicate)
         .and_then(|| property.every(shrink::by_steps([overtaken]), predicate));
     property.require_progress(verdict, About::Offers.progress())
+}
+
+/// Returns the rule that an unsafe `Accept` breaks.
+pub fn offer_rule(has_quorum: bool) -> &'static str {
+    if has_quorum {
+        "R7: an `Accept` has the current number, and the one value that the promises allow."
+    } else {
+        "R5: a proposer sends `Accept` only after a majority has promised its current proposal."
+    }
 }
 
 /// The messages that a proposer has sent and received, which determine the offers that are safe.

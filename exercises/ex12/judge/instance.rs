@@ -40,17 +40,49 @@ pub fn propose_succeeds_with_a_majority(property: &mut PropertyRunner<Script>) -
 
 /// R11: once a value is chosen, later proposals never return another one.
 pub fn chosen_value_never_changes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property.cases(96).forall(rival_values(), is_safe).and_then(|| {
-        let scripts = [1, 0, LONG].map(|first| {
-            let rivals = (0..5).flat_map(|acceptor| [decide(0, 10), fail(0, acceptor), decide(0, 2)]);
-            [instance(0, 0, 5), decide(0, first)]
-                .into_iter()
-                .chain(rivals)
-                .collect()
-        });
-        property.every(scripts.to_vec(), is_safe)
+    let scripts = [1, 0, LONG].map(|first| {
+        let rivals = (0..5).flat_map(|acceptor| [decide(0, 10), fail(0, acceptor), decide(0, 2)]);
+        [instance(0, 0, 5), decide(0, first)]
+            .into_iter()
+            .chain(rivals)
+            .collect()
     });
+
+    let verdict = property
+        .cases(96)
+        .forall(rival_values(), is_safe)
+        .and_then(|| property.tolerating_panics(&edge_calls(), |property| property.every(scripts.to_vec(), is_safe)))
+        .and_then(|| property.every_unless_panic(small_instances(), is_safe));
     property.require_progress(verdict, About::Decisions.progress())
+}
+
+/// Returns the calls on which a panic does no harm: a proposal without any acceptor, and the failure
+/// of an acceptor that has already stopped.
+fn edge_calls() -> [Vec<Step>; 3] {
+    let fail_all = vec![fail(0, 0), fail(0, 1), fail(0, 2)];
+    let calls = [
+        fail_all.clone(),
+        [vec![decide(0, 1)], fail_all].concat(),
+        vec![fail(0, 0); 4],
+    ];
+    calls.map(|calls| [vec![instance(0, 0, 3)], calls, vec![decide(0, 2)]].concat())
+}
+
+/// Returns two proposals to each small instance, with or without learners, whose first acceptors
+/// have stopped.
+fn small_instances() -> Vec<Vec<Step>> {
+    let mut scripts = Vec::new();
+    for acceptors in 1..=4 {
+        for learners in [0, 1, 5] {
+            for failed in 0..=acceptors {
+                let mut script = vec![instance_with(0, 1, acceptors, learners)];
+                script.extend((0..failed).map(|acceptor| fail(0, acceptor)));
+                script.extend([decide(0, 1), decide(0, 2)]);
+                scripts.push(script);
+            }
+        }
+    }
+    scripts
 }
 
 /// Generates proposals of several values, between which a minority of acceptors stops.
@@ -81,7 +113,7 @@ pub fn propose_fails_without_a_majority(property: &mut PropertyRunner<Script>) -
             .concat()
         })
     });
-    let verdict = property.cases(96).forall(script, is_safe);
+    let verdict = property.tolerating_panics(&edge_calls(), |property| property.cases(96).forall(script, is_safe));
     property
         .require_progress(verdict, About::Decisions.progress())
         .and_then(|| {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex12_protocol::{LONG, Number, Response, Script, Slot, Step, ValueId, steps::*, value_for};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::vacuity::About;
@@ -84,7 +84,11 @@ pub fn learner_counts_acceptances_in_any_order(property: &mut PropertyRunner<Scr
 
 /// R8: a learned value stays learned, whatever acceptances of other proposals arrive.
 pub fn learned_value_is_kept(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = mix_proposals(property, is_safe);
+    let mut burst = acceptances(3, SHARED, [(FIRST, 0), (FIRST, 1)]);
+    burst.extend(later_proposals(BURST.into()));
+    burst.push(learned(0, 3));
+
+    let verdict = mix_proposals(property, is_safe).and_then(|| property.burst(&burst, is_safe));
     property.require_progress(verdict, About::Learning.progress())
 }
 
@@ -111,9 +115,7 @@ fn mix_proposals(property: &mut PropertyRunner<Script>, predicate: Predicate) ->
     });
     property.forall(script, predicate).and_then(|| {
         // Many later proposals reach one acceptor, before or after the first has its majority.
-        let later: Vec<_> = (2..LONG_HISTORY)
-            .map(|round| learn(0, Number { round, proposer: 0 }, SHARED, 0))
-            .collect();
+        let later = later_proposals(LONG_HISTORY);
         let [one, two] = [0, 1].map(|from| acceptances(3, SHARED, [(FIRST, from)]));
         property.every(
             vec![
@@ -123,6 +125,14 @@ fn mix_proposals(property: &mut PropertyRunner<Script>, predicate: Predicate) ->
             predicate,
         )
     })
+}
+
+/// Returns `count` proposals above [`FIRST`], which only acceptor 0 accepts.
+fn later_proposals(count: u64) -> Vec<Step> {
+    let rounds = (1..=count).map(|later| FIRST.round + later);
+    rounds
+        .map(|round| learn(0, Number { round, proposer: 0 }, SHARED, 0))
+        .collect()
 }
 
 /// The value and the acceptors of each proposal number.

@@ -3,22 +3,41 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex12_protocol::{Decision, LONG, Response, Script, Step, ValueId, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::leader::{outages, with_faults};
 use crate::judge::vacuity::About;
 use crate::judge::{LONG_HISTORY, Mismatch, is_majority, mismatch};
 
+/// Pairs of proposer IDs that truncation to 8 or 32 bits confuses.
+const SIMILAR_LEADERS: [[u64; 2]; 2] = [[1, (1 << u8::BITS) + 1], [u64::MAX, u32::MAX as u64]];
+
+/// The number of entries that a message shows at each end of a long log.
+const SHOWN_ENTRIES: usize = 8;
+
 /// R12, R9: the log has each chosen value once and in order, and its entries never change, whatever
 /// the failures, recoveries and leaders.
 pub fn log_entries_never_change(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = prop_oneof![4 => shifting_majorities(), 1 => with_faults()].prop_map(observe_log);
+    let scripts = prop_oneof![
+        4 => shifting_majorities().prop_map(observe_log),
+        1 => with_faults().prop_map(observe_log),
+        1 => shifting_majorities().prop_map(observe_log_of_equal_values),
+    ];
+    let has_safe_log = |case: &Case<'_, Script>| {
+        let rule = "R12: the log holds each chosen value once and in order, and nothing else.";
+        is_safe(case).map_err(|violation| violation.rule(rule))
+    };
+
     let verdict = property
-        .cases(256)
-        .forall(scripts, is_safe)
-        .and_then(|| property.every(interrupted_appends(), is_safe))
-        .and_then(|| property.every(unusual_values(), is_safe));
+        .tolerating_panics(&edge_calls(), |property| {
+            property.cases(300).forall(scripts, has_safe_log)
+        })
+        .and_then(|| property.every(interrupted_appends(), has_safe_log))
+        .and_then(|| property.every(unusual_values(), has_safe_log))
+        .and_then(|| property.every_unless_panic(similar_leaders().map(observe_log), has_safe_log))
+        .and_then(|| property.every_unless_panic([needless_recoveries()].map(observe_log), has_safe_log))
+        .and_then(|| property.burst(&lagging_acceptor(), has_safe_log));
     property.require_progress(verdict, About::Entries.progress())
 }
 
@@ -31,10 +50,12 @@ pub fn append_fails_without_a_majority(property: &mut PropertyRunner<Script>) ->
             observe_log(script_of(total, &[healthy, vec![(up, 1); 2]].concat()))
         })
     });
-    let verdict = property
-        .cases(96)
-        .forall(script, is_safe)
-        .and_then(|| property.every(outages().into_iter().map(observe_log), is_safe));
+    let verdict = property.tolerating_panics(&edge_calls(), |property| {
+        property
+            .cases(96)
+            .forall(script, is_safe)
+            .and_then(|| property.every(outages().into_iter().map(observe_log), is_safe))
+    });
     property.require_progress(verdict, About::Entries.progress())
 }
 
@@ -50,10 +71,59 @@ pub fn takeover_needs_phase_one(property: &mut PropertyRunner<Script>) -> Verdic
         }
         script
     });
-    let scripts = prop_oneof![restarts, shifting_majorities()]
-        .prop_map(|script| number_values(script, |leader, value_id| vec![append_and_count(0, leader, value_id)]));
-    let verdict = property.cases(128).forall(scripts, takeovers_prepare);
+    let scripts = prop_oneof![restarts, shifting_majorities()].prop_map(observe_prepares);
+    let verdict = property
+        .cases(128)
+        .forall(scripts, takeovers_prepare)
+        .and_then(|| property.every_unless_panic(similar_leaders().map(observe_prepares), takeovers_prepare))
+        .and_then(|| property.every_unless_panic([needless_recoveries()].map(observe_prepares), takeovers_prepare));
     property.require_progress(verdict, About::Entries.progress())
+}
+
+/// Returns the calls on which a panic does no harm: an append without any acceptor, and a failure
+/// or a recovery that changes nothing.
+fn edge_calls() -> [Vec<Step>; 4] {
+    let stop_all = vec![stop(0, 0), stop(0, 1), stop(0, 2)];
+    let calls = [
+        [stop_all.clone(), vec![append(0, 1)]].concat(),
+        [vec![append(0, 1)], stop_all, vec![append(0, 1)]].concat(),
+        [vec![stop(0, 0); 4], vec![append(0, 1)]].concat(),
+        vec![recover(0, 0), append(0, 1)],
+    ];
+    calls.map(|calls| [vec![new_log(0, 3)], calls].concat())
+}
+
+/// Returns histories in which two leaders with similar IDs alternate.
+fn similar_leaders() -> [Vec<Step>; 2] {
+    SIMILAR_LEADERS.map(|[first, second]| {
+        let rounds = [first, second, first, first, second, second].map(|leader| (vec![0, 1, 2], leader));
+        script_of(3, &rounds)
+    })
+}
+
+/// Returns a history in which acceptors that are already up are recovered before each append.
+fn needless_recoveries() -> Vec<Step> {
+    let mut script = vec![new_log(0, 3)];
+    for leader in [1, 2, 1, 1, 0] {
+        script.extend((0..3).map(|acceptor| recover(0, acceptor)));
+        script.push(append(0, leader));
+    }
+    script
+}
+
+/// Returns a history in which an acceptor misses a burst of entries, and is then needed by a new
+/// leader and by the old one.
+fn lagging_acceptor() -> Vec<Step> {
+    let last = ValueId::from(BURST);
+
+    let mut script = vec![new_log(0, 3), stop(0, 0)];
+    script.extend((1..=last).map(|value_id| append_value(0, 1, value_id)));
+    script.extend([log(0), recover(0, 0), stop(0, 1)]);
+    for (leader, value_id) in [2, 1, 1].into_iter().zip(last + 1..) {
+        script.push(append_value(0, leader, value_id));
+    }
+    script.push(log(0));
+    script
 }
 
 /// The acceptors that are up during an append, and its leader.
@@ -119,7 +189,7 @@ fn interrupted_appends() -> Vec<Vec<Step>> {
     scripts
 }
 
-/// Returns histories with equal, empty and long values, and with a long log.
+/// Returns a history with equal, empty and long values, and one with a long log.
 fn unusual_values() -> Vec<Vec<Step>> {
     let values = [(1, 7), (1, 7), (1, 0), (1, LONG), (1, 7), (2, 7), (3, 0), (3, 0)];
     let unusual = values.map(|(leader, value_id)| [append_value(0, leader, value_id), log(0)]);
@@ -150,6 +220,30 @@ fn observe_log(script: Vec<Step>) -> Vec<Step> {
     number_values(script, |leader, value_id| {
         vec![log(0), append_value(0, leader, value_id), log(0)]
     })
+}
+
+/// Like [`observe_log`], but with only two values, one of which is empty.
+fn observe_log_of_equal_values(script: Vec<Step>) -> Vec<Step> {
+    number_values(script, |leader, value_id| {
+        vec![append_value(0, leader, value_id / 2 % 2), log(0)]
+    })
+}
+
+/// Gives each append a value of its own, and reads the count of phase 1 runs after it.
+fn observe_prepares(script: Vec<Step>) -> Vec<Step> {
+    number_values(script, |leader, value_id| vec![append_and_count(0, leader, value_id)])
+}
+
+/// Formats a log, without the middle of a long one.
+fn format_log(entries: &[ValueId]) -> String {
+    let length = entries.len();
+    if length <= 3 * SHOWN_ENTRIES {
+        return format!("{entries:?}");
+    }
+
+    let first = &entries[..SHOWN_ENTRIES];
+    let last = &entries[length - SHOWN_ENTRIES..];
+    format!("{first:?} ... {last:?} ({length} entries)")
 }
 
 /// The calls made to a log, and its answers.
@@ -200,9 +294,12 @@ impl History {
     }
 
     fn check_log(&mut self, entries: &[ValueId]) -> Result<(), Mismatch> {
-        let fail = |expected: String| Err(mismatch(expected, format!("{entries:?}")));
+        let fail = |expected: String| Err(mismatch(expected, format_log(entries)));
         if !entries.starts_with(&self.entries) {
-            return fail(format!("a log that starts with {:?}, as before", self.entries));
+            return fail(format!(
+                "a log that starts with {}, as before",
+                format_log(&self.entries)
+            ));
         }
         let mut allowed = self.allowed.clone();
         for value_id in entries {
@@ -219,8 +316,8 @@ impl History {
             .all(|value_id| rest.any(|entry| entry == value_id))
         {
             return fail(format!(
-                "a log with the chosen values {:?}, in that order",
-                self.acknowledged
+                "a log with the chosen values {}, in that order",
+                format_log(&self.acknowledged)
             ));
         }
         self.entries = entries.to_vec();

@@ -128,9 +128,11 @@ fn count_promises(property: &mut PropertyRunner<Script>, aspect: Aspect) -> Verd
         })
 }
 
-/// R5: a `Nack` does not count as a promise.
+/// R5: a `Nack` does not count as a promise, and neither does a `Prepare`.
 pub fn nack_does_not_count_as_a_promise(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = among_refusals(property, Aspect::FalseQuorum);
+    let prepares = vec![prepare(0), echo(0, 0), echo(0, 1), echo(0, 2), quorum(0, 3)];
+    let verdict = among_refusals(property, Aspect::FalseQuorum)
+        .and_then(|| property.every_unless_panic([prepares], |case| matches_model(case, Aspect::FalseQuorum)));
     property.require_progress(verdict, About::Quorums.progress())
 }
 
@@ -219,7 +221,10 @@ pub fn accept_needs_a_majority_of_promises(property: &mut PropertyRunner<Script>
         vec(event.prop_map(move |event| vec![event, accept(p, OWN, total)]), 1..8)
             .prop_map(move |steps| [vec![prepare(p), accept(p, OWN, total)], steps.concat()].concat())
     });
-    let verdict = property.forall(script, |case| matches_model(case, Aspect::FalseOffer));
+    let without_prepare = vec![accept(0, OWN, 1)];
+    let verdict = property
+        .forall(script, |case| matches_model(case, Aspect::FalseOffer))
+        .and_then(|| property.every_unless_panic([without_prepare], |case| matches_model(case, Aspect::FalseOffer)));
     property.require_progress(verdict, About::Offers.progress())
 }
 

@@ -61,6 +61,7 @@ pub fn learners_learn_only_chosen_values(property: &mut PropertyRunner<Script>) 
             }
             _ => Ok(()),
         })
+        .map_err(|violation| violation.rule("R8: a value is learned only from a majority under one number."))
     });
     property.require_progress(verdict, About::Learning.progress())
 }
@@ -168,6 +169,7 @@ pub fn promises_report_the_highest_accepted_proposal(property: &mut PropertyRunn
             }
             _ => Ok(()),
         })
+        .map_err(|violation| violation.rule("R4: a promise reports what the acceptor last accepted."))
     });
     property.require_progress(verdict, About::Promises.progress())
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ex12_protocol::{Number, Response, Script, Slot, Step, ValueId, value_for};
 use judge::{Case, Violation};
 
-use crate::judge::adoption::Knowledge;
+use crate::judge::adoption::{Knowledge, offer_rule};
 use crate::judge::{Mismatch, is_majority, mismatch};
 
 /// The part of the responses that a check compares.
@@ -133,7 +133,12 @@ pub fn matches_model(case: &Case<'_, Script>, aspect: Aspect) -> Result<(), Viol
                 let model = models.entry(*p).or_default();
                 let right = model.offer(*own, *total);
                 match aspect {
-                    Aspect::FalseOffer => model.knowledge.check_offer(*own, usize::from(*total), *offer),
+                    Aspect::FalseOffer => {
+                        let rule = offer_rule(model.has_quorum(*total));
+                        let result = model.knowledge.check_offer(*own, usize::from(*total), *offer);
+                        result.map_err(|(expected, actual)| Violation::new(at, expected, actual).rule(rule))?;
+                        Ok(())
+                    }
                     Aspect::Offer if *offer != right => {
                         Err(mismatch(format!("{right:?} as number and value"), format!("{offer:?}")))
                     }
