@@ -26,6 +26,9 @@ pub struct Node {
 /// Nodes with similar IDs. They share one address.
 pub const SIMILAR: Range<u16> = 1000..1016;
 
+/// The one among them whose ID is the empty string.
+pub const EMPTY_ID: u16 = 1010;
+
 /// A node with a very large weight.
 pub const HEAVY: u16 = 2000;
 

@@ -1,9 +1,9 @@
-//! Keeps a panic on a call that has nothing to do from capping the mark.
+//! Keeps a panic on an empty string, or on a call that has nothing to do, from capping the mark.
 //!
 //! Such a panic misplaces no key, and ordinary checks report it. The critical checks therefore try
 //! each kind of call once, and leave it out of their scripts unless it returns.
 
-use ex01_protocol::{Script, Step, key, steps::*};
+use ex01_protocol::{EMPTY_ID, Script, Step, key, steps::*};
 use judge::PropertyRunner;
 
 use crate::judge::model::Rings;
@@ -15,6 +15,8 @@ pub struct EdgeCalls {
     repeated_add: bool,
     unknown_remove: bool,
     empty_lookup: bool,
+    empty_id: bool,
+    empty_key: bool,
 }
 
 impl EdgeCalls {
@@ -29,18 +31,22 @@ impl EdgeCalls {
             repeated_add: returns(&[add_node(RING, 0), add_node(RING, 0)]),
             unknown_remove: returns(&[remove_node(RING, 1), add_node(RING, 0), remove_node(RING, 1)]),
             empty_lookup: returns(&[lookup(), add_node(RING, 0), remove_node(RING, 0), lookup()]),
+            empty_id: returns(&[add_node(RING, EMPTY_ID), remove_node(RING, EMPTY_ID)]),
+            empty_key: returns(&[add_node(RING, 0), owner(RING, String::new())]),
         }
     }
 
     /// Removes the calls that would not return from `script`.
     pub fn filter(self, mut script: Vec<Step>) -> Vec<Step> {
-        if self.repeated_add && self.unknown_remove && self.empty_lookup {
+        if self.repeated_add && self.unknown_remove && self.empty_lookup && self.empty_id && self.empty_key {
             return script;
         }
 
         let mut rings = Rings::default();
         script.retain(|step| {
             let returns = match step {
+                Step::add_node { n: EMPTY_ID, .. } | Step::remove_node { n: EMPTY_ID, .. } if !self.empty_id => false,
+                Step::owner { key, .. } if key.is_empty() && !self.empty_key => false,
                 Step::add_node { r, n } => self.repeated_add || !rings.get(*r).members.contains(n),
                 Step::remove_node { r, n } => self.unknown_remove || rings.get(*r).members.contains(n),
                 Step::owner { r, .. } | Step::owners { r, .. } | Step::holders { r, .. } => {
@@ -48,7 +54,9 @@ impl EdgeCalls {
                 }
                 _ => true,
             };
-            rings.apply(step);
+            if returns {
+                rings.apply(step);
+            }
             returns
         });
         script

@@ -25,16 +25,16 @@ pub fn adding_moves_keys_to_the_new_node_only(property: &mut PropertyRunner<Scri
         let created = create(RING, virtual_nodes, replication);
         [created].into_iter().chain(joining).collect::<Vec<Step>>()
     });
-    forall_with_progress(property.cases(FEW_CASES), script, only_affected_keys_move).and_then(|| {
-        let mut script = ring(RING, 3, TWO_COPIES, &[]);
-        script.extend(
-            (0..20)
-                .chain(SIMILAR)
-                .chain([HEAVY])
-                .flat_map(|n| [add_node(RING, n), owners(RING, KEYS)]),
-        );
-        property.every(vec![script], only_affected_keys_move)
-    })
+    let mut fixed = ring(RING, 3, TWO_COPIES, &[]);
+    for n in (0..20).chain(SIMILAR).chain([HEAVY]) {
+        fixed.extend([add_node(RING, n), owners(RING, KEYS)]);
+    }
+    let fixed = EdgeCalls::probe(property).filter(fixed);
+    let growth = scenarios::growth(TWO_COPIES, &[owners(RING, KEYS)]);
+
+    forall_with_progress(property.cases(FEW_CASES), script, only_affected_keys_move)
+        .and_then(|| property.every([fixed], only_affected_keys_move))
+        .and_then(|| property.burst(&growth, only_affected_keys_move))
 }
 
 /// R6: when a node leaves, only its keys move.
@@ -49,7 +49,7 @@ pub fn removing_moves_only_the_keys_of_the_node(property: &mut PropertyRunner<Sc
         script
     });
     let edge_calls = EdgeCalls::probe(property);
-    let fixed = edge_calls.filter_all(scenarios::small(TWO_COPIES, &[owners(RING, KEYS)]));
+    let fixed = edge_calls.filter_all(scenarios::all(TWO_COPIES, &[owners(RING, KEYS)]));
     forall_with_progress(property.cases(FEW_CASES), script, only_affected_keys_move)
         .and_then(|| property.every(fixed, only_affected_keys_move))
 }

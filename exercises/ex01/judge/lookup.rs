@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex01_protocol::{Response, Script, Step, node, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::{
@@ -165,9 +165,33 @@ pub fn lookup_does_not_depend_on_join_order(property: &mut PropertyRunner<Script
         // With ambiguous labels, points of `n1` and `n11` collide, and the later node takes them.
         let colliding = |r, nodes: &[u16]| [ring(r, 12, ONE_COPY, nodes), vec![owners(r, 96)]].concat();
         scripts.push([colliding(RING, &[1, 11]), colliding(OTHER_RING, &[11, 1])].concat());
-        scripts.extend(scenarios::small(TWO_COPIES, &[owners(RING, 24)]));
-        property.every(edge_calls.filter_all(scripts), same_ring_same_owner)
+        scripts.extend(scenarios::all(TWO_COPIES, &[owners(RING, 24)]));
+        property
+            .every(edge_calls.filter_all(scripts), same_ring_same_owner)
+            .and_then(|| property.burst(&many_lookups(), same_ring_same_owner))
     })
+}
+
+/// Returns a script that fills any cache with lookups, and then compares the ring with a new one,
+/// before and after a node leaves.
+fn many_lookups() -> Vec<Step> {
+    let sample = |r| {
+        (0..BURST)
+            .rev()
+            .step_by(200)
+            .map(move |i| owner(r, ex01_protocol::key(i)))
+    };
+
+    let mut script = ring(RING, 4, ONE_COPY, &[0, 1, 2, 3]);
+    script.push(owners(RING, BURST));
+    script.extend(ring(OTHER_RING, 4, ONE_COPY, &[0, 1, 2, 3]));
+    script.extend(sample(OTHER_RING));
+
+    script.push(remove_node(RING, 0));
+    script.extend(sample(RING));
+    script.extend(ring(OTHER_RING, 4, ONE_COPY, &[1, 2, 3]));
+    script.extend(sample(OTHER_RING));
+    script
 }
 
 /// Checks that a key has the same primary on all rings with the same members.

@@ -11,6 +11,9 @@ use crate::judge::{
     nodes, position, progress::forall_with_progress, ring, scenarios, some_key, virtual_nodes,
 };
 
+const ENOUGH_HOLDERS: &str = "R5: a key is held by `replication_factor` distinct members, or by all of them.";
+const SAME_HOLDERS: &str = "R4: rings with the same members give the same answers.";
+
 /// Generates a ring followed by queries. The replication factor may be below, at or above the
 /// number of nodes.
 fn with_queries(question: impl Strategy<Value = Step>) -> impl Strategy<Value = Vec<Step>> {
@@ -55,18 +58,23 @@ fn holders_are_distinct(case: &Case<'_, Script>) -> Result<(), Violation> {
 /// R5, R4: `lookup` finds at least `replication_factor` distinct members, or all of them, with
 /// their addresses. Rings with the same members find the same ones.
 pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script>) -> Verdict {
-    // Each change toggles a node in one ring. The other ring is then built from the members.
-    let changes = vec((0..6_u16, 0..200_u16), 1..12);
+    // Each change toggles a node in one ring, and may be repeated. The other ring is then built from
+    // the members.
+    let changes = vec((0..6_u16, 0..200_u16, prop::bool::weighted(0.2)), 1..12);
     let script = (virtual_nodes(), 1..=6_u8, changes).prop_map(|(virtual_nodes, replication, changes)| {
         let (mut script, mut members) = (ring(RING, virtual_nodes, replication, &[]), BTreeSet::new());
         let mut asked = Vec::new();
-        for (n, i) in changes {
-            script.push(if members.remove(&n) {
+        for (n, i, is_repeated) in changes {
+            let change = if members.remove(&n) {
                 remove_node(RING, n)
             } else {
                 members.insert(n);
                 add_node(RING, n)
-            });
+            };
+            if is_repeated {
+                script.push(change.clone());
+            }
+            script.push(change);
             script.extend([key(0), key(i)].map(|key| holders(RING, key)));
             asked.push(key(i));
         }
@@ -80,19 +88,43 @@ pub fn lookup_finds_enough_distinct_members(property: &mut PropertyRunner<Script
     });
     let edge_calls = EdgeCalls::probe(property);
     let script = script.prop_map(move |script| edge_calls.filter(script));
-    forall_with_progress(property.cases(FEW_CASES), script, holders_suffice).and_then(|| {
-        let queries = [0, 1].map(|i| holders(RING, key(i)));
-        property.every(
-            edge_calls.filter_all(
-                [
-                    scenarios::small(THREE_COPIES, &queries),
-                    scenarios::all(MANY_COPIES, &queries),
-                ]
-                .concat(),
-            ),
-            holders_suffice,
-        )
-    })
+
+    let queries = [0, 1].map(|i| holders(RING, key(i)));
+    let mut fixed = scenarios::all(THREE_COPIES, &queries);
+    fixed.extend(scenarios::all(MANY_COPIES, &queries));
+    let by_position = scenarios::small(THREE_COPIES, &scenarios::around(|hash| holders_of_hash(RING, hash)));
+
+    forall_with_progress(property.cases(FEW_CASES), script, holders_suffice)
+        .and_then(|| property.every(edge_calls.filter_all(fixed), holders_suffice))
+        .and_then(|| property.every_unless_panic(by_position, positions_have_enough_holders))
+        .and_then(|| property.burst(&scenarios::growth(THREE_COPIES, &queries), holders_suffice))
+}
+
+/// The property that `lookup_hash` finds enough distinct members. It is not a core operation, so a
+/// stub that never finds any passes.
+fn positions_have_enough_holders(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let is_implemented = case
+        .steps()
+        .any(|(_, _, response)| matches!(response, Response::holders_of_hash(Some(_))));
+    if !is_implemented {
+        return Ok(());
+    }
+
+    let mut rings = Rings::default();
+    for (at, step, response) in case.steps() {
+        if let (Step::holders_of_hash { r, .. }, Response::holders_of_hash(holders)) = (step, response) {
+            let ring = rings.get(*r);
+            let ids = BTreeSet::from_iter(holders.as_deref().unwrap_or_default());
+            let needed = ring.replication.min(ring.members.len());
+            let are_members = ids.iter().all(|id| ring.member(id).is_some());
+            ensure!(
+                are_members && ids.len() >= needed,
+                Violation::new(at, format!("{needed} distinct members"), format!("{ids:?}")).rule(ENOUGH_HOLDERS)
+            );
+        }
+        rings.apply(step);
+    }
+    Ok(())
 }
 
 /// Accepts extra holders and wrong weights, which lose no copy.
@@ -113,17 +145,16 @@ fn holders_suffice(case: &Case<'_, Script>) -> Result<(), Violation> {
                 .iter()
                 .find(|holder| members.get(&holder.id) != Some(&holder.address))
             {
-                return Err(Violation::new(
-                    at,
-                    "current members, with their addresses",
-                    format!("{unknown:?}"),
-                ));
+                return Err(
+                    Violation::new(at, "current members, with their addresses", format!("{unknown:?}"))
+                        .rule(ENOUGH_HOLDERS),
+                );
             }
             let ids: BTreeSet<&String> = holders.iter().map(|holder| &holder.id).collect();
             let needed = ring.replication.min(members.len());
             ensure!(
                 ids.len() >= needed,
-                Violation::new(at, format!("{needed} distinct nodes"), format!("only {ids:?}"))
+                Violation::new(at, format!("{needed} distinct nodes"), format!("only {ids:?}")).rule(ENOUGH_HOLDERS)
             );
             let earlier = first.entry((ring, key)).or_insert_with(|| ids.clone());
             if *earlier != ids {
@@ -131,7 +162,8 @@ fn holders_suffice(case: &Case<'_, Script>) -> Result<(), Violation> {
                     at,
                     format!("{earlier:?}, as earlier with the same members"),
                     format!("{ids:?}"),
-                ));
+                )
+                .rule(SAME_HOLDERS));
             }
         }
         rings.apply(step);

@@ -8,13 +8,19 @@ use crate::judge::{RING, ring};
 /// The slot for single-node rings.
 const ALONE: Slot = 100;
 
+/// More nodes, or rounds of changes, than a `u8` counts.
+const PAST_U8: u16 = 260;
+
+/// Enough nodes for more than 10,000 points, if each unit of weight has five.
+const MANY_NODES: u16 = 1100;
+
 /// Returns scripts that run `queries` between membership changes. Small rings come first.
 pub fn all(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
     let mut scripts = small(replication, queries);
-    scripts.push(changes(1, replication, &[0, 3, HEAVY, 6], queries));
-    scripts.push(changes(1, replication, &Vec::from_iter(0..260), queries));
+    scripts.push(changes(1, replication, &[0, 3, 6, HEAVY], queries));
+    scripts.push(changes(1, replication, &Vec::from_iter(0..PAST_U8), queries));
     let mut long = [ring(RING, 1, replication, &[0, 1, 2]), queries.to_vec()].concat();
-    long.extend((0..260).flat_map(|round| [remove_node(RING, round % 3), add_node(RING, round % 3)]));
+    long.extend((0..PAST_U8).flat_map(|round| [remove_node(RING, round % 3), add_node(RING, round % 3)]));
     long.extend_from_slice(queries);
     scripts.push(long);
     scripts
@@ -32,6 +38,27 @@ pub fn small(replication: u8, queries: &[Step]) -> Vec<Vec<Step>> {
         script
     };
     vec![script(vec![0, 1, 10, 11]), script(SIMILAR.collect())]
+}
+
+/// Returns a script that runs `queries` while a ring grows very large and then loses all but its
+/// newest nodes, and again on a new ring of those.
+pub fn growth(replication: u8, queries: &[Step]) -> Vec<Step> {
+    let virtual_nodes = 5;
+    let nodes = Vec::from_iter((0..MANY_NODES).filter(|n| !SIMILAR.contains(n)));
+    let (oldest, newest) = nodes.split_at(nodes.len() - 3);
+
+    let mut script = ring(RING, virtual_nodes, replication, &[]);
+    for joining in oldest.chunks(100).chain([newest]) {
+        script.extend(joining.iter().map(|n| add_node(RING, *n)));
+        script.extend_from_slice(queries);
+    }
+
+    script.extend(oldest.iter().map(|n| remove_node(RING, *n)));
+    script.extend_from_slice(queries);
+
+    script.extend(ring(RING, virtual_nodes, replication, newest));
+    script.extend_from_slice(queries);
+    script
 }
 
 /// Like [`all`], but each script first reads the points of each of its nodes.
