@@ -44,7 +44,7 @@ pub struct Event<'a> {
 /// A safety rule. The model already includes the event.
 pub type Rule = fn(&Model, &Event<'_>) -> Result<(), Violation>;
 
-/// Checks `rule` after each `inspect` step.
+/// Checks `rule` after each `inspect` step, and that `is_committed` claims only safe entries.
 pub fn check(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
     let initial = Observation::default();
     let mut nodes = BTreeMap::<Slot, (Model, &Observation)>::new();
@@ -74,6 +74,12 @@ pub fn check(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
                 model.record_timers(&event);
                 rule(model, &event)?;
                 model.applied += after.applied.len();
+            }
+            (Step::committed { n, index }, Response::committed(true))
+                if nodes.get(n).is_some_and(|(model, _)| *index > model.safe_commit) =>
+            {
+                let violation = Violation::new(at, "false, because the entry may still be lost", true);
+                return Err(violation.rule("R6: `is_committed` is true only for committed entries."));
             }
             _ => {}
         }

@@ -110,20 +110,23 @@ pub fn elections() -> Vec<Vec<Step>> {
         .into()
 }
 
-/// Returns leaders whose followers acknowledge in turn, with logs beyond usual batch sizes.
+/// Returns a leader of `size` nodes that takes `count` commands at once and then one more. Its
+/// followers acknowledge in turn.
+pub fn backlog(size: u64, count: u32) -> Vec<Step> {
+    let acknowledgements: Vec<Step> = (2..=size).map(|from| acknowledged(NODE, from)).collect();
+    let parts = [
+        scenarios::election_among(size),
+        vec![inspect(NODE, Call::Propose { value: COMMAND, count })],
+        acknowledgements.clone(),
+        vec![submit(NODE, COMMAND + 1)],
+        acknowledgements,
+    ];
+    inspected(parts.concat())
+}
+
+/// Returns backlogs in clusters of even size, and one that a byte cannot count.
 pub fn backlogs() -> Vec<Vec<Step>> {
-    let script = |(size, count): (u64, u32)| {
-        let acknowledgements: Vec<Step> = (2..=size).map(|from| acknowledged(NODE, from)).collect();
-        let parts = [
-            scenarios::election_among(size),
-            vec![inspect(NODE, Call::Propose { value: COMMAND, count })],
-            acknowledgements.clone(),
-            vec![submit(NODE, 8)],
-            acknowledgements,
-        ];
-        inspected(parts.concat())
-    };
-    [(2, 1), (6, 2), (3, 300), (2, 5000)].map(script).into()
+    vec![backlog(2, 1), backlog(6, 2), backlog(3, 300)]
 }
 
 /// Replaces each call of a script by an `inspect` step.

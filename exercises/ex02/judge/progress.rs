@@ -9,6 +9,10 @@ use crate::judge::{N1, N2, N3, N5, reaching};
 
 /// The command of the last proposal, which no schedule has.
 const LAST: u32 = 1000;
+/// More entries than a batch of 64 holds.
+const BACKLOG: usize = 70;
+/// More entries than a byte can count.
+const LONG_BACKLOG: usize = 300;
 
 /// R10: after any schedule, three connected nodes elect a leader, repair their logs and apply a new
 /// command.
@@ -23,7 +27,7 @@ pub fn connected_cluster_of_three_makes_progress(property: &mut PropertyRunner<S
             // n3 misses a long history, and n1 then becomes unreachable.
             let script = [
                 vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))],
-                vec![propose(N1); 70],
+                vec![propose(N1); BACKLOG],
                 vec![replicate(N1, reaching(&[N2])); 2],
                 vec![stabilize(reaching(&[N2, N3]), LAST)],
             ];
@@ -51,7 +55,7 @@ pub fn healed_cluster_applies_a_new_command(property: &mut PropertyRunner<Script
             // n3 misses a long history.
             let script = [
                 vec![cluster(Size::Three), campaign(N1, reaching(&[N2]))],
-                vec![propose(N1); 300],
+                vec![propose(N1); LONG_BACKLOG],
                 vec![
                     replicate(N1, reaching(&[N2])),
                     campaign(N2, reaching(&[N1])),

@@ -1,11 +1,15 @@
 //! The unsafe direction of each rule of figure 2, checked on a single node after every call.
 
-use ex02_protocol::{AppendRequest, Call, Entries, Entry, Reply, Response, Role, Script, Step};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use ex02_protocol::{AppendRequest, Call, Entries, Entry, Reply, Response, Role, Script, Step, steps::committed};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::model::{Event, Model, Rule, check, contains, term_at};
-use crate::judge::node_histories::{backlogs, elections, fixed, inspected, lifetime};
-use crate::judge::scenarios;
+use crate::judge::node_histories::{backlog, backlogs, elections, fixed, inspected, lifetime};
+use crate::judge::{NODE, scenarios};
+
+/// The highest index for which `is_committed` is asked. It lies beyond the logs of short scenarios.
+const LAST_QUERIED: u64 = 8;
+const APPLY_RULE: &str = "R6: committed entries stay committed, and are applied once and in order.";
 
 /// Checks `rule` on generated lifetimes and on `scripts`, and fails a node that cannot be elected.
 fn always(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>, rule: Rule) -> Verdict {
@@ -20,6 +24,16 @@ fn always(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>, rule: 
         |response| matches!(response, Response::inspect(node) if node.role == Role::Leader),
     );
     property.require_progress(verdict, progress)
+}
+
+/// Checks `rule` on a leader and on a follower that handle a burst of entries in one call.
+fn in_bursts(property: &mut PropertyRunner<Script>, rule: Rule) -> Verdict {
+    let holds = |case: &Case<'_, Script>| check(case, rule);
+    let leading = backlog(2, BURST.into());
+    let following = inspected(scenarios::catching_up(BURST.into()));
+    property
+        .burst(&leading, holds)
+        .and_then(|| property.burst(&following, holds))
 }
 
 /// R3, R4: a node votes once per term and only for an up-to-date log, and leads only with the votes
@@ -119,14 +133,16 @@ pub fn log_changes_only_as_requested(property: &mut PropertyRunner<Script>) -> V
         scenarios::log_comparisons,
         scenarios::leading_twice,
     ]);
-    always(property, [scripts, backlogs()].concat(), |_, event| {
-        let appending = "R5: a follower changes its log only as a matching request of the current leader asks.";
-        let proposing = "R7: without a request, a log gains only the commands proposed to a leader.";
-        match &event.request {
-            Some(request) => check_append(event, request).map_err(|violation| violation.rule(appending)),
-            None => check_proposals(event).map_err(|violation| violation.rule(proposing)),
-        }
-    })
+    always(property, [scripts, backlogs()].concat(), check_log).and_then(|| in_bursts(property, check_log))
+}
+
+fn check_log(_: &Model, event: &Event<'_>) -> Result<(), Violation> {
+    let appending = "R5: a follower changes its log only as a matching request of the current leader asks.";
+    let proposing = "R7: without a request, a log gains only the commands proposed to a leader.";
+    match &event.request {
+        Some(request) => check_append(event, request).map_err(|violation| violation.rule(appending)),
+        None => check_proposals(event).map_err(|violation| violation.rule(proposing)),
+    }
 }
 
 fn check_append(event: &Event<'_>, request: &AppendRequest) -> Result<(), Violation> {
@@ -206,10 +222,21 @@ fn check_proposals(event: &Event<'_>) -> Result<(), Violation> {
 }
 
 /// R6, R8: a node commits only entries that it knows to be safe and never takes a commit back. It
-/// applies only such entries, once and in order.
+/// applies only such entries, once and in order, and `is_committed` is true for no others.
 pub fn commit_covers_only_safe_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = fixed(&[scenarios::following, scenarios::inheriting, scenarios::leading_twice]);
     always(property, [scripts, backlogs()].concat(), check_commit)
+        .and_then(|| in_bursts(property, check_commit))
+        .and_then(|| {
+            // `is_committed` is no core operation, and a panic beyond the log commits nothing.
+            let asking = |index| {
+                let scripts =
+                    [scenarios::following, scenarios::leading_twice].map(|scenario| scenario(scenarios::SMALL));
+                let scripts = scripts.concat().into_iter().map(inspected);
+                scripts.map(move |script| scenarios::observe(script, &[committed(NODE, index)]))
+            };
+            property.every_unless_panic((1..=LAST_QUERIED).flat_map(asking), |case| check(case, check_commit))
+        })
 }
 
 fn check_commit(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
@@ -219,30 +246,23 @@ fn check_commit(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
             at,
             format!("a commit index of at least {}", before.commit),
             after.commit,
-        ));
+        )
+        .rule(APPLY_RULE));
     }
     let reached = after.commit.max((model.applied + after.applied.len()) as u64);
     let next = after.log.get(model.applied..).unwrap_or_default();
     if !next.starts_with(&after.applied) {
         let expected = format!("the entries of the log from index {} on", model.applied + 1);
-        return Err(Violation::new(
-            at,
-            expected,
-            format!("it applies {}", Entries(&after.applied)),
-        ));
+        return Err(Violation::new(at, expected, format!("it applies {}", Entries(&after.applied))).rule(APPLY_RULE));
     }
     if reached > model.safe_commit {
-        let reason = if after.role == Role::Leader {
-            "a majority has acknowledged no later entry of the current term"
+        let rule = if after.role == Role::Leader {
+            "R8: a leader commits only up to an entry of its term that a majority has acknowledged."
         } else {
-            "no later entry is both committed by a leader and known to match its log"
+            "R6: a follower commits only entries that a leader has committed and that are known to match its log."
         };
-        let expected = format!("nothing committed after index {}: {reason}", model.safe_commit);
-        return Err(Violation::new(
-            at,
-            expected,
-            format!("it commits or applies index {reached}"),
-        ));
+        let expected = format!("nothing committed after index {}", model.safe_commit);
+        return Err(Violation::new(at, expected, format!("it commits or applies index {reached}")).rule(rule));
     }
     Ok(())
 }
@@ -251,7 +271,7 @@ fn check_commit(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
 /// A candidate never overstates its log.
 pub fn requests_match_the_state_of_their_sender(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = fixed(&[scenarios::rejections, scenarios::inheriting, scenarios::leading_twice]);
-    always(property, [scripts, backlogs()].concat(), check_requests)
+    always(property, [scripts, backlogs()].concat(), check_requests).and_then(|| in_bursts(property, check_requests))
 }
 
 fn check_requests(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
@@ -263,7 +283,8 @@ fn check_requests(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
                 "a request of node {} in term {}, whose log ends at index {} in term {}",
                 model.id, after.term, own.1, own.0
             );
-            return Err(Violation::new(at, expected, format!("{request:?}")));
+            let violation = Violation::new(at, expected, format!("{request:?}"));
+            return Err(violation.rule("R2: a vote request describes the candidate and its last entry."));
         }
     }
     for append in &after.appends {
@@ -290,7 +311,8 @@ fn check_requests(model: &Model, event: &Event<'_>) -> Result<(), Violation> {
             Entries(&append.entries),
             append.commit
         );
-        return Err(Violation::new(at, expected, actual));
+        let violation = Violation::new(at, expected, actual);
+        return Err(violation.rule("R7: a leader sends entries of its log, and no more than its commit index."));
     }
     Ok(())
 }

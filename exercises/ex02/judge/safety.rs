@@ -78,6 +78,7 @@ pub fn a_term_has_one_leader(property: &mut PropertyRunner<Script>) -> Verdict {
             }
             Ok(())
         })
+        .map_err(|violation| violation.rule("R4: a term never has two leaders."))
     };
     always(property, SCHEDULES, About::Leaders, predicate).and_then(|| search::elections(property, &predicate))
 }
@@ -99,7 +100,8 @@ pub fn a_node_votes_once_a_term(property: &mut PropertyRunner<Script>) -> Verdic
                             name(before),
                             name(candidate)
                         ),
-                    ));
+                    )
+                    .rule("R3: a node votes for no one else in the same term."));
                 }
             }
             Ok(())
@@ -117,6 +119,7 @@ pub fn terms_and_commits_never_decrease(property: &mut PropertyRunner<Script>) -
             }
             Ok(())
         })
+        .map_err(|violation| violation.rule("R1: the term and `commit_index` never decrease."))
     })
 }
 
@@ -136,7 +139,8 @@ pub fn a_leader_only_appends(property: &mut PropertyRunner<Script>) -> Verdict {
                         transition.at,
                         "the leader keeps all its entries",
                         format!("{} leads and loses {:?}", name(node), lost(&was, &now)),
-                    ));
+                    )
+                    .rule("R7: a leader never changes or removes an entry of its log."));
                 }
             }
             Ok(())
@@ -260,7 +264,8 @@ pub fn all_nodes_apply_the_same_commands(property: &mut PropertyRunner<Script>) 
                             transition.at,
                             "entries are applied once and in order",
                             format!("{} applies {entry:?} where index {index} comes next", name(node)),
-                        ));
+                        )
+                        .rule("R6: each entry is applied exactly once, in order, without gaps."));
                     }
                     match applied.entry(index) {
                         Slot::Vacant(slot) => {
@@ -276,7 +281,8 @@ pub fn all_nodes_apply_the_same_commands(property: &mut PropertyRunner<Script>) 
                                     name(node),
                                     name(*first)
                                 ),
-                            ));
+                            )
+                            .rule("R9: two nodes never apply different commands at the same index."));
                         }
                         Slot::Occupied(_) => {}
                     }
@@ -353,7 +359,8 @@ pub fn committed_entries_are_stored_on_a_majority(property: &mut PropertyRunner<
                         transition.at,
                         "a majority holds the entry",
                         format!("{name} has committed index {index}, where {holders} of {nodes} nodes have its entry"),
-                    ));
+                    )
+                    .rule("R8: an entry is committed only once a majority holds it."));
                 }
             }
             Ok(())

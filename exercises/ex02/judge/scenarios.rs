@@ -2,7 +2,7 @@
 
 use ex02_protocol::{AppendRequest, Entry, Step, steps::*};
 
-use crate::judge::{COMMAND, HEARTBEAT, MAX_TIMEOUT, MIN_TIMEOUT, NODE};
+use crate::judge::{COMMAND, HEARTBEAT, LONG_LOG, MAX_TIMEOUT, MIN_TIMEOUT, NODE};
 
 /// A term after which the next few overflow a byte.
 const ALMOST_A_BYTE: u64 = 253;
@@ -16,13 +16,17 @@ pub struct Setup {
     base: u64,
     /// The number of entries in a batch, at least 3.
     batch: u64,
+    /// An index far beyond the end of the log, which a narrow integer type truncates to 0.
+    far: u64,
 }
 
-const SMALL: Setup = Setup {
+/// Small IDs and terms, and short logs.
+pub const SMALL: Setup = Setup {
     id: 1,
     peers: [2, 3, 4, 5],
     base: 0,
     batch: 3,
+    far: 1 << 16,
 };
 
 /// Includes ID 0, IDs that are equal modulo 64 or 256, and long batches.
@@ -37,15 +41,18 @@ const USUAL: [Setup; 3] = [
         id: 7,
         peers: [0, 256, 64, 3],
         base: ALMOST_A_BYTE,
-        batch: 1100,
+        batch: LONG_LOG as u64,
+        ..SMALL
     },
 ];
 
-/// Values that can overflow a seed computation, which should not count as a safety violation.
+/// Values that can overflow a seed computation or a `u32`, which should not count as a safety
+/// violation.
 pub const EXTREME: [Setup; 2] = [
     Setup {
         peers: [2, (1 << 32) + 2, (1 << 32) + 1, u64::MAX],
         base: (1 << 32) - 3,
+        far: 1 << 32,
         ..SMALL
     },
     Setup { id: 1 << 40, ..SMALL },
@@ -112,7 +119,11 @@ impl Setup {
     fn append(self, peer: usize, term: u64, prev: (u64, u64), count: u64, commit: u64) -> Step {
         let term = self.base + term;
         let entries = (prev.0 + 1..=prev.0 + count)
-            .map(|index| Entry { index, term, value: 7 })
+            .map(|index| Entry {
+                index,
+                term,
+                value: COMMAND,
+            })
             .collect();
         deliver(
             NODE,
@@ -187,10 +198,10 @@ pub fn log_comparisons(s: Setup) -> Vec<Vec<Step>> {
         s.ask(1, 2, (s.batch - 1, 1)),
         s.ask(2, 2, (0, 0)),
         s.append(1, 3, (1, 1), 1, 1),
-        s.ask(0, 4, (1 << 32, 1)),
+        s.ask(0, 4, (s.far, 1)),
         s.ask(2, 4, (2, 3)),
         s.ask(2, 5, (1, 1)),
-        s.ask(3, 5, (1 << 32, 3)),
+        s.ask(3, 5, (s.far, 3)),
     ]])]
 }
 
@@ -243,12 +254,13 @@ pub fn election_among(size: u64) -> Vec<Step> {
 
 /// A leader is deposed by each kind of replication message.
 pub fn depositions(s: Setup) -> Vec<Vec<Step>> {
+    let much_later = 5000;
     let messages = [
         s.respond(0, 2, false),
         s.respond(0, 2, true),
         s.append(0, 2, (0, 0), 0, 0),
         s.append(0, 2, (4, 2), 0, 0),
-        s.append(0, 5000, (0, 0), 0, 0),
+        s.append(0, much_later, (0, 0), 0, 0),
     ];
     messages
         .map(|message| s.script(&[&s.win(1), &[message, election_timeout(NODE)]]))
@@ -267,9 +279,17 @@ pub fn following(s: Setup) -> Vec<Vec<Step>> {
         s.append(0, 1, (1, 1), 1, 0),
         s.append(1, 3, (last, 3), 0, last),
         s.append(1, 3, (1, 1), 1, last + 1),
-        s.append(1, 3, ((1 << 32) + 2, 3), 0, last),
-        s.append(1, 3, (last, 3), 2, 1 << 32),
+        s.append(1, 3, (s.far + 2, 3), 0, last),
+        s.append(1, 3, (last, 3), 2, s.far),
     ]])]
+}
+
+/// Returns a follower that receives and commits `count` entries at once, and then one more.
+pub fn catching_up(count: u64) -> Vec<Step> {
+    SMALL.script(&[&[
+        SMALL.append(0, 1, (0, 0), count, count),
+        SMALL.append(0, 1, (count, 1), 1, count + 1),
+    ]])
 }
 
 /// A leader inherits entries, which a majority holds before it adds its own.
