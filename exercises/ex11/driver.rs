@@ -151,15 +151,31 @@ impl Systems for Driver {
         self.write_directly(key, value).map(|(acks, _)| acks)
     }
 
-    fn write_many(&mut self, count: u32) {
+    fn write_many(&mut self, count: u32) -> u32 {
         let Ok(system) = self.system() else {
-            return;
+            return 0;
         };
         block_on(async {
-            for _ in 0..count {
-                let _ = system.write("filler", vec![0]).await;
+            let mut acknowledged = 0;
+            for key in (0..count).map(|number| number.to_string()) {
+                acknowledged += u32::from(system.write(&key, vec![0]).await.is_ok());
             }
-        });
+            acknowledged
+        })
+    }
+
+    fn count_absent(&mut self, count: u32) -> u32 {
+        let Ok(system) = self.system() else {
+            return 0;
+        };
+        block_on(async {
+            let mut absent = 0;
+            for key in (0..count).map(|number| number.to_string()) {
+                let found = system.read(&key, ConsistencyLevel::Eventual).await;
+                absent += u32::from(found.is_ok_and(|found| found.value.is_none()));
+            }
+            absent
+        })
     }
 
     fn write_version(&mut self, key: String, value: Vec<u8>) -> Result<bool, Refusal> {

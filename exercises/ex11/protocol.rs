@@ -88,8 +88,10 @@ runner::protocol! {
         fn heal() => "sim.heal_partition().await;";
         /// Writes a value and returns `acks`.
         fn write(key: String, value: Vec<u8>) -> Result<u32, Refusal> => "sim.write({key:?}, vec!{value:?}).await.map(|done| done.acks)";
-        /// Writes the key `filler` many times, and ignores the results.
-        fn write_many(count: u32) => "for _ in 0..{count} {{ let _ = sim.write(\"filler\", vec![0]).await; }}";
+        /// Writes many numbered keys. Returns how many writes are acknowledged.
+        fn write_many(count: u32) -> u32 => "/* for each key from \"0\" until \"{count}\" */ sim.write(key, vec![0]).await /* the number of successes */";
+        /// Reads many numbered keys. Returns how many have no value.
+        fn count_absent(count: u32) -> u32 => "/* for each key from \"0\" until \"{count}\" */ sim.read(key, ConsistencyLevel::Eventual).await /* the number of keys without a value */";
         /// Writes a value and returns whether its version exceeds all earlier ones.
         fn write_version(key: String, value: Vec<u8>) -> Result<bool, Refusal> => "sim.write({key:?}, vec!{value:?}).await.map(|done| done.version > highest_version_so_far)";
         /// Reads a value.

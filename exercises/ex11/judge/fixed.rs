@@ -5,8 +5,8 @@ use judge::generators::{long_lengths, related_names};
 
 /// More writes than a bounded queue of missed writes is likely to keep.
 const BURST: u32 = 20_000;
-/// More keys than a bounded session is likely to remember.
-const SESSION_KEYS: u32 = 2100;
+/// The number of nodes that a byte cannot count.
+const LARGE_CLUSTER: u32 = 258;
 /// More keys or writes than a batch of 1,024 holds.
 pub const PAST_A_BATCH: usize = 1025;
 /// The length of a prefix that two long keys share.
@@ -57,7 +57,7 @@ pub fn cluster_sizes(kind: Kind, query: &Step) -> Vec<Vec<Step>> {
         (12, vec![2], 12),
         (12, (6..=12).collect(), 1),
     ];
-    let past_64_bits_and_a_byte = [(65, vec![65], 1), (258, vec![257], 1)];
+    let past_64_bits_and_a_byte = [(65, vec![65], 1), (LARGE_CLUSTER, vec![LARGE_CLUSTER - 1], 1)];
 
     for (n, side, other) in [&small[..], &listed_twice, &similar_names, &past_64_bits_and_a_byte].concat() {
         let mut script = vec![simulate(kind, n, n / 2 + 1, n / 2 + 1)];
@@ -113,7 +113,7 @@ pub fn missed_write(kind: Kind, step: Step) -> Vec<Step> {
     ]
 }
 
-/// Lets node 1 miss a burst of writes, heals, and reads the first and the last one from it.
+/// Lets node 1 miss a burst of writes, heals, and reads them all from it.
 pub fn missed_burst(kind: Kind) -> Vec<Step> {
     vec![
         three_nodes(kind),
@@ -125,7 +125,51 @@ pub fn missed_burst(kind: Kind) -> Vec<Step> {
         isolate(1),
         get("x"),
         get("y"),
+        count_absent(BURST),
     ]
+}
+
+/// Lets a session use many keys between `x` and `y`, then moves it to nodes that lack only one of
+/// these two.
+pub fn long_session((own, reads, writes): (bool, bool, bool)) -> Vec<Step> {
+    // With monotonic writes, each write reads all earlier keys, so there must be fewer.
+    let keys = if writes {
+        PAST_A_BATCH as u32
+    } else {
+        judge::BURST.into()
+    };
+    let store = |key: &str| session_write(0, key.into(), vec![1]);
+    let load = |key: &str| session_read(0, key.into(), Level::Eventual);
+
+    let mut script = vec![three_nodes(Kind::AP), session(0, own, reads, writes), isolate(1)];
+    script.extend([store("x"), load("x"), session_use_keys(0, keys), store("y"), load("y")]);
+    for (node, known, missing) in [(2, "y", "x"), (3, "x", "y")] {
+        script.push(isolate(node));
+        script.extend(writes.then(|| write_many(keys)));
+        script.extend([put(known, 2), load(missing), store("z")]);
+    }
+    script
+}
+
+/// Returns short scripts with inputs that a validation might wrongly reject.
+pub fn edge_inputs() -> Vec<Vec<Step>> {
+    let calls = [
+        put("", 1),
+        put(&"k".repeat(LONG_PREFIX + 1), 1),
+        write("x".into(), vec![]),
+        partition(vec![2, 2]),
+        heal(),
+    ];
+    let systems = [
+        simulate(Kind::AP, 1, 1, 1),
+        simulate(Kind::AP, LARGE_CLUSTER, 1, LARGE_CLUSTER),
+        simulate(Kind::CP, 4, 2, 3),
+        simulate(Kind::CP, 5, 4, 1),
+    ];
+
+    let mut scripts = Vec::from(calls.map(|call| vec![three_nodes(Kind::AP), call]));
+    scripts.extend(systems.map(|system| vec![system]));
+    scripts
 }
 
 /// Writes conflicting values on both sides, heals, and reads from single replicas.
@@ -210,11 +254,6 @@ pub fn stale_replicas((own, reads, writes): (bool, bool, bool)) -> Vec<Vec<Step>
         history.extend(keys().flat_map(|key| [store(&key, 1), load(&key)]));
         history.push(connect(2));
         history.extend(keys().flat_map(|key| [load(&key), put(&key, 2)]));
-        histories.push(history);
-    }
-    if !writes {
-        let mut history = vec![store("x", 1), load("x"), session_use_keys(0, SESSION_KEYS)];
-        history.extend([store("y", 1), load("y"), connect(2), load("y")]);
         histories.push(history);
     }
 

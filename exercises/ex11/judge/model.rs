@@ -84,6 +84,11 @@ impl Cluster {
             .map_or(0, |history| history.healed.max(history.written[self.side()]))
     }
 
+    /// Returns the version that `key` had at the last healing.
+    pub fn healed(&self, key: &str) -> usize {
+        self.keys.get(key).map_or(0, |history| history.healed)
+    }
+
     /// Returns the latest reachable version of `key`, if no read writes back and if every read does.
     pub fn latest_reachable(&self, key: &str) -> [usize; 2] {
         self.keys

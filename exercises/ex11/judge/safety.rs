@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 
 use ex11_protocol::{Kind, Level, Response, Script, Step, steps::*};
-use judge::{Progress, PropertyRunner, Verdict, Violation};
+use judge::{Generated, Progress, PropertyRunner, Verdict, Violation};
 
 use crate::judge::Case;
-use crate::judge::fixed::{get, put, three_nodes};
+use crate::judge::fixed::{edge_inputs, get, isolate, put, three_nodes};
 use crate::judge::model::Cluster;
+
+const HEALING_RULE: &str = "R7: after healing, all nodes have the last write of each key.";
 
 /// The guarantees of a session, and the version of each key that it last wrote and read.
 #[derive(Default)]
@@ -46,7 +48,9 @@ pub fn is_safe(case: &Case<'_>) -> Result<(), Violation> {
             }
             (Step::write { .. }, Response::write(Ok(_))) => check_quorum(at, &cluster)?,
             (Step::read { key, level }, Response::read(Ok(value))) => {
-                let [_, latest] = check_read(at, cluster.values(key), floor(&cluster, key, *level), value.as_ref())?;
+                let floor = floor(&cluster, key, *level);
+                let [_, latest] = check_read(at, cluster.values(key), floor, value.as_ref())
+                    .map_err(|violation| violation.rule(read_rule(&cluster, key, floor)))?;
                 shown.insert(key, latest);
             }
             (Step::session_write { s, key, .. }, Response::session_write(Ok(_))) => {
@@ -111,6 +115,17 @@ fn floor(cluster: &Cluster, key: &str, level: Level) -> Floor {
     }
 }
 
+/// Returns the requirement that a read of `key` below `floor` breaks.
+fn read_rule(cluster: &Cluster, key: &str, (version, _): Floor) -> &'static str {
+    if version > 0 && version == cluster.healed(key) {
+        return HEALING_RULE;
+    }
+    match cluster.kind {
+        Kind::AP => "R6: an AP system answers from the reachable nodes.",
+        Kind::CP | Kind::CA => "R5: a read returns the most recent version among the reachable nodes.",
+    }
+}
+
 /// Returns the earliest and the latest version that a read of `value` can have shown.
 fn check_read(at: usize, values: &[Vec<u8>], floor: Floor, value: Option<&Vec<u8>>) -> Result<[usize; 2], Violation> {
     let value_of = |version: usize| version.checked_sub(1).map(|index| &values[index]);
@@ -158,12 +173,43 @@ pub fn observe(script: Vec<Step>) -> Vec<Step> {
 
 /// Checks the safety property on each of `scripts`.
 pub fn check_each(property: &mut PropertyRunner<Script>, scripts: Vec<Vec<Step>>) -> Verdict {
-    property.every(scripts.into_iter().map(observe), is_safe)
+    property.tolerating_panics(&edge_inputs(), |property| {
+        property.every(scripts.into_iter().map(observe), is_safe)
+    })
 }
 
-/// Returns the requirement that a system of this kind can store a value without a partition.
+/// Checks the safety property on generated scripts.
+pub fn check_all<'s>(property: &mut PropertyRunner<Script>, scripts: impl Into<Generated<'s, Step>>) -> Verdict {
+    property.tolerating_panics(&edge_inputs(), |property| property.forall(scripts, is_safe))
+}
+
+/// Checks the safety property, and that all the keys of a burst are found after healing.
+pub fn keeps_the_burst(case: &Case<'_>) -> Result<(), Violation> {
+    let mut refused = 0;
+    for (at, step, response) in case.steps() {
+        match (step, response) {
+            (Step::write_many { count }, Response::write_many(acknowledged)) => refused = count - acknowledged,
+            (_, Response::count_absent(absent)) if *absent > refused => {
+                let actual = format!("{} of these keys have no value", absent - refused);
+                let violation = Violation::new(at, "a value for each acknowledged write", actual);
+                return Err(violation.rule(HEALING_RULE));
+            }
+            _ => {}
+        }
+    }
+    is_safe(case)
+}
+
+/// Returns the requirement that a system of this kind can store a value once a partition has healed.
 pub fn stores_a_value(kind: Kind) -> Progress<'static, Script> {
-    let script = [three_nodes(kind), put("x", 1), read("x".into(), Level::Linearizable)];
+    let script = [
+        three_nodes(kind),
+        isolate(1),
+        connect(1),
+        heal(),
+        put("x", 1),
+        read("x".into(), Level::Linearizable),
+    ];
     Progress::new(&script, "the value cannot be written and read back", |response| {
         matches!(response, Response::read(Ok(Some(_))))
     })

@@ -4,8 +4,8 @@ use ex11_protocol::{Kind, Level, Refusal, Response, Script, Step, steps::*};
 use judge::{Progress, PropertyRunner, Verdict};
 use proptest::{collection::vec, prelude::*, sample::select};
 
-use crate::judge::fixed::{stale_replicas, three_nodes};
-use crate::judge::safety::{check_each, is_safe, observe};
+use crate::judge::fixed::{long_session, stale_replicas, three_nodes};
+use crate::judge::safety::{check_all, check_each, is_safe, observe};
 use crate::judge::{LEVELS, compare, fit_to_cluster, key, network, same_responses, system, value, writes};
 
 /// The number of scripts of [`stale_replicas`] before those with similar or many keys.
@@ -40,10 +40,9 @@ fn check_guarantees(property: &mut PropertyRunner<Script>, guarantees: Guarantee
     );
     let mut fixed = stale_replicas(guarantees);
     fixed.extend(stale_replicas((true, true, true)).into_iter().take(BASIC_HISTORIES));
-    let verdict = property
-        .cases(192)
-        .forall(scripts.prop_map(observe), is_safe)
-        .and_then(|| check_each(property, fixed));
+    let verdict = check_all(property.cases(192), scripts.prop_map(observe))
+        .and_then(|| check_each(property, fixed))
+        .and_then(|| property.burst(&observe(long_session(guarantees)), is_safe));
     let healthy = [
         three_nodes(Kind::AP),
         session(0, own, reads, writes),
@@ -74,12 +73,6 @@ pub fn session_writes_are_monotonic(property: &mut PropertyRunner<Script>) -> Ve
     check_guarantees(property, (false, false, true))
 }
 
-/// Returns whether a script makes few calls.
-fn is_short(script: &[Step]) -> bool {
-    let has_burst = script.iter().any(|step| matches!(step, Step::session_use_keys { .. }));
-    script.len() < LONG_SCRIPT && !has_burst
-}
-
 /// R9: a session enforces all the requested guarantees and no others.
 pub fn session_enforces_only_the_requested_guarantees(property: &mut PropertyRunner<Script>) -> Verdict {
     let combinations = [
@@ -94,7 +87,7 @@ pub fn session_enforces_only_the_requested_guarantees(property: &mut PropertyRun
     let short = combinations
         .into_iter()
         .flat_map(stale_replicas)
-        .filter(|script| is_short(script));
+        .filter(|script| script.len() < LONG_SCRIPT);
     property
         .cases(160)
         .forall(clients(&[Kind::AP], any::<Guarantees>().boxed()), same_responses)

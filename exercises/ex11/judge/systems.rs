@@ -9,7 +9,7 @@ use crate::judge::fixed::{
     three_nodes,
 };
 use crate::judge::model::Cluster;
-use crate::judge::safety::{check_each, is_safe, observe, stores_a_value};
+use crate::judge::safety::{check_all, check_each, keeps_the_burst, observe, stores_a_value};
 use crate::judge::{
     Case, KINDS, LEVELS, history, key, network, same_outcomes, same_responses, shifting_sides, value, writes,
 };
@@ -122,12 +122,12 @@ pub fn cp_reads_show_the_latest_write(property: &mut PropertyRunner<Script>) -> 
     scripts.push(vec![simulate(Kind::CP, 5, 4, 1), partition(vec![1, 2, 3]), put("x", 1)]);
     let shifting = shifting_sides(Kind::CP, prop_oneof![writes(), reads(&STRONG)].boxed());
     let histories = prop_oneof![history(&[Kind::CP], step), shifting];
-    let verdict = property
-        .forall(
-            with_suffix(histories.prop_map(observe), &[heal(), strong_read()]),
-            is_safe,
-        )
-        .and_then(|| check_each(property, scripts));
+    let verdict = check_all(
+        property,
+        with_suffix(histories.prop_map(observe), &[heal(), strong_read()]),
+    )
+    .and_then(|| check_each(property, scripts))
+    .and_then(|| property.burst(&observe(missed_burst(Kind::CP)), keeps_the_burst));
     property.require_progress(verdict, stores_a_value(Kind::CP))
 }
 
@@ -147,9 +147,7 @@ pub fn cp_minorities_serve_weak_reads_only(property: &mut PropertyRunner<Script>
 pub fn refused_write_is_never_visible(property: &mut PropertyRunner<Script>) -> Verdict {
     let ending = [isolate(1), connect(1), put("x", 99), get("x"), heal(), strong_read()];
     let scripts = history(&[Kind::CP], prop_oneof![writes(), network()].boxed());
-    let verdict = property
-        .cases(64)
-        .forall(with_suffix(scripts.prop_map(observe), &ending), is_safe)
+    let verdict = check_all(property.cases(64), with_suffix(scripts.prop_map(observe), &ending))
         .and_then(|| check_each(property, vec![[&[three_nodes(Kind::CP)], &ending[..]].concat()]));
     property.require_progress(verdict, stores_a_value(Kind::CP))
 }
@@ -191,20 +189,16 @@ pub fn ap_converges_after_healing(property: &mut PropertyRunner<Script>) -> Verd
     scripts.extend(cluster_sizes(Kind::AP, &get("x")));
     scripts.push(missed_write(Kind::CP, heal()));
 
-    let verdict = property
-        .cases(160)
-        .forall(with_suffix(histories.prop_map(observe), &ending), is_safe)
+    let verdict = check_all(property.cases(160), with_suffix(histories.prop_map(observe), &ending))
         .and_then(|| check_each(property, scripts))
-        .and_then(|| property.burst(&observe(missed_burst(Kind::AP)), is_safe));
+        .and_then(|| property.burst(&observe(missed_burst(Kind::AP)), keeps_the_burst));
     property.require_progress(verdict, stores_a_value(Kind::AP))
 }
 
 /// R8, R10: a CA system acknowledges no write during a partition, and never returns a stale value.
 pub fn ca_replicas_never_diverge(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![2 => network(), 1 => Just(heal()), 2 => writes(), 2 => reads(&LEVELS)].boxed();
-    let verdict = property
-        .cases(48)
-        .forall(history(&[Kind::CA], step).prop_map(observe), is_safe)
+    let verdict = check_all(property.cases(48), history(&[Kind::CA], step).prop_map(observe))
         .and_then(|| check_each(property, splits(Kind::CA)));
     property.require_progress(verdict, stores_a_value(Kind::CA))
 }
