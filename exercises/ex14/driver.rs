@@ -236,6 +236,12 @@ fn member(n: u16) -> NodeAddr {
     contact(node_id(n), (n % 254) as u8 + 1)
 }
 
+fn numbered_key(number: u32) -> Key {
+    let mut bytes = [0; 32];
+    bytes[..4].copy_from_slice(&number.to_le_bytes());
+    Key(bytes)
+}
+
 fn ids(nodes: &[NodeAddr]) -> Vec<Id> {
     nodes.iter().map(|node| Id(node.id.0)).collect()
 }
@@ -419,24 +425,39 @@ impl Kademlia for Driver {
     }
 
     fn count_lost_values(&mut self, n: u16, keys: u32) -> usize {
-        let key = |number: u32| {
-            let mut bytes = [0; 32];
-            bytes[..4].copy_from_slice(&number.to_le_bytes());
-            Key(bytes)
-        };
         let sender = member(1);
         let mut node = self.take(n);
 
         let lost = self.runtime.block_on(async {
-            for key in (0..keys).map(key) {
+            for key in (0..keys).map(numbered_key) {
                 node.handle_message(sender.clone(), KademliaMessage::Store { key, value: vec![1] });
             }
             let answers = (0..keys)
-                .map(key)
+                .map(numbered_key)
                 .map(|key| node.handle_message(sender.clone(), KademliaMessage::FindValue { key }));
             answers
                 .filter(|answer| !matches!(answer, Some(KademliaMessage::ValueFound { .. })))
                 .count()
+        });
+        self.give_back(n, node);
+        lost
+    }
+
+    fn count_lost_puts(&mut self, n: u16, keys: u32) -> usize {
+        let mut node = self.take(n);
+        let lost = self.runtime.block_on(async {
+            let mut stored = Vec::new();
+            for number in 0..keys {
+                if node.put(numbered_key(number), vec![1]).await.is_ok() {
+                    stored.push(number);
+                }
+            }
+
+            let mut lost = 0;
+            for number in stored {
+                lost += usize::from(!matches!(node.get(&numbered_key(number)).await, Ok(Some(_))));
+            }
+            lost
         });
         self.give_back(n, node);
         lost
@@ -501,6 +522,26 @@ impl Kademlia for Driver {
         let answer = self.runtime.block_on(dht.fetch(&Key(key.0))).map_err(error_kind);
         self.dht = Some(dht);
         answer
+    }
+
+    fn count_lost_items(&mut self, items: u32) -> usize {
+        let mut dht = self.dht();
+        let lost = self.runtime.block_on(async {
+            let mut stored = Vec::new();
+            for data in (0..items).map(u32::to_le_bytes) {
+                if let Ok(key) = dht.store(&data).await {
+                    stored.push((key, data));
+                }
+            }
+
+            let mut lost = 0;
+            for (key, data) in stored {
+                lost += usize::from(!dht.fetch(&key).await.is_ok_and(|found| found == data));
+            }
+            lost
+        });
+        self.dht = Some(dht);
+        lost
     }
 
     fn dht_peers(&mut self) -> usize {

@@ -166,6 +166,9 @@ runner::protocol! {
         fn handle(n: u16, from: Id, message: Message) -> Option<Message> => "n{n}.handle_message({from:?}, {message:?})";
         /// Stores values under many keys at a node. Returns how many it then does not return.
         fn count_lost_values(n: u16, keys: u32) -> usize => "/* for {keys} keys */ n{n}.handle_message(n1, Store(..)); /* then the keys without a ValueFound from */ n{n}.handle_message(n1, FindValue(..))";
+        /// Puts values under many keys at a node. Returns how many acknowledged ones it then does
+        /// not get.
+        fn count_lost_puts(n: u16, keys: u32) -> usize => "/* for {keys} keys */ n{n}.put(..).await; /* then the keys without a value from */ n{n}.get(..).await";
         /// A lookup.
         fn find(n: u16, target: Id) -> Found => "n{n}.find_node({target:?}).await";
         /// Puts a value; gives the nodes that were asked to store it, sorted.
@@ -177,6 +180,9 @@ runner::protocol! {
         fn dht(data: Vec<u8>) -> (Id, Result<Vec<u8>, ErrorKind>) => "{{ let key = dht.store(&{data:?}).await?; (key, dht.fetch(&key).await) }}";
         /// Fetches a key from the `Dht`.
         fn dht_fetch(key: Id) -> Result<Vec<u8>, ErrorKind> => "dht.fetch(&Key({key:?})).await";
+        /// Stores many items with the `Dht`. Returns how many acknowledged ones it then does not
+        /// fetch.
+        fn count_lost_items(items: u32) -> usize => "/* for {items} items */ dht.store(..).await; /* then the items that do not come back from */ dht.fetch(..).await";
         /// The peers of a `Dht` that is alone.
         fn dht_peers() -> usize => "dht.known_peers()";
     }

@@ -61,6 +61,31 @@ fn lookups_with_failures() -> Vec<Step> {
     .concat()
 }
 
+/// Returns lookups in which some of the closest nodes are dead.
+fn lookups_among_the_dead() -> [Vec<Step>; 5] {
+    let target = spread(0);
+    let nodes = ranked(0..NODES, &target);
+    let caller = nodes[FARTHEST];
+    let meet = |n, others: &[u16]| {
+        Vec::from_iter(
+            others
+                .iter()
+                .flat_map(|other| [introduce(n, *other), introduce(*other, n)]),
+        )
+    };
+    let end = vec![kill(nodes[0]), kill(nodes[1]), kill(nodes[2]), find(caller, target)];
+    let with_dead = |known| [meet(caller, &nodes[..known]), end.clone()].concat();
+    // Dead nodes push live ones out of the 20 closest, which must then be taken back.
+    let replaced = [meet(caller, &nodes[3..23]), meet(nodes[3], &nodes[..3]), end.clone()].concat();
+    [
+        with_dead(3),
+        with_dead(6),
+        with_dead(20),
+        replaced,
+        lookups_with_failures(),
+    ]
+}
+
 /// Makes `contact` known to `n`.
 pub fn introduce(n: u16, contact: u16) -> Step {
     handle(n, node_id(contact), Message::Ping)
@@ -87,10 +112,9 @@ fn require_nodes(at: usize, expected: &[Id], found: &Found) -> Result<(), Violat
     }
 }
 
-/// Checks that lookups return the closest live nodes and no dead one. In a hand-built network, the
-/// reference determines which nodes can be reached.
+/// Checks that lookups return the closest live nodes and no dead one.
 pub fn finds_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
-    for (at, n, target, found) in lookups(case) {
+    for (at, _, _, found) in lookups(case) {
         let dead = dead_at(case, at);
         if let Some(n) = dead.iter().find(|n| found.nodes.contains(&node_id(**n))) {
             return Err(Violation::new(
@@ -99,6 +123,15 @@ pub fn finds_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
                 format!("{:?}", found.nodes),
             ));
         }
+    }
+    misses_no_close_node(case)
+}
+
+/// Checks that lookups return the closest live nodes. In a hand-built network, the reference
+/// determines which nodes can be reached.
+fn misses_no_close_node(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, n, target, found) in lookups(case) {
+        let dead = dead_at(case, at);
         match size(case) {
             Some(size) if n < size => require_nodes(at, &must_find(size, n, target, &dead), found)?,
             Some(_) => {}
@@ -112,7 +145,7 @@ pub fn finds_the_closest(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// R7: `find_node` returns the 20 nodes of the network that are closest to the target.
+/// R7: `find_node` returns the 20 live nodes of the network that are closest to the target.
 pub fn find_node_returns_the_closest_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
     let target = node_id(RING_TARGET);
     let mut nodes = ranked(RING, &target);
@@ -132,6 +165,7 @@ pub fn find_node_returns_the_closest_nodes(property: &mut PropertyRunner<Script>
             finds_the_closest,
         )
         .and_then(|| property.every(shrink::if_short(examples), finds_the_closest))
+        .and_then(|| property.every(shrink::if_short(lookups_among_the_dead()), misses_no_close_node))
 }
 
 /// R7: `find_node` returns the 20 closest other nodes that have answered, or all if there are
@@ -253,27 +287,7 @@ pub fn find_node_skips_unresponsive_nodes(property: &mut PropertyRunner<Script>)
             .chain(finds)
             .collect::<Vec<Step>>()
     });
-    let target = spread(0);
-    let nodes = ranked(0..NODES, &target);
-    let caller = nodes[FARTHEST];
-    let meet = |n, others: &[u16]| {
-        Vec::from_iter(
-            others
-                .iter()
-                .flat_map(|other| [introduce(n, *other), introduce(*other, n)]),
-        )
-    };
-    let end = vec![kill(nodes[0]), kill(nodes[1]), kill(nodes[2]), find(caller, target)];
-    let with_dead = |known| [meet(caller, &nodes[..known]), end.clone()].concat();
-    // Dead nodes push live ones out of the 20 closest, which must then be taken back.
-    let replaced = [meet(caller, &nodes[3..23]), meet(nodes[3], &nodes[..3]), end.clone()].concat();
-    let examples = [
-        with_dead(3),
-        with_dead(6),
-        with_dead(20),
-        replaced,
-        lookups_with_failures(),
-    ];
+    let examples = lookups_among_the_dead();
     property
         .cases(8)
         .forall(script, finds_the_closest)

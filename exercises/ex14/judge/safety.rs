@@ -1,13 +1,20 @@
 //! Critical checks that judge only whether contacts and values are lost.
 
 use ex14_protocol::{Id, Message, Response, Script, Step, node_id, spread, steps::*};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, shrink};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::judge::lookups::introduce;
 use crate::judge::tables::{LOCAL, contact, filled_table};
-use crate::judge::{FARTHEST, K, NODES, SIMILAR, any_id, dead_at, distance, must_find, ranked, size};
+use crate::judge::{
+    FARTHEST, K, LONG_VALUE, NODES, SIMILAR, any_id, branching, dead_at, distance, must_find, ranked, size,
+};
+
+/// More bytes than a block of SHA-256 holds.
+const PAST_A_BLOCK: usize = 70;
+pub const VALUE_RULE: &str = "R11: `get` finds a value that was put, as long as a node that stores it is alive.";
+const FAILURE_RULE: &str = "R9: the next closest nodes take the place of those that do not answer.";
 
 /// R4: `closest` includes the nearest of all contacts, in any order.
 pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -17,12 +24,15 @@ pub fn closest_includes_the_nearest_contacts(property: &mut PropertyRunner<Scrip
         (vec(contact(), 1..20), vec(query, 1..4)).prop_map(|(contacts, queries)| filled_table(20, contacts, &queries));
     let near = node_id(SIMILAR + 14);
     let queries = [table_closest(near, 4), table_add(near, 1), table_closest(near, 4)];
-    property.cases(64).forall(scripts, includes_the_nearest).and_then(|| {
-        property.every(
-            shrink::if_short([filled_table(20, (SIMILAR..SIMILAR + 10).map(node_id), &queries)]),
-            includes_the_nearest,
-        )
-    })
+    let similar = filled_table(20, (SIMILAR..SIMILAR + 10).map(node_id), &queries);
+
+    // One contact in each bucket, and queries for more contacts than a bucket holds.
+    let contacts = (0..256).map(|bits| branching(LOCAL, bits, 0));
+    let large = filled_table(20, contacts, &[3, 30, 256].map(|count| table_closest(near, count)));
+    property
+        .cases(64)
+        .forall(scripts, includes_the_nearest)
+        .and_then(|| property.every(shrink::if_short([similar, large]), includes_the_nearest))
 }
 
 fn includes_the_nearest(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -96,8 +106,11 @@ fn nothing_is_lost(case: &Case<'_, Script>) -> Result<(), Violation> {
                         [value] => format!("the value {value:?}"),
                         values => format!("one of the values {values:?}"),
                     };
-                    return Err(Violation::new(at, expected, format!("{got:?}")));
+                    return Err(Violation::new(at, expected, format!("{got:?}")).rule(VALUE_RULE));
                 }
+            }
+            (_, Response::count_lost_puts(lost @ 1..)) => {
+                return Err(Violation::wrong_value(at, 0, lost).rule(VALUE_RULE));
             }
             (Step::find { n, target }, Response::find(found)) if is_live(n) && !has_churned => {
                 if let Some(id) = must_find(size, *n, target, &dead)
@@ -105,7 +118,7 @@ fn nothing_is_lost(case: &Case<'_, Script>) -> Result<(), Violation> {
                     .find(|id| !found.nodes.contains(id))
                 {
                     let expected = format!("a result that includes {id:?}");
-                    return Err(Violation::new(at, expected, format!("{:?}", found.nodes)));
+                    return Err(Violation::new(at, expected, format!("{:?}", found.nodes)).rule(FAILURE_RULE));
                 }
             }
             _ => {}
@@ -137,9 +150,19 @@ pub fn values_survive_failures_and_joins(property: &mut PropertyRunner<Script>) 
             }
             script
         });
+
+    // The writer is the only node that can keep the value: it joins later, or its contacts are dead.
+    let key = spread(0);
+    let joins_later = vec![network(1), put(0, key, vec![1]), join(0, 1), get(0, key)];
+    let writer = ranked(0..SIZE, &key)[usize::from(SIZE) - 1];
+    let mut survives = vec![network(SIZE)];
+    survives.extend((0..SIZE).filter(|n| *n != writer).map(kill));
+    survives.extend([put(writer, key, vec![1]), get(writer, key)]);
+
     let verdict = property
         .cases(8)
         .forall(scripts, nothing_is_lost)
+        .and_then(|| property.every_unless_panic([joins_later, survives], nothing_is_lost))
         .and_then(|| check_put_skips_dead_nodes(property));
     let script = [network(4), put(0, spread(0), vec![1]), get(1, spread(0))];
     let progress = Progress::new(&script, "the value is not found", is_value);
@@ -165,7 +188,7 @@ fn check_put_skips_dead_nodes(property: &mut PropertyRunner<Script>) -> Verdict 
                 && let Some(n) = live.iter().find(|n| !stored.contains(&node_id(**n)))
             {
                 let expected = format!("a Store to n{n}, one of the 20 closest live nodes");
-                return Err(Violation::new(at, expected, format!("Stores to {stored:?}")));
+                return Err(Violation::new(at, expected, format!("Stores to {stored:?}")).rule(FAILURE_RULE));
             }
         }
         Ok(())
@@ -176,8 +199,8 @@ fn is_value(response: &Response) -> bool {
     matches!(response, Response::get(Ok(Some(_))))
 }
 
-/// R11, R12: a node without a network keeps its values, and a `Dht`, if there is one, gives
-/// different data different keys.
+/// R11, R12: a node without a network keeps its values. A `Dht`, if there is one, returns the data
+/// that it has stored, and gives different data different keys.
 pub fn local_values_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
     let key = node_id(255);
     let values = [
@@ -194,26 +217,42 @@ pub fn local_values_are_kept(property: &mut PropertyRunner<Script>) -> Verdict {
         .every(shrink::never([&alone]), nothing_is_lost)
         .and_then(|| property.every(shrink::never([&with_contacts]), nothing_is_lost));
     let progress = Progress::new(&alone, "the value is not found", is_value);
-    property.require_progress(verdict, progress).and_then(|| {
-        // `Dht` is not part of the core API.
-        if property.every(shrink::never([[dht(vec![1])]]), |_| Ok(())) != Verdict::Passed {
-            return Verdict::Passed;
-        }
-        let script = [0, 1].map(|last| dht([vec![7; 70], vec![last]].concat()));
-        property.every(shrink::never([&script]), |case| {
-            let mut keys = BTreeSet::new();
-            for (at, _, response) in case.steps() {
-                if let Response::dht((key, _)) = response
-                    && !keys.insert(*key)
-                {
-                    return Err(Violation::new(
-                        at,
-                        "a new key, or the earlier data is lost",
-                        format!("{key:?}"),
-                    ));
-                }
+    property
+        .require_progress(verdict, progress)
+        .and_then(|| property.burst(&[standalone(0), count_lost_puts(0, BURST.into())], nothing_is_lost))
+        .and_then(|| check_dht(property))
+}
+
+/// Helper: stores similar data and then a burst with a `Dht`, which is not part of the core API.
+fn check_dht(property: &mut PropertyRunner<Script>) -> Verdict {
+    if !property.returns(&[dht(vec![1])]) {
+        return Verdict::Passed;
+    }
+
+    // Each pair differs only after a common prefix. The driver panics if `store` refuses.
+    let pairs = [0, PAST_A_BLOCK, LONG_VALUE].map(|length| {
+        let prefix = vec![7; length];
+        vec![dht(prefix.clone()), dht([prefix, vec![0]].concat())]
+    });
+    property
+        .every_unless_panic(pairs, dht_keeps_its_data)
+        .and_then(|| property.burst(&[count_lost_items(BURST.into())], dht_keeps_its_data))
+}
+
+fn dht_keeps_its_data(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut keys = BTreeSet::new();
+    for (at, step, response) in case.steps() {
+        let violation = match (step, response) {
+            (Step::dht { data }, Response::dht((_, fetched))) if fetched.as_ref() != Ok(data) => {
+                Violation::new(at, "`fetch` returns the data that was stored", format!("{fetched:?}"))
             }
-            Ok(())
-        })
-    })
+            (_, Response::dht((key, _))) if !keys.insert(*key) => {
+                Violation::new(at, "a new key, or the earlier data is lost", format!("{key:?}"))
+            }
+            (_, Response::count_lost_items(lost @ 1..)) => Violation::wrong_value(at, 0, lost),
+            _ => continue,
+        };
+        return Err(violation.rule("R12: `fetch` returns what `store` has stored under its SHA-256."));
+    }
+    Ok(())
 }

@@ -9,7 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::judge::{
     FARTHEST, K, LONG_VALUE, NODES, SIMILAR, any_id, dead_at,
     lookups::{finds_the_closest, introduce},
-    must_find, ranked, size,
+    must_find, ranked,
+    safety::VALUE_RULE,
+    size,
 };
 
 /// R11, R14: `put` stores the value on the 20 nodes closest to the key.
@@ -123,7 +125,7 @@ fn check_reads(case: &Case<'_, Script>, may_fail_if_missing: bool) -> Result<(),
             (Step::get { n, key }, Response::get(got)) if *n < size && !dead.contains(n) && dead.len() < K => {
                 let expected = kept.get(key).map(|value| (*value).clone());
                 if *got != Ok(expected.clone()) && !(may_fail_if_missing && expected.is_none() && got.is_err()) {
-                    return Err(Violation::wrong_value(at, Ok::<_, ErrorKind>(expected), got));
+                    return Err(Violation::wrong_value(at, Ok::<_, ErrorKind>(expected), got).rule(VALUE_RULE));
                 }
             }
             _ => {}
