@@ -59,7 +59,7 @@ impl Partitioning for Driver {
         tables::hashed_rows(partitions, count)
     }
 
-    fn columns(&mut self, columns: u8, rows: u8, groups: Vec<Vec<u8>>) -> Vec<Columns> {
+    fn columns(&mut self, columns: u8, rows: u16, groups: Vec<Vec<u8>>) -> Vec<Columns> {
         tables::columns(columns, rows, &groups)
     }
 
@@ -241,10 +241,10 @@ impl Partitioning for Driver {
         }
     }
 
-    fn index_values(&mut self, count: u32) {
+    fn index_values(&mut self, count: u32, partitions: u32, keys: u32) {
         for value in 0..count {
-            self.local_add(0, 0, value);
-            self.global_add(0, 0, value);
+            self.local_add(value % partitions, value % keys, value);
+            self.global_add(value % partitions, value % keys, value);
         }
     }
 

@@ -22,5 +22,12 @@ const WRAPS_U8: u32 = 257;
 /// A count that becomes 1 in 16 bits.
 const WRAPS_U16: u32 = 65_537;
 
+/// Returns numbers from all over a burst, including the first and the last.
+fn burst_sample() -> impl Iterator<Item = u32> {
+    let interval = 499;
+    let last = u32::from(judge::BURST) - 1;
+    (0..last).step_by(interval).chain([last])
+}
+
 /// The expected and the actual outcome of a step.
 type Mismatch = (String, String);

@@ -222,7 +222,7 @@ runner::protocol! {
             format!("HorizontalPartition::split(/* rows with the keys 0..{count} */, &{});", by_hash(*partitions))
         };
         /// Splits a generated table into groups of columns.
-        fn columns(columns: u8, rows: u8, groups: Vec<Vec<u8>>) -> Vec<Columns> =>
+        fn columns(columns: u8, rows: u16, groups: Vec<Vec<u8>>) -> Vec<Columns> =>
             "VerticalPartition::split(/* {columns} columns, {rows} rows */, /* groups {groups:?} */);";
 
         /// The partition of a number, by range; there are as many partitions as the boundaries
@@ -332,8 +332,9 @@ runner::protocol! {
         fn local_part(partition: u32, key: u32) -> Vec<u32> => "local.query_partition({partition}, &{key});";
         /// Adds an entry to the global index, unless it is there.
         fn global_add(partition: u32, key: u32, value: u32) => "global.index({partition}, {key}, {value});";
-        /// Gives key 0 the values below `count` in partition 0 of both indexes.
-        fn index_values(count: u32) => "for value in 0..{count} {{ local.index(0, 0, value); global.index(0, 0, value); }}";
+        /// Adds the values below `count` to both indexes, spread over so many partitions and keys.
+        fn index_values(count: u32, partitions: u32, keys: u32) =>
+            "for n in 0..{count} {{ local.index(n % {partitions}, n % {keys}, n); global.index(n % {partitions}, n % {keys}, n); }}";
         /// Removes an entry from the global index.
         fn global_remove(partition: u32, key: u32, value: u32) -> bool => "global.remove({partition}, &{key}, &{value});";
         /// The entries and their partitions, sorted.

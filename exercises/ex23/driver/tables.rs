@@ -24,7 +24,7 @@ pub(super) fn rows(boundaries: &[i64], keys: &[i64]) -> [Vec<(i64, u32)>; 2] {
 }
 
 /// The partitions, their columns sorted.
-pub(super) fn columns(columns: u8, rows: u8, groups: &[Vec<u8>]) -> Vec<Columns> {
+pub(super) fn columns(columns: u8, rows: u16, groups: &[Vec<u8>]) -> Vec<Columns> {
     // At least one column, so that every number names one.
     let columns = columns.max(1);
     let name = |column: u8| match column % columns {
@@ -32,7 +32,7 @@ pub(super) fn columns(columns: u8, rows: u8, groups: &[Vec<u8>]) -> Vec<Columns>
         column => format!("c{column}"),
     };
     // Values are unsorted, and include repeated and empty ones.
-    let cell = |column: u8, row: u8| {
+    let cell = |column: u8, row: u16| {
         if row % 4 == 2 {
             String::new()
         } else {

@@ -1,6 +1,6 @@
 //! Hash partitioning: stability and balance, for any hash function.
 
-use crate::judge::Mismatch;
+use crate::judge::{Mismatch, WRAPS_U8};
 use ex23_protocol::{Keys, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
@@ -70,27 +70,33 @@ pub fn zero_partitions_are_treated_as_one(property: &mut PropertyRunner<Script>)
 
 /// R3: identically configured partitioners give a key the same partition, below `num_partitions`.
 pub fn hash_partitioning_is_deterministic(property: &mut PropertyRunner<Script>) -> Verdict {
-    let script = (1..20_u32, key()).prop_map(|(partitions, key)| vec![hash(partitions, key); 2]);
-    let verdict = property.cases(64).forall(script, |case| {
-        let mut known: Vec<(&Step, u32)> = Vec::new();
-        for (at, step, seen) in case.steps() {
-            let (Step::hash { partitions, .. }, Response::hash(found)) = (step, seen) else {
-                continue;
-            };
-            if *found >= (*partitions).max(1) {
-                return Err(Violation::new(at, format!("a partition below {partitions}"), found));
-            }
-            if let Some((_, before)) = known
-                .iter()
-                .find(|(earlier, before)| *earlier == step && before != found)
-            {
-                return Err(Violation::new(at, format!("{before}, as in the earlier call"), found));
-            }
-            known.push((step, *found));
-        }
-        Ok(())
+    let partitions = prop_oneof![4 => 1..20_u32, 1 => Just(WRAPS_U8), 1 => Just(HUGE_COUNT)];
+    let script = (partitions, key()).prop_map(|(partitions, key)| vec![hash(partitions, key); 2]);
+    let empty_key = [hash(2, Vec::new())];
+    let verdict = property.tolerating_panics(&[empty_key], |property| {
+        property.cases(64).forall(script, is_deterministic)
     });
     require_spread(property, verdict, &by_hash())
+}
+
+fn is_deterministic(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut known: Vec<(&Step, u32)> = Vec::new();
+    for (at, step, seen) in case.steps() {
+        let (Step::hash { partitions, .. }, Response::hash(found)) = (step, seen) else {
+            continue;
+        };
+        if *found >= (*partitions).max(1) {
+            return Err(Violation::new(at, format!("a partition below {partitions}"), found));
+        }
+        if let Some((_, before)) = known
+            .iter()
+            .find(|(earlier, before)| *earlier == step && before != found)
+        {
+            return Err(Violation::new(at, format!("{before}, as in the earlier call"), found));
+        }
+        known.push((step, *found));
+    }
+    Ok(())
 }
 
 /// Returns the tolerance on a share that `draws` independent draws determine.
@@ -180,10 +186,13 @@ pub fn consistent_hashing_moves_keys_only_to_new_partitions(property: &mut Prope
         ring_partitions(3, 500, Keys::Names, 60),
         ring_partitions(9, 500, Keys::Names, 60),
     ];
+    // The second ring has more than 10,000 points.
+    let burst = [20, 40].map(|partitions| ring_partitions(partitions, 500, Keys::Names, 60));
     let verdict = property
         .cases(32)
         .forall(script, is_monotone)
-        .and_then(|| property.every([&fixed[..], &[dense]].concat(), is_monotone));
+        .and_then(|| property.every([&fixed[..], &[dense]].concat(), is_monotone))
+        .and_then(|| property.burst(&burst, is_monotone));
     require_spread(property, verdict, &on_a_ring())
 }
 

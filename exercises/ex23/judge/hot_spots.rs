@@ -1,11 +1,11 @@
 //! Hot spot detection, and the scheme with a fixed number of partitions.
 
 use ex23_protocol::{Response, Script, Step, node, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 use std::collections::BTreeMap;
 
-use crate::judge::{WRAPS_U8, WRAPS_U16};
+use crate::judge::{WRAPS_U8, WRAPS_U16, burst_sample};
 
 /// More partitions than a table of 1000 or 1024 holds.
 const PAST_A_BATCH: u32 = 1_025;
@@ -202,10 +202,17 @@ pub fn existing_partitions_keep_their_last_node(property: &mut PropertyRunner<Sc
             assigned(1),
         ]
     });
+    let mut burst = vec![fixed(BURST.into())];
+    burst.extend((0..BURST.into()).map(|partition| assign(partition, partition)));
+    burst.extend(burst_sample().map(assigned));
+
+    let unassigned = [fixed(count), assigned(0)];
     property
-        .cases(64)
-        .forall(script, follows_assignments)
+        .tolerating_panics(&[unassigned], |property| {
+            property.cases(64).forall(script, follows_assignments)
+        })
         .and_then(|| property.every_unless_panic(beyond, follows_assignments))
+        .and_then(|| property.burst(&burst, follows_assignments))
 }
 
 /// The property that each existing partition is on the node that it was last assigned to.

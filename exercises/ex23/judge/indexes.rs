@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 
+use crate::judge::burst_sample;
 use crate::judge::routes::{PAST_16_BITS, dense_entries, large_indexes};
 use ex23_protocol::{Response, Script, Step, steps::*};
 use judge::{BURST, Case, PropertyRunner, Verdict, Violation, shrink};
@@ -11,11 +12,16 @@ use proptest::{collection::vec, prelude::*, sample::select};
 /// A step on an entry: its partition, key and value.
 type EntryStep = fn(u32, u32, u32) -> Step;
 
+/// Queries both indexes.
+fn queries_of(key: u32) -> [Step; 2] {
+    [local_query(key), global_query(key)]
+}
+
 /// Generates `changes` to few distinct entries, with queries of both indexes.
 fn histories(changes: Vec<[EntryStep; 2]>) -> impl Strategy<Value = Vec<Step>> {
     let change = (select(changes), 0..3_u32, 0..2_u32, 0..2_u32)
         .prop_map(|(steps, partition, key, value)| steps.map(|step| step(partition, key, value)));
-    let query = (0..2_u32).prop_map(|key| [local_query(key), global_query(key)]);
+    let query = (0..2_u32).prop_map(queries_of);
     vec(prop_oneof![2 => change, 1 => query], 2..20).prop_map(|steps| steps.concat())
 }
 
@@ -30,13 +36,24 @@ pub fn queries_find_every_indexed_entry(property: &mut PropertyRunner<Script>) -
         [0, 1, PAST_16_BITS].map(|partition| local_part(partition, 1)).into(),
     ]
     .concat();
-    let burst = [index_values(BURST.into()), local_query(0), global_query(0)];
-    property
-        .cases(32)
-        .forall(histories(vec![[local_add, global_add]]), finds_the_entries)
+    let verdict = property.tolerating_panics(&[queries_of(0)], |property| {
+        property
+            .cases(32)
+            .forall(histories(vec![[local_add, global_add]]), finds_the_entries)
+    });
+
+    // The entries of a burst have one key and partition, many partitions, or many keys.
+    let count = u32::from(BURST);
+    let one_key = |partitions| [vec![index_values(count, partitions, 1)], queries_of(0).into()].concat();
+    let mut many_keys = vec![index_values(count, 1, count)];
+    many_keys.extend(burst_sample().flat_map(queries_of));
+
+    verdict
         .and_then(|| property.every(large.concat(), finds_the_entries))
         .and_then(|| property.every_unless_panic([by_partition], finds_the_entries))
-        .and_then(|| property.burst(&burst, finds_the_entries))
+        .and_then(|| property.burst(&one_key(1), finds_the_entries))
+        .and_then(|| property.burst(&one_key(count), finds_the_entries))
+        .and_then(|| property.burst(&many_keys, finds_the_entries))
 }
 
 /// R11, R13: after `remove`, queries no longer find that entry, and still find all others.
@@ -65,8 +82,12 @@ pub fn index_queries_omit_only_removed_entries(property: &mut PropertyRunner<Scr
         global_add(0, 0, 0),
         local_remove(0, 0, 1),
         global_remove(0, 0, 1),
+        local_query(1),
+        global_query(1),
     ];
     let removal = [
+        local_add(0, 0, 1),
+        global_add(0, 0, 1),
         local_add(0, 0, 0),
         global_add(0, 0, 0),
         local_remove(0, 0, 0),
@@ -96,9 +117,17 @@ fn finds_the_entries(case: &Case<'_, Script>) -> Result<(), Violation> {
             (&Step::local_remove { partition, key, value }, _) => _ = local.remove(&(key, partition, value)),
             (&Step::global_add { partition, key, value }, _) => _ = global.insert((key, partition, value)),
             (&Step::global_remove { partition, key, value }, _) => _ = global.remove(&(key, partition, value)),
-            (&Step::index_values { count }, _) => {
-                local.extend((0..count).map(|value| (0, 0, value)));
-                global.extend((0..count).map(|value| (0, 0, value)));
+            (
+                &Step::index_values {
+                    count,
+                    partitions,
+                    keys,
+                },
+                _,
+            ) => {
+                let entries = (0..count).map(|value| (value % keys, value % partitions, value));
+                local.extend(entries.clone());
+                global.extend(entries);
             }
             (&Step::local_part { partition, key }, Response::local_part(found)) => {
                 let entries = local.iter().filter(|entry| (entry.0, entry.1) == (key, partition));

@@ -4,7 +4,7 @@ use crate::judge::hashing::require_spread;
 use crate::judge::{WRAPS_U8, WRAPS_U16};
 use ex23_protocol::{Columns, Response, Script, Step, steps::*};
 use judge::generators::boundary_values;
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 /// Generates mostly small numbers, and the limits of `i64`.
@@ -27,20 +27,19 @@ pub fn split_puts_each_row_in_the_partition_of_its_key(property: &mut PropertyRu
         rows((0..300).collect(), vec![299, 0, 256]),
     ];
     let script = (boundaries(), vec(number(), 0..12)).prop_map(|(boundaries, keys)| vec![rows(boundaries, keys)]);
+    let empty_lists = [rows(Vec::new(), Vec::new())];
     property
-        .cases(64)
-        .forall(script, split_agrees_with_partitioner)
+        .tolerating_panics(&[empty_lists], |property| {
+            property.cases(64).forall(script, split_agrees_with_partitioner)
+        })
         .and_then(|| property.every(vec![fixed.into()], split_agrees_with_partitioner))
         .and_then(|| {
             property.every(
-                vec![
-                    vec![hashed_rows(3, 9)],
-                    vec![hashed_rows(1, 1_025)],
-                    vec![hashed_rows(300, 65)],
-                ],
+                vec![vec![hashed_rows(3, 9)], vec![hashed_rows(300, 65)]],
                 split_agrees_with_partitioner,
             )
         })
+        .and_then(|| property.burst(&[hashed_rows(1, BURST)], split_agrees_with_partitioner))
 }
 
 /// R1, R13: each group of columns is a partition with all rows of these columns; a column may be in
@@ -51,25 +50,30 @@ pub fn vertical_split_makes_one_partition_per_group(property: &mut PropertyRunne
 
 /// R1, R13: for each group, some partition has all values of its columns, row by row.
 pub fn vertical_split_loses_no_value(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_columns(property, |case| {
-        for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-            let (Response::columns(partitions), Response::columns(groups)) = (actual, expected) else {
-                continue;
-            };
-            for (_, names, values) in groups {
-                let has_values =
-                    |(_, _, data): &Columns| values.iter().all(|(name, column)| data.get(name) == Some(column));
-                if values.values().any(|column| !column.is_empty()) && !partitions.iter().any(has_values) {
-                    return Err(Violation::new(
-                        at,
-                        format!("a partition with the whole columns {names:?}"),
-                        "none",
-                    ));
-                }
+    let empty_lists = [columns(1, 0, vec![vec![0]]), columns(1, 1, vec![vec![]])];
+    property
+        .tolerating_panics(&[empty_lists], |property| check_columns(property, has_whole_columns))
+        .and_then(|| property.burst(&[columns(1, BURST, vec![vec![0]])], has_whole_columns))
+}
+
+fn has_whole_columns(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+        let (Response::columns(partitions), Response::columns(groups)) = (actual, expected) else {
+            continue;
+        };
+        for (_, names, values) in groups {
+            let has_values =
+                |(_, _, data): &Columns| values.iter().all(|(name, column)| data.get(name) == Some(column));
+            if values.values().any(|column| !column.is_empty()) && !partitions.iter().any(has_values) {
+                return Err(Violation::new(
+                    at,
+                    format!("a partition with the whole columns {names:?}"),
+                    "none",
+                ));
             }
         }
-        Ok(())
-    })
+    }
+    Ok(())
 }
 
 fn check_columns(
@@ -84,7 +88,7 @@ fn check_columns(
         columns(1, 0, vec![vec![0]; 257]),
     ];
     let group = vec(0..4_u8, 1..4);
-    let script = (1..5_u8, 0..4_u8, vec(group, 1..4));
+    let script = (1..5_u8, 0..4_u16, vec(group, 1..4));
     let script = script.prop_map(|(count, height, groups)| vec![columns(count, height, groups)]);
     property
         .cases(32)
@@ -164,20 +168,31 @@ pub fn range_partitioner_returns_a_valid_partition(property: &mut PropertyRunner
             .prop_map(|(boundaries, partitions, key)| range_of(boundaries, partitions, key)),
         (number(), vec(any::<u8>(), 1..12)).prop_map(|(boundary, key)| side(boundary, key)),
     ];
-    let verdict = property.cases(32).forall(vec(step, 1..8), |case| {
-        for (at, step, response) in case.steps() {
-            let (count, found) = match (step, response) {
-                (Step::range_of { partitions, .. }, Response::range_of(found)) => ((*partitions).max(1), found),
-                (_, Response::side(found)) => (2, found),
-                _ => continue,
-            };
-            if *found >= count {
-                return Err(Violation::new(at, format!("a partition below {count}"), found));
-            }
-        }
-        Ok(())
+    // Keys that are not eight bytes long, and too few or too many boundaries.
+    let edge_cases = [
+        side(0, vec![1]),
+        side(0, vec![1; 9]),
+        range_of(vec![], 2, 0),
+        range_of(vec![1, 2], 2, 0),
+    ];
+    let verdict = property.tolerating_panics(&[edge_cases], |property| {
+        property.cases(32).forall(vec(step, 1..8), partition_exists)
     });
     require_spread(property, verdict, &[5, 50].map(|key| range_of(vec![10], 2, key)))
+}
+
+fn partition_exists(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (count, found) = match (step, response) {
+            (Step::range_of { partitions, .. }, Response::range_of(found)) => ((*partitions).max(1), found),
+            (_, Response::side(found)) => (2, found),
+            _ => continue,
+        };
+        if *found >= count {
+            return Err(Violation::new(at, format!("a partition below {count}"), found));
+        }
+    }
+    Ok(())
 }
 
 fn split_agrees_with_partitioner(case: &Case<'_, Script>) -> Result<(), Violation> {

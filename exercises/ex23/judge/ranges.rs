@@ -11,6 +11,12 @@ use proptest::{collection::vec, prelude::*, sample::select};
 /// Keys at the ends and in the middle of the key space.
 const KEYS: [i64; 4] = [i64::MIN, -1, 0, i64::MAX];
 
+/// More splits than any sensible split point needs to reach a single key.
+const ENOUGH_SPLITS: u8 = 120;
+
+/// The number of keys from which a critical check demands that an oversized range splits.
+const WIDE_RANGE: i128 = 1 << 16;
+
 /// A step with the thresholds, and the partitions before and after it.
 struct Change<'a> {
     step: &'a Step,
@@ -124,7 +130,8 @@ fn check(property: &mut PropertyRunner<Script>, fixed: Vec<Vec<Step>>, probe: &[
         .and_then(|| property.cases(32).forall(scripts, predicate))
 }
 
-/// Like [`check`], for a critical check: a panic on a merge without a neighbour is only a slip.
+/// Like [`check`], for a critical check. A panic is only a slip on a merge without a neighbour, a
+/// split of a single key, or unusual thresholds.
 fn check_invariant(
     property: &mut PropertyRunner<Script>,
     fixed: Vec<Vec<Step>>,
@@ -142,7 +149,12 @@ fn check_invariant(
     ];
     let plain = [&plain, probe].concat();
 
-    let verdict = property.tolerating_panics(&[[start(), merge(0)]], |property| check(property, fixed, probe, rule));
+    let edge_cases = [
+        vec![start(), merge(0)],
+        vec![start(), split_repeatedly(0, ENOUGH_SPLITS)],
+        vec![dynamic(1, 0), dynamic(2, 1), dynamic(10, 9)],
+    ];
+    let verdict = property.tolerating_panics(&edge_cases, |property| check(property, fixed, probe, rule));
     verdict.and_then(|| property.every(shrink::never([plain]), |case| check_changes(case, rule)))
 }
 
@@ -152,12 +164,11 @@ fn start() -> Step {
 
 /// Splits down to a single key, then tries to split and merge it.
 fn narrow_ranges() -> Vec<Vec<Step>> {
-    let enough_splits = 120;
     let oversized = 21;
     KEYS.map(|key| {
         vec![
             start(),
-            split_repeatedly(key, enough_splits),
+            split_repeatedly(key, ENOUGH_SPLITS),
             resize(key, oversized),
             split(key),
             resize(key, 1),
@@ -222,21 +233,26 @@ fn regrowth() -> Vec<Vec<Step>> {
     scripts
 }
 
-/// R7: through splits and merges, every key is in exactly one partition and IDs stay unique.
+/// R7: an oversized partition splits. Through splits and merges, every key is in exactly one
+/// partition and IDs stay unique.
 pub fn ranges_cover_every_key_once(property: &mut PropertyRunner<Script>) -> Verdict {
+    // Splits around five distant keys give more partitions than a byte can number.
+    let splits_per_key = 54;
     let many = [start()]
         .into_iter()
-        .chain((-2..3).map(|key| split_repeatedly(key << 61, 54)));
+        .chain((-2..3).map(|key| split_repeatedly(key << 61, splits_per_key)))
+        .chain([resize(i64::MAX, 2 * THRESHOLDS.0), split(i64::MAX)]);
     check_invariant(
         property,
         [regrowth(), narrow_ranges(), vec![many.collect()]].concat(),
         &[],
         |change| {
-            // A scheme that never splits would pass trivially.
-            if let (Step::split { .. }, [only]) = (change.step, change.before)
-                && only.size > change.split_from
-            {
-                change.require(change.after.len() > 1, "a split")?;
+            if let Step::split { key } = change.step {
+                let index = change.index(*key);
+                let whole = &change.before[index];
+                let must_split = whole.size > change.split_from && change.width(index) >= WIDE_RANGE;
+                let has_split = change.after.len() > change.before.len();
+                change.require(has_split || !must_split, format_args!("a split of {whole:?}"))?;
             }
             let (first, last) = (change.after[0].start, change.after[change.after.len() - 1].end);
             if (first, last) != (i64::MIN, i64::MAX) {

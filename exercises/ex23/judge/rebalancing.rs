@@ -5,7 +5,7 @@ use ex23_protocol::{
     Move, PlanStrategy, Response, Script, Step, UPPER_CASE_NODE, distinct, node, partition_id, steps::*,
 };
 use judge::generators::long_lengths;
-use judge::{Case, PropertyRunner, Verdict, Violation};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 use proptest::{
     collection::vec,
     prelude::*,
@@ -22,6 +22,9 @@ pub const RELATED_NODES: [(u32, u32); 6] = [
     (1, UPPER_CASE_NODE),
     (UPPER_CASE_NODE, 1),
 ];
+
+/// More partitions than a batch of 1,024 holds, but few enough for a quadratic planner.
+const PAST_A_BATCH: usize = 1_025;
 
 /// The number of partitions by node, including empty target nodes.
 type Counts = BTreeMap<String, usize>;
@@ -136,7 +139,7 @@ fn placements() -> impl Strategy<Value = Vec<Step>> {
 /// Returns scripts with many partitions or nodes, a slight imbalance, or similar names.
 fn large_plans() -> Vec<Vec<Step>> {
     let current = |length| [1, 1, 10].into_iter().cycle().take(length).collect();
-    long_lengths(1_025)
+    long_lengths(PAST_A_BATCH)
         .chain([1_300])
         .map(|length| vec![plan(PlanStrategy::MinimumMovement, current(length), (0..12).collect())])
         .chain(
@@ -236,18 +239,20 @@ fn net_moves(plan: &[Move]) -> Vec<Move> {
 /// R8: with any strategy, a plan moves partitions from where they are, and leaves each on one of
 /// `nodes`; if that list is empty, nothing moves.
 pub fn plan_moves_all_partitions_off_removed_nodes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let nodes = subsequence(vec![0_u32, 1, 2, 3], 1..4);
+    let nodes = || subsequence(vec![0_u32, 1, 2, 3, 4], 1..5).prop_shuffle();
+    let current = || vec(0..4_u32, 1..16);
     let strategy = select(vec![
         PlanStrategy::MinimumMovement,
         PlanStrategy::MinimumMovement,
         PlanStrategy::ProportionalCapacity,
         PlanStrategy::Random,
     ]);
-    let script = (strategy, vec(0..4_u32, 1..16), nodes)
-        .prop_map(|(strategy, current, nodes)| vec![plan(strategy, current, nodes)]);
+    let script =
+        (strategy, current(), nodes()).prop_map(|(strategy, current, nodes)| vec![plan(strategy, current, nodes)]);
     let related =
         RELATED_NODES.map(|(gone, stays)| vec![plan(PlanStrategy::MinimumMovement, vec![gone, stays], vec![stays, 0])]);
-    let large = vec![plan(PlanStrategy::MinimumMovement, vec![2; 1_025], vec![0, 1])];
+    let weighted = (vec(1..9_u32, 0..6), current(), nodes())
+        .prop_map(|(capacities, current, nodes)| vec![plan_by_capacity(capacities, current, nodes)]);
 
     let strategies = [
         PlanStrategy::MinimumMovement,
@@ -258,13 +263,22 @@ pub fn plan_moves_all_partitions_off_removed_nodes(property: &mut PropertyRunner
     // Node 2 has left, with or without a capacity, and the shares of the others are not whole.
     let by_capacity = [vec![2, 1, 5], vec![2, 1], vec![1, 20]]
         .map(|capacities| vec![plan_by_capacity(capacities, vec![2, 2, 0, 1, 2, 2, 2], vec![0, 1])]);
+    let large = |count| strategies.map(|strategy| plan(strategy, vec![2; count], vec![0, 1]));
 
     property
         .cases(160)
         .forall(script, leaves_removed_nodes)
         .and_then(|| property.every(related, leaves_removed_nodes))
-        .and_then(|| property.every([large], leaves_removed_nodes))
         .and_then(|| property.every_unless_panic([without_nodes, by_capacity].concat(), leaves_removed_nodes))
+        .and_then(|| property.burst(&large(PAST_A_BATCH), leaves_removed_nodes))
+        .and_then(|| property.burst(&large(BURST.into()), leaves_removed_nodes))
+        .and_then(|| {
+            // `with_capacities` is no core operation. Node 1 is missing from its table.
+            if !property.returns(&[plan_by_capacity(vec![2], vec![2], vec![0, 1])]) {
+                return Verdict::Passed;
+            }
+            property.cases(48).forall(weighted, leaves_removed_nodes)
+        })
 }
 
 /// The property that a plan can be executed, and then leaves no partition on a removed node.
@@ -289,7 +303,7 @@ pub fn plan_assigns_partitions_in_proportion_to_capacity(property: &mut Property
         (vec![1, 1, 1, 1, 20], 6),
         (vec![256, 65_536, 131_072], 9),
         (vec![u32::MAX, 1 << 31, 1], 9),
-        (vec![1, 333, 666], 1_025),
+        (vec![1, 333, 666], PAST_A_BATCH),
         (vec![1, 48], 49),
     ]
     .map(|(capacities, count)| {

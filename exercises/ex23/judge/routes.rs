@@ -3,7 +3,7 @@
 use crate::judge::rebalancing::RELATED_NODES;
 use ex23_protocol::{Response, Script, Step, ascending, node, steps::*};
 use judge::generators::long_lengths;
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 use std::collections::BTreeMap;
 
@@ -51,12 +51,17 @@ fn with_partition_queries(script: Vec<Step>) -> Vec<Step> {
 /// Checks each lookup against the routes and the submission's own partitioner.
 fn follows_routes(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut current: Option<&Vec<i64>> = None;
+    let mut last_partition = usize::MAX;
     let (mut routes, mut partitions) = (BTreeMap::new(), BTreeMap::new());
     for (at, step, response) in case.steps() {
         match (step, response) {
-            (Step::router { boundaries }, _) => (current, routes) = (Some(boundaries), BTreeMap::new()),
+            (Step::router { boundaries }, _) => {
+                current = Some(boundaries);
+                last_partition = ascending(boundaries).len();
+                routes.clear();
+            }
             (Step::routing { partition, n }, _) => {
-                if current.is_some_and(|boundaries| *partition as usize > ascending(boundaries).len()) {
+                if *partition as usize > last_partition {
                     return Ok(());
                 }
                 routes.insert(*partition, node(*n));
@@ -96,14 +101,19 @@ pub fn keys_are_routed_to_their_node(property: &mut PropertyRunner<Script>) -> V
             ]
         })
         .into();
-    fixed.push(large_router(&[i64::MIN, 0, 128, 512, 1 << 32, i64::MAX].map(lookup)));
-    property
-        .cases(64)
-        .forall(
-            routing_scripts((-5..=5_i64).prop_map(|key| lookup(2 * key))).prop_map(with_partition_queries),
-            follows_routes,
-        )
-        .and_then(|| property.every(fixed.into_iter().map(with_partition_queries), follows_routes))
+    let lookups = [i64::MIN, 0, 128, 512, 1 << 32, i64::MAX].map(lookup);
+    fixed.push(large_router(MANY_PARTITIONS, &lookups));
+    let scripts = routing_scripts((-5..=5_i64).prop_map(|key| lookup(2 * key)));
+
+    let without_a_route = [router(vec![0]), lookup(1)];
+    let verdict = property.tolerating_panics(&[without_a_route], |property| {
+        property
+            .cases(64)
+            .forall(scripts.prop_map(with_partition_queries), follows_routes)
+            .and_then(|| property.every(fixed.into_iter().map(with_partition_queries), follows_routes))
+    });
+    let burst = large_router(BURST.into(), &[i64::MIN, BURST.into(), i64::MAX].map(lookup));
+    verdict.and_then(|| property.burst(&with_partition_queries(burst), follows_routes))
 }
 
 /// R10: `all_nodes` lists each node that has a partition exactly once.
@@ -132,7 +142,12 @@ pub fn all_nodes_lists_each_routed_node_once(property: &mut PropertyRunner<Scrip
     });
     verdict
         .and_then(|| property.every(related, matches_if_specified))
-        .and_then(|| property.every(vec![moved, large_router(&[all_nodes()])], matches_if_specified))
+        .and_then(|| {
+            property.every(
+                vec![moved, large_router(MANY_PARTITIONS, &[all_nodes()])],
+                matches_if_specified,
+            )
+        })
 }
 
 fn entry() -> impl Strategy<Value = (u32, u32, u32)> {
@@ -234,10 +249,10 @@ pub fn index_remove_deletes_the_entry_and_reports_it(property: &mut PropertyRunn
         .and_then(|| property.every(fixed.concat(), matches_reference))
 }
 
-/// Returns a script that routes many partitions to distinct nodes, followed by `queries`.
-fn large_router(queries: &[Step]) -> Vec<Step> {
-    let routes = (0..MANY_PARTITIONS).map(|partition| routing(partition, partition));
-    [router((1..2 * i64::from(MANY_PARTITIONS) - 1).step_by(2).collect())]
+/// Returns a script that routes `count` partitions to distinct nodes, followed by `queries`.
+fn large_router(count: u32, queries: &[Step]) -> Vec<Step> {
+    let routes = (0..count).map(|partition| routing(partition, partition));
+    [router((1..2 * i64::from(count) - 1).step_by(2).collect())]
         .into_iter()
         .chain(routes)
         .chain(queries.iter().cloned())

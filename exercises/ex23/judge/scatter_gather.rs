@@ -60,7 +60,10 @@ pub fn gather_returns_responses_in_request_order(property: &mut PropertyRunner<S
 pub fn gather_returns_each_response_once(property: &mut PropertyRunner<Script>) -> Verdict {
     // All respond at once, because polling every query after each response is quadratic.
     let burst = [scatter((0..BURST.into()).collect(), vec![0; BURST.into()]), gather()];
-    check_responses(property, sorted).and_then(|| property.burst(&burst, |case| has_the_responses(case, sorted)))
+    let without_partitions = [scatter(Vec::new(), Vec::new()), gather()];
+    property
+        .tolerating_panics(&[without_partitions], |property| check_responses(property, sorted))
+        .and_then(|| property.burst(&burst, |case| has_the_responses(case, sorted)))
 }
 
 fn sorted(responses: &[u32]) -> Vec<u32> {
