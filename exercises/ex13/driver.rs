@@ -11,7 +11,7 @@ mod network;
 mod single;
 mod takeover;
 
-use ex13::{MemStorage, RaftError, Response};
+use ex13::{MemStorage, RaftError, Request, Response};
 use ex13_protocol::{
     AppliedState, Completed, Contents, InvalidConfig, LogEnds, LogPositions, Metrics, Node, Op, Record, Reply,
     RpcOutcome, Slot, TimedAction,
@@ -171,6 +171,14 @@ impl Node for Driver {
         machines::install_snapshot(self, m, s)
     }
 
+    fn install_during_build(&mut self, m: Slot, s: Slot) -> bool {
+        machines::install_during_build(self, m, s)
+    }
+
+    fn abandon_transfer(&mut self, m: Slot) {
+        machines::abandon_transfer(self, m);
+    }
+
     fn current_snapshot(&mut self, m: Slot) -> Option<AppliedState> {
         machines::current_snapshot(self, m)
     }
@@ -270,10 +278,14 @@ impl Node for Driver {
 
     fn set_isolated(&mut self, key: String, value: Vec<u8>) -> Reply {
         let label = format!("Set {key} = {value:?}");
-        let reply = self
-            .runtime
-            .block_on(cluster::set_isolated(&mut self.cluster, key, value));
-        traced("isolated", &label, reply)
+        let writing = cluster::write_isolated(&mut self.cluster, Request::Set { key, value });
+        traced("isolated", &label, self.runtime.block_on(writing))
+    }
+
+    fn delete_isolated(&mut self, key: String) -> Reply {
+        let label = format!("Delete {key}");
+        let writing = cluster::write_isolated(&mut self.cluster, Request::Delete { key });
+        traced("isolated", &label, self.runtime.block_on(writing))
     }
 
     fn set_at_follower(&mut self, key: String, value: Vec<u8>) -> Reply {

@@ -31,6 +31,8 @@ const LEADER: u8 = 0;
 const NO_SNAPSHOTS: u8 = 0;
 /// More entries or keys than a batch of 1,024 holds.
 const MANY: usize = 1100;
+/// The length of a key that a `u8` cannot count.
+const LONG_KEY: usize = 300;
 /// The length of a value that a `u16` cannot count.
 const LONG_VALUE: usize = 66_000;
 
@@ -77,6 +79,14 @@ fn each_response(
         Some((at, _, seen)) => Err(Violation::new(at, expected, Script::show(seen))),
         None => Ok(()),
     }
+}
+
+/// Builds a property whose violations name `rule`.
+fn with_rule(
+    rule: &'static str,
+    property: fn(&Case<'_, Script>) -> Result<(), Violation>,
+) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> + Copy {
+    move |case| property(case).map_err(|violation| violation.rule(rule))
 }
 
 /// Compares the responses that `is_compared` selects with those of the reference.
@@ -151,7 +161,7 @@ fn check_if_started(
 /// Returns distinct keys that an inexact comparison or a text encoding would confuse.
 fn related_keys() -> Vec<String> {
     let odd = ["", "/a", "a/", "a=b", "a:b,c", "a\n\"", "a\0", "é", "è", "__a"].map(String::from);
-    let long = ["1", "2"].map(|end| "k".repeat(300) + end);
+    let long = ["1", "2"].map(|end| "k".repeat(LONG_KEY) + end);
     [related_names("a"), odd.to_vec(), long.to_vec()].concat()
 }
 

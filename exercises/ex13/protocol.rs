@@ -323,6 +323,10 @@ runner::protocol! {
         fn build_snapshot(m: Slot, s: Slot) -> AppliedState => "let s{s} = m{m}.get_snapshot_builder().await.build_snapshot().await;";
         /// Installs a snapshot that was built before, unless the machine is further.
         fn install_snapshot(m: Slot, s: Slot) -> bool => "m{m}.install_snapshot(&s{s}.meta, copy(&s{s})).await";
+        /// Like `install_snapshot`, but a build that began before the installation ends after it.
+        fn install_during_build(m: Slot, s: Slot) -> bool => "let mut builder = m{m}.get_snapshot_builder().await; m{m}.install_snapshot(&s{s}.meta, copy(&s{s})).await; builder.build_snapshot().await";
+        /// Begins to receive a snapshot that never arrives.
+        fn abandon_transfer(m: Slot) => "drop(m{m}.begin_receiving_snapshot().await);";
         /// The machine's last snapshot.
         fn current_snapshot(m: Slot) -> Option<AppliedState> => "m{m}.get_current_snapshot().await";
         /// Opens a machine again on its storage, and applies what its snapshot does not hold.
@@ -373,6 +377,8 @@ runner::protocol! {
         fn get_isolated(key: String) -> Reply => "isolated.client_read({key:?}).await";
         /// A write at the isolated node.
         fn set_isolated(key: String, value: Vec<u8>) -> Reply => "isolated.client_write(set({key:?}, {value:?})).await";
+        /// A deletion at the isolated node.
+        fn delete_isolated(key: String) -> Reply => "isolated.client_write(delete({key:?})).await";
         /// A write at a node that follows.
         fn set_at_follower(key: String, value: Vec<u8>) -> Reply => "follower.client_write(set({key:?}, {value:?})).await";
         /// A read at a node that follows.

@@ -402,9 +402,9 @@ pub(super) async fn get_isolated(slot: &mut Option<Cluster>, key: &str) -> Reply
     }
 }
 
-pub(super) async fn set_isolated(slot: &mut Option<Cluster>, key: String, value: Vec<u8>) -> Reply {
+pub(super) async fn write_isolated(slot: &mut Option<Cluster>, request: Request) -> Reply {
     match of(slot).await.isolated() {
-        Some(node) => outcome(node.client_write(set_request(&key, value)), None, answered).await,
+        Some(node) => outcome(node.client_write(request), None, answered).await,
         None => Reply::NoSuchNode,
     }
 }

@@ -164,25 +164,55 @@ pub(super) fn build_snapshot(driver: &mut Driver, m: Slot, s: Slot) -> AppliedSt
     })
 }
 
+/// Installs snapshot `s` on machine `m` if it is newer than the machine. Returns whether it is.
+async fn install_if_newer(machines: &mut Machines, m: Slot, s: Slot) -> bool {
+    let Some(sent) = machines.snapshots.remove(&s) else {
+        return false;
+    };
+    let machine = machines.at(m).await;
+    let newer = sent.at > machine.at;
+    if newer {
+        trace::message(
+            format_args!("m{}", sent.from),
+            format_args!("m{m}"),
+            format_args!("Snapshot at {}", sent.at),
+        );
+        install(&mut machine.machine, &sent.meta, &sent.data).await;
+        (machine.at, machine.kept) = (sent.at, sent.at);
+    }
+    machines.snapshots.insert(s, sent);
+    newer
+}
+
 pub(super) fn install_snapshot(driver: &mut Driver, m: Slot, s: Slot) -> bool {
+    driver.runtime.block_on(install_if_newer(&mut driver.machines, m, s))
+}
+
+pub(super) fn install_during_build(driver: &mut Driver, m: Slot, s: Slot) -> bool {
     driver.runtime.block_on(async {
-        let Some(sent) = driver.machines.snapshots.remove(&s) else {
-            return false;
-        };
+        let sent_at = driver.machines.snapshots.get(&s).map_or(0, |sent| sent.at);
         let machine = driver.machines.at(m).await;
-        let newer = sent.at > machine.at;
-        if newer {
-            trace::message(
-                format_args!("m{}", sent.from),
-                format_args!("m{m}"),
-                format_args!("Snapshot at {}", sent.at),
-            );
-            install(&mut machine.machine, &sent.meta, &sent.data).await;
-            (machine.at, machine.kept) = (sent.at, sent.at);
+        if machine.at == 0 || machine.at >= sent_at {
+            return install_if_newer(&mut driver.machines, m, s).await;
         }
-        driver.machines.snapshots.insert(s, sent);
-        newer
+
+        // The two run side by side, because a builder may hold a lock that the installation needs.
+        let mut builder = machine.machine.get_snapshot_builder().await;
+        let late_build = async move {
+            tokio::time::sleep(super::TIMEOUT).await;
+            let _ = builder.build_snapshot().await;
+            drop(builder);
+        };
+        let (is_installed, ()) = tokio::join!(install_if_newer(&mut driver.machines, m, s), late_build);
+        is_installed
     })
+}
+
+pub(super) fn abandon_transfer(driver: &mut Driver, m: Slot) {
+    driver.runtime.block_on(async {
+        let machine = &mut driver.machines.at(m).await.machine;
+        let _ = machine.begin_receiving_snapshot().await;
+    });
 }
 
 pub(super) fn current_snapshot(driver: &mut Driver, m: Slot) -> Option<AppliedState> {

@@ -6,8 +6,8 @@ use proptest::prelude::*;
 
 use crate::judge::invariants::keeps_data;
 use crate::judge::{
-    InCluster, LEADER, LONG_VALUE, NO_SNAPSHOTS, binary_value, each_response, get_a, key, operation, read_all,
-    related_keys, script, set_a, value,
+    InCluster, LEADER, LONG_KEY, LONG_VALUE, NO_SNAPSHOTS, binary_value, each_response, get_a, key, operation,
+    read_all, related_keys, script, set_a, value, with_rule,
 };
 
 const INVALID: [InvalidConfig; 4] = [
@@ -55,7 +55,7 @@ pub fn single_node_serves_writes_and_reads(property: &mut PropertyRunner<Script>
         })
         .and_then(|| {
             property.every(
-                shrink::never([[lone_write("a".into(), vec![7; LONG_VALUE])]]),
+                shrink::never([[lone_write("k".repeat(LONG_KEY), vec![7; LONG_VALUE])]]),
                 matches_reference,
             )
         })
@@ -108,9 +108,13 @@ pub fn requests_fail_after_shutdown(property: &mut PropertyRunner<Script>) -> Ve
 /// R3, R2, R14: a read returns the last acknowledged write. A node that is isolated or stopped
 /// returns that value or none.
 pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdict {
+    let reads_last_write = with_rule(
+        "R3: the leader serves reads, which see every acknowledged write.",
+        keeps_data,
+    );
     property
         .cases(9)
-        .forall_in_cluster(script(vec![], operation(), 20, read_all()), keeps_data)
+        .forall_in_cluster(script(vec![], operation(), 20, read_all()), reads_last_write)
         .and_then(|| {
             let writes = related_keys()
                 .into_iter()
@@ -131,7 +135,7 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
                 set_a(1),
                 get_a(),
             ];
-            property.every_in_cluster(vec![repeated, related.collect()], keeps_data)
+            property.every_in_cluster(vec![repeated, related.collect()], reads_last_write)
         })
         .and_then(|| {
             let script = [
@@ -140,7 +144,7 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
                 isolate(LEADER),
                 get_a(),
             ];
-            property.every(shrink::never([&script]), keeps_data)
+            property.every(shrink::never([&script]), reads_last_write)
         })
         .and_then(|| {
             // The absent node holds an old value of `a` and none of `b`.
@@ -153,7 +157,7 @@ pub fn reads_see_the_last_write(property: &mut PropertyRunner<Script>) -> Verdic
                 stale(isolate(2), get_isolated),
                 stale(stop(LEADER), get_stopped),
             ];
-            property.every_in_cluster(scripts, keeps_data)
+            property.every_in_cluster(scripts, reads_last_write)
         })
 }
 

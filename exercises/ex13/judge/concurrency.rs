@@ -12,6 +12,7 @@ use crate::judge::{LEADER, each_response};
 
 /// The number of entries that a new leader holds but has not applied.
 const UNAPPLIED: u8 = 70;
+const READ_RULE: &str = "R3: each operation takes effect at one instant between its call and its response.";
 
 /// The sequential model of the store.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
@@ -113,7 +114,7 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
             for (at, _, seen) in case.steps() {
                 let Response::together(calls) = seen else { continue };
                 let history: Vec<_> = calls.iter().filter_map(recorded).collect();
-                history::check(at, Store::default(), &history)?;
+                history::check(at, Store::default(), &history).map_err(|violation| violation.rule(READ_RULE))?;
             }
             Ok(())
         })
@@ -122,9 +123,10 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
                 Response::get_at_new_leader(Reply::Value(value)) => *value == Some(vec![UNAPPLIED]),
                 _ => true,
             };
-            property.every(
-                shrink::never([[get_at_new_leader(UNAPPLIED)]]),
-                each_response(is_current, &format!("Value(Some([{UNAPPLIED}])), or an error")),
-            )
+            let expected = format!("Value(Some([{UNAPPLIED}])), or an error");
+            let reads_last_write = each_response(is_current, &expected);
+            property.every(shrink::never([[get_at_new_leader(UNAPPLIED)]]), |case| {
+                reads_last_write(case).map_err(|violation| violation.rule(READ_RULE))
+            })
         })
 }

@@ -95,6 +95,7 @@ pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Scrip
         1 => Just(isolate(LEADER)),
         1 => Just(rejoin()),
         2 => (key(), value()).prop_map(|(key, value)| set_isolated(key, value)),
+        1 => key().prop_map(delete_isolated),
     ];
     let ending = [vec![rejoin()], read_all()].concat();
     property
@@ -106,7 +107,9 @@ pub fn isolated_leader_acknowledges_no_write(property: &mut PropertyRunner<Scrip
                 set_a(1),
                 isolate(LEADER),
                 set_a(2),
+                // The next two requests change nothing in the isolated node's own map.
                 write(1),
+                delete_isolated("b".into()),
                 write(3),
                 rejoin(),
                 get_a(),
@@ -130,14 +133,29 @@ pub fn acknowledged_writes_survive_a_cluster_restart(property: &mut PropertyRunn
                 keeps_data,
             )
         })
+        .and_then(|| {
+            // A call that must be refused erases nothing.
+            let scripts = [initialize_again(), change_to_nobody()].map(|call| {
+                vec![
+                    start_cluster(1, NO_SNAPSHOTS),
+                    set_a(1),
+                    call,
+                    get_a(),
+                    reboot(),
+                    get_a(),
+                ]
+            });
+            property.every_unless_panic(scripts, keeps_data)
+        })
 }
 
 /// R8: a leader that resumes after a restart of all nodes returns no value that a write after its
 /// last snapshot has replaced.
 pub fn restarted_leader_serves_no_stale_read(property: &mut PropertyRunner<Script>) -> Verdict {
     // At most one of two consecutive writes is the last entry of a snapshot.
+    let snapshot_interval = 5;
     let scripts = [(3, 6), (3, 7), (2, 12)].map(|(size, writes)| {
-        let mut script = vec![start_cluster(size, 5)];
+        let mut script = vec![start_cluster(size, snapshot_interval)];
         script.extend((1..=writes).map(set_a));
         script.extend([get_after_restart("a".into()), get_a()]);
         script

@@ -1,12 +1,24 @@
 //! Models of the log, the state machine and the store, for critical checks. They fail only if data
 //! is lost, stale or wrong, or if an operation makes no progress.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use ex13_protocol::{AppliedState, EntryId, LogPositions, Op, Record, Reply, Response, Script, Slot, Step, applied_id};
 use judge::{Case, Violation, ensure};
 use runner::Protocol;
+
+use crate::judge::{LONG_KEY, LONG_VALUE};
+
+/// Returns whether a validation that is too strict might refuse `key`.
+fn is_unusual_key(key: &str) -> bool {
+    key.is_empty() || key.len() >= LONG_KEY
+}
+
+/// Returns whether a validation that is too strict might refuse to set `key` to `value`.
+fn is_unusual_write(key: &str, value: &[u8]) -> bool {
+    is_unusual_key(key) || value.is_empty() || value.len() >= LONG_VALUE
+}
 
 /// Compares IDs. The course's view of the log gives no node, which the model writes as 0.
 fn is_same(expected: EntryId, actual: EntryId) -> bool {
@@ -115,6 +127,14 @@ impl Machine {
     }
 }
 
+/// Returns the effect of an entry. An unusual write that was refused has none.
+fn effect_of(op: &Op, reply: Option<&Reply>) -> Op {
+    match (op, reply) {
+        (Op::Set(key, value), Some(Reply::Error)) if is_unusual_write(key, value) => Op::Blank,
+        _ => op.clone(),
+    }
+}
+
 /// Checks the last entry and the voters that are reported for `applied`. Blank entries at the end
 /// may be left out, because applying them again changes nothing.
 fn check_applied(at: usize, applied: &[Op], state: &AppliedState) -> Result<(), Violation> {
@@ -151,13 +171,17 @@ pub(super) fn keeps_state(case: &Case<'_, Script>) -> Result<(), Violation> {
         | Step::reopen { m }
         | Step::build_snapshot { m, .. }
         | Step::install_snapshot { m, .. }
+        | Step::install_during_build { m, .. }
         | Step::fetch_snapshot { m, .. }) = step
         else {
             continue;
         };
         let machine = machines.entry(*m).or_default();
         match (step, seen) {
-            (Step::apply { ops, .. }, _) => machine.applied.extend(ops.iter().cloned()),
+            (Step::apply { ops, .. }, Response::apply(replies)) => {
+                let effects = ops.iter().enumerate().map(|(n, op)| effect_of(op, replies.get(n)));
+                machine.applied.extend(effects);
+            }
             (Step::value { key, .. }, Response::value(found)) if found.as_ref() != machine.value(key) => {
                 return Err(Violation::wrong_value(at, machine.value(key), found));
             }
@@ -171,7 +195,8 @@ pub(super) fn keeps_state(case: &Case<'_, Script>) -> Result<(), Violation> {
                 machine.note_snapshot();
                 snapshots.insert(*s, machine.applied.clone());
             }
-            (Step::install_snapshot { s, .. }, Response::install_snapshot(true)) => {
+            (Step::install_snapshot { s, .. }, Response::install_snapshot(true))
+            | (Step::install_during_build { s, .. }, Response::install_during_build(true)) => {
                 machine.applied = snapshots.get(s).cloned().unwrap_or_default();
                 machine.note_snapshot();
             }
@@ -193,12 +218,21 @@ pub(super) fn keeps_state(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Requires that every value that is read is the last acknowledged write, and that the leader
-/// serves requests. Other nodes may refuse, and so may a change of voters.
+/// serves requests. Other nodes may refuse, and so may a change of voters. The leader may refuse
+/// unusual writes, and answer with an error if a key is absent.
 pub(super) fn keeps_data(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut store: BTreeMap<String, Vec<u8>> = BTreeMap::new();
+    // A write that ends in an error may still have taken effect.
+    let mut refused: BTreeSet<(&String, &Vec<u8>)> = BTreeSet::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
             (Step::start_cluster { .. }, _) => store.clear(),
+            (Step::set { key, value }, Response::set(Reply::Error | Reply::Failed)) if is_unusual_write(key, value) => {
+                refused.insert((key, value));
+            }
+            (Step::get { key }, Response::get(Reply::Failed))
+            | (Step::delete { key }, Response::delete(Reply::Error | Reply::Failed))
+                if !store.contains_key(key) || is_unusual_key(key) => {}
             (Step::set { key, value }, Response::set(reply))
             | (Step::set_at_follower { key, value }, Response::set_at_follower(reply))
                 if reply.is_acknowledged() =>
@@ -218,13 +252,15 @@ pub(super) fn keeps_data(case: &Case<'_, Script>) -> Result<(), Violation> {
             | (Step::get_after_restart { key }, Response::get_after_restart(Reply::Value(found)))
                 if found.as_ref() != store.get(key) =>
             {
+                let is_refused_write = found.as_ref().is_some_and(|value| refused.contains(&(key, value)));
                 let expected = format!("the last acknowledged write, {:?}", store.get(key));
-                return Err(Violation::new(at, expected, format!("{found:?}")));
+                ensure!(is_refused_write, Violation::new(at, expected, format!("{found:?}")));
             }
             (_, Response::get(Reply::Value(_))) => {}
-            (_, Response::set_isolated(reply)) if reply.is_acknowledged() => {
+            (_, Response::set_isolated(reply) | Response::delete_isolated(reply)) if reply.is_acknowledged() => {
                 let expected = "an error or no answer, because the node has no majority";
-                return Err(Violation::new(at, expected, Script::show(seen)));
+                let violation = Violation::new(at, expected, Script::show(seen));
+                return Err(violation.rule("R2: a leader without a majority acknowledges nothing."));
             }
             (_, Response::set(reply) | Response::delete(reply) | Response::get(reply))
             | (_, Response::change(reply @ Reply::TimedOut)) => {

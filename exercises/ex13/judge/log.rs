@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ex13_protocol::{Op, Response, RpcOutcome, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::invariants::keeps_entries;
@@ -204,6 +204,39 @@ pub fn read_vote_returns_the_last_saved_vote(property: &mut PropertyRunner<Scrip
 /// R4: openraft reads back every entry that was appended and neither truncated nor purged, and
 /// finds where the log begins and ends.
 pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
+    // A panic on a range that lies outside the log loses no entry.
+    let two_entries = || append(1, 1, vec![Op::Blank; 2]);
+    let reads_outside = [
+        vec![read(1, 1)],
+        vec![two_entries(), read(1, 9)],
+        vec![two_entries(), read_with_reader(9)],
+        vec![two_entries(), read_with_reader(0)],
+        vec![two_entries(), purge(1), read(1, 2)],
+    ];
+    let verdict = property.tolerating_panics(&reads_outside, check_log_changes);
+
+    let reads_inside = [two_entries(), read(1, 2)];
+    let progress = Progress::new(
+        &reads_inside,
+        "no entry is read back",
+        |seen| matches!(seen, Response::read(entries) if !entries.is_empty()),
+    );
+    property.require_progress(verdict, progress).and_then(|| {
+        let (last, removed) = (u64::from(BURST), u64::from(u8::MAX));
+        let script = [
+            append(1, 1, vec![Op::Blank; BURST.into()]),
+            ends(),
+            read(1, last),
+            truncate(u8::MAX),
+            purge(u8::MAX),
+            read_with_reader(removed + 1),
+        ];
+        property.burst(&script, keeps_entries)
+    })
+}
+
+/// Helper: reads the log between appends, truncations and purges.
+fn check_log_changes(property: &mut PropertyRunner<Script>) -> Verdict {
     let steps = prop_oneof![
         6 => library_writes(),
         2 => course_writes(),
@@ -217,40 +250,26 @@ pub fn log_keeps_its_entries(property: &mut PropertyRunner<Script>) -> Verdict {
     );
     let scripts =
         scripts.prop_map(|(from_zero, steps)| from_zero.then(start_at_zero).into_iter().chain(steps).collect());
-    property
-        .cases(2 * CASES)
-        .forall(scripts, keeps_entries)
-        .and_then(|| {
-            let more = || append(LARGE, u64::MAX, each_kind());
-            let changes = [
-                start_at_zero(),
-                append(1, 1, vec![Op::Joint(vec![1, 2], vec![2, 3], vec![4])]),
-                truncate(1),
-                more(),
-                purge(1),
-                purge(3),
-                more(),
-                truncate(4),
-                more(),
-                purge_beyond(1 << 32),
-                more(),
-                purge(1),
-                delete_conflict_logs(2),
-            ];
-            let script = changes.into_iter().flat_map(|step| [step, ends(), read_with_reader(0)]);
-            property.every(shrink::by_steps([script.collect()]), keeps_entries)
-        })
-        .and_then(|| {
-            let script = [
-                append(1, 1, vec![Op::Blank; MANY]),
-                ends(),
-                read(1, MANY as u64),
-                truncate(u8::MAX),
-                purge(u8::MAX),
-                read_with_reader(u64::from(u8::MAX) + 1),
-            ];
-            property.every(shrink::never([&script]), keeps_entries)
-        })
+    property.cases(2 * CASES).forall(scripts, keeps_entries).and_then(|| {
+        let more = || append(LARGE, u64::MAX, each_kind());
+        let changes = [
+            start_at_zero(),
+            append(1, 1, vec![Op::Joint(vec![1, 2], vec![2, 3], vec![4])]),
+            truncate(1),
+            more(),
+            purge(1),
+            purge(3),
+            more(),
+            truncate(4),
+            more(),
+            purge_beyond(1 << 32),
+            more(),
+            purge(1),
+            delete_conflict_logs(2),
+        ];
+        let script = changes.into_iter().flat_map(|step| [step, ends(), read_with_reader(0)]);
+        property.every(shrink::by_steps([script.collect()]), keeps_entries)
+    })
 }
 
 /// Requires that the last saved vote is read back. It may lose its `committed` flag, but not gain
@@ -292,7 +311,8 @@ fn grants_no_lower_vote(case: &Case<'_, Script>) -> Result<(), Violation> {
                 "Refused, because node {to} has voted for node {} in term {}",
                 before.1, before.0
             );
-            return Err(Violation::new(at, expected, "Granted"));
+            let violation = Violation::new(at, expected, "Granted");
+            return Err(violation.rule("R5: the storage keeps the last vote, also after a restart."));
         }
     }
     Ok(())

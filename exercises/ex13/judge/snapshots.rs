@@ -5,10 +5,11 @@ use judge::{PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::invariants::keeps_data;
-use crate::judge::{InCluster, NO_SNAPSHOTS, each_response, operation};
+use crate::judge::{InCluster, NO_SNAPSHOTS, each_response, operation, with_rule};
 
 /// The number of entries between snapshots.
 const EVERY: u8 = 8;
+const SNAPSHOT_RULE: &str = "R7: a snapshot takes the place of the purged entries, without loss.";
 
 /// Reads what `fill` and the operations wrote.
 fn read_filled() -> Vec<Step> {
@@ -61,7 +62,9 @@ pub fn new_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Script>
         let replace_voter = vec![change(vec![0, new]), change(vec![new])];
         [beginning, writes, replace_voter, read_filled()].concat()
     });
-    property.cases(6).forall_in_cluster(scripts, keeps_data)
+    property
+        .cases(6)
+        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data))
 }
 
 /// R7, R11: a node that missed purged entries catches up with all writes and deletions.
@@ -79,7 +82,9 @@ pub fn lagging_node_catches_up_from_a_snapshot(property: &mut PropertyRunner<Scr
         ]
         .concat()
     });
-    property.cases(6).forall_in_cluster(scripts, keeps_data)
+    property
+        .cases(6)
+        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data))
 }
 
 /// R7, R8: a cluster with purged logs keeps its data when all nodes restart.
@@ -95,5 +100,7 @@ pub fn compacted_data_survives_a_cluster_restart(property: &mut PropertyRunner<S
         ]
         .concat()
     });
-    property.cases(6).forall_in_cluster(scripts, keeps_data)
+    property
+        .cases(6)
+        .forall_in_cluster(scripts, with_rule(SNAPSHOT_RULE, keeps_data))
 }

@@ -1,17 +1,19 @@
 //! The state machine and its snapshots, as the library uses them.
 
 use ex13_protocol::{Contents, Op, Reply, Response, Script, Slot, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
 
 use crate::judge::invariants::keeps_state;
 use crate::judge::{
-    LONG_VALUE, MANY, binary_value, each_response, key, matches_where, related_keys, script, set_op, value,
+    LONG_VALUE, MANY, binary_value, each_response, key, matches_where, related_keys, script, set_op, value, with_rule,
 };
 
 const CASES: u32 = 48;
+/// The distance between the keys that are read back after a burst.
+const SAMPLING_INTERVAL: usize = 47;
 
 fn machine() -> impl Strategy<Value = Slot> {
     0..2_u8
@@ -216,11 +218,11 @@ pub fn snapshot_holds_data_last_entry_and_voters(property: &mut PropertyRunner<S
             )
         })
         .and_then(|| {
-            let keys = || (0..MANY).map(|n| format!("k{n}"));
+            let keys = || (0..BURST).map(|n| format!("k{n}"));
             let mut script = vec![apply(0, keys().map(|key| set_op(&key, 1)).collect())];
             script.extend(transfer());
-            script.extend(keys().map(|key| value_of(1, key)));
-            property.every(shrink::never([&script]), keeps_state)
+            script.extend(keys().step_by(SAMPLING_INTERVAL).map(|key| value_of(1, key)));
+            property.burst(&script, keeps_state)
         })
         .and_then(|| {
             let write = apply(0, vec![Op::Set("a".into(), vec![7; LONG_VALUE])]);
@@ -233,19 +235,25 @@ pub fn snapshot_holds_data_last_entry_and_voters(property: &mut PropertyRunner<S
 
 /// Generates scripts in which two machines apply entries and exchange snapshots, between queries.
 fn snapshot_exchanges(query: impl Strategy<Value = Step>, ending: Vec<Step>) -> impl Strategy<Value = Vec<Step>> {
-    let transferred = (machine(), vec(any_op(), 1..6)).prop_map(|(m, ops)| {
+    let transferred = (machine(), vec(any_op(), 1..6), any::<bool>()).prop_map(|(m, ops, is_building)| {
+        let install = if is_building {
+            install_during_build
+        } else {
+            install_snapshot
+        };
         // A snapshot is sent only to a machine that is behind, so `m` applies more entries first.
         vec![
             apply(m, ops.clone()),
             apply(m, ops),
             build_snapshot(m, m),
-            install_snapshot(1 - m, m),
+            install(1 - m, m),
         ]
     });
     let round = prop_oneof![
         2 => apply_any().prop_map(|step| vec![step]),
         1 => machine().prop_map(|m| vec![build_snapshot(m, m)]),
         2 => transferred,
+        1 => machine().prop_map(|m| vec![abandon_transfer(m)]),
         1 => machine().prop_map(|m| vec![fetch_snapshot(m, 2), install_snapshot(1 - m, 2)]),
         3 => query.prop_map(|step| vec![step]),
     ];
@@ -256,10 +264,14 @@ fn snapshot_exchanges(query: impl Strategy<Value = Step>, ending: Vec<Step>) -> 
 pub fn install_snapshot_replaces_the_whole_state(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = snapshot_exchanges(machine().prop_map(applied_state), read_both_machines());
     property.cases(CASES).forall(scripts, keeps_state).and_then(|| {
-        property.every(
-            shrink::by_steps([repeated_transfers(|m| value_of(m, "a".into()))]),
-            keeps_state,
-        )
+        let read = |m| value_of(m, "a".into());
+        let abandoned = vec![
+            apply(0, vec![set_op("a", 1)]),
+            abandon_transfer(0),
+            read(0),
+            applied_state(0),
+        ];
+        property.every(shrink::by_steps([repeated_transfers(read), abandoned]), keeps_state)
     })
 }
 
@@ -282,13 +294,27 @@ pub fn current_snapshot_is_the_last_built_or_installed(property: &mut PropertyRu
 /// R8, R7: `KvStateMachine::open` resumes at least from the last snapshot in the storage.
 pub fn open_resumes_from_the_last_snapshot(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = snapshot_exchanges(machine().prop_map(reopen), read_both_machines());
-    property.cases(CASES).forall(scripts, keeps_state).and_then(|| {
+    let resumes = with_rule(
+        "R8: `open` resumes from the newest snapshot, built or installed.",
+        keeps_state,
+    );
+    property.cases(CASES).forall(scripts, resumes).and_then(|| {
         let twice = [reopen(1), reopen(1)];
+        let late_build = vec![
+            apply(1, vec![set_op("a", 1)]),
+            apply(0, vec![set_op("a", 1), set_op("a", 2)]),
+            build_snapshot(0, 0),
+            install_during_build(1, 0),
+            fetch_snapshot(1, 1),
+            reopen(1),
+            value_of(1, "a".into()),
+        ];
         let scripts = vec![
+            late_build,
             repeated_transfers(reopen),
             with_related_keys(&[&transfer()[..], &twice].concat(), 1),
         ];
-        property.every(scripts, keeps_state)
+        property.every(scripts, resumes)
     })
 }
 
