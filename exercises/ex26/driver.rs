@@ -165,8 +165,30 @@ impl Times for Driver {
         let mut client = NTPClient::new(vec!["server".to_owned()]);
         for one in samples {
             client.apply(&sample(one));
+            // Exposes clients that cache a result or refuse to go back in time.
+            let _ = client.synchronized_at(moment(local));
         }
         after(moment(local), client.synchronized_at(moment(local)))
+    }
+
+    fn current_correction(&mut self, samples: Vec<Sample>) -> Option<i128> {
+        const SECOND: i128 = 1_000_000_000;
+
+        let mut client = NTPClient::new(vec!["server".to_owned()]);
+        for one in samples {
+            client.apply(&sample(one));
+        }
+
+        // Retried, because the process may be suspended, or the clock set, between two readings.
+        for _ in 0..10 {
+            let start = SystemTime::now();
+            let time = client.synchronized_time();
+            let elapsed = after(start, SystemTime::now());
+            if (0..SECOND / 4).contains(&elapsed) {
+                return Some((after(start, time) + SECOND / 2).div_euclid(SECOND));
+            }
+        }
+        None
     }
 
     fn sync(&mut self, servers: u16, calls: u8) -> Vec<bool> {

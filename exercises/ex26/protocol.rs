@@ -150,9 +150,13 @@ runner::protocol! {
         /// ns.
         fn apply(samples: Vec<Sample>, local: Moment) -> (i128, i128) =>
             "for s in {samples:?} {{ client.apply(&s) }} (client.offset(), client.synchronized_at(t) - t) // t = {local}";
-        /// Like `apply`, but returns only the correction.
+        /// Like `apply`, but returns only the correction, which it also reads after each sample.
         fn correction(samples: Vec<Sample>, local: Moment) -> i128 =>
-            "for s in {samples:?} {{ client.apply(&s) }} client.synchronized_at(t) - t // t = {local}";
+            "for s in {samples:?} {{ client.apply(&s); client.synchronized_at(t); }} client.synchronized_at(t) - t // t = {local}";
+        /// Applies samples to a new client. Returns how far `synchronized_time` is ahead of the
+        /// system clock, rounded to seconds, or `None` if the host is too busy to tell.
+        fn current_correction(samples: Vec<Sample>) -> Option<i128> =>
+            "for s in {samples:?} {{ client.apply(&s) }} client.synchronized_time() - SystemTime::now() // in seconds";
         /// After each sample, whether `synchronized_time` agrees with `synchronized_at`.
         fn synchronized_time(samples: Vec<Sample>) -> Vec<bool> =>
             "client.synchronized_time() == client.synchronized_at(now) // after applying each of {samples:?}";

@@ -88,7 +88,13 @@ pub fn lamport_times_respect_happened_before(property: &mut PropertyRunner<Scrip
             }
             Ok(())
         })
-        .and_then(|| property.every(scenarios::lamport_rules(), advances))
+        .and_then(|| {
+            // No `send` returns the time 0, and only a restart puts a clock behind its own message.
+            let unusual = [[lamport_receive(0, 0, 1)], [lamport_receive(0, 1, 0)]];
+            property.tolerating_panics(&unusual, |property| {
+                property.every(scenarios::lamport_rules(), advances)
+            })
+        })
 }
 
 /// The property that each event of one Lamport clock is later than its earlier events, and than the
@@ -206,14 +212,24 @@ pub fn vector_send_includes_all_received_counts(property: &mut PropertyRunner<Sc
     for script in &mut scripts {
         script.retain(|step| !matches!(step, Step::vector_get { .. }));
     }
-    let burst = [
+
+    // No `send` returns an empty vector, and only a restart puts a clock behind in its own entry.
+    let unusual = [vec![], vec![(1, 0)], vec![(0, 1)]].map(|entries| [vector_receive(0, entries)]);
+
+    let many_nodes = [
         vector_receive(0, (1..BURST.into()).map(|node| (node, 1)).collect()),
         vector_send(0),
     ];
 
+    // The clock hears of node 2 once, and then only of node 1.
+    let mut long_silence = vec![vector_receive(0, vec![(2, 1)])];
+    long_silence.extend((1..BURST.into()).map(|count| vector_receive(0, vec![(1, count)])));
+    long_silence.push(vector_send(0));
+
     property
-        .every(scripts, forgets_no_count)
-        .and_then(|| property.burst(&burst, forgets_no_count))
+        .tolerating_panics(&unusual, |property| property.every(scripts, forgets_no_count))
+        .and_then(|| property.burst(&many_nodes, forgets_no_count))
+        .and_then(|| property.burst(&long_silence, forgets_no_count))
 }
 
 /// The property that a clock sends at least the counts that it has received or sent before.
@@ -297,6 +313,7 @@ pub fn vector_compare_follows_happened_before(property: &mut PropertyRunner<Scri
 pub fn vector_compare_detects_concurrent_events(property: &mut PropertyRunner<Script>) -> Verdict {
     check_relations(property, |right| right == Relation::Concurrent)
         .and_then(|| property.every(scenarios::dominations(true), matches_reference))
+        .and_then(|| property.burst(&scenarios::huge_concurrent_clocks(), matches_reference))
 }
 
 /// R10, R11: `receive` takes the maximum of the node's own entry too before it adds 1, and

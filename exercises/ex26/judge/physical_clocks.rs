@@ -5,7 +5,8 @@ use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, matches_r
 use proptest::{collection::vec, prelude::*};
 
 const SECOND: i128 = 1_000_000_000;
-const HOUR: i128 = 3600 * SECOND;
+const MINUTE: i128 = 60 * SECOND;
+const HOUR: i128 = 60 * MINUTE;
 const DAY: i128 = 24 * HOUR;
 const YEAR: i128 = 365 * DAY;
 
@@ -282,6 +283,9 @@ pub fn client_uses_the_offset_of_the_last_sample(property: &mut PropertyRunner<S
 /// The exchanges that a client may combine before it must follow a new offset.
 const WINDOW: usize = 8;
 
+/// The durations of a fast exchange. None is 0, which a client may take for an error.
+const FAST: [i128; 3] = [SECOND / 1000; 3];
+
 /// R5, R4: after exchanges with one server, the synchronized time is within 15 seconds of that
 /// server's. If either clock jumps, this holds again after eight exchanges.
 pub fn corrected_time_is_near_the_server(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -295,31 +299,60 @@ pub fn corrected_time_is_near_the_server(property: &mut PropertyRunner<Script>) 
         prop_oneof![Just(0), Just(61 * YEAR)],
         prop_oneof![Just(-100 * SECOND), Just(4000 * SECOND)],
     )
-        .prop_map(|(start, offset)| exchange(start, offset, [0; 3]));
+        .prop_map(|(start, offset)| exchange(start, offset, FAST));
     let jump = (outdated, vec(exchanges(Just(500 * SECOND)), WINDOW))
         .prop_map(|(outdated, recent)| vec![correction([vec![outdated], recent].concat(), YEAR)]);
-    // A clock that was never set is off by decades, and 32 bits of milliseconds hold 50 days.
-    let far = [60 * DAY, -60 * DAY, 25 * YEAR, -25 * YEAR]
-        .map(|offset| vec![correction(vec![exchange(30 * YEAR, offset, [0; 3]); WINDOW], 30 * YEAR)]);
-    let history =
-        [(usize::from(BURST), 0), (WINDOW, HOUR)].map(|(count, offset)| vec![exchange(YEAR, offset, [0; 3]); count]);
+
+    let long_history = [series(YEAR, 0, BURST.into()), series(2 * YEAR, HOUR, WINDOW)].concat();
+    // `synchronized_time` is not a core operation.
+    let current = [HOUR, -HOUR].map(|offset| vec![current_correction(series(30 * YEAR, offset, WINDOW))]);
 
     property
         .cases(64)
         .forall(prop_oneof![script, jump], follows_the_server)
-        .and_then(|| property.every_unless_panic(far, follows_the_server))
-        .and_then(|| property.burst(&[correction(history.concat(), YEAR)], follows_the_server))
+        .and_then(|| property.every_unless_panic(extreme_corrections(), follows_the_server))
+        .and_then(|| property.every_unless_panic(current, follows_the_server))
+        .and_then(|| property.burst(&[correction(long_history, 3 * YEAR)], follows_the_server))
+}
+
+/// Returns `count` fast exchanges, a minute apart, with a server that is ahead by `offset`.
+fn series(start: Moment, offset: i128, count: usize) -> Vec<Sample> {
+    let starts = (0..).map(|minutes| start + minutes * MINUTE).take(count);
+    starts.map(|start| exchange(start, offset, FAST)).collect()
+}
+
+/// Returns scripts with extreme dates and offsets, both from the first exchange and after a jump.
+fn extreme_corrections() -> Vec<Vec<Step>> {
+    // 32 bits of milliseconds hold 50 days, and an `i64` of nanoseconds holds 292 years.
+    let offsets = [0, 60 * DAY, -60 * DAY, 25 * YEAR, -25 * YEAR, 300 * YEAR, -300 * YEAR];
+
+    let mut scripts = Vec::new();
+    for start in [30 * YEAR, -80 * YEAR, NTP_ERA_1] {
+        for offset in offsets {
+            let recent = series(start, offset, WINDOW);
+            let with_jump = [series(start - DAY, HOUR, WINDOW), recent.clone()].concat();
+
+            scripts.push(vec![correction(recent, start + HOUR)]);
+            scripts.push(vec![correction(with_jump, start + HOUR)]);
+        }
+    }
+    scripts
 }
 
 /// The property that the correction is near the offset on which the last exchanges agree.
 fn follows_the_server(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
-        let (Step::correction { samples, .. }, Response::correction(actual)) = (step, response) else {
-            continue;
+        let (samples, actual) = match (step, response) {
+            (Step::correction { samples, .. }, Response::correction(nanos)) => (samples, *nanos),
+            (Step::current_correction { samples }, Response::current_correction(Some(seconds))) => {
+                (samples, seconds.saturating_mul(SECOND))
+            }
+            _ => continue,
         };
         let Some(offset) = samples.last().map(offset_of) else {
             continue;
         };
+
         // Shrinking can produce exchanges that are slow, or that disagree about the offset.
         let is_plausible = |sample: &Sample| {
             (0..=5 * SECOND).contains(&(sample.t4 - sample.t1))
@@ -327,11 +360,9 @@ fn follows_the_server(case: &Case<'_, Script>) -> Result<(), Violation> {
                 && (offset_of(sample) - offset).abs() <= 2 * SECOND
         };
         if samples.iter().rev().take(WINDOW).all(is_plausible) && actual.abs_diff(offset) > 15 * SECOND.unsigned_abs() {
-            return Err(Violation::new(
-                at,
-                format!("a correction of about {offset} ns"),
-                format!("{actual} ns"),
-            ));
+            let expected = format!("a correction of about {offset} ns");
+            return Err(Violation::new(at, expected, format!("{actual} ns"))
+                .rule("R5: the synchronized time is the local time plus the offset of the last exchange."));
         }
     }
     Ok(())

@@ -1,7 +1,7 @@
 //! Fixed scripts for logical clocks: extreme times and node IDs, many nodes, and repeated messages.
 
 use ex26_protocol::{Entries, Step, steps::*};
-use judge::generators::boundary_values;
+use judge::{BURST, generators::boundary_values};
 
 /// Node IDs that collide or change order when narrowed, signed or compared as text.
 const NODES: [u32; 9] = [0, 2, 10, 64, 256, 1 << 16, 1 << 31, u32::MAX - 1, u32::MAX];
@@ -19,6 +19,7 @@ fn times() -> impl Iterator<Item = u64> {
 pub fn lamport_rules() -> Vec<Vec<Step>> {
     let script = |(time, node)| {
         let mut script = vec![lamport_time(node)];
+        // The last two are ahead of the clock: each message and its events add only 3.
         for (time, from) in [(time, 1), (time, 1), (0, 3), (time + 9, 3), (time + 50, node)] {
             script.extend([
                 lamport_receive(node, time, from),
@@ -129,25 +130,41 @@ pub fn comparisons(is_concurrent: bool) -> Vec<Vec<Step>> {
     scripts
 }
 
+/// Returns a script that compares two clocks. They share the entries of `common`, and have `counts`
+/// for `node`. The second also knows of every event of the first, however much an event adds.
+fn domination(common: &[(u32, u64)], node: u32, counts: [u64; 2]) -> Vec<Step> {
+    const MORE_THAN_AN_EVENT_ADDS: u64 = 1000;
+
+    let [first, mut second] = counts.map(|count| {
+        let others = common.iter().copied().filter(|(other, _)| *other != node);
+        Entries::from_iter(others.chain((count > 0).then_some((node, count))))
+    });
+    second.push((FIRST, MORE_THAN_AN_EVENT_ADDS));
+
+    vec![
+        vector_receive(FIRST, first),
+        vector_receive(SECOND, second),
+        vector_compare(FIRST, SECOND),
+        vector_compare(SECOND, FIRST),
+    ]
+}
+
+/// Returns a comparison of two huge clocks that are concurrent only because of their last entry.
+pub fn huge_concurrent_clocks() -> Vec<Step> {
+    let last = u32::from(BURST);
+    let common = Entries::from_iter((SECOND + 1..last).map(|node| (node, 1)));
+    domination(&common, last, [2, 1])
+}
+
 /// Returns comparisons of two clocks, whose results do not depend on how much an event adds. The
 /// second knows all that the first does, except for one entry if `is_concurrent`.
 pub fn dominations(is_concurrent: bool) -> Vec<Vec<Step>> {
     let script = |common: &[(u32, u64)], node: u32, mut counts: [u64; 2]| {
         counts.rotate_left(usize::from(is_concurrent));
-        let [first, mut second] = counts.map(|count| {
-            let others = common.iter().copied().filter(|(other, _)| *other != node);
-            Entries::from_iter(others.chain((count > 0).then_some((node, count))))
-        });
-        second.push((FIRST, 1000));
-        vec![
-            vector_receive(FIRST, first),
-            vector_receive(SECOND, second),
-            vector_compare(FIRST, SECOND),
-            vector_compare(SECOND, FIRST),
-        ]
+        domination(common, node, counts)
     };
     let mut scripts = NODES.map(|node| script(&[(0, 5)], node, [1, 2])).to_vec();
-    scripts.extend(times().flat_map(|time| [time, 0].map(|old| script(&[], 2, [old, time + 1]))));
+    scripts.extend(times().flat_map(|time| [time, 0].map(|old| script(&[(0, 5)], 2, [old, time + 1]))));
     scripts.push(script(&many_nodes(), LAST_OF_MANY, [1, 2]));
     scripts
 }
