@@ -5,6 +5,7 @@
 
 mod atomicity;
 mod events;
+mod long_log;
 mod recovery;
 mod sagas;
 mod scenarios;

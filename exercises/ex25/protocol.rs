@@ -17,6 +17,11 @@ pub const EXECUTED: Id = 9000;
 /// The transaction that `recover_all` then logs without a decision.
 pub const UNDECIDED: Id = 9001;
 
+/// The number whose [`name`] is the empty string.
+pub const UNNAMED: Id = 11;
+/// From this number on, no [`name`] is unusual.
+pub const FIRST_ORDINARY: Id = 15;
+
 /// Returns a name such as `txn-2`. A few numbers give names that are easy to confuse.
 pub fn name(kind: &str, id: Id) -> String {
     match id {
@@ -24,7 +29,7 @@ pub fn name(kind: &str, id: Id) -> String {
         7 => format!("{}-1", kind.to_uppercase()),
         8 => format!("{kind}-1 "),
         9 => format!("é:a/{kind}-1"),
-        11 => String::new(),
+        UNNAMED => String::new(),
         12 | 13 => format!("{}{id}", kind.repeat(22)),
         14 => format!("{kind}-01"),
         _ => format!("{kind}-{id}"),

@@ -6,21 +6,22 @@
 use ex25_protocol::Behavior::{self, *};
 use ex25_protocol::{
     Crash, CrashPoint, EXECUTED, Message, Phase, Progress, Received, Recovery, Response, Scenario, Script, Step,
-    TIMEOUT, ThreePhase, UNDECIDED, name, steps::*,
+    TIMEOUT, ThreePhase, UNDECIDED, UNNAMED, name, steps::*,
 };
 use judge::{BURST, Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::check_steps;
+use crate::judge::long_log::check_long_log;
 use crate::judge::recovery::{
-    SECOND_RECOVERY, check_crashes, check_logs, hard_recoveries, is_logged_first, survivor_states,
+    LOGGING_RULE, SECOND_RECOVERY, check_crashes, check_logs, hard_recoveries, is_logged_first, survivor_states,
 };
 use crate::judge::scenarios::*;
-use crate::judge::transactions::{Execution, TICKS, check, check_executions};
+use crate::judge::transactions::{Execution, Rule, TICKS, check_executions};
 
 /// R2: `Commit` is sent only after all have voted for it. If `execute` returns `Ok`, all receive
 /// `Commit`; otherwise none does, and all that may have voted to commit receive `Abort`.
 pub fn two_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, two_phases, scenarios(), is_atomic)
+    check_scenarios(property, two_phases, scenarios(), is_atomic)
         .and_then(|| check_other_timeouts(property, two_phases))
         .and_then(|| require_commit(property, two_phases))
 }
@@ -29,7 +30,7 @@ pub fn two_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verd
 /// received `PreCommit`. All receive the decision that `execute` returns.
 pub fn three_phase_commit_is_atomic(property: &mut PropertyRunner<Script>) -> Verdict {
     let slow_acks = singles(groups(&[Yes, YesAcksAfterMs(PROMPT), YesThenGone], 3));
-    check(property, three_phases, [scenarios(), slow_acks].concat(), |txn| {
+    check_scenarios(property, three_phases, [scenarios(), slow_acks].concat(), |txn| {
         is_atomic(txn)?;
         commits_after_pre_commit(txn)
     })
@@ -49,19 +50,38 @@ fn scenarios() -> Vec<Scenario> {
     [mixed(), same_names, four, unanimous(), sequences()].concat()
 }
 
+/// Checks `rule` on every transaction. One may be refused without a vote, and an empty ID may panic.
+fn check_scenarios(
+    property: &mut PropertyRunner<Script>,
+    step: fn(Scenario) -> Step,
+    scenarios: Vec<Scenario>,
+    rule: Rule,
+) -> Verdict {
+    let until_empty_id = step(scenario(TIMEOUT, vec![vec![Yes]; usize::from(UNNAMED) + 1]));
+    property.tolerating_panics(&[[until_empty_id]], |property| {
+        check_steps(property, scenarios.into_iter().map(step), |case| {
+            check_executions(case, rule)
+        })
+    })
+}
+
 /// Checks atomicity with timeouts from zero to over a minute.
 fn check_other_timeouts(property: &mut PropertyRunner<Script>, step: fn(Scenario) -> Step) -> Verdict {
     let scripts = boundaries().into_iter().map(|scenario| vec![step(scenario)]);
     property.every_unless_panic(scripts, |case| check_executions(case, is_atomic))
 }
 
+/// Checks that a unanimous, immediate vote commits, also after a commit and after each kind of abort.
 fn require_commit(property: &mut PropertyRunner<Script>, step: fn(Scenario) -> Step) -> Verdict {
-    let script = [step(scenario(TIMEOUT, vec![vec![Yes, Yes]]))];
-    let progress = judge::Progress::new(&script, "the transaction aborts", |response| {
-        matches!(response, Response::two_phases(runs) | Response::three_phases(runs)
-            if runs[0].result.is_ok())
-    });
-    property.require_progress(Verdict::Passed, progress)
+    let turns = [Yes, Yes, No, Yes, Silent, Yes, DropsReply, Yes].map(|turn| vec![Yes, turn]);
+    let script = [step(scenario(TIMEOUT, turns.into()))];
+
+    property.every(shrink::never([script]), |case| {
+        check_executions(case, |txn| match txn.first_refuser() {
+            None => txn.check_result(),
+            Some(_) => Ok(()),
+        })
+    })
 }
 
 /// Returns the time that a participant takes to vote for a commit, or `None` if it never does.
@@ -151,12 +171,12 @@ fn has_one_decision(at: usize, behaviors: &[Behavior], crash: &Crash) -> Result<
     let received = [&crash.before[..], &crash.recovery.received].concat();
     let is_early = |request: &&Received| request.unlogged && request.message == Message::Commit;
     if let Some(early) = received.iter().find(is_early) {
-        return Err(Violation::new(at, "Commit is logged first", format!("{early:?}")));
+        return Err(Violation::new(at, "Commit is logged first", format!("{early:?}")).rule(LOGGING_RULE));
     }
     let is_committed = crash.log.contains(&Phase::Commit);
     if is_committed && let Some(index) = behaviors.iter().position(|other| commit_vote_delay(*other).is_none()) {
         let expected = format!("no Commit in the log, because p{index} does not vote to commit");
-        return Err(Violation::new(at, expected, format!("{:?}", crash.log)));
+        return Err(Violation::new(at, expected, format!("{:?}", crash.log)).rule(LOGGING_RULE));
     }
     let may_have_promised = |index: &usize| {
         !matches!(behaviors[*index], No | DropsReply) && crash.before.iter().any(|request| request.by == *index)
@@ -185,6 +205,7 @@ fn logs_commits(case: &Case<'_, Script>) -> Result<(), Violation> {
             ensure!(
                 prepared && is_safe,
                 Violation::new(at, format!("Prepare and {expected} for {txn:?}"), format!("{log:?}"))
+                    .rule(LOGGING_RULE)
             );
         }
     }
@@ -213,6 +234,7 @@ pub fn recovery_never_changes_a_decision(property: &mut PropertyRunner<Script>) 
         },
     )
     .and_then(|| property.burst(&[log_commits(BURST)], keeps_every_commit))
+    .and_then(|| check_long_log(property))
 }
 
 /// The property that a log forgets no commit, which `recover` would turn into an abort.
@@ -243,7 +265,8 @@ fn check_decision(
     };
     let violation = |actual: String| {
         let expected = format!("{decision:?} for {txn:?} everywhere, because the log had {reason}");
-        Err(Violation::new(at, expected, actual))
+        Err(Violation::new(at, expected, actual)
+            .rule("R7: `recover` repeats a logged decision to all, and aborts a transaction that has none."))
     };
     let received: Vec<&Received> = received.iter().filter(|request| request.txn == txn).collect();
     if let Some(request) = received.iter().find(|request| request.message == opposite_message) {
@@ -294,19 +317,27 @@ pub fn termination_never_contradicts_the_decision(property: &mut PropertyRunner<
                 }
                 _ => continue,
             };
+            let rule = match step {
+                Step::terminate_two { .. } => {
+                    "R8: survivors follow one that has decided, abort if one has not voted, and otherwise wait."
+                }
+                _ => "R11: survivors commit if one is `PreCommitted` or `Committed`, and otherwise abort.",
+            };
             if commits && !may_commit {
                 return Err(Violation::new(
                     at,
                     "no commit, because another participant may have aborted",
                     "a commit",
-                ));
+                )
+                .rule(rule));
             }
             if !commits && !may_abort {
                 return Err(Violation::new(
                     at,
                     "no abort, because another participant may have committed",
                     "an abort",
-                ));
+                )
+                .rule(rule));
             }
         }
         Ok(())

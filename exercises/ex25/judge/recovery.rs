@@ -13,6 +13,9 @@ use crate::judge::check_steps;
 use crate::judge::scenarios::{COMMON, PAST_64_BITS, REFUSING, SLOW, groups, large_groups};
 use crate::judge::transactions::{agrees, is_specified};
 
+pub const LOGGING_RULE: &str =
+    "R6: `Prepare`, and then the decision that the votes allow, are logged before they are sent.";
+
 /// R6: the log has `Prepare` and then the decision for each transaction, and nothing else.
 pub fn log_has_prepare_then_one_decision(property: &mut PropertyRunner<Script>) -> Verdict {
     let singles = groups(&COMMON, 2)
@@ -124,7 +127,8 @@ pub fn hard_recoveries() -> Vec<Step> {
     for other in [YesNeverAcks, DropsReply, Gone] {
         steps.push(recover_all(overlapping(&PHASES.repeat(2)), vec![other, Yes], true));
     }
-    // One transaction commits, among undecided ones with similar IDs.
+    // One transaction commits, among undecided ones with similar IDs: those that `name` treats
+    // specially, `txn-1` and `txn-10`.
     for committed in [1, 6, 7, 8, 9, 10, 11, 12, 14] {
         let mut phases = [Phase::Prepare; 15];
         phases[committed] = Phase::Commit;
@@ -332,7 +336,8 @@ pub fn is_logged_first(case: &Case<'_, Script>) -> Result<(), Violation> {
                 at,
                 format!("the log has {phase:?} when it is sent"),
                 format!("the log has {log:?}"),
-            ));
+            )
+            .rule(LOGGING_RULE));
         }
     }
     Ok(())

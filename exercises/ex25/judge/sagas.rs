@@ -1,7 +1,7 @@
 //! The execution of sagas: actions, compensations and errors.
 
-use ex25_protocol::{Call, Error, Id, Outcome, Plan, Response, Script, Step, name, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use ex25_protocol::{Call, Error, FIRST_ORDINARY, Id, Outcome, Plan, Response, Script, Step, UNNAMED, name, steps::*};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation};
 
 use crate::judge::check_steps;
 use crate::judge::scenarios::groups;
@@ -58,8 +58,39 @@ pub fn saga_steps_may_share_a_name(property: &mut PropertyRunner<Script>) -> Ver
 /// R13, R12, R14: a saga runs each action once and returns `Ok`, or stops at a failure, compensates
 /// exactly the completed steps in reverse order and returns an error.
 pub fn sagas_complete_or_are_undone(property: &mut PropertyRunner<Script>) -> Verdict {
-    check(property, plans(true), is_all_or_nothing)
+    // A saga without steps has nothing to undo, whatever it returns.
+    let mut sagas = plans(true);
+    sagas.retain(|plan| !plan.is_empty());
+
+    let unnamed = Plan {
+        step: UNNAMED,
+        action: Outcome::Ok,
+        compensation: Outcome::Ok,
+    };
+    // Each step records two events, so these overflow an event store of 10,000 too.
+    let long = plan(&vec![Outcome::Ok; usize::from(BURST / 2)], Outcome::StepFailed, 0);
+
+    let verdict = property.tolerating_panics(&[[saga(vec![unnamed])]], |property| {
+        check(property, sagas, is_all_or_nothing)
+    });
+    verdict
         .and_then(|| check(property, plans_with_repeated_names(), is_all_or_nothing))
+        .and_then(|| property.burst(&[saga(with_ordinary_names(long))], undoes_long_saga))
+}
+
+/// Renumbers the steps past those whose names are unusual.
+fn with_ordinary_names(mut plan: Vec<Plan>) -> Vec<Plan> {
+    for step in &mut plan {
+        step.step += FIRST_ORDINARY;
+    }
+    plan
+}
+
+fn undoes_long_saga(case: &Case<'_, Script>) -> Result<(), Violation> {
+    match case.steps().next() {
+        Some((at, Step::saga { plan }, Response::saga((calls, result)))) => is_all_or_nothing(at, plan, calls, result),
+        _ => Ok(()),
+    }
 }
 
 fn is_all_or_nothing(at: usize, plan: &[Plan], calls: &[Call], result: &Result<(), Error>) -> Result<(), Violation> {

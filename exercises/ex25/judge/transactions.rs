@@ -31,12 +31,18 @@ pub fn check(
     rule: Rule,
 ) -> Verdict {
     check_steps(property, scenarios.into_iter().map(step), |case| {
-        check_executions(case, rule)
+        check_executions(case, |txn| {
+            txn.check_asked()?;
+            rule(txn)
+        })
     })
 }
 
 /// Checks `rule` on every transaction of a script.
-pub fn check_executions(case: &Case<'_, Script>, rule: Rule) -> Result<(), Violation> {
+pub fn check_executions(
+    case: &Case<'_, Script>,
+    rule: impl Fn(&Execution<'_>) -> Result<(), Violation>,
+) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         let (
             Step::two_phases { scenario } | Step::three_phases { scenario },
@@ -56,10 +62,6 @@ pub fn check_executions(case: &Case<'_, Script>, rule: Rule) -> Result<(), Viola
                 behaviors,
                 run,
             };
-            if run.received.is_empty() && !behaviors.contains(&Gone) {
-                let violation = execution.violation("a request to vote", "no participant receives anything");
-                return Err(violation.rule("`execute` asks the participants to vote, with the transaction's ID."));
-            }
             rule(&execution)?;
         }
     }
@@ -114,6 +116,15 @@ impl Execution<'_> {
             inboxes[request.by].push(request.message);
         }
         inboxes
+    }
+
+    /// Checks that some participant is contacted.
+    fn check_asked(&self) -> Result<(), Violation> {
+        if self.run.received.is_empty() && !self.behaviors.contains(&Gone) {
+            let violation = self.violation("a request to vote", "no participant receives anything");
+            return Err(violation.rule("`execute` asks the participants to vote, with the transaction's ID."));
+        }
+        Ok(())
     }
 
     /// Checks that the requests do not contain both decisions.

@@ -1,5 +1,6 @@
 //! Two-phase commit (Gray 1978): collect votes, log the decision, then announce it.
 
+use std::collections::HashMap;
 use std::time::Duration;
 
 use crate::participant::{Silence, ask_all};
@@ -69,8 +70,10 @@ impl TwoPhaseCoordinator {
     /// decision twice. Returns each transaction's ID and decision, in starting order.
     pub async fn recover(&mut self) -> Vec<(String, TwoPCPhase)> {
         let mut decisions: Vec<(String, TwoPCPhase)> = Vec::new();
+        let mut positions = HashMap::new();
         for record in self.log.records() {
-            match decisions.iter_mut().find(|(txn, _)| *txn == record.txn) {
+            let position = *positions.entry(record.txn.clone()).or_insert(decisions.len());
+            match decisions.get_mut(position) {
                 Some((_, decision)) => *decision = record.phase,
                 None => decisions.push((record.txn, record.phase)),
             }
