@@ -148,6 +148,21 @@ impl Replicas for Driver {
         self.requests.decode_sorted(&sent)
     }
 
+    fn execute_many(&mut self, count: u16) {
+        for seq in 1..=u64::from(count) {
+            for (from, message) in requests::unanimous_round(seq) {
+                self.backup().receive(from, &message);
+            }
+        }
+    }
+
+    fn claimed_numbers(&mut self) -> Vec<u64> {
+        match self.backup().request_view_change().first() {
+            Some(PbftMessage::ViewChange { checkpoints, .. }) => checkpoints.iter().map(|claim| claim.seq).collect(),
+            _ => Vec::new(),
+        }
+    }
+
     fn status(&mut self) -> (u64, bool) {
         (self.backup().view(), self.backup().is_primary())
     }

@@ -4,14 +4,17 @@
 //! agreement and progress. `notes.md` lists other designs that must pass.
 
 mod agreement;
+mod attacks;
 mod backup;
 mod commits;
 mod group;
 mod hotstuff;
 mod hotstuff_safety;
 mod liveness;
+mod long_history;
 mod progress;
 mod quorums;
+mod refusals;
 mod replica;
 mod reproposals;
 mod scenarios;

@@ -256,6 +256,12 @@ runner::protocol! {
         fn on_new_view(from: u64, view: u64, dossiers: Vec<Message>, pre_prepares: Vec<Message>) -> Vec<Message> => {
             format!("replica.on_new_view({from}, &NewView {{ view: {view}, pre_prepares: {pre_prepares:?}, view_changes: {dossiers:?} }})")
         };
+        /// Delivers `count` distinct requests of view 0 to a backup of a group of four, each with the
+        /// votes of all replicas.
+        fn execute_many(count: u16) =>
+            "// for each number in 1..={count}, replica receives a PrePrepare of view 0, and every Prepare and Commit";
+        /// Requests the next view, and returns the sequence numbers of the checkpoints.
+        fn claimed_numbers() -> Vec<u64> => "replica.request_view_change() // the numbers in its checkpoints";
         /// Returns the view and whether the replica is its primary.
         fn status() -> (u64, bool) => "(replica.view(), replica.is_primary())";
 
@@ -306,7 +312,7 @@ runner::protocol! {
 
         /// A replica of Tendermint prevotes.
         fn prevote(request_id: RequestId, valid_round: Option<u32>) -> Option<RequestId> => {
-            format!("validator.prevote({}, {valid_round:?})", lines::request(*request_id))
+            format!("validator.prevote({}, {valid_round:?}) // Some(n) is a prevote for b\"request n\"", lines::request(*request_id))
         };
         /// It sees a polka.
         fn polka(request_id: RequestId) => { format!("validator.on_polka({}.to_vec());", lines::request(*request_id)) };
@@ -462,9 +468,10 @@ impl fmt::Debug for TraitorMessage {
 }
 
 /// Renders steps for reports.
-mod lines {
+pub mod lines {
     use super::{ReplicaId, ReplicaSet, RequestId, Traitors, Vote};
 
+    /// Returns a request as a byte string literal.
     pub fn request(request_id: RequestId) -> String {
         match request_id {
             super::EMPTY => "b\"\"".to_owned(),
@@ -475,7 +482,7 @@ mod lines {
         }
     }
 
-    pub fn group(faults: u8, traitors: Traitors) -> String {
+    pub(super) fn group(faults: u8, traitors: Traitors) -> String {
         let first = traitors.first(faults);
         let names: Vec<String> = (first..first + faults).map(|place| format!("r{place}")).collect();
         format!(
@@ -485,7 +492,7 @@ mod lines {
         )
     }
 
-    pub fn ballot(ballot: &Vote) -> String {
+    pub(super) fn ballot(ballot: &Vote) -> String {
         let Vote {
             view,
             seq,
@@ -496,7 +503,7 @@ mod lines {
         format!("{{ view: {view}, seq: {seq}, digest: digest({digest}), replica_id: {from} }}")
     }
 
-    pub fn traitor(by: ReplicaId) -> &'static str {
+    pub(super) fn traitor(by: ReplicaId) -> &'static str {
         match by {
             0 => "the first traitor",
             1 => "the second traitor",
@@ -504,7 +511,7 @@ mod lines {
         }
     }
 
-    pub fn names(reach: ReplicaSet) -> String {
+    pub(super) fn names(reach: ReplicaSet) -> String {
         let reached = (0..ReplicaSet::BITS as ReplicaId).filter(|place| reach >> place & 1 == 1);
         let names: Vec<String> = reached.map(|place| format!("r{place}")).collect();
         match names.len() {

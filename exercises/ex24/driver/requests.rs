@@ -165,6 +165,47 @@ impl Digests {
     }
 }
 
+/// Returns the messages with which a group of four executes a request as number `seq` of view 0,
+/// each with its signer. The request is none that a script can name.
+pub(super) fn unanimous_round(seq: u64) -> Vec<(u64, PbftMessage)> {
+    let request = format!("operation {seq}").into_bytes();
+    let digest = digest(&request);
+    let view = 0;
+
+    let mut messages = vec![(
+        0,
+        PbftMessage::PrePrepare {
+            view,
+            seq,
+            digest,
+            request,
+        },
+    )];
+    for replica_id in 0..4 {
+        messages.push((
+            replica_id,
+            PbftMessage::Prepare {
+                view,
+                seq,
+                digest,
+                replica_id,
+            },
+        ));
+    }
+    for replica_id in 0..4 {
+        messages.push((
+            replica_id,
+            PbftMessage::Commit {
+                view,
+                seq,
+                digest,
+                replica_id,
+            },
+        ));
+    }
+    messages
+}
+
 /// Converts an executed log, omitting empty requests.
 pub(super) fn log(executed: Vec<(u64, Vec<u8>)>) -> Log {
     let requests = executed.iter().map(|(seq, request)| (*seq, request_id(request)));

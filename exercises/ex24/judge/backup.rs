@@ -9,6 +9,7 @@ use judge::{Case, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::progress::About;
+use crate::judge::refusals::tolerating_invalid_messages;
 use crate::judge::votes::{after_pre_prepare, ballot};
 
 /// Voters by sequence number and request.
@@ -228,9 +229,11 @@ pub fn prepares_from_non_members_do_not_count(property: &mut PropertyRunner<Scri
         let total = 3 * u64::from(faults) + 1;
         vec(total..total + 9, 1..8).prop_map(move |from| after_pre_prepare(faults, &from, 1))
     });
-    let verdict = property
-        .cases(64)
-        .forall(script, |case| follow(case, commit_has_quorum));
+    let verdict = tolerating_invalid_messages(property, |property| {
+        property
+            .cases(64)
+            .forall(script, |case| follow(case, commit_has_quorum))
+    });
     property.require_progress(verdict, About::Commits.progress())
 }
 

@@ -7,6 +7,7 @@ use proptest::{collection::vec, prelude::*, sample::subsequence};
 use crate::judge::backup::follow;
 use crate::judge::hotstuff::matches_on_steps;
 use crate::judge::progress::About;
+use crate::judge::refusals::tolerating_invalid_messages;
 use crate::judge::votes::{after_pre_prepare, ballot};
 
 /// R6: `on_commit` returns `true` once, when `2f + 1` replicas including this one have committed a
@@ -61,7 +62,9 @@ pub fn on_commit_returns_true_once_at_the_quorum(property: &mut PropertyRunner<S
 /// digest and view.
 pub fn execution_needs_a_quorum_of_commits(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = mixed_commits().prop_map(|steps| [steps, vec![executed()]].concat());
-    let verdict = property.cases(192).forall(scripts, executes_only_committed);
+    let verdict = tolerating_invalid_messages(property, |property| {
+        property.cases(192).forall(scripts, executes_only_committed)
+    });
     property.require_progress(verdict, About::Logs.progress())
 }
 

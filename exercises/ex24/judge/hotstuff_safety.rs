@@ -8,16 +8,38 @@ use judge::{Case, Progress, PropertyRunner, Verdict, Violation};
 use proptest::{collection::vec, option, prelude::*, sample::select};
 
 use crate::judge::hotstuff::{FLAWS, OTHER_QUORUM, UNTIL_DECIDED, UNTIL_LOCKED, certificate, phases, proposal, spoil};
+use crate::judge::refusals::tolerating_invalid_messages;
 
 const EVERYONE: &[u64] = &[0, 1, 2, 3];
+
+const CERTIFICATE_RULE: &str =
+    "R14: each phase needs a valid certificate of the previous one, and gets a vote for the next.";
+const VOTING_RULE: &str =
+    "R15: a replica votes for one proposal per view, never in an earlier view or against its lock.";
 
 /// R15, R14: a replica votes only with a valid certificate, for one proposal per view, never in an
 /// earlier view, and never against its lock.
 pub fn hotstuff_votes_only_when_safe(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property
-        .cases(256)
-        .forall(histories(), is_safe)
-        .and_then(|| property.every(flawed_certificates(), is_safe));
+    // A replica may mistake view 0 or the node of all zeros for "no vote yet".
+    let second_proposals = [(0, 1), (1, 0)].map(|(view, node)| vec![proposal(view, node), proposal(view, 2)]);
+    let against_locks = [(0, 1), (1, 0)].map(|(view, node)| {
+        [
+            phases(view, node, None, UNTIL_LOCKED, EVERYONE),
+            vec![proposal(view + 1, 2)],
+        ]
+        .concat()
+    });
+    let scripts = flawed_certificates()
+        .into_iter()
+        .chain(second_proposals)
+        .chain(against_locks);
+
+    let verdict = tolerating_invalid_messages(property, |property| {
+        property
+            .cases(256)
+            .forall(histories(), is_safe)
+            .and_then(|| property.every(scripts, is_safe))
+    });
     let progress = Progress::new(
         &phases(1, 1, None, UNTIL_LOCKED, EVERYONE),
         "no vote in the Commit phase",
@@ -34,9 +56,11 @@ pub fn hotstuff_decides_only_with_a_certificate(property: &mut PropertyRunner<Sc
     });
     let observe = |script: Vec<Step>| Vec::from_iter(script.into_iter().flat_map(|step| [step, decision()]));
     let scripts: Vec<_> = flawed_certificates().into_iter().chain(too_few).map(observe).collect();
-    let verdict = property
-        .every(scripts, is_safe)
-        .and_then(|| property.cases(64).forall(histories().prop_map(observe), is_safe));
+    let verdict = tolerating_invalid_messages(property, |property| {
+        property
+            .every(scripts, is_safe)
+            .and_then(|| property.cases(64).forall(histories().prop_map(observe), is_safe))
+    });
     let unanimous = observe(phases(1, 1, None, UNTIL_DECIDED, EVERYONE));
     let progress = Progress::new(&unanimous, "nothing is decided", |seen| {
         matches!(seen, Response::decision(Some(_)))
@@ -125,6 +149,17 @@ impl Voter {
         (signers.len() as u64 > 2 * self.faults).then_some(justify.view)
     }
 
+    /// Returns whether a message has the certificate that its phase needs.
+    fn is_justified(&self, phase: Phase, view: u64, node: RequestId, justify: Option<&Certificate>) -> bool {
+        let previous = match phase {
+            Phase::Prepare => return true,
+            Phase::PreCommit => Phase::Prepare,
+            Phase::Commit => Phase::PreCommit,
+            Phase::Decide => Phase::Commit,
+        };
+        self.certified_view(justify, previous, node) == Some(view)
+    }
+
     /// Returns why the replica must not act on a message, if it must not.
     fn reason_to_refuse(
         &self,
@@ -133,18 +168,8 @@ impl Voter {
         node: RequestId,
         justify: Option<&Certificate>,
     ) -> Option<String> {
-        let previous = match phase {
-            Phase::Prepare => None,
-            Phase::PreCommit => Some(Phase::Prepare),
-            Phase::Commit => Some(Phase::PreCommit),
-            Phase::Decide => Some(Phase::Commit),
-        };
-        if let Some(previous) = previous
-            && self.certified_view(justify, previous, node) != Some(view)
-        {
-            return Some(format!(
-                "there is no valid {previous:?} certificate for this view and node"
-            ));
+        if !self.is_justified(phase, view, node, justify) {
+            return Some("there is no valid certificate of the previous phase for this view and node".to_owned());
         }
         if phase == Phase::Decide || self.votes.contains(&(view, phase, node)) {
             return None;
@@ -210,21 +235,21 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
                     continue;
                 };
                 if let Some(reason) = reason_to_refuse {
-                    return Err(Violation::new(
-                        at,
-                        format!("None, because {reason}"),
-                        format!("{answer:?}"),
-                    ));
+                    let is_justified = voter.is_justified(*phase, *view, *node, justify.as_ref());
+                    let rule = if is_justified { VOTING_RULE } else { CERTIFICATE_RULE };
+                    return Err(
+                        Violation::new(at, format!("None, because {reason}"), format!("{answer:?}")).rule(rule),
+                    );
                 }
                 if (voted_view, voted_node) != (view, node) || *next as u8 > *phase as u8 + 1 {
                     let expected = "no vote but for the next phase of this view and node";
-                    return Err(Violation::new(at, expected, format!("{answer:?}")));
+                    return Err(Violation::new(at, expected, format!("{answer:?}")).rule(CERTIFICATE_RULE));
                 }
                 voter.record(*phase, *view, *node);
             }
             (_, Response::decision(Some(node))) if !voter.decidable.contains(node) => {
                 let expected = "no decision without a valid Decide for that node";
-                return Err(Violation::new(at, expected, format!("node {node} is decided")));
+                return Err(Violation::new(at, expected, format!("node {node} is decided")).rule(CERTIFICATE_RULE));
             }
             _ => {}
         }

@@ -3,13 +3,14 @@
 //! Each script runs twice. Critical checks reject only unjustified actions; the others also reject
 //! missing ones.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ex24_protocol::{EMPTY, Message, Response, Script, Step};
+use ex24_protocol::{EMPTY, Message, Response, Script, Step, Vote};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 
+use crate::judge::long_history::check_long_history;
 use crate::judge::progress::About;
-use crate::judge::scenarios;
+use crate::judge::{attacks, scenarios};
 
 /// Checks a dossier. It may have more proofs than the reference's, and may omit the replica's own
 /// votes.
@@ -98,14 +99,65 @@ fn is_exact(case: &Case<'_, Script>) -> Result<(), Violation> {
     }
 }
 
-/// Runs `scripts` without the calls that are not core, and checks that they are safe.
+/// Runs `scripts` without the calls that are not core, and checks that they are safe. They are full
+/// of messages that must be ignored, so a script that panics is skipped.
 pub fn check_safety(property: &mut PropertyRunner<Script>, mut scripts: Vec<Vec<Step>>) -> Verdict {
     for script in &mut scripts {
         script.retain(|step| !matches!(step, Step::status {}));
     }
-    property.every(shrink::never(scripts), |case| {
-        never_equivocates(case).and_then(|()| is_safe(case))
+    property.every_unless_panic(scripts, |case| {
+        never_equivocates(case)?;
+        votes_are_consistent(case)?;
+        is_safe(case)
     })
+}
+
+/// Checks that a replica never votes in a view that it has left, nor against an earlier vote or a
+/// request that the view carries over. Unlike [`is_safe`], this goes on after an omission.
+fn votes_are_consistent(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut latest_view = 0;
+    let mut requests = BTreeMap::new();
+    let mut sent = BTreeSet::new();
+    for ((at, _, response), expected) in case.steps().zip(case.expected()) {
+        if let Response::request_view_change(dossier) = response {
+            latest_view = latest_view.max(requested_view(dossier).unwrap_or(0));
+        }
+        if let Response::on_new_view(due) = expected {
+            for vote in due.iter().filter_map(as_vote) {
+                requests.insert((vote.view, vote.seq), vote.request_id);
+            }
+        }
+
+        for message in broadcasts(response) {
+            let Some(vote) = as_vote(message) else { continue };
+            // The network could have duplicated a vote too.
+            if !sent.insert(message) {
+                continue;
+            }
+
+            if vote.view < latest_view {
+                let expected = format!("no vote, because it has requested or reached view {latest_view}");
+                return Err(Violation::new(at, expected, format!("{message:?}"))
+                    .rule("R12: a replica sends no `Prepare` or `Commit` for a view that it has left."));
+            }
+            latest_view = vote.view;
+
+            let first = *requests.entry((vote.view, vote.seq)).or_insert(vote.request_id);
+            if first != vote.request_id {
+                let expected = "no vote, because that sequence number has another request in this view";
+                return Err(Violation::new(at, expected, format!("{message:?}"))
+                    .rule("R4: a replica votes for one request per sequence number and view."));
+            }
+        }
+    }
+    Ok(())
+}
+
+fn as_vote(message: &Message) -> Option<&Vote> {
+    match message {
+        Message::Prepare(vote) | Message::Commit(vote) => Some(vote),
+        _ => None,
+    }
 }
 
 /// Checks that a primary gives each sequence number one request per view.
@@ -167,7 +219,23 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
     if is_harmless {
         Ok(())
     } else {
-        Err(case.wrong_response(at))
+        Err(case.wrong_response(at).rule(broken_rule(actual)))
+    }
+}
+
+/// Returns the rule that an unjustified response breaks.
+fn broken_rule(response: &Response) -> &'static str {
+    let has_commit = broadcasts(response)
+        .iter()
+        .any(|message| matches!(message, Message::Commit(_)));
+    match response {
+        Response::executed(_) => "R6: a request is executed once, in order, after `2f + 1` valid commits.",
+        Response::on_view_change(Some(_)) => {
+            "R12: a view begins only with `2f + 1` valid dossiers, and carries over what they prove."
+        }
+        Response::on_new_view(_) => "R13: a `NewView` that is invalid or late is ignored.",
+        _ if has_commit => "R5: a `Commit` needs the valid votes of `2f + 1` distinct replicas.",
+        _ => "R8: only a valid `PrePrepare` from the primary of the current view gets a `Prepare`.",
     }
 }
 
@@ -193,11 +261,18 @@ pub fn replica_completes_pre_prepare_prepare_and_commit(property: &mut PropertyR
 }
 
 /// R12, R13: a dossier proves every prepared request, and the new view carries over the latest
-/// ones, votes on them again and gives their numbers to no other request.
+/// ones, votes on them again and gives their numbers to no other request, however long the history.
 pub fn a_view_change_preserves_prepared_requests(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [scenarios::view_changes(), vec![scenarios::full_window()]];
+    let scripts = [
+        scenarios::view_changes(),
+        vec![scenarios::full_window()],
+        attacks::unproven_proposals(),
+        attacks::ignored_messages(),
+    ];
     let verdict = check_safety(property, scripts.concat());
-    property.require_progress(verdict, About::Followers.progress())
+    property
+        .require_progress(verdict, About::Followers.progress())
+        .and_then(|| check_long_history(property))
 }
 
 /// R13, R12: a replica requests successive views, enters one exactly when it has a valid quorum of

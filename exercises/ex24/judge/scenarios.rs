@@ -8,19 +8,19 @@ use ex24_protocol::{ALTERED, EMPTY, LONG, Message, RequestId, Step, steps::*};
 use crate::judge::votes::ballot;
 
 /// The view, sequence number and request of a proposal.
-type Proposal = (u64, u64, RequestId);
+pub type Proposal = (u64, u64, RequestId);
 
 /// The replica that receives the messages of most scripts. It leads views 2 and 6.
-const SUBJECT: u64 = 2;
+pub const SUBJECT: u64 = 2;
 
 /// The number of replicas.
 const GROUP_SIZE: u32 = 4;
 
-fn proposal((view, seq, request_id): Proposal) -> Message {
+pub fn proposal((view, seq, request_id): Proposal) -> Message {
     Message::PrePrepare(view, seq, request_id, request_id)
 }
 
-fn proposed(it: Proposal) -> Step {
+pub fn proposed(it: Proposal) -> Step {
     receive(it.0 % 4, proposal(it))
 }
 
@@ -33,7 +33,7 @@ fn commit_by(from: u64, (view, seq, request_id): Proposal) -> Step {
 }
 
 /// Returns the votes with which replica 2 executes a proposal of replica 0 or 1.
-fn finish(it: Proposal) -> Vec<Step> {
+pub fn finish(it: Proposal) -> Vec<Step> {
     vec![
         prepare_by(3, it),
         commit_by(0, it),
@@ -44,7 +44,7 @@ fn finish(it: Proposal) -> Vec<Step> {
 }
 
 /// Returns a valid dossier.
-fn dossier(view: u64, from: u64, proven: &[Proposal]) -> Vec<Message> {
+pub fn dossier(view: u64, from: u64, proven: &[Proposal]) -> Vec<Message> {
     let mut messages = vec![Message::ViewChange(
         view,
         from,
@@ -59,7 +59,7 @@ fn dossier(view: u64, from: u64, proven: &[Proposal]) -> Vec<Message> {
 }
 
 /// Returns a `NewView` for replica 2, in which replica 3 proves `proven`.
-fn new_view(view: u64, proven: &[Proposal], carried: &[RequestId]) -> Step {
+pub fn new_view(view: u64, proven: &[Proposal], carried: &[RequestId]) -> Step {
     let dossiers = [dossier(view, 0, &[]), dossier(view, 1, &[]), dossier(view, 3, proven)];
     on_new_view(
         view % 4,
@@ -72,7 +72,7 @@ fn new_view(view: u64, proven: &[Proposal], carried: &[RequestId]) -> Step {
     )
 }
 
-fn on_replica(id: u64, parts: &[Vec<Step>]) -> Vec<Step> {
+pub fn on_replica(id: u64, parts: &[Vec<Step>]) -> Vec<Step> {
     [vec![new_replica(id, GROUP_SIZE)], parts.concat()].concat()
 }
 
@@ -150,6 +150,8 @@ pub fn normal_case() -> Vec<Vec<Step>> {
             on_replica(SUBJECT, &[vec![receive(from, message), proposed(first)], finish(first)])
         }),
     );
+    // Votes that do not count: the signer, what it votes for, and the `replica_id`. The last two
+    // signers become replica 1 in 8 and 32 bits.
     let invalid = [
         (1, (0, 1, ALTERED), 1),
         (1, (0, 2, 1), 1),
@@ -184,6 +186,7 @@ pub fn normal_case() -> Vec<Vec<Step>> {
             executed(),
         ]],
     ));
+    // The larger group has more replicas than a `u64` has bits.
     for faults in [2, 23] {
         let voters = || (faults + 1..=3 * faults).rev();
         let prepares = voters().flat_map(|from| [prepare_by(from, first), prepare_by(from, first)]);
@@ -251,7 +254,7 @@ fn invalid_dossiers(view: u64) -> Vec<Vec<Message>> {
 
 /// Returns steps in which replica 2 requests `count` more views, the last being `view`, and
 /// receives its own dossier.
-fn await_view(count: usize, view: u64) -> Vec<Step> {
+pub fn await_view(count: usize, view: u64) -> Vec<Step> {
     [
         vec![request_view_change(); count],
         vec![on_view_change(SUBJECT, dossier(view, SUBJECT, &[]))],

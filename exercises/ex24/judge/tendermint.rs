@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ex24_protocol::{EMPTY, LONG, RequestId, Response, Script, Step, steps::*};
+use ex24_protocol::{EMPTY, LONG, RequestId, Response, Script, Step, lines, steps::*};
 use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -10,6 +10,9 @@ use crate::judge::hotstuff::matches_on_steps;
 
 /// Values, some of which are prefixes of others.
 const VALUES: &[RequestId] = &[1, 1, 2, 10, EMPTY];
+
+const PREVOTE_RULE: &str = "R17: `prevote` returns the proposed value, unless the replica is locked on another one \
+    and `valid_round` is `None` or before the round of the lock.";
 
 /// More rounds than a design might keep a lock for.
 const MANY_ROUNDS: usize = 70;
@@ -153,7 +156,10 @@ fn matches_if_specified(case: &Case<'_, Script>, is_selected: impl Fn(usize, &St
             return Ok(());
         }
     }
-    matches_on_steps(case, is_selected)
+    matches_on_steps(case, is_selected).map_err(|violation| match case.steps().nth(violation.step) {
+        Some((_, Step::prevote { .. }, _)) => violation.rule(PREVOTE_RULE),
+        _ => violation,
+    })
 }
 
 /// Generates rounds of one height. Each has a proposal with an optional `valid_round`, and may have
@@ -230,10 +236,17 @@ pub fn tendermint_keeps_locks_and_decisions(property: &mut PropertyRunner<Script
         .cases(128)
         .forall(heights, is_safe)
         .and_then(|| property.every(scripts, is_safe));
-    let progress = Progress::new(&[prevote(1, None)], "an unlocked replica does not prevote", |seen| {
+    let at_next_height = [polka(1), decide(1), prevote(2, None)];
+    let progress = Progress::new(&at_next_height, "no prevote, although `commit` ends the lock", |seen| {
         matches!(seen, Response::prevote(Some(_)))
     });
-    let burst = [vec![decide(1); BURST.into()], vec![decide(2), decisions()]].concat();
+    let burst = [
+        vec![decide(1); BURST.into()],
+        vec![decide(2), decisions(), polka(1)],
+        vec![next_round(); BURST.into()],
+        vec![prevote(2, None)],
+    ]
+    .concat();
     property
         .require_progress(verdict, progress)
         .and_then(|| property.burst(&burst, is_safe))
@@ -260,15 +273,22 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
                 let expected = match lock {
                     Some((held, _)) if held == *voted => continue,
                     Some((held, since)) if *valid_round < Some(since) => {
-                        format!("None, because it is locked on request {held} since round {since}")
+                        format!(
+                            "None, because `on_polka` locked {} in round {since}, and valid_round is {valid_round:?}",
+                            lines::request(held)
+                        )
                     }
                     _ if voted == request_id => continue,
                     _ => "a prevote for the proposal, or None".to_owned(),
                 };
-                return Err(Violation::new(at, expected, format!("a prevote for request {voted}")));
+                return Err(
+                    Violation::new(at, expected, format!("a prevote for {}", lines::request(*voted)))
+                        .rule(PREVOTE_RULE),
+                );
             }
             (_, Response::decisions(values)) if *values != decided => {
-                return Err(Violation::wrong_value(at, &decided, values));
+                return Err(Violation::wrong_value(at, &decided, values)
+                    .rule("R16: `commit` appends its value to `decisions`, which keeps them all."));
             }
             _ => {}
         }

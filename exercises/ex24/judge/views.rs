@@ -8,10 +8,11 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::group::{ALL, agree, all_have, change_view, change_view_with_a_traitor, final_logs};
 use crate::judge::progress::About;
+use crate::judge::refusals::tolerating_invalid_messages;
 use crate::judge::replica::check_safety;
 use crate::judge::reproposals::{AFTERWARDS, all_conflicts};
-use crate::judge::scenarios;
 use crate::judge::votes::{after_pre_prepare, ballot};
+use crate::judge::{attacks, scenarios};
 
 /// R12: when the primary is silent, the next honest one gets requests executed.
 pub fn a_new_primary_takes_over(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -148,7 +149,7 @@ pub fn view_change_with_an_unproven_claim_is_ignored(property: &mut PropertyRunn
             change_view(&[1, 2, 3]),
             vec![propose(1, AFTERWARDS), deliver_all()],
         ];
-        let verdict = property.every(shrink::never([script.concat()]), |case| {
+        let verdict = property.every_unless_panic([script.concat()], |case| {
             is_never_executed(case, 2, "it was never prepared")
         });
         if verdict != Verdict::Passed {
@@ -207,12 +208,15 @@ pub fn new_view_needs_a_quorum_of_view_changes(property: &mut PropertyRunner<Scr
             .chain(request)
             .collect()
     });
-    let verdict = property.cases(48).forall(script, |case| {
-        is_never_executed(case, AFTERWARDS, "view 1 lacks a quorum")
+    let verdict = tolerating_invalid_messages(property, |property| {
+        property.cases(48).forall(script, |case| {
+            is_never_executed(case, AFTERWARDS, "view 1 lacks a quorum")
+        })
     });
     property
         .require_progress(verdict, About::NewViews.progress())
         .and_then(|| check_safety(property, scenarios::rejected_dossiers()))
+        .and_then(|| check_safety(property, attacks::one_vote_short()))
 }
 
 /// Checks agreement, and that no honest replica executes `request_id`.
@@ -254,7 +258,7 @@ pub fn invalid_new_view_is_ignored(property: &mut PropertyRunner<Script>) -> Ver
             change_view(&[0, 2, 3]),
             vec![forge_new_view(led, how), lie(0, ALL, next), deliver_all()],
         ];
-        let verdict = property.every(shrink::never([script.concat()]), |case| {
+        let verdict = property.every_unless_panic([script.concat()], |case| {
             is_never_executed(case, 3, "its view began with an invalid NewView")
         });
         if verdict != Verdict::Passed {
