@@ -3,6 +3,7 @@
 //! Most checks run generated scripts and then fixed `scenarios`. The critical checks of a single
 //! member are in `safety`. `notes.md` lists the designs that must pass.
 
+mod bursts;
 mod cluster;
 mod gossip;
 mod membership;

@@ -4,6 +4,7 @@ use ex04_protocol::{Config, Response, Script, State, Step, detection, rounds, st
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::bursts::{late_arrival, sync_names_every_member};
 use crate::judge::progress::some_effect;
 
 /// Returns the size and configuration of the script's cluster.
@@ -263,6 +264,7 @@ pub fn cluster_views_converge(property: &mut PropertyRunner<Script>) -> Verdict 
                 check_convergence,
             )
         })
+        .and_then(|| property.burst(&late_arrival(), sync_names_every_member))
 }
 
 /// Checks that each wait ended, however late.

@@ -9,8 +9,6 @@ use ex04_protocol::State::{Alive, Dead, Left, Suspect};
 use ex04_protocol::{Answers, Config, Peer, Record, Response, SELF, Script, State, Step, Update, name};
 use judge::{Case, Violation};
 
-use crate::judge::known;
-
 /// The rounds for which an unanswered probe may still cause a suspicion, if ticks measure time.
 const PROBE_ROUNDS: u8 = 4;
 /// An age at which any timer may have expired.
@@ -242,21 +240,24 @@ impl Model {
             .iter()
             .flatten()
             .any(|entry| found == Some((entry.state, entry.incarnation)));
+        let was_dead = allowed.iter().flatten().all(|entry| entry.state == Dead);
 
         let rule = match found {
             _ if has_allowed_state => "R8: a record has the address and metadata of the updates that won.",
             _ if !self.has_aged => "R6: an update replaces a record only if it wins, and is then not lost.",
             Some((Dead, _)) => "R13: no member is declared dead before its suspicion has lasted.",
             None => "R16: a member is forgotten only after it has been dead for `dead_retention`.",
-            // A wrong suspicion may come from a direct probe or from an indirect one.
+            Some(_) if was_dead => "R6: a dead member returns only through `Alive` with a higher incarnation.",
+            Some((Suspect, _)) => "R12: a member is suspected only if neither it nor a relay acknowledges the probe.",
             Some(_) => return violation,
         };
         violation.rule(rule)
     }
 
     fn read_members(&mut self, at: usize, members: &[Update]) -> Result<(), Violation> {
+        let by_peer: BTreeMap<_, _> = members.iter().map(|member| (member.peer, member)).collect();
         for peer in Vec::from_iter(self.peers.keys().copied()) {
-            let found = known(members, peer);
+            let found = by_peer.get(&peer).map(|member| (member.state, member.incarnation));
             let summary = found.map(|(state, incarnation)| (normalize(state), incarnation));
             self.narrow(peer, |entry| {
                 entry.map(|entry| (entry.state, entry.incarnation)) == summary

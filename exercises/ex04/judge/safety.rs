@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 
 use ex04_protocol::State::{self, Alive, Dead, Left, Suspect};
 use ex04_protocol::{Action, Answers, Config, Peer, Record, Response, SELF, Script, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, with_suffix};
+use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
+use crate::judge::bursts::{LARGE_CLUSTER, many_deaths, many_keys, many_suspicions, suspects_end_up_dead};
 use crate::judge::records::check_records;
 use crate::judge::scenario_builder::{Scenario, actions, play};
 use crate::judge::scenarios::{precedence, probes};
-use crate::judge::{LIKE_A_TIMER, P1, P2, P10, WITH_PUNCTUATION, WITH_UNDERSCORES, alive, gossiped, known, news};
+use crate::judge::{
+    LIKE_A_TIMER, P1, P2, P3, P10, PAST_A_BYTE, WITH_PUNCTUATION, WITH_UNDERSCORES, alive, gossiped, known, news,
+};
 
 /// The `seq` of another member's probe, unlike those that the member has used itself.
 const RELAYED_SEQ: u64 = 77;
-
-/// More members than a table of 1000 or 1024 holds.
-const LARGE_CLUSTER: Peer = 1100;
 
 fn any_state() -> impl Strategy<Value = State> {
     select(vec![Alive, Alive, Suspect, Suspect, Dead, Left])
@@ -34,6 +34,19 @@ fn published(peer: Peer, state: State, incarnation: u64) -> Record {
         address: Some(peer + 10 * incarnation as Peer),
         metadata: Some(vec![("version".to_owned(), incarnation.to_string())]),
     }
+}
+
+/// Returns scripts with updates about an unknown member that add no member. A panic on them changes
+/// no record.
+fn updates_that_add_nobody() -> [Vec<Step>; 2] {
+    let without_address = Record {
+        address: None,
+        ..published(P2, Alive, 0)
+    };
+    [
+        vec![gossip_record(without_address)],
+        vec![gossip(P1, vec![news(P2, Dead, 0), news(P3, Left, 0)])],
+    ]
 }
 
 /// R6, R8: an older update never replaces a newer one or revives a member, and a newer `Alive`,
@@ -61,10 +74,21 @@ pub fn stale_updates_never_replace_newer_ones(property: &mut PropertyRunner<Scri
         precedence::newer_updates(),
         vec![Scenario::new(LARGE_CLUSTER)],
     ]);
-    property
-        .cases(128)
-        .forall(script, check_records)
-        .and_then(|| property.every(fixed, check_records))
+    let verdict = property.tolerating_panics(&updates_that_add_nobody(), |property| {
+        property
+            .cases(128)
+            .forall(script, check_records)
+            .and_then(|| property.every(fixed, check_records))
+    });
+    verdict
+        .and_then(|| {
+            property.every(
+                shrink::never(scripts_of([probes::deaths_during_probes()])),
+                check_records,
+            )
+        })
+        .and_then(|| property.burst(&many_keys(), check_records))
+        .and_then(|| property.burst(&many_deaths(), check_records))
 }
 
 /// Generates histories of two peers: updates near their latest incarnation, outages and elapsed
@@ -101,14 +125,22 @@ pub fn members_are_never_suspected_or_removed_early(property: &mut PropertyRunne
         probes::indirect_answers(),
         probes::healthy_peers(),
         probes::suspicions(),
+        probes::relays_during_probes(),
     ]);
     // Without a working relay, others would suspect a member that only they cannot reach.
     let relay = Scenario::new(3).emits(ping_req(P1, P2, RELAYED_SEQ, true), [Action::Ack(P1, RELAYED_SEQ, P2)]);
+
+    // Requesters number their probes independently, and may ask about the same target.
+    let requests = [(P1, P2, RELAYED_SEQ), (P3, P2, RELAYED_SEQ + 1), (P3, P1, RELAYED_SEQ)];
+    let acks = requests.map(|(from, target, seq)| Action::Ack(from, seq, target));
+    let concurrent_relays = Scenario::new(3).emits(ping_reqs(requests.to_vec()), acks);
+
     property
-        .cases(96)
-        .forall(peer_histories(), check_records)
+        .tolerating_panics(&updates_that_add_nobody(), |property| {
+            property.cases(96).forall(peer_histories(), check_records)
+        })
         .and_then(|| property.every(fixed, check_records))
-        .and_then(|| play(property, vec![relay]))
+        .and_then(|| play(property, vec![relay, concurrent_relays]))
 }
 
 /// At least twice the bound of R18 for the clusters of the next check.
@@ -127,6 +159,9 @@ pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRu
     let returned = |scenario: Scenario| scenario.then([gossip(P1, vec![news(P2, Alive, 7)])]);
     let suspected = |incarnation| gossip(P1, vec![news(P2, Suspect, incarnation)]);
     let outage = (2..=6).map(|peer| behave(peer, Answers::Never));
+    let retention = 2 * PATIENT_ROUNDS;
+    let forgotten = Scenario::with(2, |config| config.retention = retention)
+        .then([gossip(P1, vec![news(P2, Dead, 0)]), pass(retention + 2)]);
     let mut scenarios = vec![
         dies(Scenario::new(1), P1),
         dies(returned(dies(Scenario::new(2), P2)), P2),
@@ -140,12 +175,28 @@ pub fn unresponsive_member_is_eventually_declared_dead(property: &mut PropertyRu
             P2,
         ),
         (2..=6).fold(Scenario::new(6).then(outage), dies),
+        dies(Scenario::new(1).then([pass(3), gossip(P1, alive([P2]))]), P2),
+        dies(
+            Scenario::new(2).then([sync(vec![news(P1, Alive, 0), news(P2, Suspect, 0)])]),
+            P2,
+        ),
+        // The `Sync` adds p2 if the suspicion of an unknown member was ignored.
+        dies(Scenario::new(1).then([suspected(0), sync(alive([P2]))]), P2),
+        dies(returned(forgotten), P2),
     ];
     scenarios.extend(
         [P10, WITH_UNDERSCORES, WITH_PUNCTUATION, LIKE_A_TIMER]
             .map(|peer| dies(Scenario::new(1).then([sync(alive([peer]))]), peer)),
     );
+
+    let without_relays = || dies(Scenario::with(2, |config| config.indirect = 0), P2);
     play(property, scenarios)
+        .and_then(|| {
+            // A member may refuse this configuration.
+            let probe = without_relays().into_script();
+            property.tolerating_panics(&[probe], |property| play(property, vec![without_relays()]))
+        })
+        .and_then(|| property.burst(&many_suspicions(PATIENT_ROUNDS), suspects_end_up_dead))
 }
 
 /// R7, R8: within a few ticks, a member gossips that it is `Alive` with an incarnation above every
@@ -165,9 +216,16 @@ pub fn refutations_and_metadata_updates_raise_the_incarnation(property: &mut Pro
         1 => Just(pass(1)),
     ];
     let script = vec(step, 1..8).prop_map(|steps| [vec![sync(alive([P1, P2]))], steps].concat());
+    let ending = [pass(3), last_sent(SELF)];
+
+    let mut many_changes = vec![sync(alive([P1, P2]))];
+    many_changes.extend((0..PAST_A_BYTE).map(|key| update_metadata(key, 0)));
+    many_changes.extend(ending.clone());
+
     property
         .cases(96)
-        .forall(with_suffix(script, &[pass(3), last_sent(SELF)]), check_own_updates)
+        .forall(with_suffix(script, &ending), check_own_updates)
+        .and_then(|| property.burst(&many_changes, check_own_updates))
 }
 
 fn check_own_updates(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -196,7 +254,8 @@ fn check_own_updates(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             Step::last_sent { .. } if sent < needed => {
                 let expected = format!("a Gossip in which p0 is Alive with an incarnation of at least {needed}");
-                return Err(Violation::new(at - 1, expected, format!("none is above {sent}")));
+                return Err(Violation::new(at - 1, expected, format!("none is above {sent}"))
+                    .rule("R7: an accusation, like `update_metadata`, raises the gossiped incarnation."));
             }
             _ => {}
         }
@@ -209,11 +268,10 @@ fn check_own_updates(case: &Case<'_, Script>) -> Result<(), Violation> {
                 .iter()
                 .all(|(key, value)| actual.contains(&(key.clone(), value.clone())))
         {
-            return Err(Violation::new(
-                at,
-                format!("the metadata {metadata:?}"),
-                format!("{actual:?}"),
-            ));
+            return Err(
+                Violation::new(at, format!("the metadata {metadata:?}"), format!("{actual:?}"))
+                    .rule("R8: a member's own update carries all of its metadata."),
+            );
         }
     }
     Ok(())

@@ -2,7 +2,7 @@
 
 use ex04_protocol::State::{Alive, Dead, Left, Suspect};
 use ex04_protocol::steps::*;
-use ex04_protocol::{Action, Answers, Request, Response, SELF, name};
+use ex04_protocol::{Action, Answers, INTERVAL, Request, Response, SELF, name};
 use judge::generators::long_lengths;
 
 use super::{is_change, report};
@@ -250,11 +250,48 @@ pub fn many_relays() -> Vec<Scenario> {
         .collect()
 }
 
+/// A member dies or leaves while its probe is pending, before or after the direct timeout.
+pub fn deaths_during_probes() -> Vec<Scenario> {
+    // The member must not be dead already, or the statement would leave the update open.
+    const LONG_SUSPICION: u16 = 30;
+
+    let mut all = Vec::new();
+    for state in [Dead, Left] {
+        for (answers, elapsed) in [(Answers::Never, 0), (Answers::Never, 300), (Answers::ToOthers, 0)] {
+            // The tick can probe only p1. Then p2 joins, and can relay.
+            all.push(Scenario::with(1, |config| config.suspicion = LONG_SUSPICION).then([
+                behave(P1, answers),
+                tick(),
+                sync(alive([P2])),
+                wait(elapsed),
+                gossip(P2, vec![news(P1, state, 0)]),
+                wait(INTERVAL - elapsed),
+            ]));
+        }
+    }
+    all
+}
+
+/// A `PingReq` arrives while the member's own probe is pending, perhaps with the same `seq`.
+pub fn relays_during_probes() -> Vec<Scenario> {
+    // Enough rounds to probe p1, which is reachable only through the others.
+    const ROUNDS: u64 = 8;
+
+    let scenario = |first_seq| {
+        let seqs = first_seq..first_seq + ROUNDS;
+        let rounds = seqs.flat_map(|seq| [tick(), ping_req(P3, P2, seq, true), wait(INTERVAL), members()]);
+        Scenario::new(3).then([behave(P1, Answers::ToOthers)]).then(rounds)
+    };
+    // Most members number their probes from 0 or 1.
+    [0, 1].map(scenario).into()
+}
+
 /// A target that answered before and is now silent, while others answer.
 pub fn unanswered_relays() -> Vec<Scenario> {
     [Answers::Never, Answers::WithWrongName]
         .map(|answers| {
-            let is_ack = |output: &Action| matches!(output, Action::Ack(..));
+            // Passing on an `Ack` under the name of the member that sent it vouches for nobody else.
+            let is_ack = |output: &Action| matches!(output, Action::Ack(_, _, from) if *from != P3);
             Scenario::new(3)
                 .then([pass(3), ping_req(P1, P2, 4, true), behave(P2, answers)])
                 .never(receive(P1, Request::PingReq(P1, P2, 5)), "no Ack", is_ack)
