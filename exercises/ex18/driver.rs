@@ -166,11 +166,14 @@ impl Queues for Driver {
     fn take_all(&mut self, w: Slot) -> Vec<String> {
         rabbit::take_all(self, w)
     }
-    fn take_payload(&mut self, w: Slot, q: Slot, payload: Vec<u8>) -> Option<(String, Vec<u8>)> {
+    fn take_payload(&mut self, w: Slot, q: Slot, payload: Vec<u8>) -> (bool, Option<(String, Vec<u8>)>) {
         rabbit::take_payload(self, w, q, payload)
     }
     fn take_meanwhile(&mut self, w: Slot, q: Slot, after: u16) -> Option<String> {
         rabbit::take_meanwhile(self, w, q, after)
+    }
+    fn take_beside(&mut self, w: Slot, idle: Slot, q: Slot) -> Option<String> {
+        rabbit::take_beside(self, w, idle, q)
     }
     fn take_together(&mut self, w: Slot, other: Slot, q: Slot) -> Vec<String> {
         rabbit::take_together(self, w, other, q)
@@ -287,6 +290,9 @@ impl Queues for Driver {
     }
     fn put_burst(&mut self, messages: u32) -> Option<u32> {
         rabbit::burst(self, messages)
+    }
+    fn requeue_burst(&mut self, messages: u32) -> Option<u32> {
+        rabbit::requeue_burst(self, messages)
     }
     fn add_burst(&mut self, entries: u32) -> Option<u32> {
         redis::burst(self, entries)

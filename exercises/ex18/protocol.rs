@@ -350,13 +350,15 @@ runner::protocol! {
         fn take(w: Slot) -> Option<String> => "timeout(Duration::from_millis(10), w{w}.next()).await";
         /// Receives all available messages.
         fn take_all(w: Slot) -> Vec<String> => "while let Ok(Some(message)) = timeout(Duration::from_millis(10), w{w}.next()).await {{ .. }}";
-        /// The routing key and the payload of a message that is put and then taken.
-        fn take_payload(w: Slot, q: Slot, payload: Vec<u8>) -> Option<(String, Vec<u8>)> => { format!("channel.basic_publish(\"\", {q:?}, &{payload:?}).await?; timeout(Duration::from_millis(10), w{w}.next()).await", q = name('q', *q)) };
+        /// Puts a message and takes it. Returns whether it was accepted, and its routing key and payload.
+        fn take_payload(w: Slot, q: Slot, payload: Vec<u8>) -> (bool, Option<(String, Vec<u8>)>) => { format!("(channel.basic_publish(\"\", {q:?}, &{payload:?}).await.is_ok(), timeout(Duration::from_millis(10), w{w}.next()).await)", q = name('q', *q)) };
         /// Retries `next` for a second while a message is published after a delay.
         fn take_meanwhile(w: Slot, q: Slot, after: u16) -> Option<String> => { format!("tokio::join!(timeout(Duration::from_secs(1), w{w}.next()), async {{ sleep(Duration::from_millis({after})).await; channel.basic_publish(\"\", {q:?}, /* the next message */).await }})", q = name('q', *q)) };
         /// Two consumers retry `next` while two messages are published. Returns the sorted
         /// payloads.
         fn take_together(w: Slot, other: Slot, q: Slot) -> Vec<String> => "tokio::join!(w{w}.next(), w{other}.next(), async {{ /* two messages for q{q} */ }})";
+        /// Like `take_meanwhile`, while `idle`, a consumer of another queue, has been waiting for longer.
+        fn take_beside(w: Slot, idle: Slot, q: Slot) -> Option<String> => "tokio::join!(w{idle}.next(), w{w}.next(), async {{ /* one message for q{q} */ }}).1";
         /// Acknowledges one of the messages that a consumer holds, and says whether it was
         /// accepted.
         fn ack(w: Slot, number: u8) -> Accepted => "w{w}.basic_ack(/* number {number} of those that it holds */).await.is_ok()";
@@ -433,12 +435,15 @@ runner::protocol! {
 
         /// Sends many messages before a consumer reads any. Returns the number of the first accepted
         /// one that does not arrive in its turn.
-        fn send_burst(messages: u32) -> Option<u32> => "/* {messages} times */ producer.send(\"t0\", None, /* its number */).await; /* then poll them all: the first that is missing */";
+        fn send_burst(messages: u32) -> Option<u32> => "/* {messages} times */ producer.send(\"t0\", None, /* its number */).await; /* then poll them all in two groups: the first that is missing */";
         /// The same for a subscriber.
         fn publish_burst(messages: u32) -> Option<u32> => "let mut l0 = client.subscribe(\"s0\").await?; /* {messages} times */ client.publish(\"s0\", /* its number */).await; /* then receive them all: the first that is missing */";
         /// The same for a queue, whose consumer acknowledges each message.
         fn put_burst(messages: u32) -> Option<u32> => "/* {messages} times */ channel.basic_publish(\"\", \"q0\", /* its number */).await; /* then take and acknowledge them all: the first that is missing */";
-        /// The same for a group of a stream.
+        /// Fills a queue, and drops a consumer that holds all its messages. The next one acknowledges
+        /// them, and is dropped too. Returns the first that is not delivered again exactly once.
+        fn requeue_burst(messages: u32) -> Option<u32> => "/* w0 takes {messages} messages and is dropped; w1 takes and acknowledges them, and is dropped; w2 takes the rest: the first that is lost or repeated */";
+        /// Like `send_burst`, for a group of a stream.
         fn add_burst(entries: u32) -> Option<u32> => "/* {entries} times */ redis.xadd(\"x0\", /* an entry */).await; /* then read them all in a group: the first that is missing */";
         /// Two new subscriptions wait while a message is published. Returns what each receives.
         fn receive_together() -> Option<[Received; 2]> => "/* l0 and l1 subscribe to \"s0\" */ tokio::join!(l0.next(), l1.next(), async {{ sleep(..).await; client.publish(\"s0\", /* the next message */).await }})";

@@ -293,12 +293,15 @@ pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
             sent += 1;
         }
 
-        let mut consumer = StreamConsumer::new(config(Some(0), Reset::Earliest), producer.topics());
-        consumer.subscribe(&["t0"]);
-        for number in 0..sent {
-            let message = consumer.poll(TIMEOUT).await;
-            if message.is_none_or(|message| message.payload != number.to_string().as_bytes()) {
-                return Some(number);
+        // The second group shows whether reading has trimmed the log.
+        for group in [0, 1] {
+            let mut consumer = StreamConsumer::new(config(Some(group), Reset::Earliest), producer.topics());
+            consumer.subscribe(&["t0"]);
+            for number in 0..sent {
+                let message = consumer.poll(TIMEOUT).await;
+                if message.is_none_or(|message| message.payload != number.to_string().as_bytes()) {
+                    return Some(number);
+                }
             }
         }
         None

@@ -120,12 +120,19 @@ pub(super) fn take_all(driver: &mut Driver, w: Slot) -> Vec<String> {
     messages
 }
 
-pub(super) fn take_payload(driver: &mut Driver, w: Slot, q: Slot, payload: Vec<u8>) -> Option<(String, Vec<u8>)> {
-    publish(driver, "", q, &payload);
-    let message = next(driver, w)?;
+pub(super) fn take_payload(
+    driver: &mut Driver,
+    w: Slot,
+    q: Slot,
+    payload: Vec<u8>,
+) -> (bool, Option<(String, Vec<u8>)>) {
+    let is_accepted = publish(driver, "", q, &payload);
+    let Some(message) = next(driver, w) else {
+        return (is_accepted, None);
+    };
     let letter = (message.topic.clone(), message.payload.clone());
     hold(driver, w, message);
-    Some(letter)
+    (is_accepted, Some(letter))
 }
 
 /// Retries `next` until it returns a message or the time is up.
@@ -151,6 +158,24 @@ pub(super) fn take_meanwhile(driver: &mut Driver, w: Slot, q: Slot, after: u16) 
             let _ = channel.basic_publish("", &queue, payload.as_bytes()).await;
         };
         let (message, ()) = tokio::join!(retry_next(consumer), published);
+        message
+    });
+    Some(hold(driver, w, message?))
+}
+
+pub(super) fn take_beside(driver: &mut Driver, w: Slot, idle: Slot, q: Slot) -> Option<String> {
+    let payload = driver.next_message();
+    let channel = driver.rabbit.channels.last()?;
+    let consumer = driver.rabbit.consumers.get(&w)?;
+    let idle = driver.rabbit.consumers.get(&idle)?;
+    let queue = name('q', q);
+
+    let message = driver.runtime.block_on(async {
+        let published = async {
+            sleep(TIMEOUT).await;
+            let _ = channel.basic_publish("", &queue, payload.as_bytes()).await;
+        };
+        let (_, message, ()) = tokio::join!(biased; retry_next(idle), retry_next(consumer), published);
         message
     });
     Some(hold(driver, w, message?))
@@ -294,21 +319,24 @@ pub(super) fn drop_job(driver: &mut Driver, w: Slot) -> Option<Job> {
     Some(Job::new(async move || drop(consumer), |_, ()| Outcome::Done))
 }
 
+/// Publishes the numbers below `messages` to `q0` until one is refused. Returns how many were accepted.
+async fn publish_numbers(channel: &RabbitChannel, messages: u32) -> u32 {
+    for number in 0..messages {
+        let payload = number.to_string();
+        if channel.basic_publish("", "q0", payload.as_bytes()).await.is_err() {
+            return number;
+        }
+    }
+    messages
+}
+
 /// Returns the number of the first message of a burst that does not arrive. A refusal ends the burst.
 pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
     let channel = channel(driver)?;
     driver.runtime.block_on(async {
         channel.queue_declare("q0").await.ok()?;
         let consumer = channel.basic_consume("q0", "w0").await.ok()?;
-        let mut sent = 0;
-        while sent < messages
-            && channel
-                .basic_publish("", "q0", sent.to_string().as_bytes())
-                .await
-                .is_ok()
-        {
-            sent += 1;
-        }
+        let sent = publish_numbers(&channel, messages).await;
 
         for number in 0..sent {
             match timeout(TIMEOUT, consumer.next()).await {
@@ -319,5 +347,31 @@ pub(super) fn burst(driver: &mut Driver, messages: u32) -> Option<u32> {
             }
         }
         None
+    })
+}
+
+/// Returns the number of the first message that, after its first holder is dropped, is not delivered
+/// exactly once. They may come back in any order.
+pub(super) fn requeue_burst(driver: &mut Driver, messages: u32) -> Option<u32> {
+    let channel = channel(driver)?;
+    driver.runtime.block_on(async {
+        channel.queue_declare("q0").await.ok()?;
+        let sent = publish_numbers(&channel, messages).await;
+
+        let mut deliveries = vec![0_u32; sent as usize];
+        for (tag, is_acknowledging) in [("w0", false), ("w1", true), ("w2", true)] {
+            let consumer = channel.basic_consume("q0", tag).await.ok()?;
+            for _ in 0..sent {
+                let Ok(Some(message)) = timeout(TIMEOUT, consumer.next()).await else {
+                    break;
+                };
+                if is_acknowledging {
+                    consumer.basic_ack(&message).await.ok()?;
+                    let number: usize = text(&message.payload).parse().ok()?;
+                    *deliveries.get_mut(number)? += 1;
+                }
+            }
+        }
+        (0..sent).find(|number| deliveries[*number as usize] != 1)
     })
 }

@@ -10,6 +10,7 @@ mod nats;
 mod rabbit;
 mod redis;
 
+use ex18_protocol::Step;
 use judge::Violation;
 
 use crate::judge::Case;
@@ -50,14 +51,41 @@ fn replay(history: &[Call]) -> Result<(), Violation> {
     ];
     for call in history {
         let result = models.iter_mut().try_for_each(|model| model.apply(call));
-        result.map_err(|(expected, actual)| Violation::new(call.at, expected, actual))?;
+        result.map_err(|(expected, actual)| violation(call, expected, actual))?;
     }
     match (models.iter().find_map(|model| model.undelivered()), history.last()) {
-        (Some(message), Some(last)) => Err(Violation::new(
-            last.at,
+        (Some(message), Some(last)) => Err(violation(
+            last,
             format!("the delivery of {message}"),
-            "it never arrives",
+            "it never arrives".to_owned(),
         )),
         _ => Ok(()),
     }
+}
+
+/// Returns a violation at `call` that names the rule of its operation.
+fn violation(call: &Call, expected: String, actual: String) -> Violation {
+    let violation = Violation::new(call.at, expected, actual);
+    let rule = match call.step {
+        Step::send { .. } => "R4: sends with the same key go to the same partition.",
+        Step::join { .. } | Step::poll { .. } | Step::poll_all { .. } => {
+            "R7: each group receives each message once, in the order of its partition."
+        }
+        Step::receive { .. } | Step::receive_all { .. } => {
+            "R9: a subscriber receives each later message of its subject once, in order."
+        }
+        Step::take { .. } | Step::take_all { .. } | Step::take_meanwhile { .. } => {
+            "R12: `next` returns the oldest message that is neither held nor acknowledged."
+        }
+        Step::add { .. } => "R14: `xadd` appends an entry and returns its ID.",
+        Step::read { .. } | Step::read_several { .. } => "R15: `xread` returns the entries after the ID, in order.",
+        Step::group_read { .. } | Step::group_read_all { .. } => {
+            "R17: a group receives each entry once, in order, with none skipped."
+        }
+        Step::group_claim { .. } | Step::group_claim_all { .. } => {
+            "R19: `xclaim` returns exactly the given entries that are delivered and not acknowledged."
+        }
+        _ => return violation,
+    };
+    violation.rule(rule)
 }

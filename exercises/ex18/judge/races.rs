@@ -68,6 +68,29 @@ fn wakes_both(case: &Case<'_>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// Returns scripts in which two consumers wait at once, on one queue and on two.
+fn waiting_consumers() -> [Vec<Step>; 2] {
+    let script = |q, wait| vec![declare(0), declare(1), consume(0, 0), consume(1, q), wait];
+    [script(0, take_together(0, 1, 0)), script(1, take_beside(0, 1, 0))]
+}
+
+/// Checks that no consumer keeps waiting while its queue has a message.
+fn wakes_consumers(case: &Case<'_>) -> Result<(), Violation> {
+    for (at, _, response) in case.steps() {
+        let is_stuck = match response {
+            Response::take_together(payloads) => payloads.len() < 2,
+            Response::take_beside(payload) => payload.is_none(),
+            _ => false,
+        };
+        if is_stuck {
+            let expected = "each waiting consumer of q0 receives a message";
+            return Err(Violation::new(at, expected, "one still waits after a second")
+                .rule("R12: a message that arrives later is received by a waiting `next`."));
+        }
+    }
+    Ok(())
+}
+
 /// R20: concurrent calls lose no message and deliver none twice.
 pub fn concurrent_calls_lose_and_repeat_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let members = [member(0), member(1), send(0, None), send(0, None)];
@@ -76,7 +99,7 @@ pub fn concurrent_calls_lose_and_repeat_nothing(property: &mut PropertyRunner<Sc
     let (filled, taken) = ([&consuming[..], &[put(0), put(0)]].concat(), [take_all(0), take_all(1)]);
     let (grouped, read_all) = ([add(0, 2), first_group()], [group_read_all(0, 0)]);
     let reads = [StreamId::Number(0), StreamId::Entry(0), StreamId::Entry(1)].map(|id| read(0, id, None));
-    let scripts = vec![
+    let mut scripts = vec![
         kafka(&[], Op::Send, &[Op::Send]),
         kafka(&members, Op::Poll(0), &[Op::Poll(1)]),
         kafka(&members, Op::Poll(0), &[Op::Send]),
@@ -99,11 +122,22 @@ pub fn concurrent_calls_lose_and_repeat_nothing(property: &mut PropertyRunner<Sc
         script(&[], Op::Add, &[Op::Add], &reads),
         script(&grouped, Op::Add, &[Op::Add, Op::GroupRead(0)], &read_all),
         script(&grouped, Op::GroupRead(0), &[Op::GroupRead(1)], &read_all),
-        script(&[add(0, 2)], Op::Group, &[Op::Group, Op::GroupRead(0)], &read_all),
     ];
+
+    // One of the two creations is refused, and a panic there does no harm.
+    if property.returns(&[add(0, 1), first_group(), first_group()]) {
+        scripts.push(script(
+            &[add(0, 2)],
+            Op::Group,
+            &[Op::Group, Op::GroupRead(0)],
+            &read_all,
+        ));
+    }
+
     let verdict = property
         .races(scripts, delivers_and_wakes)
-        .and_then(|| property.every(shrink::never([[receive_together()]]), wakes_both));
+        .and_then(|| property.every(shrink::never([[receive_together()]]), wakes_both))
+        .and_then(|| property.every(shrink::never(waiting_consumers()), wakes_consumers));
     require_delivery(property, verdict, &[&grouped[..], &read_all].concat())
 }
 

@@ -24,13 +24,19 @@ pub fn require_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict,
 }
 
 /// Runs generated scripts with `ending`, and then the examples. The first must deliver a message.
+///
+/// The scripts of `refused` make calls that must be refused or ignored. If one of them panics, the
+/// generated scripts that panic are skipped.
 fn check(
     property: &mut PropertyRunner<Script>,
     scripts: impl Strategy<Value = Vec<Step>>,
     ending: &[Step],
     examples: &[Vec<Step>],
+    refused: &[Vec<Step>],
 ) -> Verdict {
-    let generated = property.cases(96).forall(with_suffix(scripts, ending), delivers_once);
+    let generated = property.tolerating_panics(refused, |property| {
+        property.cases(96).forall(with_suffix(scripts, ending), delivers_once)
+    });
     let verdict = generated.and_then(|| property.every(shrink::never(examples), delivers_once));
     require_delivery(property, verdict, &examples[0])
 }
@@ -87,7 +93,7 @@ pub fn groups_receive_each_message_once(property: &mut PropertyRunner<Script>) -
         .concat(),
     ];
     let scripts = after(vec![member(0), member(1)], kafka_steps(), 40);
-    check(property, scripts, &kafka_ending(), &examples)
+    check(property, scripts, &kafka_ending(), &examples, &[])
         .and_then(|| property.burst(&[send_burst(BURST)], loses_no_message))
 }
 
@@ -118,7 +124,14 @@ pub fn partitions_keep_their_order(property: &mut PropertyRunner<Script>) -> Ver
     // Creating a topic again must not empty it. Its number of partitions may not change either.
     let steps = prop_oneof![20 => kafka_steps(), 1 => Just(create(0, 3))];
     let scripts = after(vec![create(0, 4), create(1, 2), member(0), member(1)], steps, 40);
-    check(property, scripts, &kafka_ending(), &examples)
+
+    // A producer that remembers the partition of each key must remember them all.
+    let some_keys = Vec::from_iter(sends(0).take(9));
+    let other_keys = vec![spread(0, judge::BURST, "other-{}".to_owned())];
+    let many_keys = [vec![create(0, 4)], some_keys.clone(), other_keys, some_keys].concat();
+
+    check(property, scripts, &kafka_ending(), &examples, &[vec![create(0, 3); 2]])
+        .and_then(|| property.burst(&many_keys, delivers_once))
 }
 
 /// R9, R10: each subscriber receives each later message of its subject once, in order.
@@ -145,7 +158,7 @@ pub fn subscribers_receive_each_message_once(property: &mut PropertyRunner<Scrip
             .collect(),
         vec![listen(0, 0), publish(0, BACKLOG), receive_all(0), receive_all(0)],
     ];
-    check(property, scripts, &[0, 1, 2].map(receive_all), &examples)
+    check(property, scripts, &[0, 1, 2].map(receive_all), &examples, &[])
         .and_then(|| property.burst(&[publish_burst(SUBSCRIBER_BURST)], loses_no_message))
 }
 
@@ -194,7 +207,7 @@ pub fn queues_deliver_each_message_once(property: &mut PropertyRunner<Script>) -
         vec![declare(0), put_elsewhere(0), consume(0, 0), take_all(0)],
     ];
     let scripts = after(rabbit_beginning(), rabbit_steps(), 24);
-    check(property, scripts, &WORKERS.map(take_all), &examples)
+    check(property, scripts, &WORKERS.map(take_all), &examples, &[])
 }
 
 /// Drops all consumers, and reads what is left in the queues 0 and 1.
@@ -258,9 +271,10 @@ pub fn unacknowledged_messages_are_redelivered(property: &mut PropertyRunner<Scr
         vec![put(0); 3],
         vec![take_all(0), ack(0, 0), ack_again(0), consume(0, 0), take_all(0)],
     ];
-    check(property, scripts, &requeue_everything(), &examples)
+    check(property, scripts, &requeue_everything(), &examples, &[])
         .and_then(|| property.every(shrink::never([equal.concat()]), keeps_two))
         .and_then(|| property.burst(&[put_burst(BURST)], loses_no_message))
+        .and_then(|| property.burst(&[requeue_burst(judge::BURST.into())], loses_no_message))
 }
 
 /// Checks that one acknowledgement, made twice, removes at most one of three equal messages.
@@ -278,6 +292,19 @@ fn keeps_two(case: &Case<'_>) -> Result<(), Violation> {
 fn redis_beginning() -> Vec<Step> {
     let groups = [(0, 0), (0, 1), (1, 0)].map(|(x, g)| group(x, g, StreamId::Number(0)));
     [&[add(0, 3), add(1, 2)][..], &groups].concat()
+}
+
+/// Returns a script that creates a group again, and acknowledges nothing, an entry that is not
+/// pending and an unknown ID.
+fn refused_redis_calls() -> [Vec<Step>; 1] {
+    let start = group(0, 0, StreamId::Number(0));
+    [vec![
+        add(0, 1),
+        start.clone(),
+        start,
+        group_ack(0, 0, vec![]),
+        group_ack(0, 0, vec![0, 1]),
+    ]]
 }
 
 /// The streams and groups of generated scripts.
@@ -357,8 +384,14 @@ pub fn stream_readers_skip_and_repeat_nothing(property: &mut PropertyRunner<Scri
         .concat(),
     ];
     let ending = GROUPS.map(|(x, g)| group_read_all(x, g));
-    check(property, redis_scripts(redis_steps()), &ending, &examples)
-        .and_then(|| property.burst(&[add_burst(BURST)], loses_no_message))
+    check(
+        property,
+        redis_scripts(redis_steps()),
+        &ending,
+        &examples,
+        &refused_redis_calls(),
+    )
+    .and_then(|| property.burst(&[add_burst(BURST)], loses_no_message))
 }
 
 /// R19, R18: an entry can be claimed from its delivery until its acknowledgement, and only then.
@@ -379,10 +412,17 @@ pub fn entries_are_pending_until_acknowledged(property: &mut PropertyRunner<Scri
     ];
     let examples = [script(3, &claims), script(PAST_U8, &[group_ack(0, 0, vec![200, 7])])];
     let ending = GROUPS.map(|(x, g)| group_claim_all(x, g));
-    check(property, redis_scripts(steps), &ending, &examples)
+    check(
+        property,
+        redis_scripts(steps),
+        &ending,
+        &examples,
+        &refused_redis_calls(),
+    )
+    .and_then(|| property.burst(&script(judge::BURST, &[]), delivers_once))
 }
 
-/// R5, R9, R11, R14: payloads and fields arrive unchanged, also if they are empty, equal or large.
+/// R5, R9, R11, R14: payloads, keys and fields arrive unchanged, also if they are empty, equal or large.
 pub fn payloads_arrive_unchanged(property: &mut PropertyRunner<Script>) -> Verdict {
     let mut script = vec![
         join(0, None, Earliest, vec![0]),
@@ -390,9 +430,9 @@ pub fn payloads_arrive_unchanged(property: &mut PropertyRunner<Script>) -> Verdi
         declare(0),
         consume(0, 0),
     ];
-    for payload in payloads() {
+    for (payload, key) in payloads().into_iter().zip([None, Some("Key é")].into_iter().cycle()) {
         let letter = Envelope {
-            key: None,
+            key: key.map(str::to_owned),
             payload: payload.clone(),
         };
         script.extend([send_payload(0, letter), poll_payload(0)]);
@@ -418,7 +458,7 @@ fn keeps_payloads(case: &Case<'_>) -> Result<(), Violation> {
     for ((_, write, written), (at, step, response)) in case.steps().zip(case.steps().skip(1)) {
         let is_intact = match (write, written, step, response) {
             (Step::send_payload { letter, .. }, Response::send_payload(true), _, Response::poll_payload(read)) => {
-                read.as_ref().is_some_and(|read| read.payload == letter.payload)
+                read.as_ref() == Some(letter)
             }
             (
                 Step::publish_payload { payload, .. },
@@ -426,7 +466,9 @@ fn keeps_payloads(case: &Case<'_>) -> Result<(), Violation> {
                 _,
                 Response::receive_payload(read),
             ) => read.as_ref().is_some_and(|(_, read)| read == payload),
-            (_, _, Step::take_payload { payload, .. }, Response::take_payload(Some((_, read)))) => read == payload,
+            (_, _, Step::take_payload { payload, .. }, Response::take_payload((true, read))) => {
+                read.as_ref().is_some_and(|(_, read)| read == payload)
+            }
             (Step::add_fields { fields, .. }, Response::add_fields(true), _, Response::read_fields(read)) => read
                 .iter()
                 .any(|read| fields.iter().all(|(name, value)| read.get(name) == Some(value))),

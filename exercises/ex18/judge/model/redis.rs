@@ -26,6 +26,8 @@ pub struct Redis {
 impl Model for Redis {
     fn apply(&mut self, call: &Call) -> Result<(), Mismatch> {
         match (&call.step, &call.response) {
+            // The name of a new stream may be refused.
+            (Step::add { x, entries: 1 }, Response::add(false)) if !self.streams.contains_key(x) => {}
             (_, Response::add(false)) => return Err(("an ID".to_owned(), "an error".to_owned())),
             (Step::add { x, entries }, _) => {
                 let numbers = (call.number..).take(usize::from(*entries));
@@ -129,9 +131,10 @@ impl Redis {
             return Ok(());
         };
         let is_known = |entry| group.pending.contains(entry) || group.doubtful.contains(entry);
+        let distinct = BTreeSet::from_iter(claimed.iter().copied());
         let expected = if !claimed.iter().all(is_known) {
             "only pending entries"
-        } else if is_all && !group.pending.iter().all(|entry| claimed.contains(entry)) {
+        } else if is_all && !group.pending.is_subset(&distinct) {
             "all pending entries"
         } else {
             return Ok(());
