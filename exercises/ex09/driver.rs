@@ -127,6 +127,14 @@ impl Registry for Driver {
         leases::limit(self, secs);
     }
 
+    fn compact_each_second(&mut self) {
+        self.restart(RegistryConfig {
+            compaction_interval_secs: 1,
+            revision_retention_secs: 0,
+            ..RegistryConfig::default()
+        });
+    }
+
     fn put(&mut self, key: String, value: u8) -> bool {
         keys::put(self, &key, value)
     }
@@ -399,6 +407,13 @@ impl Registry for Driver {
 
     fn put_leased(&mut self, key: String, value: u8, l: Slot) -> Result<(), ErrorKind> {
         leases::put_leased(self, &key, value, l)
+    }
+
+    fn fill_leased(&mut self, count: u16, l: Slot) -> Result<(), ErrorKind> {
+        for i in 0..count {
+            leases::put_leased(self, &format!("/{i}"), 0, l)?;
+        }
+        Ok(())
     }
 
     fn lease_of(&mut self, key: String) -> Result<Option<Slot>, ErrorKind> {

@@ -139,12 +139,20 @@ fn timers_work(case: &Case<'_, Script>) -> Result<(), Violation> {
                 Violation::wrong_value(at, [true, false], compacted)
             }
             Response::await_expiry(delivered) if delivered.contains(&false) => {
-                Violation::wrong_value(at, [true; 2], delivered)
+                let lease = if delivered[0] { "second" } else { "first" };
+                Violation::new(
+                    at,
+                    "a Delete when each lease expires",
+                    format!("none for the {lease} lease"),
+                )
+                .rule("R10: watchers learn of an expiry even if nothing else calls the registry.")
             }
             Response::use_expired_lease(refused) if refused.contains(&false) => {
                 Violation::wrong_value(at, [true; 3], refused)
             }
-            Response::expire_service(false) => Violation::wrong_value(at, true, false),
+            Response::expire_service(false) => {
+                Violation::new(at, "the service is gone with its lease", "it is still found")
+            }
             Response::keep_renewing(false) => Violation::new(
                 at,
                 "the key stays while its lease is renewed",
@@ -158,6 +166,7 @@ fn timers_work(case: &Case<'_, Script>) -> Result<(), Violation> {
             }
             Response::expire_watched(keys) if !keys.is_empty() => {
                 Violation::new(at, "a Delete for each key", format!("none for {keys:?}"))
+                    .rule("R10: watchers receive a `Delete` for each key of an expired lease.")
             }
             _ => continue,
         });

@@ -250,6 +250,8 @@ runner::protocol! {
         fn limit_buffer(size: u16) => "let registry = ServiceRegistry::new(RegistryConfig {{ event_buffer_size: {size}, ..Default::default() }});";
         /// Starts a new registry with this `min_lease_ttl_secs`.
         fn limit_leases(secs: u16) => "let registry = ServiceRegistry::new(RegistryConfig {{ min_lease_ttl_secs: {secs}, ..Default::default() }});";
+        /// Starts a new registry that compacts its whole history each second.
+        fn compact_each_second() => "let registry = ServiceRegistry::new(RegistryConfig {{ compaction_interval_secs: 1, revision_retention_secs: 0, ..Default::default() }});";
 
         /// Writes.
         fn put(key: String, value: u8) -> bool => "registry.put({key:?}, vec![{value}], PutOptions::default()).await.is_ok()";
@@ -398,6 +400,8 @@ runner::protocol! {
         fn unknown_lease(l: Slot) => "let l{l} = /* an ID that was never granted; 0 for l0 */;";
         /// Writes a key of a lease. This and the following do nothing with a slot without lease.
         fn put_leased(key: String, value: u8, l: Slot) -> Result<(), ErrorKind> => "registry.put({key:?}, vec![{value}], PutOptions {{ lease: Some(l{l}), ..Default::default() }}).await";
+        /// Writes `count` keys of a lease. Stops at the first error.
+        fn fill_leased(count: u16, l: Slot) -> Result<(), ErrorKind> => "for i in 0..{count} {{ registry.put(&format!(\"/{{i}}\"), vec![0], PutOptions {{ lease: Some(l{l}), ..Default::default() }}).await?; }}";
         /// The lease of a key.
         fn lease_of(key: String) -> Result<Option<Slot>, ErrorKind> => "registry.get({key:?}, GetOptions::default()).await?.kvs[0].lease";
         /// Ends a lease.
@@ -428,7 +432,7 @@ runner::protocol! {
         /// Returns the expired keys for which a watch received no `Delete`.
         fn expire_watched(keys: Vec<String>) -> Vec<String> => "/* min_lease_ttl_secs: 0 */ let lease = registry.lease_grant(Duration::from_millis(50)).await?; /* watch \"/\", put {keys:?}, wait; which keys had no Delete? */";
         /// Returns whether an idle registry delivers the expiry of each of two successive leases.
-        fn await_expiry(key: String) -> [bool; 2] => "/* min_lease_ttl_secs: 0 */ let lease = registry.lease_grant(Duration::from_millis(50)).await?; /* watch {key:?}, put it on the lease, then only watch.next(); twice, the second time renewed once and beside a long lease; does each Delete arrive? */";
+        fn await_expiry(key: String) -> [bool; 2] => "/* min_lease_ttl_secs: 0 */ let lease = registry.lease_grant(Duration::from_millis(50)).await?; /* watch {key:?}, put it on the lease, then only watch.next(); twice, the second time renewed 200 times in a row and beside a long lease; does each Delete arrive? */";
         /// Returns whether a key survives while its lease is renewed, in a new registry.
         fn keep_renewing(key: String) -> bool => "/* min_lease_ttl_secs: 0 */ let lease = registry.lease_grant(Duration::from_millis(700)).await?; /* put {key:?}, lease_keepalive every 70 ms; does the key stay? */";
 

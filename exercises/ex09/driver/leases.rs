@@ -7,6 +7,9 @@ use runner::polling::{INTERVAL, give_up, max_polls};
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
+/// If each renewal added its 50 ms to the deadline, this many would outlast the wait for an expiry.
+const RENEWALS: u32 = 200;
+
 fn error_kind(error: RegistryError) -> ErrorKind {
     match error {
         RegistryError::LeaseNotFound(_) | RegistryError::LeaseExpired(_) => ErrorKind::LeaseNotFound,
@@ -189,7 +192,9 @@ fn delivers_expiry(driver: &mut Driver, key: &str, renew: bool) -> bool {
     }
     if renew {
         driver.runtime.advance(INTERVAL / 2);
-        let _ = keep_alive(driver, 0);
+        for _ in 0..RENEWALS {
+            let _ = keep_alive(driver, 0);
+        }
     }
     while let Ok(Some(response)) = events::next(&driver.runtime, &mut driver.watches[0].handle, &mut || {}) {
         for event in response.events {

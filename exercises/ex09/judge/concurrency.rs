@@ -10,7 +10,7 @@ use proptest::prelude::*;
 use runner::Protocol;
 use runner::schedule::Schedule;
 
-use crate::judge::safety::makes_progress;
+use crate::judge::safety::{makes_progress, refusals};
 use crate::judge::{L0, ONE_HOUR, W0, W1};
 
 /// Writes `/x` and `/y`, then runs `before`, the race and `after`.
@@ -35,6 +35,12 @@ fn outcome(case: &Case<'_, Script>) -> Vec<String> {
     from_race.map(|(_, _, response)| show(response)).collect()
 }
 
+/// Returns whether calls that must be refused return. If they do not, a race that may make one is
+/// left out, because a panic there does no harm.
+fn refusals_return(property: &mut PropertyRunner<Script>) -> bool {
+    refusals().iter().all(|script| property.returns(script))
+}
+
 /// R12: two concurrent operations have the outcome of running one after the other.
 pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Script>) -> Verdict {
     let after = [list("/".into()), version("/x".into()), revisions()];
@@ -50,18 +56,20 @@ pub fn concurrent_operations_are_linearizable(property: &mut PropertyRunner<Scri
         (DeleteAll, GetAll),
     ];
     let mut scripts = Vec::from(pairs.map(|pair| racing(&[], pair, &after)));
-    scripts.extend([PutLeased, TxnLeased].map(|put| racing(&[grant(L0, ONE_HOUR)], (put, Revoke), &after)));
     scripts.push(racing(
         &[grant(L0, ONE_HOUR), put_leased("/x".into(), 0, L0)],
         (Put(1), Revoke),
         &after,
     ));
-    scripts.extend([GetPast, Put(2)].map(|other| racing(&[write("/x".into(), 1)], (Compact, other), &after)));
+    scripts.push(racing(&[write("/x".into(), 1)], (Compact, Put(2)), &after));
+    if refusals_return(property) {
+        scripts.extend([PutLeased, TxnLeased].map(|put| racing(&[grant(L0, ONE_HOUR)], (put, Revoke), &after)));
+        scripts.push(racing(&[write("/x".into(), 1)], (Compact, GetPast), &after));
+    }
     property
-        .every(
-            shrink::never([[write("/x".into(), 0), get("/x".into())]]),
-            makes_progress,
-        )
+        .every(shrink::never([[write("/x".into(), 0), get("/x".into())]]), |case| {
+            makes_progress(case, "R12: a write takes effect before its response.")
+        })
         .and_then(|| property.atomic_by(scripts, outcome))
 }
 
@@ -92,11 +100,13 @@ pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<S
     let after = [revisions(), get("/x".into()), drain(W0)];
     let mut scripts = Vec::from([Put(2), Delete, Swap(2)].map(|other| racing(&watching, (Put(1), other), &after)));
     scripts.push(racing(&[], (Watch, Put(1)), &[drain(W1)]));
-    scripts.push(racing(&[write("/x".into(), 1)], (Watch, Compact), &[drain(W1)]));
+    if refusals_return(property) {
+        scripts.push(racing(&[write("/x".into(), 1)], (Watch, Compact), &[drain(W1)]));
+    }
     property
         .every(
             shrink::never([[watch(W0, "/x".into()), write("/x".into(), 0), drain(W0)]]),
-            makes_progress,
+            |case| makes_progress(case, "R8: a watch delivers each event of its key."),
         )
         .and_then(|| property.atomic_by(scripts, outcome))
         .and_then(|| deliveries_are_ordered_under_stress(property))
@@ -105,6 +115,7 @@ pub fn concurrent_commits_are_delivered_in_order(property: &mut PropertyRunner<S
 /// Helper: a schedule does not control the tasks that a submission spawns to deliver events.
 fn deliveries_are_ordered_under_stress(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = (3..6_u8, 100..250_u8).prop_map(|(tasks, times)| vec![concurrent_puts(tasks, times)]);
+    let rule = "R12: watchers see concurrent commits once each, in revision order.";
     property.cases(16).forall(script, |case| {
         for (at, _, seen) in case.steps() {
             let Response::concurrent_puts((written, delivered)) = seen else {
@@ -112,11 +123,11 @@ fn deliveries_are_ordered_under_stress(property: &mut PropertyRunner<Script>) ->
             };
             ensure!(
                 written.windows(2).all(|pair| pair[0] != pair[1]),
-                Violation::new(at, "a new revision for each write", "two writes share a revision")
+                Violation::new(at, "a new revision for each write", "two writes share a revision").rule(rule)
             );
             ensure!(
                 delivered.windows(2).all(|pair| pair[0] < pair[1]),
-                Violation::new(at, "strictly increasing revisions", "a repeated or decreasing revision")
+                Violation::new(at, "strictly increasing revisions", "a repeated or decreasing revision").rule(rule)
             );
             // The reader lags, so its watch may end.
             if !written.starts_with(delivered) {
@@ -124,7 +135,8 @@ fn deliveries_are_ordered_under_stress(property: &mut PropertyRunner<Script>) ->
                     at,
                     format!("one event for each of the {} writes", written.len()),
                     "missing or extra events",
-                ));
+                )
+                .rule(rule));
             }
         }
         Ok(())

@@ -62,23 +62,24 @@ struct Model {
 }
 
 /// The property that no step loses, repeats or corrupts data, or shows stale data.
-pub fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
+///
+/// A read can show the mistake of any earlier call, so `rule` names the subject of the check.
+pub fn is_safe(case: &Case<'_, Script>, rule: &str) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, response) in case.steps() {
         let Err([expected, actual]) = model.take(step, response) else {
             continue;
         };
 
-        let violation = Violation::new(at, expected, actual);
-        return Err(match response {
-            Response::revisions(_) => violation.rule("R2: each commit has a greater revision than all earlier ones."),
+        let broken_rule = match response {
+            Response::revisions(_) => "R2: each commit has a greater revision than all earlier ones.",
             Response::read_at(_) if model.compacted.is_some() => {
-                violation.rule("R5: after a compaction, a read at a revision returns its state or is refused.")
+                "R5: after a compaction, a read at a revision returns its state or is refused."
             }
-            Response::read_at(_) => violation.rule("R4: a read at a revision returns the state after that commit."),
-            // Other responses show the mistakes of any earlier call.
-            _ => violation,
-        });
+            Response::read_at(_) => "R4: a read at a revision returns the state after that commit.",
+            _ => rule,
+        };
+        return Err(Violation::new(at, expected, actual).rule(broken_rule));
     }
     Ok(())
 }
@@ -89,6 +90,11 @@ fn covers(wanted: &str, prefix: bool, key: &str) -> bool {
 
 /// Compares the result of a read with `expected`, and describes the first key that differs.
 fn same_pairs(expected: &Pairs, actual: &Pairs) -> Judged {
+    // The search below is too slow for a burst that passes.
+    if expected == actual {
+        return Ok(());
+    }
+
     let lost = expected.iter().find(|pair| !actual.contains(pair));
     let Some((key, _)) = lost.or_else(|| actual.iter().find(|pair| !expected.contains(pair))) else {
         return Ok(());
@@ -109,7 +115,7 @@ fn dead_lease() -> Judged {
 impl Model {
     fn take(&mut self, step: &Step, response: &Response) -> Judged {
         match (step, response) {
-            (Step::limit_buffer { .. }, _) => *self = Self::default(),
+            (Step::limit_buffer { .. } | Step::compact_each_second {}, _) => *self = Self::default(),
             // A lease that did not expire is the subject of another check.
             (Step::expire { .. }, Response::expire(left)) => {
                 *self = Self::default();
@@ -150,6 +156,10 @@ impl Model {
                 None => return dead_lease(),
                 lease => self.put_alone(key, vec![*value], lease, false),
             },
+            (Step::fill_leased { count, l }, Response::fill_leased(Ok(()))) => {
+                let lease = self.lease(*l);
+                (0..*count).for_each(|i| self.put_alone(&format!("/{i}"), vec![0], lease, false));
+            }
             (Step::keep_alive { l }, Response::keep_alive(Ok(_))) if self.lease(*l).is_none() => return dead_lease(),
             (Step::revoke { l }, Response::revoke(Ok(()))) => {
                 if let Some(lease) = self.lease(*l) {

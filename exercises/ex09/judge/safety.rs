@@ -16,7 +16,7 @@ use crate::judge::{
 };
 
 /// The property that a script is safe and that none of its calls is refused.
-pub fn makes_progress(case: &Case<'_, Script>) -> Result<(), Violation> {
+pub fn makes_progress(case: &Case<'_, Script>, rule: &str) -> Result<(), Violation> {
     for (at, _, response) in case.steps() {
         let is_refused = match response {
             Response::write(is_ok) | Response::grant(is_ok) => !is_ok,
@@ -32,16 +32,44 @@ pub fn makes_progress(case: &Case<'_, Script>) -> Result<(), Violation> {
         };
         if is_refused {
             let expected = "success, because nothing stands in the way of this call";
-            return Err(Violation::new(at, expected, Script::show(response)));
+            return Err(Violation::new(at, expected, Script::show(response)).rule(rule));
         }
     }
-    is_safe(case)
+    is_safe(case, rule)
+}
+
+/// Returns scripts whose last call must be refused, changes nothing or has an unspecified result.
+/// A panic there does no harm.
+pub fn refusals() -> Vec<Vec<Step>> {
+    let a = || "/a".to_owned();
+    let ended = [grant(L0, ONE_HOUR), revoke(L0)];
+    let compacted = [rewrite(a(), 3), compact_to(2)];
+    let mut scripts = vec![vec![delete(a())], vec![delete_prefix(a())]];
+    for call in [
+        revoke(L0),
+        keep_alive(L0),
+        put_leased(a(), 0, L0),
+        commit(vec![PutLeased(a(), L0)]),
+    ] {
+        scripts.push([&ended[..], &[call]].concat());
+    }
+    for moment in [1, 2] {
+        for call in [
+            read_at(a(), false, moment),
+            watch_from(W0, a(), moment),
+            commit(vec![GetPrefixAt(a(), moment)]),
+        ] {
+            scripts.push([&compacted[..], &[call]].concat());
+        }
+    }
+    scripts
 }
 
 /// Requires progress on `simple`, then safety on `scripts`, each followed by `suffix`, and on
 /// `examples`.
 fn check(
     property: &mut PropertyRunner<Script>,
+    rule: &str,
     simple: &[Step],
     scripts: impl Strategy<Value = Vec<Step>>,
     suffix: &[Step],
@@ -49,12 +77,21 @@ fn check(
 ) -> Verdict {
     let scripts = scripts.prop_map(|script| [script, suffix.to_vec()].concat());
     property
-        .every(shrink::never([simple]), makes_progress)
-        .and_then(|| property.cases(CASES).forall(scripts, is_safe))
-        .and_then(|| property.every(shrink::if_short(examples), is_safe))
+        .every(shrink::never([simple]), |case| makes_progress(case, rule))
+        .and_then(|| {
+            property.tolerating_panics(&refusals(), |property| {
+                property
+                    .cases(CASES)
+                    .forall(scripts, |case| is_safe(case, rule))
+                    .and_then(|| property.every(shrink::if_short(examples), |case| is_safe(case, rule)))
+            })
+        })
 }
 
-/// More commits than a history or a channel of 10,000 or 16,384 holds.
+/// The number of `sleep` steps of 30 ms that outlast a compaction interval of one second.
+const SLEEPS_PER_COMPACTION: usize = 36;
+
+/// More commits or keys than a history, a table or a channel of 10,000 or 16,384 holds.
 const BURST: u16 = 17_000;
 
 /// Generates operations of which one may be impossible: a write with a lease that has ended, or a
@@ -136,7 +173,10 @@ pub fn reads_return_the_committed_values(property: &mut PropertyRunner<Script>) 
         examples.push(puts.chain([deletion, all()]).collect());
     }
     let simple = [write("/a".into(), 1), get("/a".into())];
-    check(property, &simple, script(steps, 24), &[all()], examples)
+    let burst = [fill("/a".into(), BURST), all(), delete_prefix("/a".into()), all()];
+    let rule = "R1: a read returns the last acknowledged writes, and a deletion removes exactly its key or prefix.";
+    check(property, rule, &simple, script(steps, 24), &[all()], examples)
+        .and_then(|| property.burst(&burst, |case| is_safe(case, rule)))
 }
 
 /// R4, R2, R5: revisions increase, and a read at a revision returns the state after that commit or
@@ -171,15 +211,44 @@ pub fn past_reads_return_the_state_of_their_revision(property: &mut PropertyRunn
     examples.push(vec![
         rewrite("/a".into(), MANY_COMMITS),
         at(1),
-        at(300),
+        at(PAST_U8),
         at(MANY_COMMITS - 1),
         revisions(),
     ]);
     examples.extend([false, true].map(|delete| vec![change_then_read_past("/a".into(), delete)]));
     let simple = [write("/a".into(), 1), write("/a".into(), 2), at(1)];
     let scripts = script(steps, 30).prop_map(with_leases);
-    check(property, &simple, scripts, &[list("/".into()), revisions()], examples)
-        .and_then(|| property.burst(&[rewrite("/a".into(), BURST), at(1)], is_safe))
+    let rewrites = [rewrite("/a".into(), BURST), at(1)];
+    let deletions = [
+        fill("/a".into(), BURST),
+        erase_prefix("/a".into()),
+        at(BURST),
+        at(BURST + 1),
+    ];
+
+    // The last write of `/a` and the deletion of `/b` become older than the retention.
+    let mut aging = vec![
+        compact_each_second(),
+        put("/a".into(), 1),
+        put("/b".into(), 1),
+        delete("/b".into()),
+    ];
+    aging.extend((0..SLEEPS_PER_COMPACTION).flat_map(|_| [sleep(), put("/c".into(), 0)]));
+    aging.push(list("/".into()));
+
+    let rule = "R4: a read returns the state after the commit that it asks for, or after the last one.";
+    let aging_rule = "R5: automatic compaction does not change the present.";
+    check(
+        property,
+        rule,
+        &simple,
+        scripts,
+        &[list("/".into()), revisions()],
+        examples,
+    )
+    .and_then(|| property.burst(&rewrites, |case| is_safe(case, rule)))
+    .and_then(|| property.burst(&deletions, |case| is_safe(case, rule)))
+    .and_then(|| property.every_unless_panic([aging], |case| is_safe(case, aging_rule)))
 }
 
 /// R7: a transaction runs the branch that its comparisons select, entirely or not at all.
@@ -232,7 +301,8 @@ pub fn transactions_apply_the_right_branch_or_nothing(property: &mut PropertyRun
         get("/a".into()),
         if_modified("/a".into(), Relation::Equal, 1),
     ];
-    check(property, &simple, scripts, &state(), examples)
+    let rule = "R7: a transaction runs the branch that its comparisons select, entirely or not at all.";
+    check(property, rule, &simple, scripts, &state(), examples)
 }
 
 /// R8, R9: a watch delivers the events of its keys once each and in order, or ends. It never skips
@@ -322,7 +392,22 @@ pub fn watches_never_skip_or_repeat_events(property: &mut PropertyRunner<Script>
         drain(W0),
         drain(W1),
     ];
-    check(property, &simple, scripts, &[W0, W1, W2].map(drain), examples).and_then(|| property.burst(&burst, is_safe))
+    let beside_an_ended_watch = [abandon(W0), cancel(W0)].map(|end| {
+        vec![
+            watch(W0, a()),
+            watch(W1, a()),
+            end,
+            write(a(), 1),
+            write(a(), 2),
+            drain(W1),
+        ]
+    });
+
+    let rule = "R8: a watch delivers each event of its keys once and in order.";
+    let lag_rule = "R9: a lagging watch delivers all its events or ends; it never skips one.";
+    check(property, rule, &simple, scripts, &[W0, W1, W2].map(drain), examples)
+        .and_then(|| property.every_unless_panic(beside_an_ended_watch, |case| makes_progress(case, rule)))
+        .and_then(|| property.burst(&burst, |case| is_safe(case, lag_rule)))
 }
 
 /// R10: a key is deleted with its current lease and with no other, and a lease that has ended
@@ -382,5 +467,15 @@ pub fn keys_are_deleted_only_with_their_current_lease(property: &mut PropertyRun
         all(),
     ];
     let scripts = crate::judge::script(steps, 24).prop_map(with_leases);
-    check(property, &simple, scripts, &[revoke(L0), all()], examples)
+    let burst = [grant(L0, ONE_HOUR), fill_leased(BURST, L0), revoke(L0), all()];
+    let rule = "R10: a key lives as long as its current lease, and an ended lease cannot be used again.";
+    check(property, rule, &simple, scripts, &[revoke(L0), all()], examples).and_then(|| {
+        property.burst(&burst, |case| {
+            // The model cannot tell which writes came before a refusal.
+            let is_refused = case
+                .steps()
+                .any(|(.., response)| matches!(response, Response::fill_leased(Err(_))));
+            if is_refused { Ok(()) } else { is_safe(case, rule) }
+        })
+    })
 }

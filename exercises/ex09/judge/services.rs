@@ -9,7 +9,8 @@ use proptest::{
     sample::{select, subsequence},
 };
 
-use crate::judge::{CASES, L0, L1, L2, L3, script, timers_work};
+use crate::judge::safety::refusals;
+use crate::judge::{CASES, L0, L1, L2, L3, MANY_KEYS, script, timers_work};
 
 /// Names and namespaces that share a prefix.
 const NAMES: [&str; 2] = ["api", "api2"];
@@ -266,11 +267,55 @@ pub fn discovery_returns_exactly_the_live_services(property: &mut PropertyRunner
         replaced("a", vec![revoke_replaced(L0, L1), find("a"), revoke(L1)]),
         replaced("b", vec![deregister("i".into(), "p".into())]),
     ]);
+    // The lease of a removed registration must not end the next one.
+    examples.push(vec![
+        service(0, "i", "a", "p", &[]),
+        deregister("i".into(), "p".into()),
+        service(1, "i", "a", "p", &[]),
+        revoke_replaced(L0, L1),
+        find("a"),
+    ]);
+    let mut many: Vec<_> = (0..MANY_KEYS)
+        .map(|n| service(0, &n.to_string(), "a", "p", &[]))
+        .collect();
+    many.push(discover("a".into(), "p".into()));
+
+    let simple = [
+        service(0, "i", "a", "p", &[]),
+        find("a"),
+        deregister("i".into(), "p".into()),
+    ];
+    let mut probes = refusals();
+    probes.push(vec![deregister("i".into(), "p".into())]);
     property
-        .cases(CASES)
-        .forall(scripts, finds_the_live_services)
-        .and_then(|| property.every(shrink::if_short(examples), finds_the_live_services))
+        .every(shrink::never([&simple]), finds_the_live_services)
+        .and_then(|| {
+            property.tolerating_panics(&probes, |property| {
+                property
+                    .cases(CASES)
+                    .forall(scripts, finds_the_live_services)
+                    .and_then(|| property.every(shrink::if_short(examples), finds_the_live_services))
+            })
+        })
+        .and_then(|| property.burst(&many, finds_the_live_services))
+        .and_then(|| property.every_unless_panic([late_probes()], finds_the_live_services))
         .and_then(|| property.every(shrink::never([[expire_service()]]), timers_work))
+}
+
+/// Returns a script that removes one service and replaces another before their first probes end.
+fn late_probes() -> Vec<Step> {
+    let (removed, replaced) = (Service::checked(L0), Service::checked(L1));
+    let find = instances(removed.name, removed.namespace.clone());
+    let mut script = vec![
+        open(0, 200),
+        register_checked(L0, vec![Probe::Ttl, Probe::Tcp(0)]),
+        register_checked(L1, vec![Probe::Ttl, Probe::Tcp(0)]),
+        deregister(removed.id, removed.namespace),
+        register(L2, Service { number: L2, ..replaced }),
+    ];
+    // A probe on the loopback takes far less than these 150 ms.
+    script.extend([sleep(), sleep(), sleep(), sleep(), sleep(), find]);
+    script
 }
 
 /// Compares only the IDs and addresses of discovered services with the reference.
