@@ -8,8 +8,12 @@ use crate::failures::Failure;
 use crate::page::{BOLD, DIM, FAILED, PLAIN, Page, WARNING};
 use crate::{lints, values, view};
 
-/// Lines shown of a counterexample or a compiler error.
+/// Lines shown of a finding or a compiler error.
 const MAX_CODE_LINES: usize = 6;
+/// A counterexample is shown if it has at most this many calls.
+const MAX_CALLS: usize = 7;
+/// The lines that these calls may take once they are wrapped.
+const MAX_CALL_LINES: usize = 10;
 /// Lines shown of a failure message: enough for a rule, a call and two values.
 const MAX_REASON_LINES: usize = 6;
 /// Lines shown of a test's output: enough for a small difference from a snapshot.
@@ -175,7 +179,14 @@ fn write_failure(
     };
     // A single call is already in the message, and a long script would take too much room. A race
     // always gets its calls, because they show how its threads were started.
-    let is_short_script = (2..=MAX_CODE_LINES + 1).contains(&example.steps.len());
+    let columns = page.width - WRAPPED_INDENT;
+    let call_lines: usize = example
+        .steps
+        .iter()
+        .map(|step| step.call.chars().count().div_ceil(columns))
+        .sum();
+    let has_few_calls = (2..=MAX_CALLS).contains(&example.steps.len());
+    let is_short_script = has_few_calls && call_lines <= MAX_CALL_LINES;
     let is_race = reason.iter().any(|line| is_turn_of_race(line));
     if is_short_script || is_race {
         for step in &example.steps {
