@@ -68,8 +68,10 @@ fn a_mutex_locked_twice_is_a_deadlock() {
 #[ignore = "builds the kit of ex09"]
 fn a_lost_wake_up_in_tokio_is_a_deadlock() {
     let fault = "tokio::sync::Notify::new().notified().await;";
+    // Critical checks tolerate a panic on the way to a refused call, but no hang. No such script
+    // calls this function.
     assert_hangs(
-        ["ex09", "registry.rs", "pub async fn compact("],
+        ["ex09", "registry.rs", "pub async fn discover_with_filters("],
         fault,
         "deadlock: ",
     );
