@@ -4,6 +4,7 @@ mod cleanup;
 mod contention;
 mod guards;
 mod leases;
+mod outlive;
 mod queries;
 
 use ex05::{FencingToken, LockGuard, LockService, LockServiceConfig};
@@ -180,8 +181,8 @@ impl Locks for Driver {
         self.guards.remove(&g);
     }
 
-    fn outlive(&mut self) -> Outlived {
-        guards::outlive()
+    fn outlive(&mut self, is_contested: bool) -> Outlived {
+        outlive::outlive(is_contested)
     }
 
     fn contest(&mut self, threads: u8, times: u8) -> Contest {

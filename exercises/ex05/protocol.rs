@@ -326,7 +326,7 @@ runner::protocol! {
         /// One client acquires many locks, and another then asks for each. Returns how many were
         /// granted to both.
         fn contend_for_many(locks: u32) -> u32 =>
-            "// \"A\" acquires {locks} locks for an hour, then \"B\" asks for each: how many are granted to both";
+            "// \"A\" acquires {locks} locks for an hour; after `tick` and `cleanup_expired`, \"B\" asks for each: how many are granted to both";
         /// Releases a lock.
         fn release(lock: String, client: String, token: Token) -> Timed<Result<(), Refusal>> => {
             format!("service.release(&{lock:?}, &{client:?}, {})", token.text())
@@ -376,8 +376,16 @@ runner::protocol! {
         fn remaining(g: Slot) -> Timed<Option<At>> => "g{g}.time_remaining()";
         /// Drops a guard.
         fn drop_guard(g: Slot) => "drop(g{g});";
-        /// Holds a guard for several leases while ticking, on a separate service.
-        fn outlive() -> Outlived => "// max lease = lease: a client takes three guards, drops one, and ticks every 5 ms for 4.5 leases";
+        /// Holds a guard for several leases while ticking, on a separate service. If
+        /// `is_contested`, other calls on the guarded locks come first.
+        fn outlive(is_contested: bool) -> Outlived => {
+            let contest = if *is_contested {
+                "; one guard sees refused calls and a `renew`, one replaces a stale guard that is then dropped, and one is requested twice"
+            } else {
+                ""
+            };
+            format!("// \"A\" takes guards and drops one{contest}; `tick` runs every 5 ms for 4.5 leases, at the end with `cleanup_expired` and requests by \"B\"")
+        };
 
         /// Threads that each acquire and release the same lock some times, through an
         /// `Arc<Mutex<_>>`.

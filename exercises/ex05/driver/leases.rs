@@ -1,7 +1,7 @@
 //! Acquiring, releasing and renewing.
 
 use super::{Driver, trace_call};
-use ex05::{AcquireResult, LockError};
+use ex05::{AcquireResult, LockError, LockService};
 use ex05_protocol::{Answer, At, LimitResult, Refusal, Slot, Term, Timed, Token};
 use std::collections::BTreeMap;
 use std::collections::HashMap;
@@ -106,24 +106,26 @@ pub(super) fn renew_for(
 }
 
 pub(super) fn contend_for_many(driver: &mut Driver, locks: u32) -> u32 {
-    let mut is_granted = |number: u32, client: &str| {
+    let service = &mut driver.service;
+    let is_granted = |service: &mut LockService, number: u32, client: &str| {
         let (lock, lease) = (format!("lock-{number}"), Term::Hours(1).duration());
-        let answer = driver
-            .service
-            .try_acquire(lock, client.to_owned(), lease, HashMap::new());
+        let answer = service.try_acquire(lock, client.to_owned(), lease, HashMap::new());
         matches!(answer, Ok(AcquireResult::Acquired { .. }))
     };
 
     let mut held = Vec::new();
     for number in 0..locks {
-        if is_granted(number, "A") {
+        if is_granted(service, number, "A") {
             held.push(number);
         }
     }
 
+    service.tick();
+    service.cleanup_expired();
+
     let mut shared = 0;
     for number in held {
-        shared += u32::from(is_granted(number, "B"));
+        shared += u32::from(is_granted(service, number, "B"));
     }
     shared
 }

@@ -2,10 +2,12 @@
 //! end.
 
 use ex05_protocol::{Outlived, Response, Script, Slot, Step, Term, Token, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
+use judge::{PropertyRunner, Verdict, Violation, shrink};
 use proptest::prelude::*;
 
-use crate::judge::scenarios::{AGAIN, FIRST, LONG, Lease, NEXT, OTHER, SHORT, each, expired, with_ticks};
+use crate::judge::scenarios::{
+    AGAIN, FIRST, LONG, Lease, NEXT, OTHER, SHORT, each, expired, refused_calls, with_ticks,
+};
 use crate::judge::{Aspect, after, check_aspects, client, lock, long, predicate, script, slot};
 
 /// The number of random scripts per check.
@@ -158,15 +160,18 @@ pub fn a_dropped_guard_frees_its_lock(property: &mut PropertyRunner<Script>) -> 
 
 /// R10: a guard keeps its lock beyond the lease duration while `tick` is called.
 pub fn guard_renews_its_lease_automatically(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.every([vec![outlive()]], |case| {
+    // A panic on a call that must be refused loses no lock.
+    let is_contested = property.returns(&refused_calls());
+
+    property.every(shrink::never([[outlive(is_contested)]]), |case| {
         let lost = case
             .steps()
             .find(|(_, _, seen)| matches!(seen, Response::outlive(Outlived::Lost)));
         match lost {
             Some((at, _, _)) => Err(Violation::new(
                 at,
-                "the live guard's token stays valid",
-                "the lock was lost or never granted",
+                "the token of each live guard stays valid, and its lock is refused to others",
+                "a guard lost its lock, or was never granted",
             )),
             None => Ok(()),
         }

@@ -1,7 +1,7 @@
 //! The critical checks. They call only core operations and accept every refusal, provided that the
 //! service makes some progress.
 
-use ex05_protocol::{Answer, At, Response, Script, Step, Term, Token, steps::*};
+use ex05_protocol::{Answer, At, Response, Script, Settings, Step, Term, Token, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, shrink};
 use runner::Protocol;
 
@@ -9,7 +9,8 @@ use crate::judge::histories::{stale_handles, successions};
 use crate::judge::progress::require_grant;
 use crate::judge::safety_model::{Rule, holds};
 use crate::judge::scenarios::{
-    AGAIN, FIRST, LONG, Lease, NEXT, OTHER, SHORT, expired, many, related, with_ticks, wrong_tokens,
+    AGAIN, FIRST, LONG, Lease, NEXT, OTHER, SHORT, configure_rare_cleanups, expired, many, refused_calls, related,
+    with_ticks, wrong_tokens,
 };
 use crate::judge::{FEWER, MANY, PAST_U8};
 
@@ -19,15 +20,18 @@ const SLEEPING: u32 = 16;
 /// More locks than a bounded table is likely to hold.
 const LARGE_TABLE: u32 = 17_000;
 
-/// A duration far above the maximum.
-const TOO_LONG_MS: u64 = 1 << 40;
+/// Checks `rule` on `scripts`, on stale handles with other settings, then on generated histories.
+fn check(property: &mut PropertyRunner<Script>, rule: Rule, mut scripts: Vec<Vec<Step>>) -> Verdict {
+    for script in stale_handles() {
+        scripts.push([vec![configure_rare_cleanups()], script].concat());
+    }
 
-/// Checks `rule` on `scripts`, then on generated histories.
-fn check(property: &mut PropertyRunner<Script>, rule: Rule, scripts: Vec<Vec<Step>>) -> Verdict {
-    let verdict = property
-        .every(scripts, holds(rule))
-        .and_then(|| property.cases(FEWER).forall(successions(false), holds(rule)))
-        .and_then(|| property.cases(SLEEPING).forall(successions(true), holds(rule)));
+    let verdict = property.tolerating_panics(&[refused_calls()], |property| {
+        property
+            .every(scripts, holds(rule))
+            .and_then(|| property.cases(FEWER).forall(successions(false), holds(rule)))
+            .and_then(|| property.cases(SLEEPING).forall(successions(true), holds(rule)))
+    });
     require_grant(property, verdict)
 }
 
@@ -52,19 +56,13 @@ pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<
         |lease| vec![lease.acquire(LONG)],
         &[FIRST.contend()],
     ));
-    let too_long = try_acquire_for(FIRST.lock.into(), FIRST.client.into(), TOO_LONG_MS);
-    let overextended = renew_for(
-        FIRST.lock.into(),
-        FIRST.client.into(),
-        Token::Of(FIRST.slot),
-        TOO_LONG_MS,
-    );
     // A refused call neither frees the lock nor shortens its lease.
     let brief = Term::Millis(1);
     let after_brief_lease = [wait(), pause(4), tick_expired(), cleanup(), FIRST.contend()];
     for refused in [
-        too_long,
-        overextended,
+        FIRST.acquire_too_long(),
+        NEXT.acquire_too_long(),
+        FIRST.renew_too_long(),
         NEXT.acquire(brief),
         NEXT.guard(brief),
         FIRST.by(NEXT).renew(brief),
@@ -106,15 +104,40 @@ pub fn held_lock_is_not_granted_to_another_client(property: &mut PropertyRunner<
             FIRST.contend(),
         ]);
     }
-    // Short renewals keep a lock for longer than any one of them lasts.
-    let term = Term::Exact(80);
-    let heartbeat = [pause(12), FIRST.renew(term), tick_expired(), cleanup(), FIRST.contend()];
-    scripts.push([vec![FIRST.acquire(term)], vec![heartbeat; 14].concat()].concat());
+    // A lease outlasts the default one.
+    let start = [configure_rare_cleanups(), FIRST.acquire(LONG)];
+    scripts.push(with_ticks(&start, tick_expired, 12, &[cleanup(), FIRST.contend()]));
+    scripts.push(heartbeats());
     for sweep in [cleanup, tick_expired] {
         let start = [FIRST.acquire(Term::Exact(40))];
         scripts.push(with_ticks(&start, sweep, 28, &[FIRST.contend()]));
     }
     check(property, Rule::Exclusion, scripts).and_then(|| check_large_table(property))
+}
+
+/// Returns a script in which short renewals keep a lock for twice the maximum lease.
+fn heartbeats() -> Vec<Step> {
+    const LEASE_MS: u8 = 80;
+    const PERIOD_MS: u8 = 12;
+
+    let term = Term::Exact(LEASE_MS.into());
+    let settings = Settings {
+        default_ms: LEASE_MS.into(),
+        max_ms: u64::from(LEASE_MS) + 1,
+        ..Settings::default()
+    };
+
+    let mut script = vec![configure(settings), FIRST.acquire(term)];
+    for _ in 0..(2 * LEASE_MS).div_ceil(PERIOD_MS) {
+        script.extend([
+            pause(PERIOD_MS),
+            FIRST.renew(term),
+            tick_expired(),
+            cleanup(),
+            NEXT.acquire(term),
+        ]);
+    }
+    script
 }
 
 /// Helper: requires that no lock is evicted from a large table. Code that is too slow for it loses
@@ -155,6 +178,8 @@ pub fn tokens_increase_in_every_history(property: &mut PropertyRunner<Script>) -
         ]));
         scripts.extend([cleanup, tick_expired].map(|sweep| expired(&[sweep(), next.acquire(LONG)])));
     }
+    // A refused request takes no token back.
+    scripts.push(vec![FIRST.acquire(LONG), NEXT.acquire_too_long(), OTHER.acquire(LONG)]);
     check(property, Rule::Order, scripts)
 }
 

@@ -78,6 +78,8 @@ struct Ledger {
     rule: Rule,
     at: usize,
     violation: Option<Violation>,
+    /// The requirement of the last call that may have freed a lock by mistake.
+    exclusion_rule: &'static str,
     tenures: Vec<Tenure>,
     /// For each lock, the index of its last tenure.
     last: BTreeMap<String, usize>,
@@ -94,6 +96,7 @@ pub fn holds(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
             rule,
             at: 0,
             violation: None,
+            exclusion_rule: "R1: a held lock is refused to other clients.",
             tenures: Vec::new(),
             last: BTreeMap::new(),
             guards: BTreeMap::new(),
@@ -103,8 +106,19 @@ pub fn holds(rule: Rule) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
         for (at, step, response) in case.steps() {
             ledger.at = at;
             ledger.record(step, response);
+            ledger.exclusion_rule = exclusion_rule_after(step).unwrap_or(ledger.exclusion_rule);
         }
         ledger.violation.map_or(Ok(()), Err)
+    }
+}
+
+/// Returns the requirement that is broken if `step` frees a lock that should stay held.
+fn exclusion_rule_after(step: &Step) -> Option<&'static str> {
+    match step {
+        Step::release { .. } => Some("R3: only the holder releases a lock, with the token of the current lease."),
+        Step::drop_guard { .. } => Some("R10: the drop of a guard frees only its own lease."),
+        Step::cleanup { .. } | Step::tick_expired { .. } => Some("R6: a lock stays held until `expires_at`."),
+        _ => None,
     }
 }
 
@@ -190,7 +204,7 @@ impl Ledger {
                     tenure.holder
                 );
                 let violation = Violation::new(self.at, expected, "the lock is granted to a second client");
-                self.report(Rule::Exclusion, violation);
+                self.report(Rule::Exclusion, violation.rule(self.exclusion_rule));
             }
         }
         self.last.insert(lock.to_owned(), self.tenures.len());

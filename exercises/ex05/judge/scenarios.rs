@@ -1,6 +1,6 @@
 //! Building blocks of fixed scripts: related names, large tables and successive leases.
 
-use ex05_protocol::{Script, Slot, Step, Term, Token, steps::*};
+use ex05_protocol::{HOUR_MS, Script, Settings, Slot, Step, Term, Token, steps::*};
 use judge::generators::{long_lengths, related_names};
 use judge::{PropertyRunner, Verdict};
 
@@ -10,6 +10,9 @@ use crate::judge::model::{Aspect, predicate};
 pub const LONG: Term = Term::Hours(1);
 /// A lease that survives a few calls and expires during `wait`.
 pub const SHORT: Term = Term::Millis(12);
+
+/// A duration far above the maximum.
+const TOO_LONG_MS: u64 = 1 << 40;
 
 /// A client's request for a lock, and the slot of its token.
 #[derive(Clone, Copy)]
@@ -75,6 +78,14 @@ impl Lease<'_> {
         renew(self.lock.into(), self.client.into(), Token::Of(self.slot), term)
     }
 
+    pub fn acquire_too_long(self) -> Step {
+        try_acquire_for(self.lock.into(), self.client.into(), TOO_LONG_MS)
+    }
+
+    pub fn renew_too_long(self) -> Step {
+        renew_for(self.lock.into(), self.client.into(), Token::Of(self.slot), TOO_LONG_MS)
+    }
+
     pub fn validate(self) -> Step {
         is_valid(self.lock.into(), Token::Of(self.slot))
     }
@@ -100,6 +111,44 @@ impl Lease<'_> {
             ..self
         }
     }
+}
+
+/// Returns a script with each kind of call that must be refused or ignored.
+pub fn refused_calls() -> Vec<Step> {
+    let on_free_lock = [FIRST.validate(), FIRST.renew(LONG), FIRST.release()];
+    let mut script = on_free_lock.to_vec();
+
+    script.extend([
+        FIRST.acquire(LONG),
+        FIRST.acquire_too_long(),
+        FIRST.renew_too_long(),
+        NEXT.guard(LONG),
+    ]);
+    for caller in [FIRST.by(NEXT), AGAIN] {
+        script.extend([caller.validate(), caller.renew(LONG), caller.release()]);
+    }
+
+    // The holder's second guard may be refused.
+    let second = Lease {
+        slot: AGAIN.slot,
+        ..OTHER
+    };
+    script.extend([OTHER.guard(LONG), second.guard(LONG)]);
+
+    // The release comes last, because a panic on a grant after it must not be tolerated.
+    script.push(FIRST.release());
+    script.extend(on_free_lock);
+    script
+}
+
+/// Configures a default lease that is shorter than [`SHORT`], and a cleanup interval that is longer
+/// than [`LONG`]. Neither may change when a lease ends.
+pub fn configure_rare_cleanups() -> Step {
+    configure(Settings {
+        default_ms: 8,
+        cleanup_ms: 2 * HOUR_MS,
+        ..Settings::default()
+    })
 }
 
 /// Enforces the `wanted` aspects on each script.
