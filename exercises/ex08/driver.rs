@@ -289,6 +289,11 @@ impl Services for Driver {
         self.runtime.block_on(interceptors::authenticated_calls(requests))
     }
 
+    fn call_without_token(&mut self, health: bool, reflection: bool) -> bool {
+        self.runtime
+            .block_on(interceptors::call_without_token(health, reflection))
+    }
+
     fn metrics(&mut self, calls: Vec<(Method, Input)>) -> Metrics {
         self.runtime.block_on(metrics::metrics(calls))
     }

@@ -380,6 +380,9 @@ runner::protocol! {
         /// Returns which calls a server with authentication serves.
         fn authenticated_calls(requests: Vec<(Option<String>, Validity)>) -> Vec<bool>
             => "client.create_task(..).is_ok() // (authorization, result of validate): {requests:?}";
+        /// Returns whether a server with authentication and these services serves a call without a token.
+        fn call_without_token(health: bool, reflection: bool) -> bool
+            => "client.create_task(..).is_ok() // no token; AuthInterceptor, enable_health_check: {health}, enable_reflection: {reflection}";
         /// Calls a server with metrics.
         fn metrics(calls: Vec<(Method, Input)>) -> Metrics => "CreateTask, then {calls:?} // with MetricsInterceptor";
         /// Returns the active requests while a watch is open, and its metrics once it is dropped.

@@ -187,3 +187,13 @@ pub(super) async fn authenticated_calls(requests: Vec<(Option<String>, Validity)
     }
     served
 }
+
+pub(super) async fn call_without_token(health: bool, reflection: bool) -> bool {
+    let mut config = config();
+    config.enable_health_check = health;
+    config.enable_reflection = reflection;
+
+    let auth = AuthInterceptor::new(Validator::new());
+    let mut client = client(started(GrpcServerBuilder::new(config).with_interceptor(auth)).await);
+    soon(client.create_task(named("a".into()))).await.is_ok()
+}

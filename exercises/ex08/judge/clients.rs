@@ -135,6 +135,29 @@ fn has_the_right_outcome(case: &Case<'_, Script>) -> Result<(), Violation> {
     })
 }
 
+/// Requires that no attempt follows a success or a code that is not retryable, and that a success is
+/// returned.
+fn stops_at_a_final_result(case: &Case<'_, Script>) -> Result<(), Violation> {
+    each_call(case, |_, _, (outcome, allowed), call| {
+        let attempts = call.intervals_ms.len();
+        if attempts > allowed {
+            return Err([
+                format!("no retry after attempt {allowed}"),
+                format!("{attempts} attempts"),
+            ]);
+        }
+
+        let has_succeeded = attempts == allowed && outcome == Outcome::Success;
+        if has_succeeded && call.outcome != Outcome::Success {
+            return Err([
+                format!("the success of attempt {allowed}"),
+                format!("{:?}", call.outcome),
+            ]);
+        }
+        Ok(())
+    })
+}
+
 /// Requires that retries end. A few attempts too many or too few, even none, are only a miscount.
 fn gives_up(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
@@ -200,27 +223,33 @@ pub fn retry_stops_at_success_fatal_code_or_max_retries(property: &mut PropertyR
 /// R9: a call is never repeated after a success, after a code or timeout that is not retryable, or
 /// without end.
 pub fn only_retryable_codes_are_retried(property: &mut PropertyRunner<Script>) -> Verdict {
-    let unrepeated = [(INSTANT, 0), (INSTANT, 2), (TOO_SLOW, 0)].map(|(attempt_ms, failures)| {
+    let unrepeated = [(INSTANT, 0), (INSTANT, 2), (INSTANT, 3), (TOO_SLOW, 0)].map(|(attempt_ms, failures)| {
         vec![retry(
             retrying(3, &RETRYABLE),
             attempt_ms,
             vec![Code::Unavailable; failures],
         )]
     });
-    let verdict = property.every(shrink::if_short(fatal_calls().chain(unrepeated)), |case| {
-        each_call(case, |_, _, (_, allowed), call| match call.intervals_ms.len() {
-            attempts if attempts > allowed => Err([
-                format!("no retry after attempt {allowed}"),
-                format!("{attempts} attempts"),
-            ]),
-            _ => Ok(()),
-        })
-    });
     let outages = [0, 1, 3].map(|retries| {
         let codes = vec![Code::Unavailable; ENDLESS];
         [retry(retrying(retries, &RETRYABLE), INSTANT, codes)]
     });
-    let verdict = verdict.and_then(|| property.every(shrink::never(outages), gives_up));
+    // Attempts that time out, codes that alternate, and backoffs that never grow.
+    let timeouts = vec![Code::DeadlineExceeded; ENDLESS];
+    let unusual_outages = [
+        retry(retrying(3, &[Code::DeadlineExceeded]), TOO_SLOW, timeouts),
+        retry(policy(3, 100, 5000, 1.0), INSTANT, RETRYABLE.repeat(ENDLESS)),
+        retry(policy(3, 100, 100, 2.0), INSTANT, RETRYABLE.repeat(ENDLESS)),
+        retry(policy(3, 0, 5000, 2.0), INSTANT, RETRYABLE.repeat(ENDLESS)),
+    ];
+
+    let verdict = property
+        .every(
+            shrink::if_short(fatal_calls().chain(unrepeated)),
+            stops_at_a_final_result,
+        )
+        .and_then(|| property.every(shrink::never(outages), gives_up))
+        .and_then(|| property.every_unless_panic(unusual_outages.map(|step| vec![step]), gives_up));
     let healthy = [retry(retrying(3, &RETRYABLE), INSTANT, Vec::new())];
     let progress = Progress::new(
         &healthy,

@@ -6,13 +6,16 @@
 use std::collections::BTreeMap;
 
 use ex08_protocol::State::{Completed, Failed, InProgress, Pending};
-use ex08_protocol::{Code, Response, Script, State, Step, TaskView, steps::*};
+use ex08_protocol::{Code, Response, Script, Slot, State, Step, TaskView, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 
 use crate::judge::tasks::{creating, task, titles, updating};
-use crate::judge::{T0, T1, T2};
+use crate::judge::{T0, T1, T2, UNKNOWN_TASK, W0, W1};
+
+/// A server that refuses a title of more bytes than this loses nothing, and is not capped.
+const ORDINARY_TITLE_BYTES: usize = 100;
 
 /// The fields of a task that the client chooses.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -96,7 +99,7 @@ fn keeps_tasks(case: &Case<'_, Script>) -> Result<(), Violation> {
                 slots.push(Some(tasks.len()));
                 tasks.push(Task::pending(title, description, metadata));
             }
-            (Step::create { title, .. }, _) if !title.is_empty() => {
+            (Step::create { title, .. }, _) if (1..=ORDINARY_TITLE_BYTES).contains(&title.len()) => {
                 return Err(Violation::new(at, "a new task", Script::show(seen)));
             }
             (Step::import { titles }, Response::import(Ok((_, ids)))) => {
@@ -176,7 +179,9 @@ pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>
     ];
     let scripts = (vec(creating(), 2..5), vec(step, 4..12))
         .prop_map(|(first, then)| [first, then, vec![get(T0), get(T1), list(None)]].concat());
-    let long = create("é".repeat(1100), "d".repeat(70_000), vec![("K".into(), String::new())]);
+    let mut metadata = Vec::from_iter(titles(300).into_iter().map(|key| (key, "v".to_owned())));
+    metadata.push(("K".into(), String::new()));
+    let long = create("é".repeat(1100), "d".repeat(70_000), metadata);
     let changes = vec![(T1, InProgress), (T1, Completed), (T0, Failed), (T0, Pending)];
     let examples = [vec![
         task("a"),
@@ -186,6 +191,10 @@ pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>
         get(T0),
         get(T1),
         get(T2),
+        list(Some(Pending)),
+        list(Some(Completed)),
+        // A stream that fails keeps the changes that it has answered.
+        update(vec![(T0, InProgress), (UNKNOWN_TASK, Failed)]),
         list(None),
     ]];
     property
@@ -207,18 +216,23 @@ pub fn import_creates_all_or_nothing(property: &mut PropertyRunner<Script>) -> V
         import(titles(130)),
         bad(1025, 0),
     ];
-    let examples = imports.map(|import| vec![task("a"), import, task("b"), get(T0), get(T1), list(None)]);
+    let examples = imports.map(|first| {
+        let second = import(vec!["c".into()]);
+        vec![task("a"), first, task("b"), second, get(T0), get(T1), list(None)]
+    });
+
     property.every(shrink::if_short(examples), keeps_tasks)
 }
 
-/// Requires that each watcher of task 0 reads its statuses in order, up to an error. A repeated
-/// status may be left out.
+/// Requires that each watcher reads the statuses of its task in order, up to an error. A repeated
+/// status may be left out, and events about other tasks are ignored.
 fn skips_no_change(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut due: BTreeMap<u8, Vec<&str>> = BTreeMap::new();
+    // For each watcher, its task and the statuses since it began.
+    let mut due: BTreeMap<u8, (Slot, Vec<&str>)> = BTreeMap::new();
     for (at, step, seen) in case.steps() {
         match (step, seen) {
-            (Step::watch { w, .. }, Response::watch(Ok(first))) => {
-                due.insert(*w, vec![first.status.as_str()]);
+            (Step::watch { w, k }, Response::watch(Ok(first))) => {
+                due.insert(*w, (*k, vec![first.status.as_str()]));
             }
             (Step::unwatch { w }, _) => {
                 due.remove(w);
@@ -227,14 +241,18 @@ fn skips_no_change(case: &Case<'_, Script>) -> Result<(), Violation> {
                 if *answered != Ok(changes.len()) {
                     return Ok(());
                 }
-                for statuses in due.values_mut() {
-                    statuses.extend(changes.iter().map(|(_, state)| name(*state)));
+                for (watched, statuses) in due.values_mut() {
+                    let own_changes = changes.iter().filter(|(k, _)| *k == *watched);
+                    statuses.extend(own_changes.map(|(_, state)| name(*state)));
                 }
             }
             (Step::events { w, .. }, Response::events((events, code))) => {
-                let Some(mut expected) = due.remove(w) else { continue };
+                let Some((watched, mut expected)) = due.remove(w) else {
+                    continue;
+                };
+                let is_watched = |event: &&TaskView| event.task.is_none_or(|task| task == usize::from(watched));
                 let mut read = vec![expected[0]];
-                read.extend(events.iter().map(|event| event.status.as_str()));
+                read.extend(events.iter().filter(is_watched).map(|event| event.status.as_str()));
                 expected.dedup();
                 read.dedup();
                 let is_cut = is_error(*code) || *code == Code::StillOpen;
@@ -271,10 +289,30 @@ pub fn watch_skips_no_change(property: &mut PropertyRunner<Script>) -> Verdict {
         script.extend((0..watchers).map(|w| events(w, count)));
         script
     };
+    // An imported task and a created one are watched at the same time, and one of them fails.
+    let two_tasks = vec![
+        import(titles(1)),
+        task("a"),
+        watch(W0, T0),
+        watch(W1, T1),
+        update_at_once(vec![(T0, InProgress), (T1, InProgress), (T0, Failed), (T1, Pending)]),
+        events(W0, 2),
+        events(W1, 2),
+    ];
+    // A task is watched again after its only watcher has left and it has been reopened.
+    let reopened = vec![
+        task("a"),
+        watch(W0, T0),
+        unwatch(W0),
+        update_at_once(vec![(T0, Completed), (T0, Pending)]),
+        watch(W1, T0),
+        update_at_once(vec![(T0, InProgress), (T0, Pending)]),
+        events(W1, 2),
+    ];
+
+    let watchers_and_changes = [(1, 2), (3, 9), (40, 2), (1, 260)];
     property
-        .every(
-            shrink::if_short([(1, 2), (3, 9), (1, 260)].map(script)),
-            skips_no_change,
-        )
+        .every(shrink::if_short(watchers_and_changes.map(script)), skips_no_change)
+        .and_then(|| property.every_unless_panic([two_tasks, reopened], skips_no_change))
         .and_then(|| property.burst(&[lag(LONG_LAG)], skips_no_change))
 }

@@ -16,6 +16,8 @@ const METHODS: [Method; 6] = [
     Method::WatchTask,
 ];
 
+const ONLY_VALID_TOKENS: &str = "R7: a request needs a bearer token that the validator accepts.";
+
 /// Returns requests for one interceptor, in which a valid token later stops being valid.
 fn token_history() -> Vec<(Option<String>, Validity)> {
     let token = |validity| (Some("Bearer a".into()), validity);
@@ -48,12 +50,16 @@ pub fn request_rejected_by_an_interceptor_has_no_effect(property: &mut PropertyR
     let examples = (0..)
         .zip(METHODS)
         .map(|(n, method)| vec![chain(method, 3, Rejection::Request(n % 3))]);
+    // The last interceptor rejects, in the shortest chain and in a long one.
+    let lengths = [1, 33].map(|count| vec![chain(Method::CreateTask, count, Rejection::Request(count - 1))]);
+    let examples = examples.chain(lengths);
     let verdict = property.every(shrink::if_short(examples), |case| match case.steps().next() {
-        Some((at, _, Response::chain(call))) if call.code == Code::Ok || call.tasks_changed => Err(Violation::new(
-            at,
-            "the call fails and changes no task",
-            format!("{call:?}"),
-        )),
+        Some((at, _, Response::chain(call))) if call.code == Code::Ok || call.tasks_changed => {
+            Err(
+                Violation::new(at, "the call fails and changes no task", format!("{call:?}"))
+                    .rule("R6: the service never sees a request that an interceptor rejects."),
+            )
+        }
         _ => Ok(()),
     });
     let accepted = [chain(Method::CreateTask, 2, Rejection::None)];
@@ -130,17 +136,18 @@ fn accepts_only_valid_tokens(case: &Case<'_, Script>) -> Result<(), Violation> {
         Some((at, Step::authenticated_calls { requests }, Response::authenticated_calls(served))) => {
             (at, requests, served.iter().map(|served| served.then_some("")).collect())
         }
+        Some((at, _, Response::call_without_token(true))) => {
+            return Err(Violation::new(at, "the call is rejected", "it is served").rule(ONLY_VALID_TOKENS));
+        }
         _ => return Ok(()),
     };
     for (number, ((header, validity), subject)) in (1..).zip(requests.iter().zip(subjects)) {
         let Some(subject) = subject else { continue };
         let token = header.as_deref().and_then(|header| header.strip_prefix("Bearer "));
         let Some(token) = token.filter(|_| *validity == Validity::Valid) else {
-            return Err(Violation::new(
-                at,
-                format!("request {number} is rejected"),
-                "it is accepted",
-            ));
+            return Err(
+                Violation::new(at, format!("request {number} is rejected"), "it is accepted").rule(ONLY_VALID_TOKENS),
+            );
         };
         if !subject.is_empty() && subject != token {
             let expected = format!("request {number} gets the claims of {token:?}");
@@ -163,12 +170,18 @@ pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> 
         "Bearer x1",
         "Bearer x1",
         "Bearer x1",
+        "Bearer x1",
+        "Bearer x1",
         "Bearer x2",
         "Bearer X1",
         "Bearer rear",
         "Basic x1",
         "Digest x1",
         "x1",
+        "",
+        "Bearer ",
+        "Bearer é",
+        "NotBearer x1",
     ])
     .prop_map(str::to_owned);
     let validity = select(vec![
@@ -179,10 +192,14 @@ pub fn only_valid_tokens_are_accepted(property: &mut PropertyRunner<Script>) -> 
         Validity::Insufficient,
     ]);
     let requests = vec((proptest::option::weighted(0.9, header), validity), 1..10);
-    let verdict = property.cases(64).forall(
-        requests.prop_map(|requests| vec![auth(requests)]),
-        accepts_only_valid_tokens,
-    );
+    let scripts = requests.prop_map(|requests| vec![auth(requests)]);
+
+    // A panic on a malformed header lets no request through.
+    let malformed = [None, Some(""), Some("x1"), Some("Bearer "), Some("Bearer é")]
+        .map(|header| [auth(vec![(header.map(str::to_owned), Validity::Invalid)])]);
+    let verdict = property.tolerating_panics(&malformed, |property| {
+        property.cases(128).forall(scripts, accepts_only_valid_tokens)
+    });
     let valid = [auth(vec![(Some("Bearer x1".into()), Validity::Valid)])];
     let progress = Progress::new(
         &valid,
@@ -198,6 +215,10 @@ pub fn server_with_auth_serves_only_valid_tokens(property: &mut PropertyRunner<S
         shrink::never([[authenticated_calls(token_history())]]),
         accepts_only_valid_tokens,
     );
+    let with_other_services = [(true, false), (false, true), (true, true)]
+        .map(|(health, reflection)| vec![call_without_token(health, reflection)]);
+    let verdict = verdict.and_then(|| property.every_unless_panic(with_other_services, accepts_only_valid_tokens));
+
     let valid = [authenticated_calls(vec![(Some("Bearer x1".into()), Validity::Valid)])];
     let progress = Progress::new(&valid, "a call with a valid token is not served", |seen| {
         *seen == Response::authenticated_calls(vec![true])
