@@ -239,7 +239,7 @@ pub fn peer_changes() -> Scripts {
 
 /// Extreme IDs, and a large ring.
 pub fn rings() -> Scripts {
-    [EXTREME_IDS.to_vec(), (0..70).collect()]
+    [EXTREME_IDS.to_vec(), (0..=PAST_U8.into()).collect()]
         .map(|ids| vec![cluster(Ring, ids), elect(vec![0], 0)])
         .into()
 }
@@ -304,7 +304,7 @@ pub fn kept_votes() -> Scripts {
 
 /// Even and large clusters, after a change of peers.
 pub fn majorities() -> Scripts {
-    [4, 6, 131]
+    [4, 6, u64::from(PAST_U8)]
         .map(|total| {
             let votes = (2..=total / 2 + 1).map(ok);
             [voter(), set_peers(0, (2..=total).collect()), start(0)]

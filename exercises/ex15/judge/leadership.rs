@@ -28,6 +28,7 @@ fn asks_for_votes(seen: &Response) -> bool {
 
 fn claims_to_lead(id: u64, seen: &Response) -> bool {
     *seen == Response::leader(Some(id))
+        || *seen == Response::is_leader(true)
         || sent(seen)
             .iter()
             .any(|outgoing| outgoing.message == Message::Coordinator(id))
@@ -41,9 +42,22 @@ fn created(case: &Case<'_, Script>) -> Option<(u64, Vec<u64>)> {
     }
 }
 
-/// Asks for the leader after each step.
-fn observed(steps: Vec<Step>) -> Vec<Step> {
-    steps.into_iter().flat_map(|step| [step, leader(0)]).collect()
+/// Returns the calls that show the leader. `is_leader` is not a core operation, and may be missing.
+fn observers(property: &mut PropertyRunner<Script>) -> Vec<Step> {
+    let probe = [node(0, 1, Algorithm::Bully, vec![2]), is_leader(0)];
+    if property.returns(&probe) {
+        vec![leader(0), is_leader(0)]
+    } else {
+        vec![leader(0)]
+    }
+}
+
+/// Makes the calls of `observers` after each step.
+fn observed(steps: Vec<Step>, observers: &[Step]) -> Vec<Step> {
+    steps
+        .into_iter()
+        .flat_map(|step| [&[step], observers].concat())
+        .collect()
 }
 
 fn receiving(senders: &[u64], message: fn(u64) -> Message) -> BoxedStrategy<Step> {
@@ -70,7 +84,8 @@ fn yields_to_higher_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
                     };
                     if !sent(seen).iter().any(stops_it) {
                         let expected = format!("an answer to node {from}, which otherwise wins at its timeout");
-                        return Err(Violation::new(at, expected, format!("{:?}", sent(seen))));
+                        let violation = Violation::new(at, expected, format!("{:?}", sent(seen)));
+                        return Err(violation.rule("R3: a node answers an `Election` from a lower node."));
                     }
                 }
                 _ => {}
@@ -81,7 +96,8 @@ fn yields_to_higher_nodes(case: &Case<'_, Script>) -> Result<(), Violation> {
         may_lead |= peers.iter().all(|peer| *peer < id);
         if claims_to_lead(id, seen) && !may_lead {
             let expected = "with higher peers, a node leads only after they let its election time out unanswered";
-            return Err(Violation::new(at, expected, format!("node {id} claims to lead")));
+            let violation = Violation::new(at, expected, format!("node {id} claims to lead"));
+            return Err(violation.rule("R3: a node yields to a higher node that answers or leads."));
         }
     }
     Ok(())
@@ -103,7 +119,14 @@ pub fn bully_node_yields_to_higher_nodes(property: &mut PropertyRunner<Script>) 
                 .boxed(),
         ),
     ];
-    let script = |steps: Vec<Step>| observed([vec![node(0, 3, Algorithm::Bully, vec![5, 1, 4, 2])], steps].concat());
+    let observers = observers(property);
+    let of_node = |id, peers, steps: Vec<Step>| {
+        observed([vec![node(0, id, Algorithm::Bully, peers)], steps].concat(), &observers)
+    };
+    let script = |steps| of_node(3, vec![5, 1, 4, 2], steps);
+    // The only higher node is the last of many peers.
+    let highest = u64::from(fixed::PAST_U8) + 1;
+    let many_peers = (0..highest - 1).chain([highest]).collect();
     let from = |id, message: fn(u64) -> Message| receive(0, id, message(id));
     let fixed = vec![
         script(vec![
@@ -120,11 +143,19 @@ pub fn bully_node_yields_to_higher_nodes(property: &mut PropertyRunner<Script>) 
             timeout(0),
         ]),
     ];
-    property.every(fixed, yields_to_higher_nodes).and_then(|| {
-        property
-            .cases(192)
-            .forall(swarm(operations, 1..14).prop_map(script), yields_to_higher_nodes)
-    })
+    let large = of_node(
+        highest - 1,
+        many_peers,
+        vec![start(0), from(highest, Message::Ok), timeout(0)],
+    );
+    property
+        .every(fixed, yields_to_higher_nodes)
+        .and_then(|| fixed::run(property, vec![large], &yields_to_higher_nodes))
+        .and_then(|| {
+            property
+                .cases(192)
+                .forall(swarm(operations, 1..14).prop_map(script), yields_to_higher_nodes)
+        })
 }
 
 /// Requires that an election has one winner, and that all running nodes follow one of them. Bully
@@ -270,7 +301,7 @@ pub fn vote_counts_once(property: &mut PropertyRunner<Script>) -> Verdict {
             1 => changed.prop_map(|peers| set_peers(0, peers)),
         ];
         let first = node(0, 1, Algorithm::RaftBased, peers);
-        vec(event, 2..16).prop_map(move |events| observed([vec![first.clone()], events].concat()))
+        vec(event, 2..16).prop_map(move |events| [vec![first.clone()], events].concat())
     });
     let fixed = [
         fixed::kept_votes(),
@@ -279,10 +310,18 @@ pub fn vote_counts_once(property: &mut PropertyRunner<Script>) -> Verdict {
         fixed::stray_votes(),
     ]
     .concat();
-    let without_getter = |steps: Vec<Step>| observed(steps.into_iter().filter(|step| *step != is_leader(0)).collect());
+    let observers = observers(property);
+    let with_observers = |mut steps: Vec<Step>| {
+        steps.retain(|step| *step != is_leader(0));
+        observed(steps, &observers)
+    };
     property
-        .every(fixed.into_iter().map(without_getter), counts_each_vote_once)
-        .and_then(|| property.cases(256).forall(scripts, counts_each_vote_once))
+        .every(fixed.into_iter().map(with_observers), counts_each_vote_once)
+        .and_then(|| {
+            property
+                .cases(256)
+                .forall(scripts.prop_map(with_observers), counts_each_vote_once)
+        })
 }
 
 fn elects_at_most_one(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -353,7 +392,8 @@ fn leads_only_without_a_rival(case: &Case<'_, Script>) -> Result<(), Violation> 
         let is_present = |state: State| matches!(state, State::Healthy | State::Suspected);
         if let Some((rival, _)) = members.iter().find(|(id, state)| is_rival(*id) && is_present(*state)) {
             let expected = format!("not Some({LOCAL}), because node {rival} is present and has not agreed");
-            return Err(Violation::new(*at, expected, format!("Some({LOCAL})")));
+            let violation = Violation::new(*at, expected, format!("Some({LOCAL})"));
+            return Err(violation.rule("R13: the local node does not lead over a member that could win instead."));
         }
     }
     Ok(())
