@@ -44,3 +44,6 @@ const UNUSED: Slot = 2_000;
 
 /// More items than a bounded buffer is likely to hold.
 const BURST: u16 = 17_000;
+
+/// Milliseconds in which a burst arrives, even if a follower takes 40 ms for each write.
+const DRAIN_BURST: u32 = 40 * BURST as u32;

@@ -216,7 +216,7 @@ fn outage_text(nodes: &[Slot]) -> String {
     if names.is_empty() {
         return "/* for each unavailable node: */ cluster.set_available(id, true).await;".to_owned();
     }
-    format!("for id in {names:?} {{ cluster.set_available(id, false).await; }} // then the others come back")
+    format!("for id in {names:?} {{ cluster.set_available(id, false).await; }} // then all others become available")
 }
 
 runner::protocol! {
@@ -249,7 +249,7 @@ runner::protocol! {
         /// Elects a leader.
         fn elect() -> Option<String> => "cluster.elect_leader().await";
         /// Returns the nodes with `is_leader`, sorted.
-        fn leaders() -> Vec<String> => "cluster.nodes().await // those with is_leader";
+        fn leaders() -> Vec<String> => "cluster.nodes().await // the IDs of the nodes with is_leader";
         /// The nodes and their lags. Sorted.
         fn lags() -> Vec<(String, u64)> => "cluster.nodes().await // id, replication_lag";
         /// Writes to the leader.
@@ -266,7 +266,7 @@ runner::protocol! {
         };
         /// Returns each node's value of a key.
         fn copies(key: Slot) -> Copies => {
-            format!("cluster.nodes().await // each value of {}", name('k', *key))
+            format!("cluster.nodes().await // the value of {} on each node", name('k', *key))
         };
         /// The largest version of a key that a node holds.
         fn version(key: Slot) -> Option<u64> => {
@@ -293,7 +293,7 @@ runner::protocol! {
         };
         /// Returns each leader's value of a key.
         fn views(key: Slot) -> Copies => {
-            format!("cluster.leaders().await // each value of {}", name('k', *key))
+            format!("cluster.leaders().await // the value of {} on each node", name('k', *key))
         };
         /// Has the leaders replicate.
         fn replicate() => "cluster.replicate().await;";
@@ -325,7 +325,7 @@ runner::protocol! {
             format!("cluster.set_available(\"{}\", true).await;", name('n', *node))
         };
         /// Returns the available nodes, sorted.
-        fn present() -> Vec<String> => "cluster.nodes().await // those that are available";
+        fn present() -> Vec<String> => "cluster.nodes().await // the IDs of the available nodes";
         /// Writes to the leaderless cluster.
         fn store(key: Slot, value: String) -> Option<WriteResult> => {
             format!("cluster.write(\"{}\".into(), {value:?}.into()).await", name('k', *key))
@@ -336,7 +336,7 @@ runner::protocol! {
         };
         /// Returns each node's value of a key, including unavailable nodes.
         fn held(key: Slot) -> Copies => {
-            format!("cluster.nodes().await // each value of {}", name('k', *key))
+            format!("cluster.nodes().await // the value of {} on each node", name('k', *key))
         };
         /// Returns the largest version of a key on any node.
         fn held_version(key: Slot) -> Option<u64> => {
@@ -355,11 +355,11 @@ runner::protocol! {
         /// Writes one key of the leaderless cluster `count` times.
         fn store_often(key: Slot, count: u16) => "for _ in 0..{count} {{ cluster.write(\"k{key}\".into(), \"v\".into()).await; }}";
         /// Counts the keys on each node of the single-leader cluster.
-        fn replica_sizes() -> BTreeMap<String, usize> => "cluster.nodes().await // number of keys";
+        fn replica_sizes() -> BTreeMap<String, usize> => "cluster.nodes().await // the number of keys on each node";
         /// Counts the keys on each leader.
-        fn leader_sizes() -> BTreeMap<String, usize> => "cluster.leaders().await // number of keys";
+        fn leader_sizes() -> BTreeMap<String, usize> => "cluster.leaders().await // the number of keys on each node";
         /// Counts the keys on each node of the leaderless cluster.
-        fn ring_sizes() -> BTreeMap<String, usize> => "cluster.nodes().await // number of keys";
+        fn ring_sizes() -> BTreeMap<String, usize> => "cluster.nodes().await // the number of keys on each node";
         /// Runs the anti-entropy process.
         fn repair() => "cluster.anti_entropy().await;";
         /// Runs two calls on two threads.

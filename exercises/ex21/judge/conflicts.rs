@@ -134,7 +134,13 @@ pub fn resolve_conflict_gives_all_leaders_the_same_value(property: &mut Property
             } else {
                 continue;
             };
-            return Err(Violation::new(at, expected, format!("{:?}", actual.value)));
+            let broken_rule = match rule {
+                Resolver::LastWrite => {
+                    "R12: the later value wins, and a tie does not depend on the order of the arguments."
+                }
+                Resolver::Sum | Resolver::Union => "R13: a merge returns the function's result for the two strings.",
+            };
+            return Err(Violation::new(at, expected, format!("{:?}", actual.value)).rule(broken_rule));
         }
         Ok(())
     })

@@ -146,7 +146,8 @@ pub fn at_most_one_node_leads(property: &mut PropertyRunner<Script>) -> Verdict 
         check_elections(property, |case| {
             case.steps().try_for_each(|(at, _, response)| match response {
                 Response::leaders(marked) if marked.len() > 1 => {
-                    Err(Violation::new(at, "at most one leader", format!("{marked:?}")))
+                    let violation = Violation::new(at, "at most one leader", format!("{marked:?}"));
+                    Err(violation.rule("R2: only the elected node has `is_leader`."))
                 }
                 _ => Ok(()),
             })

@@ -1,13 +1,13 @@
 //! Failover and new followers.
 
 use ex21_protocol::{Mode, Script, Step};
-use judge::{PropertyRunner, Verdict, with_suffix};
+use judge::{BURST, PropertyRunner, Verdict, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::subsequence};
 
 use crate::judge::modes::{any_mode, some_lags};
 use crate::judge::scripts::*;
 use crate::judge::single_leader_model::{keeps_confirmed_writes, require_failover, require_writes};
-use crate::judge::{LONG, WRAPS_U8};
+use crate::judge::{DRAIN_BURST, LONG, WRAPS_U8};
 
 /// Generates follower lags that differ widely, in any order.
 fn uneven_lags() -> impl Strategy<Value = Vec<u32>> {
@@ -120,6 +120,14 @@ pub fn nodes_that_join_later_catch_up(property: &mut PropertyRunner<Script>) -> 
         wait(5 * LONG),
         replica_sizes(),
     ]);
+    // One follower gets the keys one by one, and the other all at once.
+    let burst = [
+        single_leader(Mode::Asynchronous, vec![1]),
+        put_keys(BURST),
+        join(2, 1),
+        wait(DRAIN_BURST),
+        replica_sizes(),
+    ];
     let script = (any_mode(), some_lags(2..3), writes(), writes()).prop_map(|(mode, lags, before, afterwards)| {
         let few = afterwards.len() / 2;
         [
@@ -138,6 +146,7 @@ pub fn nodes_that_join_later_catch_up(property: &mut PropertyRunner<Script>) -> 
         )
         .and_then(|| property.every(numbered_list(fixed), keeps_confirmed_writes))
         .and_then(|| require_writes(property))
+        .and_then(|| property.burst(&burst, keeps_confirmed_writes))
 }
 
 /// Returns failovers with writes in flight, new nodes, changed lags and repeated elections.

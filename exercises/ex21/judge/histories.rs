@@ -145,6 +145,15 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
         store_often(BUSY_KEY, BURST),
         with(store(OTHER_KEY), "last"),
     ];
+    // A list that keeps one hint per key fills up only with distinct keys.
+    let distinct_keys = [
+        ring(N(2), R(1), W(2), Present(2)),
+        leave(1),
+        store_keys(judge::BURST),
+        recover(1),
+        load(KEY),
+        ring_sizes(),
+    ];
     let refused = [
         ring(N(1), R(1), W(1), Present(1)),
         leave(0),
@@ -165,4 +174,5 @@ pub fn outages_lose_no_accepted_write(property: &mut PropertyRunner<Script>) -> 
     verdict
         .and_then(|| require_reads(property))
         .and_then(|| property.burst(&[&burst[..], &ending].concat(), keeps_accepted_writes))
+        .and_then(|| property.burst(&distinct_keys, keeps_accepted_writes))
 }

@@ -8,7 +8,7 @@ use judge::{Progress, PropertyRunner, Verdict, Violation};
 
 use crate::judge::Case;
 use crate::judge::scripts::*;
-use crate::judge::writes::{Write, Writes};
+use crate::judge::writes::{Rules, Write, Writes};
 
 /// Checks that no accepted write is lost or read stale, and that anti-entropy leaves equal copies.
 pub fn keeps_accepted_writes(case: &Case<'_>) -> Result<(), Violation> {
@@ -53,6 +53,8 @@ struct Cluster {
     writes: Writes,
     /// The keys whose last accepted write is sloppy and may not have been handed over yet.
     sloppy: BTreeSet<Slot>,
+    /// Whether any write was sloppy.
+    has_hints: bool,
     /// Whether nothing has changed since the last anti-entropy.
     is_repaired: bool,
 }
@@ -88,16 +90,32 @@ impl Cluster {
                 self.is_repaired = true;
             }
             (Step::held { key }, Response::held(copies)) => {
-                self.writes.check_copies(at, *key, copies)?;
+                let rules = self.rules();
+                self.writes.check_copies(at, *key, copies, rules)?;
                 self.check_repaired(at, copies)?;
             }
             (_, Response::ring_sizes(sizes)) => {
-                self.writes.check_sizes(at, sizes)?;
+                self.writes.check_sizes(at, sizes, self.rules())?;
                 self.check_repaired(at, sizes)?;
             }
             _ => {}
         }
         Ok(())
+    }
+
+    /// Returns the requirements that a missing write breaks in the current state.
+    fn rules(&self) -> Rules {
+        if self.has_hints {
+            Rules {
+                on_node: "R18: a node keeps a write until a later one replaces it; an old hint replaces nothing.",
+                copies: "R18: an accepted write is on the available nodes, and on W nodes once all are back.",
+            }
+        } else {
+            Rules {
+                on_node: "R16: a node keeps a write until a later one replaces it, so that reads find it.",
+                copies: "R16: an accepted write is on W nodes, so that reads find it.",
+            }
+        }
     }
 
     fn available(&self) -> Vec<String> {
@@ -113,6 +131,7 @@ impl Cluster {
         }
         if available < self.w {
             self.sloppy.insert(key);
+            self.has_hints = true;
         } else {
             self.sloppy.remove(&key);
         }
@@ -148,17 +167,21 @@ impl Cluster {
         if self.sloppy.contains(&key) || (read.is_none() && available.len() <= self.r) {
             return Ok(());
         }
-        self.writes.check_read(at, key, read)
+        let checked = self.writes.check_read(at, key, read);
+        checked
+            .map_err(|violation| violation.rule("R16: with R nodes available, `read` returns the last accepted write."))
     }
 
     fn check_repaired<T: PartialEq + Debug>(&self, at: usize, by_node: &BTreeMap<String, T>) -> Result<(), Violation> {
         let available = self.available();
         let differ = |pair: &[String]| by_node.get(&pair[0]) != by_node.get(&pair[1]);
         if self.is_repaired && available.windows(2).any(differ) {
-            return Err(
-                Violation::new(at, format!("the same on {available:?}"), format!("{by_node:?}"))
-                    .rule("After `anti_entropy`, all available nodes have the same data."),
-            );
+            return Err(Violation::new(
+                at,
+                format!("the same result on the available nodes {available:?}"),
+                format!("by node: {by_node:?}"),
+            )
+            .rule("R20: after `anti_entropy`, all available nodes have the same data."));
         }
         Ok(())
     }

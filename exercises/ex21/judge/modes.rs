@@ -8,7 +8,7 @@ use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
 use crate::judge::single_leader_model::{acks, keeps_confirmed_writes, refusals, require_writes};
-use crate::judge::{BURST, Case, LONG, WRAPS_U8};
+use crate::judge::{BURST, Case, DRAIN_BURST, LONG, WRAPS_U8};
 
 /// Generates lags halfway between multiples of 50 ms, at which scripts observe.
 pub fn some_lags(followers: std::ops::Range<usize>) -> impl Strategy<Value = Vec<u32>> {
@@ -137,7 +137,7 @@ pub fn semi_synchronous_write_reaches_min_acks_followers(property: &mut Property
     let fixed = [
         (2, vec![OVER_A_MINUTE, 0]),
         (2, vec![FAST, SLOW, VERY_SLOW]),
-        (17, (1..20).collect()),
+        (MANY_NODES, (1..u32::from(MANY_NODES) + 3).collect()),
     ]
     .map(|(acks, lags)| {
         vec![
@@ -202,11 +202,13 @@ pub fn followers_receive_writes_only_after_their_lag(property: &mut PropertyRunn
             single_leader(mode, vec![1_500, 5, OVER_A_MINUTE]),
             put_timed(KEY),
             copies(KEY),
+            // Just short of the first follower's lag.
             wait(1_470),
             copies(KEY),
             put_timed(KEY),
             wait(50),
             copies(KEY),
+            // Without the writes' own waits, this ends just short of the last follower's lag.
             wait(68_400),
             copies(KEY),
         ]);
@@ -305,13 +307,13 @@ pub fn followers_catch_up(property: &mut PropertyRunner<Script>) -> Verdict {
     ];
     let ending = [wait(LONG), copies(KEY), copies(OTHER_KEY)];
     let script = on_cluster(any_mode(), some_lags(2..4), steps, 8);
-    // A full queue drops its oldest write or its newest. A follower may take 40 ms for each.
+    // A full queue drops its oldest write or its newest.
     let burst = [
         single_leader(Mode::Asynchronous, vec![1]),
         with(put(KEY), "first"),
         put_often(BUSY_KEY, BURST),
         with(put(OTHER_KEY), "last"),
-        wait(40 * u32::from(BURST)),
+        wait(DRAIN_BURST),
         copies(KEY),
         copies(OTHER_KEY),
     ];

@@ -1,11 +1,14 @@
 //! Multi-leader writes and replication.
 
 use ex21_protocol::{Resolver, Response, Script, Step, WriteResult};
-use judge::{Progress, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
+use judge::{BURST, Progress, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::scripts::*;
 use crate::judge::{Case, WRAPS_U8, after};
+
+const REPLICATED: &str =
+    "R11: after `replicate`, each leader has the last write of a key, or what the resolver makes of a conflict.";
 
 fn writing(leaders: u16) -> impl Strategy<Value = Step> {
     (0..leaders, 0..2_u16).prop_map(|(l, key)| put_at(l, key))
@@ -29,16 +32,16 @@ fn replicates_like_reference(case: &Case<'_>) -> Result<(), Violation> {
                 }
                 return Err(
                     Violation::new(at, "an error, because there is no such leader", "Ok(())")
-                        .rule("A write is accepted only if a leader stores it."),
+                        .rule("R10: a write is accepted only if a leader stores it."),
                 );
             }
             (Response::views(actual), Response::views(expected)) if is_replicated && actual != expected => {
-                return Err(Violation::wrong_value(at, expected, actual));
+                return Err(Violation::wrong_value(at, expected, actual).rule(REPLICATED));
             }
             (Response::leader_sizes(actual), Response::leader_sizes(expected))
                 if is_replicated && actual != expected =>
             {
-                return Err(Violation::wrong_value(at, expected, actual));
+                return Err(Violation::wrong_value(at, expected, actual).rule(REPLICATED));
             }
             (Response::views(_) | Response::leader_sizes(_), _) => {}
             _ => is_replicated = matches!(step, Step::replicate {}),
@@ -153,15 +156,18 @@ pub fn leaders_agree_on_the_last_write(property: &mut PropertyRunner<Script>) ->
             )
             .and_then(|| property.every(numbered_list(fixed), replicates_like_reference))
     });
-    verdict.and_then(|| require_replication(property))
+    let burst = [start(), put_keys_at(BURST), join_region(2), replicate(), leader_sizes()];
+    verdict
+        .and_then(|| require_replication(property))
+        .and_then(|| property.burst(&burst, replicates_like_reference))
 }
 
 /// R11, R13: after `replicate`, all leaders hold the merge of each leader's last write of a key.
 pub fn conflicting_writes_are_merged(property: &mut PropertyRunner<Script>) -> Verdict {
     let fixed = vec![
-        [regions(Resolver::Union, 17)]
+        [regions(Resolver::Union, MANY_NODES)]
             .into_iter()
-            .chain((0..17).map(|leader| put_at(leader, KEY)))
+            .chain((0..MANY_NODES).map(|leader| put_at(leader, KEY)))
             .chain(replicate_and_read())
             .collect(),
     ];

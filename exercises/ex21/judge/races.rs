@@ -129,15 +129,17 @@ fn converges_on_a_last_write(case: &Case<'_>) -> Result<(), Violation> {
                 }
             }
             (_, Response::leaders(marked)) if marked.len() > 1 => {
-                return Err(Violation::new(at, "at most one leader", format!("{marked:?}")));
+                let violation = Violation::new(at, "at most one leader", format!("{marked:?}"));
+                return Err(violation.rule("R21: concurrent calls leave at most one node with `is_leader`."));
             }
             (Step::ring { w, .. }, _) => required = usize::from(*w),
             (_, Response::replica_sizes(sizes) | Response::leader_sizes(sizes)) => required = sizes.len().max(1),
             (_, Response::copies(copies) | Response::views(copies) | Response::held(copies)) => {
                 let count = |value: &String| copies.values().filter(|copy| *copy == value).count();
                 if allowed.iter().all(|value| count(value) < required) {
-                    let expected = format!("the same one of {allowed:?} on {required} nodes");
-                    return Err(Violation::new(at, expected, format!("{copies:?}")));
+                    let expected = format!("{required} nodes hold the same value, one of the last writes {allowed:?}");
+                    let violation = Violation::new(at, expected, format!("by node: {copies:?}"));
+                    return Err(violation.rule("R21: after concurrent calls, the nodes hold the same last write."));
                 }
             }
             _ => {}

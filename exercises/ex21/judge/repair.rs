@@ -1,7 +1,7 @@
 //! Read repair and anti-entropy.
 
 use ex21_protocol::{Response, Script, Step, name};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
+use judge::{BURST, PropertyRunner, Verdict, Violation, matches_reference, with_suffix};
 use proptest::prelude::*;
 
 use crate::judge::leaderless_model::{keeps_accepted_writes, require_reads};
@@ -81,13 +81,16 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
         repair(),
         held(KEY),
     ]);
-    fixed.push(vec![
-        ring(N(2), R(2), W(1), Present(1)),
-        store_keys(MANY_KEYS),
-        join_ring(1),
-        repair(),
-        ring_sizes(),
-    ]);
+    let many_keys = |count| {
+        vec![
+            ring(N(2), R(2), W(1), Present(1)),
+            store_keys(count),
+            join_ring(1),
+            repair(),
+            ring_sizes(),
+        ]
+    };
+    fixed.push(many_keys(MANY_KEYS));
     let writing = || (0..4_u16).prop_map(store);
     let outages = quorums().prop_flat_map(move |(n, r, w)| with_outages((n, r, w), n - w, writing()));
     let newcomer = after(vec![ring(N(3), R(2), W(2), Present(2))], writing(), 6)
@@ -106,6 +109,7 @@ pub fn anti_entropy_makes_all_nodes_equal(property: &mut PropertyRunner<Script>)
         .forall(with_suffix(numbered(script), &ending), keeps_accepted_writes)
         .and_then(|| property.every(numbered_list(fixed), keeps_accepted_writes))
         .and_then(|| require_reads(property))
+        .and_then(|| property.burst(&many_keys(BURST), keeps_accepted_writes))
 }
 
 /// R15, R20: an unavailable node takes no part in writes, reads or repairs.

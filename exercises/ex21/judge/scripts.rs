@@ -21,6 +21,9 @@ pub const BUSY_KEY: Slot = 2;
 /// A number of keys that exceeds common batch sizes.
 pub const MANY_KEYS: Slot = 1_025;
 
+/// More nodes than a table of 16 holds.
+pub const MANY_NODES: u16 = 17;
+
 /// A number of writes after which the next few overflow a version of one byte.
 pub const ALMOST_A_BYTE: Slot = 253;
 

@@ -6,8 +6,11 @@ use ex21_protocol::{Mode, Response, Script, Slot, Step, WriteResult, name};
 use judge::{Progress, PropertyRunner, Verdict, Violation, ensure};
 
 use crate::judge::scripts::*;
-use crate::judge::writes::{Write, Writes};
+use crate::judge::writes::{Rules, Write, Writes};
 use crate::judge::{Case, LONG};
+
+const LAST_WRITE: &str = "R8: `read_from_leader` returns the last accepted write.";
+const SURVIVAL: &str = "R9: after an election, the leader and enough followers have each confirmed write.";
 
 /// Checks that no confirmed write is lost or read stale, and that all followers catch up.
 pub fn keeps_confirmed_writes(case: &Case<'_>) -> Result<(), Violation> {
@@ -84,6 +87,15 @@ pub fn acks(mode: Mode, followers: usize) -> usize {
     }
 }
 
+/// Returns the requirement that says how many nodes have a confirmed write.
+fn acknowledgement_rule(mode: Mode) -> &'static str {
+    match mode {
+        Mode::Synchronous => "R4: when a synchronous write succeeds, all nodes have it.",
+        Mode::Asynchronous => "R5: when an asynchronous write succeeds, the leader has it.",
+        Mode::SemiSynchronous(_) => "R6: a write succeeds only when the leader and `min_acks` followers have it.",
+    }
+}
+
 #[derive(Default)]
 struct Cluster {
     /// `None` before the cluster is created, and once its behaviour is unspecified.
@@ -96,6 +108,8 @@ struct Cluster {
     has_orphans: bool,
     /// Whether the followers have had time to catch up, and nothing has changed since.
     is_caught_up: bool,
+    /// Whether an election has followed a write.
+    has_failed_over: bool,
 }
 
 impl Cluster {
@@ -164,7 +178,9 @@ impl Cluster {
             (Step::put { key, value }, _) => self.writes.push(*key, Write::rejected(value)),
             (Step::put_keys { count }, _) => (0..*count).try_for_each(|key| self.confirm(at, mode, key, "v"))?,
             (Step::get { key }, Response::get(read)) if read.is_some() || self.leader.is_some() => {
-                self.writes.check_read(at, *key, read.as_ref())?;
+                let rule = if self.has_failed_over { SURVIVAL } else { LAST_WRITE };
+                let checked = self.writes.check_read(at, *key, read.as_ref());
+                checked.map_err(|violation| violation.rule(rule))?;
             }
             (Step::copies { key }, Response::copies(copies)) => {
                 if self.is_caught_up
@@ -173,12 +189,30 @@ impl Cluster {
                 {
                     self.writes.spread(*key, leader, value, &self.nodes);
                 }
-                self.writes.check_copies(at, *key, copies)?;
+                let rules = self.rules(mode);
+                self.writes.check_copies(at, *key, copies, rules)?;
             }
-            (_, Response::replica_sizes(sizes)) => self.writes.check_sizes(at, sizes)?,
+            (_, Response::replica_sizes(sizes)) => self.writes.check_sizes(at, sizes, self.rules(mode))?,
             _ => {}
         }
         Ok(())
+    }
+
+    /// Returns the requirements that a missing write breaks in the current state.
+    fn rules(&self, mode: Mode) -> Rules {
+        let on_node = if self.is_caught_up {
+            "R7: every follower eventually has the leader's data."
+        } else if self.has_failed_over {
+            SURVIVAL
+        } else {
+            "R3: a node keeps a write until a later one replaces it."
+        };
+        let copies = if self.has_failed_over {
+            SURVIVAL
+        } else {
+            acknowledgement_rule(mode)
+        };
+        Rules { on_node, copies }
     }
 
     /// Returns the number of nodes, including the leader, that must have a confirmed write.
@@ -190,11 +224,10 @@ impl Cluster {
         let copies = self.required_copies(mode);
         if copies > self.nodes.len() {
             let expected = format!(
-                "an error, because {copies} nodes must have the write, out of {:?}",
+                "an error, because the write needs {copies} nodes and there are only {:?}",
                 self.nodes
             );
-            return Err(Violation::new(at, expected, "Ok(())")
-                .rule("A write is confirmed only if as many nodes have it as the mode requires."));
+            return Err(Violation::new(at, expected, "Ok(())").rule(acknowledgement_rule(mode)));
         }
         let write = Write {
             value: value.to_owned(),
@@ -211,13 +244,14 @@ impl Cluster {
         ensure!(
             self.nodes.contains(elected),
             Violation::new(at, format!("one of {:?}", self.nodes), format!("{elected:?}"))
-                .rule("Only a current node can be elected.")
+                .rule("R9: only a current node can be elected.")
         );
         // Every node may then lack a write that another has, which R9 does not provide for.
         if self.has_orphans {
             self.mode = None;
         }
         self.has_orphans = self.writes.any_uncertain();
+        self.has_failed_over |= !self.writes.is_empty();
         self.leader = Some(elected.to_owned());
         for write in self.writes.surviving() {
             write.holders.insert(elected.to_owned());

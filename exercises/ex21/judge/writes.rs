@@ -33,6 +33,15 @@ impl Write {
     }
 }
 
+/// The requirements that a report names if a write is missing.
+#[derive(Clone, Copy)]
+pub struct Rules {
+    /// For a node that is known to hold the write.
+    pub on_node: &'static str,
+    /// For the number of nodes that hold it.
+    pub copies: &'static str,
+}
+
 /// The writes of each key, oldest first.
 #[derive(Debug, Default)]
 pub struct Writes(BTreeMap<Slot, Vec<Write>>);
@@ -40,6 +49,10 @@ pub struct Writes(BTreeMap<Slot, Vec<Write>>);
 impl Writes {
     pub fn push(&mut self, key: Slot, write: Write) {
         self.0.entry(key).or_default().push(write);
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.values().all(Vec::is_empty)
     }
 
     /// Returns the writes that some node must hold.
@@ -87,24 +100,36 @@ impl Writes {
 
     /// Checks the nodes' values of a key, and records them: a node must not go back to an older
     /// one.
-    pub fn check_copies(&mut self, at: usize, key: Slot, copies: &Copies) -> Result<(), Violation> {
+    pub fn check_copies(&mut self, at: usize, key: Slot, copies: &Copies, rules: Rules) -> Result<(), Violation> {
         let writes = self.0.entry(key).or_default();
-        let violation = |expected: String| Err(Violation::new(at, expected, format!("{copies:?}")));
-        if !copies.values().all(|value| is_among(writes, value)) {
-            return violation(format!("only values that were written to {}", name('k', key)));
+        let key = name('k', key);
+        if let Some((node, value)) = copies.iter().find(|(_, value)| !is_among(writes, value)) {
+            let expected = format!("only values that were written to {key}");
+            return Err(Violation::new(at, expected, format!("{node} has {value:?}")).rule(rules.on_node));
         }
+
         for (index, write) in writes.iter().enumerate().rev() {
             let holds = |node: &String| copies.get(node).is_some_and(|value| is_among(&writes[index..], value));
             if let Some(node) = write.holders.iter().find(|node| !holds(node)) {
-                return violation(format!("{:?} or a later write on {node}", write.value));
+                let expected = format!("{node} has {key} = {:?}, or a later write", write.value);
+                let actual = match copies.get(node) {
+                    Some(value) => format!("{node} has the older {value:?}"),
+                    None => format!("{node} does not have {key}"),
+                };
+                return Err(Violation::new(at, expected, actual).rule(rules.on_node));
             }
-            if copies.keys().filter(|node| holds(node)).count() < write.copies {
-                return violation(format!(
-                    "{:?} or a later write on {} or more nodes",
+
+            let count = copies.keys().filter(|node| holds(node)).count();
+            if count < write.copies {
+                let expected = format!(
+                    "{key} = {:?}, or a later write, on {} or more nodes",
                     write.value, write.copies
-                ));
+                );
+                let actual = format!("on {count}; the values by node are {copies:?}");
+                return Err(Violation::new(at, expected, actual).rule(rules.copies));
             }
         }
+
         for (node, value) in copies {
             if let Some(write) = oldest_matching(writes, node, value)
                 && write.must_survive()
@@ -116,8 +141,10 @@ impl Writes {
     }
 
     /// Checks the number of keys on each node.
-    pub fn check_sizes(&self, at: usize, sizes: &BTreeMap<String, usize>) -> Result<(), Violation> {
-        let violation = |expected: String| Err(Violation::new(at, expected, format!("{sizes:?}")));
+    pub fn check_sizes(&self, at: usize, sizes: &BTreeMap<String, usize>, rules: Rules) -> Result<(), Violation> {
+        let violation = |expected: String, rule: &str| {
+            Err(Violation::new(at, expected, format!("the numbers of keys are {sizes:?}")).rule(rule))
+        };
         let (mut total, mut by_node) = (0, BTreeMap::<&String, usize>::new());
         for writes in self.0.values() {
             total += writes.iter().map(|write| write.copies).max().unwrap_or(0);
@@ -127,11 +154,14 @@ impl Writes {
         }
         for (node, keys) in by_node {
             if sizes.get(node).is_none_or(|size| *size < keys) {
-                return violation(format!("{keys} keys on {node}"));
+                return violation(format!("{keys} keys on {node}"), rules.on_node);
             }
         }
         if sizes.values().sum::<usize>() < total {
-            return violation(format!("at least {total} copies of keys on all nodes together"));
+            return violation(
+                format!("at least {total} copies of keys on all nodes together"),
+                rules.copies,
+            );
         }
         Ok(())
     }
