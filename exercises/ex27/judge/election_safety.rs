@@ -129,6 +129,16 @@ impl Model {
     }
 }
 
+/// Returns the rule that an unsafe response to `step` breaks.
+fn broken_rule(step: &Step) -> &'static str {
+    match step {
+        Step::start_election { .. } => "R2: a candidate stands in a new term, with its own ID and last entry.",
+        Step::request_vote { .. } => "R3: a node votes once per term, in its current term, for an up-to-date log.",
+        Step::vote_response { .. } | Step::state { .. } => "R4: a node leads only with a majority in its current term.",
+        _ => "R5: a node adopts a higher term, and never returns to a lower one.",
+    }
+}
+
 fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = None;
     for (at, step, response) in case.steps() {
@@ -141,7 +151,7 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
         if let Some(model) = &mut model {
             model
                 .record(step, response)
-                .map_err(|(expected, actual)| Violation::new(at, expected, actual))?;
+                .map_err(|(expected, actual)| Violation::new(at, expected, actual).rule(broken_rule(step)))?;
         }
     }
     Ok(())
@@ -193,8 +203,8 @@ fn require_a_leader(property: &mut PropertyRunner<Script>, verdict: Verdict) -> 
     property.require_progress(verdict, progress)
 }
 
-/// R3, R4: a node votes at most once per term and never in a stale one, and leads only with the
-/// votes of a majority of the cluster in its current term.
+/// R3, R4, R2, R5: a node votes at most once per term and never in a stale one, and leads only with
+/// the votes of a majority of the cluster in its current term.
 pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Script>) -> Verdict {
     let rivals = [TWO_IN_6_BITS, TWO_IN_8_BITS].map(|rival| {
         vec![
@@ -203,12 +213,9 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
             request_vote(0, rival, 1, 0, 0),
         ]
     });
-    let scripts = [
-        repeated_candidacies(),
-        rivals.into(),
-        [2, 4, 6, 66, 258, 600].map(unanimous).into(),
-    ]
-    .concat();
+    // Even sizes need more than half. The large ones overflow a set of 64 bits or a count of 8.
+    let sizes = [2, 4, 6, 66, 258, 600];
+    let scripts = [repeated_candidacies(), rivals.into(), sizes.map(unanimous).into()].concat();
     let foreign_votes = outsiders(3).map(|from| vote_response(0, from, 1, true));
     let ignored = [&[node(0, 3), start_election(0)][..], &foreign_votes].concat();
     let verdict = property.tolerating_panics(&[ignored], |property| {
@@ -221,8 +228,8 @@ pub fn node_votes_and_leads_only_when_allowed(property: &mut PropertyRunner<Scri
     require_a_leader(property, verdict)
 }
 
-/// R3, R19: across changes of leader and of the log, a node keeps its vote and its term, votes only
-/// for an up-to-date log, and never overstates its own.
+/// R3, R2, R4, R5, R19: across changes of leader and of the log, a node keeps its vote and its
+/// term, votes only for an up-to-date log, and never overstates its own.
 pub fn votes_stay_safe_across_leaders_and_logs(property: &mut PropertyRunner<Script>) -> Verdict {
     let verdict = property
         .cases(96)

@@ -145,6 +145,15 @@ pub fn after_compaction(question: fn(Slot) -> Vec<Step>) -> Vec<Step> {
     .concat()
 }
 
+/// Returns a script whose last request gives another term to the last entry of a snapshot.
+pub fn snapshot_conflict() -> Vec<Step> {
+    vec![
+        request(2, (0, 0), &[1, 1, 2], 3, 1),
+        create_snapshot(0, 7, 1),
+        request(3, (3, 1), &[3], 4, 1),
+    ]
+}
+
 /// Returns scripts that continue after a received snapshot.
 pub fn after_restore(question: fn(Slot) -> Vec<Step>) -> [Vec<Step>; 4] {
     [(3, 0), (65_535, 1), ((1 << 32) - 1, 1), (1 << 53, 1)].map(|(last, len)| {

@@ -12,6 +12,9 @@ use judge::{Case, Violation};
 /// The expected and the actual outcome of a call.
 type Mismatch = (String, String);
 
+const COMPACTION: &str = "R12: a snapshot replaces the whole log, which then continues as if nothing had been removed.";
+const RESTORATION: &str = "R13: `restore` replaces the covered entries, and keeps later ones only if the log matches.";
+
 /// A call that may change a log.
 enum Change<'a> {
     Request(AppendRequest, &'a AppendResponse),
@@ -40,6 +43,8 @@ struct Model<'a> {
     verified: u64,
     /// The index and term of the manager's snapshot.
     snapshot: Option<(u64, u64)>,
+    /// The rule of the last call to `create_snapshot` or `restore`.
+    snapshot_rule: Option<&'static str>,
 }
 
 /// Returns the entry with `index` in a list of consecutive entries.
@@ -74,8 +79,11 @@ pub fn log_is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
     let steps: Vec<_> = case.steps().map(|(_, step, response)| (step, response)).collect();
     let mut models = BTreeMap::<Slot, Model<'_>>::new();
     for (index, (step, response)) in steps.iter().copied().enumerate() {
-        let result = if let (Step::apply { n }, Response::apply(entries)) = (step, response) {
-            models.entry(*n).or_default().apply(entries)
+        if let (Step::apply { n }, Response::apply(entries)) = (step, response) {
+            let model = models.entry(*n).or_default();
+            let result = model.apply(entries);
+            let rule = "R10: `apply_committed` returns each committed entry once, in order.";
+            result.map_err(|mismatch| model.violation(index, mismatch, rule))?;
         } else if let Some(slot) = changed_slot(step) {
             let &[
                 (Step::entries { n: first }, Response::entries(entries)),
@@ -94,22 +102,29 @@ pub fn log_is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
                     let last = kept.map(|kept| (kept.index, kept.term));
                     let data = (if len == 0 { 0 } else { value }, len);
                     if last != model.snapshot && kept.is_some_and(|kept| (kept.value, kept.len) != data) {
-                        return Err(Violation::new(
-                            index,
-                            "a snapshot of the given state",
-                            format!("{kept:?}"),
-                        ));
+                        return Err(
+                            Violation::new(index, "a snapshot of the given state", format!("{kept:?}"))
+                                .rule(COMPACTION),
+                        );
                     }
                     Some(Change::Compact(last))
                 }
                 (Step::create_snapshot { .. }, _) => return Ok(()),
                 _ => model.interpret(step, response),
             };
-            change.map_or(Ok(()), |change| model.update(&change, entries, *commit))
-        } else {
-            Ok(())
-        };
-        result.map_err(|(expected, actual)| Violation::new(index, expected, actual))?;
+            let Some(change) = change else { continue };
+
+            let result = model.update(&change, entries);
+            let rule = match change {
+                Change::Append(_) => "R7: `append` adds one entry at the end of the log.",
+                _ => "R8: a log accepts only a current, matching request, and removes only conflicting entries.",
+            };
+            result.map_err(|mismatch| model.violation(index, mismatch, rule))?;
+
+            let result = model.update_commit(*commit);
+            let rule = "R10: `commit_index` never decreases, and covers only entries known to match the leader's.";
+            result.map_err(|mismatch| model.violation(index, mismatch, rule))?;
+        }
     }
     Ok(())
 }
@@ -176,6 +191,11 @@ impl<'a> Model<'a> {
         Some(change)
     }
 
+    /// Reports a mismatch under `rule`, or under the rule of a snapshot that came before it.
+    fn violation(&self, step: usize, (expected, actual): Mismatch, rule: &str) -> Violation {
+        Violation::new(step, expected, actual).rule(self.snapshot_rule.unwrap_or(rule))
+    }
+
     fn last_index(&self) -> u64 {
         self.entries.last().map_or(0, |entry| entry.index).max(self.covered)
     }
@@ -195,8 +215,8 @@ impl<'a> Model<'a> {
         Ok(())
     }
 
-    /// Judges the `entries` and `commit` index that were observed after `change`.
-    fn update(&mut self, change: &Change<'_>, entries: &'a [Entry], commit: u64) -> Result<(), Mismatch> {
+    /// Judges the `entries` that were observed after `change`.
+    fn update(&mut self, change: &Change<'_>, entries: &'a [Entry]) -> Result<(), Mismatch> {
         // The index from which entries may be removed, and the entries that may be added.
         let (removable, new) = match *change {
             Change::Request(ref request, response) => self.receive(request, response, entries)?,
@@ -247,13 +267,19 @@ impl<'a> Model<'a> {
             let expected = "from its first change on, the log has only entries of a valid, matching call";
             return Err((expected.to_owned(), format!("it has {foreign:?}")));
         }
+        self.entries = entries;
+        Ok(())
+    }
+
+    /// Judges the commit index that was observed after a change.
+    fn update_commit(&mut self, commit: u64) -> Result<(), Mismatch> {
         if commit < self.commit || commit > self.safe_commit {
             return Err((
                 format!("a commit index from {} to {}", self.commit, self.safe_commit),
                 commit.to_string(),
             ));
         }
-        (self.entries, self.commit) = (entries, commit);
+        self.commit = commit;
         Ok(())
     }
 
@@ -313,6 +339,7 @@ impl<'a> Model<'a> {
 
     /// Records a received snapshot. Returns the index from which entries may be removed.
     fn restore(&mut self, index: u64, term: u64, after: &[Entry]) -> Result<Option<u64>, Mismatch> {
+        self.snapshot_rule = Some(RESTORATION);
         if index <= self.commit.max(self.covered) {
             // The caller keeps its state machine, which still needs the unapplied entries.
             self.covered = self.covered.max(index.min(self.applied));
@@ -334,6 +361,7 @@ impl<'a> Model<'a> {
 
     /// Records the manager's snapshot after `create_snapshot`, which may have done nothing.
     fn compact(&mut self, snapshot: Option<(u64, u64)>) -> Result<(), Mismatch> {
+        self.snapshot_rule = Some(COMPACTION);
         if std::mem::replace(&mut self.snapshot, snapshot) == snapshot {
             return Ok(());
         }

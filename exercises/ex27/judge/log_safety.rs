@@ -7,6 +7,7 @@ use proptest::{collection::vec, prelude::*, sample::select};
 use crate::judge::log::long_appends;
 use crate::judge::log_cases::{
     LARGE_COMMAND, after_compaction, after_restore, conflicts, gaps, overwrites, repeated_snapshots, sized,
+    snapshot_conflict,
 };
 use crate::judge::log_model::{changed_slot, log_is_safe};
 use crate::judge::snapshots::{committed_log, every_restore, with_snapshots};
@@ -37,16 +38,16 @@ fn require_a_commit(property: &mut PropertyRunner<Script>, verdict: Verdict) -> 
     property.require_progress(verdict, progress)
 }
 
-/// Returns scripts with requests that no valid leader sends: one skips an index, and one overwrites
-/// a committed entry.
-fn invalid_requests() -> [Vec<Step>; 2] {
-    let [gap, ..] = gaps();
-    let [overwrite, ..] = overwrites();
-    [gap, overwrite]
+/// Returns scripts with requests that no valid leader sends: they skip an index, or contradict a
+/// committed entry or a snapshot.
+fn invalid_requests() -> Vec<Vec<Step>> {
+    let mut scripts = [&gaps()[..], &overwrites()].concat();
+    scripts.push(snapshot_conflict());
+    scripts
 }
 
-/// R8, R10: a log removes only conflicting, uncommitted entries, accepts only valid requests that
-/// match, and acknowledges and commits only entries known to match the leader's.
+/// R8, R10, R7: a log removes only conflicting, uncommitted entries, accepts only valid requests
+/// that match, and acknowledges and commits only entries known to match the leader's.
 pub fn log_keeps_what_it_acknowledges(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = slot().prop_flat_map(|n| {
         // A forged request conflicts with the entries after `prev`, or skips an index.
@@ -101,10 +102,22 @@ pub fn snapshots_lose_and_repeat_no_entry(property: &mut PropertyRunner<Script>)
             .forall(script, log_is_safe)
             .and_then(|| property.every(shrink::never(scripts.concat().into_iter().map(observed)), log_is_safe))
     });
-    require_a_commit(property, verdict).and_then(|| property.burst(&observed(long_request()), log_is_safe))
+
+    // With a threshold of 0, only the test for an empty log protects the first snapshot.
+    let empty_log = observed(vec![
+        new_manager(0, 0),
+        append(0, 1, 1, 1),
+        create_snapshot(0, 7, 1),
+        create_snapshot(0, 7, 1),
+        append(0, 1, 2, 1),
+    ]);
+    require_a_commit(property, verdict)
+        .and_then(|| property.every_unless_panic([empty_log], log_is_safe))
+        .and_then(|| property.burst(&observed(long_request()), log_is_safe))
 }
 
-/// Returns a script that receives, commits and applies a burst of entries, and then one more.
+/// Returns a script that receives, commits and applies a burst of entries and then one more. It
+/// then appends to that long log, and compacts it.
 fn long_request() -> Vec<Step> {
     let request = |prev: (u64, u64), last: u64| {
         let entries = (prev.0 + 1..=last).map(|index| sized(index, 1, 1)).collect();
@@ -124,6 +137,9 @@ fn long_request() -> Vec<Step> {
         apply(0),
         request((count, 1), count + 1),
         apply(0),
+        append(0, 2, 1, 1),
+        create_snapshot(0, 7, 1),
+        append(0, 2, 2, 1),
     ]
 }
 

@@ -99,6 +99,7 @@ pub fn small_and_large_quorums() -> Vec<Vec<Step>> {
             scripts.push([vec![new_members(servers.clone()), change(valid)], questions.clone()].concat());
         }
     }
+    // More servers than a set of 64 bits holds, and a majority that 8 bits cannot count.
     for size in [70, 601] {
         let servers: Vec<u64> = (1..=size).collect();
         scripts.push(

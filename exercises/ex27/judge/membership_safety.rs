@@ -47,25 +47,35 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// Returns scripts whose last call must do nothing: removing the only server, a second change, and
+/// a commit without a change.
+fn calls_without_effect() -> [Vec<Step>; 3] {
+    let start = || new_members(vec![1]);
+    [
+        vec![start(), change(Change::Remove(1))],
+        vec![start(), change(Change::Add(2)), change(Change::Add(3))],
+        vec![start(), commit_change()],
+    ]
+}
+
+/// Returns the script that tries to remove the last server, with core operations only.
+fn removals() -> Vec<Step> {
+    let mut steps = last_server_removals();
+    steps.retain(|step| !matches!(step, Step::joint {} | Step::config {}));
+    steps
+}
+
 /// R14: a change is never accepted while another is in progress, or if no server would remain.
 pub fn changes_never_overlap_or_empty_the_cluster(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut removals = last_server_removals();
-    removals.retain(|step| !matches!(step, Step::joint {} | Step::config {}));
     let script = [new_members(vec![1, 2, 3]), change(Change::Add(4))];
     let progress = Progress::new(&script, "the first change is refused", |response| {
         *response == Response::change(true)
     });
-    let refused = [
-        new_members(vec![1]),
-        change(Change::Remove(1)),
-        change(Change::Add(2)),
-        change(Change::Add(3)),
-    ];
-    let verdict = property.tolerating_panics(&[refused], |property| {
+    let verdict = property.tolerating_panics(&calls_without_effect(), |property| {
         property
             .cases(128)
             .forall(changes(|_| Vec::new()), is_safe)
-            .and_then(|| property.every(shrink::never([&removals]), is_safe))
+            .and_then(|| property.every(shrink::never([removals()]), is_safe))
     });
     property.require_progress(verdict, progress)
 }
@@ -73,9 +83,22 @@ pub fn changes_never_overlap_or_empty_the_cluster(property: &mut PropertyRunner<
 /// R15: a quorum always includes a majority of the current servers and, during a change, of the
 /// next ones.
 pub fn quorum_is_never_less_than_both_majorities(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property
-        .every(small_and_large_quorums(), is_safe)
-        .and_then(|| property.cases(48).forall(changes(near_majority), is_safe));
+    // If a refused removal takes effect, a single server is later a quorum of two.
+    let single_servers = [1, 2, 3].map(|server| quorum(vec![server]));
+    let mut after_removals = Vec::new();
+    for step in removals() {
+        after_removals.push(step);
+        after_removals.extend(single_servers.clone());
+    }
+
+    let verdict = property.every(small_and_large_quorums(), is_safe).and_then(|| {
+        property.tolerating_panics(&calls_without_effect(), |property| {
+            property
+                .cases(48)
+                .forall(changes(near_majority), is_safe)
+                .and_then(|| property.every(shrink::never([&after_removals]), is_safe))
+        })
+    });
     let script = [
         new_members(vec![1, 2, 3]),
         change(Change::Add(4)),

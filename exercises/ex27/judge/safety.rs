@@ -117,7 +117,8 @@ fn appends_take_nothing_back(transition: &Transition<'_>) -> Result<(), Violatio
                 transition.at,
                 format!("{name} keeps {lost:?} during that term"),
                 format!("{name} has {:?}", now.entries),
-            ));
+            )
+            .rule("R8: a delayed request removes no entry that does not conflict with it."));
         }
     }
     Ok(())
@@ -144,7 +145,8 @@ fn logs_match(transition: &Transition<'_>) -> Result<(), Violation> {
                 (&left, &view.entries),
                 (&right, &other.entries),
                 position,
-            )?;
+            )
+            .map_err(|violation| violation.rule("R16: logs are identical up to any entry that they share."))?;
         }
     }
     Ok(())
@@ -174,7 +176,8 @@ fn leaders_are_complete(transition: &Transition<'_>, committed: &mut Committed) 
                     transition.at,
                     format!("command {value} at index {index}, committed in term {term}"),
                     format!("{name} leads term {now} without it"),
-                ));
+                )
+                .rule("R16: a committed entry is in the log of every leader of a later term."));
             }
         }
     }
@@ -198,7 +201,8 @@ fn states_agree(transition: &Transition<'_>, longest: &mut Vec<u8>) -> Result<()
                 transition.at,
                 "each committed entry is applied once",
                 format!("{name} has committed {} entries and applied {applied}", view.commit),
-            ));
+            )
+            .rule("R10: `apply_committed` returns each committed entry once."));
         }
         if let Some(at) = (0..view.state.len().min(longest.len())).find(|at| view.state[*at] != longest[*at]) {
             let (mine, theirs) = (view.state[at], longest[at]);
@@ -207,7 +211,8 @@ fn states_agree(transition: &Transition<'_>, longest: &mut Vec<u8>) -> Result<()
                 transition.at,
                 format!("command {theirs} at index {index}, as applied before"),
                 format!("{name} applies command {mine}"),
-            ));
+            )
+            .rule("R16: all nodes apply the same commands in the same order."));
         }
         if view.state.len() > longest.len() {
             longest.clone_from(&view.state);
