@@ -3,12 +3,15 @@
 use crate::judge::{TICKS, check_frequency};
 use ex20_protocol::{Delivery, Response, Script, Step, Tally, steps::*};
 use judge::generators::{boundary_values, long_lengths};
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
 /// Enough draws to detect a rate that is off by 0.1.
 pub const DRAWS: u16 = 2000;
+
+/// A deadline that is later than the latencies of the critical check.
+const DISTANT_DEADLINE_MS: u64 = 1000;
 
 /// The current settings of the network, with the latency bounds in ascending order.
 #[derive(Clone, Copy, Default)]
@@ -131,7 +134,7 @@ pub fn failure_rates_of_zero_and_one_are_exact(property: &mut PropertyRunner<Scr
     property.every(scripts, follows_rates)
 }
 
-/// R4: no message arrives if a loss or a partition is certain.
+/// R4: no message arrives if a loss or a partition is certain, and all arrive if both rates are 0.
 pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
     let rates = [(1.0, 0.0), (0.0, 1.0), (1.0, 0.5), (0.5, 1.0), (1.0, 1.0)];
     let script = |latency, (loss, cut)| {
@@ -140,16 +143,29 @@ pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Scr
             traffic(2),
             network(loss, cut, latency, 20),
             traffic(300),
+            lossless(1, 20),
+            traffic(2),
         ]
     };
     let scripts = [0, 19].map(|latency| rates.map(|rates| script(latency, rates)));
-    let certain = [instant(1.0, 0.0), instant(0.0, 1.0)];
-    let extremes = [traffic(20), traffic_with_timeout(20)]
-        .map(|sending| certain.clone().map(|settings| vec![settings, sending.clone()]));
+
+    let mut extremes = vec![
+        vec![instant(0.0, 0.0), traffic(DRAWS)],
+        vec![lossless(1, 20), four_together()],
+    ];
+    for (loss, cut) in [(1.0, 0.0), (0.0, 1.0)] {
+        // No latency, a range, and a range with swapped bounds.
+        for (min, max) in [(0, 0), (1, 20), (20, 1)] {
+            for sending in [traffic(20), traffic_with_timeout(20), within(DISTANT_DEADLINE_MS)] {
+                extremes.push(vec![network(loss, cut, min, max), sending]);
+            }
+        }
+    }
 
     let verdict = property
-        .every(scripts.concat(), loses_what_it_must)
-        .and_then(|| property.every_unless_panic(extremes.concat(), loses_what_it_must));
+        .every(scripts.concat(), follows_certain_rates)
+        .and_then(|| property.every_unless_panic(extremes, follows_certain_rates))
+        .and_then(|| check_concurrent_messages_arrive(property));
     let progress = Progress::new(
         &[lossless(1, 20), traffic(20)],
         "no message arrives",
@@ -158,16 +174,55 @@ pub fn failure_rate_of_one_delivers_no_message(property: &mut PropertyRunner<Scr
     property.require_progress(verdict, progress)
 }
 
-/// The property that no message arrives while its loss is certain.
-fn loses_what_it_must(case: &Case<'_, Script>) -> Result<(), Violation> {
-    check_each_step(case, |at, network, _, response| match response {
-        Response::traffic(tally) | Response::traffic_with_timeout(tally)
-            if network.arrival_rate() == 0.0 && tally.arrived + tally.changed > 0 =>
-        {
-            Err(Violation::new(at, "no message arrives", format!("{tally:?}")))
-        }
-        _ => Ok(()),
+/// Helper: checks that no message is lost because others are under way. A simulator that tasks and
+/// threads cannot share passes.
+fn check_concurrent_messages_arrive(property: &mut PropertyRunner<Script>) -> Verdict {
+    let race = vec![lossless(1, 2), race_messages(Schedule::default())];
+    let mut verdict = Verdict::Passed;
+    if property.returns(&race) {
+        verdict = property.races(vec![race], follows_certain_rates);
+    }
+
+    if !property.returns(&[lossless(1, 2), tasks(2)]) {
+        return verdict;
+    }
+    verdict.and_then(|| property.burst_that_may_block(&[lossless(1, 2), tasks(BURST)], follows_certain_rates))
+}
+
+/// The property that no message arrives while its loss is certain, and that none is lost while both
+/// rates are 0.
+fn follows_certain_rates(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_each_step(case, |at, network, _, response| {
+        let Some((arrived, failed)) = count_outcomes(response) else {
+            return Ok(());
+        };
+
+        let expected = match network.arrival_rate() {
+            0.0 if arrived > 0 => "no message arrives",
+            1.0 if failed > 0 => "every message arrives, because both rates are 0",
+            _ => return Ok(()),
+        };
+        let actual = format!("{arrived} of {} arrived", arrived + failed);
+        Err(Violation::new(at, expected, actual))
     })
+}
+
+/// Returns the numbers of messages that arrived and that failed, if `response` is about messages.
+fn count_outcomes(response: &Response) -> Option<(u32, u32)> {
+    let deliveries: &[Delivery] = match response {
+        Response::traffic(tally) | Response::traffic_with_timeout(tally) | Response::tasks((tally, _)) => {
+            let failed = tally.lost + tally.partitioned + tally.other;
+            return Some((tally.arrived + tally.changed, failed));
+        }
+        Response::four_together((deliveries, _)) => deliveries,
+        Response::race_messages(raced) => &raced.results,
+        Response::within((delivery, _)) => std::slice::from_ref(delivery),
+        _ => return None,
+    };
+
+    let has_arrived = |delivery: &&Delivery| matches!(delivery, Delivery::Arrived(_));
+    let arrived = deliveries.iter().filter(has_arrived).count();
+    Some((arrived as u32, (deliveries.len() - arrived) as u32))
 }
 
 /// R4: new simulators do not repeat each other's random draws.

@@ -26,6 +26,10 @@ const OVER_AN_HOUR: u32 = 4_000_000;
 const OVERFLOWS_U64: u32 = 70;
 const OVERFLOWS_F64: u32 = 1030;
 
+/// The values of `retry_count` for which a critical check demands a second call. It tolerates one
+/// call too few, and a huge count that is truncated.
+const COUNTS_THAT_RETRY: RangeInclusive<u32> = 3..=100;
+
 /// The arguments of a retry step.
 struct Plan<'a> {
     at: usize,
@@ -153,8 +157,17 @@ fn failures(count: u32, takes: u32) -> Vec<Attempt> {
         .collect()
 }
 
-/// Checks operations that always fail, including slow ones and a reused or shared handler.
+/// Like [`check_failing_retries`], but also requires that an operation is retried.
 fn check_failing(
+    property: &mut PropertyRunner<Script>,
+    check: fn(&Plan<'_>, &RetryLog) -> Result<(), Violation>,
+) -> Verdict {
+    let verdict = check_failing_retries(property, check);
+    property.require_progress(verdict, retries_once())
+}
+
+/// Checks operations that always fail, including slow ones and a reused or shared handler.
+fn check_failing_retries(
     property: &mut PropertyRunner<Script>,
     check: fn(&Plan<'_>, &RetryLog) -> Result<(), Violation>,
 ) -> Verdict {
@@ -167,11 +180,10 @@ fn check_failing(
         vec![retry(3, SHORT_BACKOFF, failures(3, OVER_AN_HOUR))],
         vec![retry_together(4, DEFAULT_BACKOFF, failures(4, BRIEF))],
     ];
-    let verdict = property
+    property
         .cases(12)
         .forall(vec(failing_retry(), 1..4), |case| check_each_retry(case, check))
-        .and_then(|| property.every(fixed, |case| check_each_retry(case, check)));
-    property.require_progress(verdict, retries_once())
+        .and_then(|| property.every(fixed, |case| check_each_retry(case, check)))
 }
 
 fn failure() -> impl Strategy<Value = Attempt> {
@@ -286,11 +298,16 @@ pub fn retry_makes_retry_count_attempts(property: &mut PropertyRunner<Script>) -
 
 /// R9: a retry calls the operation again only when the call before has ended.
 pub fn retry_attempts_do_not_overlap(property: &mut PropertyRunner<Script>) -> Verdict {
-    check_failing(property, |plan, log| waits(plan.at, log).map(drop))
+    // Random jitter often panics on a backoff of 0, which does no harm.
+    let without_backoff = [retry(3, NO_BACKOFF, failures(3, BRIEF))];
+    let verdict = property.tolerating_panics(&[without_backoff], |property| {
+        check_failing_retries(property, |plan, log| waits(plan.at, log).map(drop))
+    });
+    property.require_progress(verdict, retries_once())
 }
 
-/// R9: an operation that has succeeded is not called again, and its value is returned. A retry of
-/// one that keeps failing terminates.
+/// R9: an operation that has succeeded is not called again, and its value is returned. One that
+/// keeps failing is retried, but not without end.
 pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunner<Script>) -> Verdict {
     let slow = |answer| Attempt {
         takes: OVER_A_MINUTE,
@@ -298,7 +315,7 @@ pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunne
     };
     let fixed = vec![
         vec![retry(3, SHORT_BACKOFF, vec![slow(Ok(7))])],
-        vec![retry(3, NO_BACKOFF, vec![slow(Err(1)), slow(Ok(7))])],
+        vec![retry(3, SHORT_BACKOFF, failures(1, SECOND)); 3],
         vec![retry_together(4, DEFAULT_BACKOFF, vec![slow(Err(1)), slow(Ok(7))])],
     ];
     // Each call takes time, so that the driver's time limit ends a loop without a backoff too.
@@ -307,6 +324,7 @@ pub fn retry_terminates_and_never_repeats_a_success(property: &mut PropertyRunne
         retry(0, DEFAULT_BACKOFF, vec![slow(Ok(7))]),
         retry(1, DEFAULT_BACKOFF, failures(1, SECOND)),
         retry(3, NO_BACKOFF, failures(1, SECOND)),
+        retry(3, NO_BACKOFF, vec![slow(Err(1)), slow(Ok(7))]),
         retry(OVERFLOWS_U64, DEFAULT_BACKOFF, failures(1, SECOND)),
         retry(u32::MAX, SHORT_BACKOFF, vec![slow(Err(1)), slow(Ok(7))]),
     ];
@@ -331,6 +349,12 @@ fn check_termination(plan: &Plan<'_>, log: &RetryLog) -> Result<(), Violation> {
     if is_still_retrying || calls > 2 * plan.limit() + 1 {
         return check_calls(plan, log);
     }
+
+    let gave_up_at_once = calls == 1 && matches!(log.answer, Some(Err(_))) && plan.answer(0).is_err();
+    if gave_up_at_once && COUNTS_THAT_RETRY.contains(&plan.count) {
+        return check_calls(plan, log);
+    }
+
     match (0..calls).find(|number| plan.answer(*number).is_ok()) {
         Some(success) if success + 1 < calls => Err(Violation::new(
             plan.at,

@@ -84,6 +84,12 @@ impl Model {
         self.nodes.get(usize::from(node)).copied().unwrap_or(State::Failed)
     }
 
+    /// Returns whether a message is between two healthy nodes, on a network without faults.
+    fn must_deliver(&self, from: Node, to: Node) -> bool {
+        let are_healthy = self.state(from) == State::Healthy && self.state(to) == State::Healthy;
+        from != to && are_healthy && self.system_network.arrival_rate() == 1.0
+    }
+
     /// Returns the allowed outcomes of a message, or `None` if they are unspecified or random.
     fn outcomes(&self, from: Node, to: Node, content: u32) -> Option<Vec<Delivery>> {
         if from == to {
@@ -145,7 +151,7 @@ fn messages(states: &'static [State]) -> impl Strategy<Value = Vec<Step>> {
 }
 
 /// The property that no message reaches or leaves a stopped, partitioned or unknown node, and that
-/// a failure stops no healthy node that it does not name.
+/// a failure neither stops nor isolates a healthy node that it does not name.
 fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
     let mut model = Model::default();
     for (at, step, seen) in case.steps() {
@@ -154,12 +160,14 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
                 if let Some(outcomes) = model.outcomes(*from, *to, *number)
                     && !outcomes.contains(delivery)
                 {
-                    return Err(Violation::new(
-                        at,
-                        format!("an error, such as {:?}", outcomes[0]),
-                        format!("{delivery:?}"),
-                    ));
+                    let expected = format!("an error, such as {:?}", outcomes[0]);
+                    let violation = Violation::new(at, expected, format!("{delivery:?}"));
+                    return Err(violation.rule("R12: a message needs two running nodes, and goes through `network`."));
                 }
+            }
+            (Step::message { from, to, .. }, Response::message(error)) if model.must_deliver(*from, *to) => {
+                let violation = Violation::new(at, "the message arrives", format!("{error:?}"));
+                return Err(violation.rule("R12: healthy nodes communicate, whatever has happened to the others."));
             }
             (_, Response::nodes(states)) => {
                 let is_running = |node: usize| matches!(states.get(node), Some(State::Healthy | State::Degraded));
@@ -169,7 +177,8 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
                     && let Some(node) = (0..states.len()).find(has_stopped)
                 {
                     let expected = format!("{:?} keeps running, because no failure names it", name(node as Node));
-                    return Err(Violation::new(at, expected, format!("{:?}", states[node])));
+                    let violation = Violation::new(at, expected, format!("{:?}", states[node]));
+                    return Err(violation.rule("R11: a failure changes only the nodes that it names."));
                 }
             }
             _ => {}
@@ -180,7 +189,7 @@ fn is_safe(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// R12, R11: no message reaches or leaves a node that has stopped, is partitioned or does not
-/// exist, and a failure stops only the nodes that it names.
+/// exist. A failure stops only the nodes that it names, and the healthy ones still communicate.
 pub fn stopped_nodes_neither_send_nor_receive(property: &mut PropertyRunner<Script>) -> Verdict {
     let states = vec(
         select(vec![
@@ -205,16 +214,24 @@ pub fn stopped_nodes_neither_send_nor_receive(property: &mut PropertyRunner<Scri
     let mut extremes = Vec::new();
     for node in 1..SIMILAR_NAMES {
         for failure in [Failure::FailStop(node), Failure::Partial(vec![node])] {
-            fixed.push(failing(SIMILAR_NAMES, failure, node));
+            extremes.push(failing(SIMILAR_NAMES, failure, node));
         }
         extremes.push(vec![lossless(1, 20), healthy(node), message(0, node, CONTENT)]);
         extremes.push(vec![lossless(1, 20), healthy(node), message(node, 0, CONTENT)]);
     }
     for (loss, cut) in [(1.0, 0.0), (0.0, 1.0)] {
-        fixed.push(vec![network(loss, cut, 1, 20), healthy(2), message(0, 1, CONTENT)]);
-        extremes.push(vec![instant(loss, cut), healthy(2), message(0, 1, CONTENT)]);
+        fixed.push(between_all_states(network(loss, cut, 1, 20), &[]));
+        extremes.push(between_all_states(instant(loss, cut), &[]));
+    }
+    for node in 0..STATES.len() as Node {
+        let behaviors = (0..4).map(|behavior| Failure::Byzantine(node, behavior));
+        for failure in behaviors.chain([Failure::FailStop(node), Failure::Partial(vec![node])]) {
+            fixed.push(between_all_states(lossless(1, 20), &[inject(failure)]));
+        }
     }
     extremes.extend([
+        vec![lossless(1, 20), healthy(0), message(0, 1, CONTENT)],
+        failing(SIMILAR_NAMES, Failure::Partial(vec![2, 2, 1]), 1),
         failing(SIMILAR_NAMES, Failure::FailStop(UNKNOWN), 1),
         failing(SIMILAR_NAMES, Failure::Partial(Vec::new()), 1),
         failing(SIMILAR_NAMES, Failure::Partial(vec![UNKNOWN, 1]), 1),
@@ -232,6 +249,21 @@ pub fn stopped_nodes_neither_send_nor_receive(property: &mut PropertyRunner<Scri
         *seen == Response::message(Delivery::Arrived(CONTENT))
     });
     property.require_progress(verdict, progress)
+}
+
+/// Returns a script with a node in each state and a second healthy one, in which every node sends to
+/// every other after `failures`.
+fn between_all_states(settings: Step, failures: &[Step]) -> Vec<Step> {
+    let states = [STATES.as_slice(), &[State::Healthy]].concat();
+    let size = states.len() as Node;
+
+    let mut script = vec![settings, system(states)];
+    script.extend_from_slice(failures);
+    for from in 0..size {
+        let others = (0..size).filter(|to| *to != from);
+        script.extend(others.map(|to| message(from, to, CONTENT)));
+    }
+    script
 }
 
 /// Returns a script in which `node` turns Byzantine after `failure`, then receives and sends.
