@@ -86,12 +86,19 @@ fn millis(time: Duration) -> u64 {
 async fn perform((registry, links, clock): (&FailpointRegistry, &NetworkSimulator, &ClockSimulator), op: Op) -> bool {
     match op {
         Op::Check => return registry.check("disk").await.is_err(),
+        Op::Disable => registry.disable("disk").await,
         Op::Advance => clock.advance(Duration::from_millis(1)).await,
         Op::Separate(node) => {
             let partition = network::partition(vec![0], vec![node], Kind::Bidirectional, Lifetime::Forever);
             links.partition(partition).await;
         }
         Op::HealExpired => links.heal_expired().await,
+        Op::Send(node) => {
+            return links
+                .send(&network::name(0), &network::name(node), 0_u16)
+                .await
+                .is_err();
+        }
     }
     false
 }
@@ -104,6 +111,12 @@ impl Chaos for Driver {
     fn set(&mut self, name: String, action: Action) {
         self.runtime
             .block_on(self.registry.set(&name, failpoints::action(&self.calls, action)));
+    }
+
+    fn set_others(&mut self, count: u16) {
+        for number in 0..count {
+            self.set(format!("other{number}"), Action::Return("e".to_owned()));
+        }
     }
 
     fn disable(&mut self, name: String) {
@@ -180,6 +193,10 @@ impl Chaos for Driver {
             .block_on(self.network.partition(network::partition(a, b, kind, life)));
     }
 
+    fn partition_others(&mut self, count: u16) {
+        network::partition_others(self, count);
+    }
+
     fn heal_all(&mut self) {
         trace::note("heal_all");
         self.runtime.block_on(self.network.heal_all());
@@ -199,6 +216,10 @@ impl Chaos for Driver {
 
     fn lose(&mut self, from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) {
         network::lose(self, from, to, dropped, corrupted);
+    }
+
+    fn lose_from_others(&mut self, count: u16) {
+        network::lose_from_others(self, count);
     }
 
     fn latencies(&mut self, from: Node, to: Node, times: u16) -> Vec<u64> {

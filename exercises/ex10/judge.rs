@@ -5,11 +5,13 @@
 //! 1963), which rejects a correct count with probability at most 10^-12.
 
 mod clock;
+mod failpoint_limits;
 mod failpoints;
 mod faults;
 mod network;
 mod safety;
 mod scenarios;
+mod violations;
 
 use ex10_protocol::{Response, Script, Step};
 use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
@@ -53,6 +55,8 @@ const PAST_F64: u64 = (1 << 53) + 1;
 const CERTAIN: u8 = 100;
 /// More nodes than a mask of 64 bits holds.
 const MANY_NODES: u8 = 70;
+/// The size of a burst whose items are costly: more than a table of 1,024 holds.
+const SMALL_BURST: u16 = 1100;
 
 type Predicate = fn(&Case<'_, Script>) -> Result<(), Violation>;
 

@@ -234,21 +234,27 @@ pub struct Report {
 pub enum Op {
     /// Hits the failpoint `disk`.
     Check,
+    /// Disables the failpoint `disk`.
+    Disable,
     /// Advances the clock by 1 ms.
     Advance,
     /// Separates node 0 from this node for good.
     Separate(Node),
     /// Removes expired partitions.
     HealExpired,
+    /// Sends a message from node 0 to this node.
+    Send(Node),
 }
 
 impl fmt::Display for Op {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Check => f.write_str("registry.check(\"disk\")"),
+            Self::Disable => f.write_str("registry.disable(\"disk\")"),
             Self::Advance => f.write_str("clock.advance(Duration::from_millis(1))"),
             Self::Separate(node) => write!(f, "network.partition(/* n0 from n{node}, Bidirectional */)"),
             Self::HealExpired => f.write_str("network.heal_expired()"),
+            Self::Send(node) => write!(f, "network.send(&n0, &n{node}, message)"),
         }
     }
 }
@@ -260,7 +266,9 @@ runner::protocol! {
         fn register(name: String, action: Action, condition: Option<Condition>, count: Option<u32>) => "registry.register(Failpoint {{ name: {name:?}.into(), action: /* {action:?} */, condition: /* {condition:?} */, count: {count:?} }}).await;";
         /// Changes its action.
         fn set(name: String, action: Action) => "registry.set({name:?}, /* {action:?} */).await;";
-        /// Disables it.
+        /// Sets failpoints that no other step names.
+        fn set_others(count: u16) => "/* for {count} other names */ registry.set(name, /* Return */).await;";
+        /// Disables a failpoint.
         fn disable(name: String) => "registry.disable({name:?}).await;";
         /// Hits it.
         fn check(name: String) -> Outcome => "registry.check({name:?}).await";
@@ -289,6 +297,8 @@ runner::protocol! {
         fn network(seed: u64, loss: u8, latency: u32, jitter: u32) => "let network = NetworkSimulator::new(NetworkConfig {{ base_drop_rate: {loss} as f64 / 100.0, base_latency: Duration::from_micros({latency}), jitter: Duration::from_micros({jitter}), bandwidth: None }}, Some({seed}));";
         /// Adds a partition.
         fn partition(a: Vec<Node>, b: Vec<Node>, kind: Kind, life: Lifetime) => "network.partition(/* group_a: {a:?}, group_b: {b:?}, {kind:?}, duration: {life:?} */).await;";
+        /// Adds partitions between nodes that no other step names.
+        fn partition_others(count: u16) => "/* for {count} pairs of other nodes */ network.partition(/* Bidirectional */).await;";
         /// Removes all partitions.
         fn heal_all() => "network.heal_all().await;";
         /// Removes expired partitions.
@@ -303,6 +313,8 @@ runner::protocol! {
         fn delay(from: Option<Node>, to: Option<Node>, delay: Delay, percent: u8) => "network.add_latency(LatencyRule {{ from: /* {from:?} */, to: /* {to:?} */, latency: /* {delay:?} µs */, probability: {percent} as f64 / 100.0 }}).await;";
         /// Adds a loss rule.
         fn lose(from: Option<Node>, to: Option<Node>, dropped: u8, corrupted: u8) => "network.add_drop_rule(DropRule {{ from: /* {from:?} */, to: /* {to:?} */, drop_rate: {dropped} as f64 / 100.0, corrupt_rate: {corrupted} as f64 / 100.0 }}).await;";
+        /// Adds loss rules for senders that no other step names.
+        fn lose_from_others(count: u16) => "/* for {count} other senders */ network.add_drop_rule(/* drop_rate: 1.0 */).await;";
         /// Draws latencies, in microseconds.
         fn latencies(from: Node, to: Node, times: u16) -> Vec<u64> => "/* {times} times */ network.get_latency(&\"n{from}\".into(), &\"n{to}\".into()).await";
         /// Sends messages.

@@ -56,6 +56,15 @@ pub(super) fn partition(a: Vec<Node>, b: Vec<Node>, cut: Kind, life: Lifetime) -
     }
 }
 
+pub(super) fn partition_others(driver: &Driver, count: u16) {
+    for number in 0..count {
+        let mut other = partition(Vec::new(), Vec::new(), Kind::Bidirectional, Lifetime::Forever);
+        other.group_a.extend([format!("a{number}")]);
+        other.group_b.extend([format!("b{number}")]);
+        driver.runtime.block_on(driver.network.partition(other));
+    }
+}
+
 pub(super) fn blocked_links(driver: &Driver) -> Vec<(Node, Node)> {
     driver.runtime.block_on(async {
         let mut pairs = Vec::new();
@@ -102,6 +111,18 @@ pub(super) fn lose(driver: &Driver, from: Option<Node>, to: Option<Node>, droppe
         corrupt_rate: rate(corrupted),
     };
     driver.runtime.block_on(driver.network.add_drop_rule(rule));
+}
+
+pub(super) fn lose_from_others(driver: &Driver, count: u16) {
+    for number in 0..count {
+        let rule = DropRule {
+            from: Some(format!("a{number}")),
+            to: None,
+            drop_rate: 1.0,
+            corrupt_rate: 0.0,
+        };
+        driver.runtime.block_on(driver.network.add_drop_rule(rule));
+    }
 }
 
 pub(super) fn latencies(driver: &Driver, from: Node, to: Node, times: u16) -> Vec<u64> {

@@ -1,4 +1,4 @@
-//! Critical checks: a fault that a test asks for takes effect, and a failpoint keeps to its limits.
+//! Critical checks: a fault that a test asks for takes effect.
 //!
 //! A fault that blocks too much or for too long cannot make a faulty system pass its test, so the
 //! exact extent of faults is left to other checks.
@@ -7,172 +7,33 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use ex10_protocol::{
-    Action, Condition, EventKind, Fault, Kind, Lifetime, Node, Op, Outcome, Plan, Response, Script, Sent, Step,
-    steps::*,
+    Delay, EventKind, Fault, Kind, Lifetime, Node, Op, Outcome, Plan, Response, Script, Sent, Step, steps::*,
 };
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
-use proptest::{collection::vec, option, prelude::*, sample::select};
+use judge::{BURST, Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
+use proptest::sample::{Index, select};
+use proptest::{collection::vec, option, prelude::*};
 use runner::schedule::Schedule;
 
 use crate::judge::network::{any_partition, network_fault, separate};
-use crate::judge::scenarios::run_plan;
-use crate::judge::{CERTAIN, MANY_NODES, SEED, check_each, named};
+use crate::judge::scenarios::{action, run_plan};
+use crate::judge::{CERTAIN, MANY_NODES, SEED, SMALL_BURST, named};
 
 /// The lifetimes of generated faults. They are long, so that real time never reaches one.
 const LIFETIME_MS: Range<u32> = 30_000..90_000;
 /// The longest generated wait.
 const LONGEST_WAIT_MS: u32 = 60_000;
+/// Enough messages to detect a certain loss that spares one in a hundred.
+const MANY_MESSAGES: u16 = 1000;
+/// The latency of a rule or fault, which must not affect what is blocked.
+const DELAY_MICROS: u32 = 1500;
+/// The invariant that is the condition of each `If`.
+const CONDITION: &str = "holds";
 
-const OFF_RULE: &str = "R1: a failpoint that is unknown or disabled never fires.";
-const ACTION_RULE: &str = "R2: a `CountedAction` runs at most `remaining` times.";
-const COUNT_RULE: &str = "R3: a failpoint fires at most `count` times.";
-
-fn error() -> Action {
-    Action::Return("e".into())
-}
-
-/// The number of errors that a failpoint may still give, and whether each hit must give one.
-#[derive(Default)]
-struct Point {
-    left: u32,
-    must_fire: bool,
-    /// The rule that sets `left`. `None` if the failpoint is unknown or disabled.
-    limit_rule: Option<&'static str>,
-}
-
-fn limit(action: &Action) -> u32 {
-    match action {
-        Action::CountedAction(times, inner) => limit(inner).min(*times),
-        Action::Probability(_, inner) => limit(inner),
-        // Only the first action of a generated sequence can fail.
-        Action::Sequence(actions) => actions.first().map_or(0, limit),
-        _ => u32::MAX,
-    }
-}
-
-fn respects_limits(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut points: BTreeMap<&str, Point> = BTreeMap::new();
-    for (at, step, seen) in case.steps() {
-        let (name, hits, errors) = match (step, seen) {
-            (
-                Step::register {
-                    name,
-                    action,
-                    condition,
-                    count,
-                },
-                _,
-            ) => {
-                let left = limit(action).min(count.unwrap_or(u32::MAX));
-                let limit_rule = if left < limit(action) { COUNT_RULE } else { ACTION_RULE };
-                points.insert(
-                    name,
-                    Point {
-                        left,
-                        must_fire: left == u32::MAX && condition.is_none(),
-                        limit_rule: Some(limit_rule),
-                    },
-                );
-                continue;
-            }
-            (Step::set { name, action }, _) => {
-                // An earlier count may or may not still apply.
-                let must_fire =
-                    limit(action) == u32::MAX && points.get(name.as_str()).is_none_or(|point| point.must_fire);
-                points.insert(
-                    name,
-                    Point {
-                        left: limit(action),
-                        must_fire,
-                        limit_rule: Some(ACTION_RULE),
-                    },
-                );
-                continue;
-            }
-            (Step::disable { name }, _) => {
-                points.insert(name, Point::default());
-                continue;
-            }
-            (Step::check { name }, Response::check(outcome)) => {
-                (name.as_str(), 1, u32::from(*outcome != Outcome::Passed))
-            }
-            (Step::check_together { name, tasks }, Response::check_together((errors, _))) => {
-                (name.as_str(), u32::from(*tasks), *errors)
-            }
-            (_, Response::race(raced)) => ("disk", 2, raced.results.into_iter().map(u32::from).sum()),
-            _ => continue,
-        };
-        let mut unknown = Point::default();
-        let point = points.get_mut(name).unwrap_or(&mut unknown);
-        let Some(left) = point.left.checked_sub(errors) else {
-            let expected = format!(
-                "at most {} errors, because the failpoint is off or its count runs out",
-                point.left
-            );
-            let violation = Violation::new(at, expected, errors);
-            return Err(match step {
-                Step::check { .. } => violation.rule(point.limit_rule.unwrap_or(OFF_RULE)),
-                // Concurrent hits have a requirement of their own.
-                _ => violation,
-            });
-        };
-        if point.must_fire && errors < hits {
-            let violation = Violation::new(at, "an error, because the failpoint has no limit", "Ok");
-            return Err(violation.rule("R1: a failpoint without a limit fires at every hit."));
-        }
-        point.left = left;
-    }
-    Ok(())
-}
-
-/// R1, R2, R3: a failpoint without a limit fires at every hit. One that is unknown or disabled, or
-/// whose count has run out, never does.
-pub fn failpoint_fires_only_while_armed(property: &mut PropertyRunner<Script>) -> Verdict {
-    let point = || named(&["disk", "disk", "disk::write"]);
-    let counted = |times, action| Action::CountedAction(times, Box::new(action));
-    let action = || {
-        prop_oneof![
-                    4 => Just(error()),
-                    1 => Just(Action::Callback(u8::MAX)),
-                    1 => Just(Action::Sequence(vec![error(), Action::Off])),
-                    3 => (0..3_u32).prop_map(move |times| counted(times, error())),
-                    1 => (0..3_u32).prop_map(move |times| counted(times + 1, counted(times, error()))),
-                    1 => (0..3_u32).prop_map(move |times| Action::Sequence(vec![counted(times, error())])),
-                    1 => (0..3_u32).prop_map(move |times| Action::Probability(CERTAIN, Box::new(counted(times, error())))),
-        ]
-    };
-    let condition = option::weighted(0.25, select(vec![Condition::Always, Condition::AfterCount(1)]));
-    let step = prop_oneof![
-        3 => (point(), action(), condition, option::of(0..3_u32))
-            .prop_map(|(name, action, condition, count)| register(name, action, condition, count)),
-        1 => (point(), action()).prop_map(|(name, action)| set(name, action)),
-        1 => point().prop_map(disable),
-        10 => point().prop_map(check),
-    ];
-    property.cases(192).forall(vec(step, 2..20), respects_limits)
-}
-
-/// R13: concurrent hits never exceed a `count` or the `remaining` of a `CountedAction`.
-pub fn concurrent_hits_never_exceed_a_count(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = |action: Action, hits: Step| {
-        let limits = [
-            (action.clone(), Some(1)),
-            (Action::CountedAction(1, Box::new(action)), None),
-        ];
-        limits
-            .map(|(action, count)| vec![register("disk".into(), action, None, count), hits.clone()])
-            .to_vec()
-    };
-    // The sleep lets every task pass the limit's test before the first action finishes.
-    let slow = Action::Sequence(vec![Action::Sleep(10), error()]);
-    let racing = scripts(error(), race(Op::Check, Op::Check, Schedule::default()));
-    check_each(
-        property,
-        &scripts(slow, check_together("disk".into(), 5)),
-        respects_limits,
-    )
-    .and_then(|| property.races(racing, respects_limits))
-}
+const PARTITION_RULE: &str = "R4: no message crosses an active partition.";
+const LOSS_RULE: &str = "R6: the base rate and each matching rule apply, and a rate of 1 loses every message.";
+const CONTENT_RULE: &str = "R6: a message that gets through arrives unchanged.";
+const CONCURRENCY_RULE: &str = "R13: concurrent calls lose no partition.";
+const REMOVAL_RULE: &str = "R12: the end of a fault removes that fault and nothing else.";
 
 /// The links from `a` to `b` that a partition of this kind blocks.
 fn blocked(a: &[Node], b: &[Node], kind: Kind) -> Vec<(Node, Node)> {
@@ -189,6 +50,11 @@ fn blocked(a: &[Node], b: &[Node], kind: Kind) -> Vec<(Node, Node)> {
 /// Sends one message on each link between nodes 0 to 3.
 fn probe_links() -> impl Iterator<Item = Step> {
     (0..4).flat_map(|from| (0..4).filter(move |to| *to != from).map(move |to| traffic(from, to, 1)))
+}
+
+fn crossed_partition(at: usize) -> Violation {
+    let expected = "an error, because an active partition blocks this link";
+    Violation::new(at, expected, "the message arrives").rule(PARTITION_RULE)
 }
 
 fn stops_blocked_messages(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -210,30 +76,34 @@ fn stops_blocked_messages(case: &Case<'_, Script>) -> Result<(), Violation> {
                 links.extend(blocked(a, b, *kind))
             }
             (Step::heal_all {}, _) => links.clear(),
-            (_, Response::leaks_early(true)) => {
-                return Err(Violation::new(
-                    at,
-                    "an error, because the partition has not expired",
-                    "the message arrives",
-                ));
-            }
-            (Step::race { a, b, .. }, _) => {
-                for op in [a, b] {
-                    if let Op::Separate(node) = op {
-                        links.extend(blocked(&[0], &[*node], Kind::Bidirectional));
+            (_, Response::leaks_early(true)) => return Err(crossed_partition(at)),
+            (Step::race { a, b, .. }, Response::race(raced)) => {
+                for (op, has_failed) in [a, b].into_iter().zip(raced.results) {
+                    match op {
+                        Op::Separate(node) => links.extend(blocked(&[0], &[*node], Kind::Bidirectional)),
+                        Op::Send(node) if !has_failed && links.contains(&(0, *node)) => {
+                            return Err(crossed_partition(at));
+                        }
+                        _ => {}
                     }
                 }
             }
             (Step::traffic { from, to, .. }, Response::traffic(sent)) => {
-                let matches = |end: &Option<Node>, node: &Node| end.is_none_or(|end| end == *node);
-                let is_lost = losses.iter().any(|(a, b)| matches(a, from) && matches(b, to));
                 ensure!(
                     !sent.contains(&Sent::Changed),
-                    Violation::new(at, "the message that was sent, or an error", "another message")
+                    Violation::new(at, "the message that was sent, or an error", "another message").rule(CONTENT_RULE)
                 );
-                if sent.contains(&Sent::Arrived) && (is_lost || links.contains(&(*from, *to))) {
-                    let expected = "an error, because a partition or a certain loss blocks this link";
-                    return Err(Violation::new(at, expected, "the message arrives"));
+                if !sent.contains(&Sent::Arrived) {
+                    continue;
+                }
+
+                ensure!(!links.contains(&(*from, *to)), crossed_partition(at));
+
+                let matches = |end: &Option<Node>, node: &Node| end.is_none_or(|end| end == *node);
+                let is_lost = losses.iter().any(|(a, b)| matches(a, from) && matches(b, to));
+                if is_lost {
+                    let expected = "an error, because a loss rate of 1 applies to this link";
+                    return Err(Violation::new(at, expected, "a message arrives").rule(LOSS_RULE));
                 }
             }
             _ => {}
@@ -242,30 +112,71 @@ fn stops_blocked_messages(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// Returns scripts with a certain loss, alone or before and after a rule that loses nothing.
+fn certain_losses() -> Vec<Vec<Step>> {
+    let base_loss = network(SEED, CERTAIN, 0, 0);
+    let rule = |dropped| lose(Some(0), Some(1), dropped, 0);
+    vec![
+        vec![base_loss.clone(), traffic(0, 1, MANY_MESSAGES)],
+        vec![rule(CERTAIN), traffic(0, 1, MANY_MESSAGES)],
+        vec![base_loss, rule(0), traffic(0, 1, 1)],
+        vec![rule(CERTAIN), rule(0), traffic(0, 1, 1)],
+        vec![
+            lose(Some(0), None, 0, 0),
+            lose(None, Some(1), CERTAIN, 0),
+            heal_all(),
+            traffic(0, 1, 1),
+        ],
+    ]
+}
+
+/// Returns a script in which the first and the last of many partitions and loss rules must hold.
+fn burst_of_rules() -> Vec<Step> {
+    let mut script = vec![
+        separate(0, 1, Lifetime::Forever),
+        lose(Some(2), Some(0), CERTAIN, 0),
+        partition_others(BURST),
+        lose_from_others(BURST),
+        separate(0, 3, Lifetime::Forever),
+        lose(Some(2), Some(1), CERTAIN, 0),
+    ];
+    script.extend([(0, 1), (2, 0), (0, 3), (2, 1)].map(|(from, to)| traffic(from, to, 1)));
+    script
+}
+
+/// A partition with an empty group blocks nothing, so a panic on it does no harm.
+fn has_empty_group(step: &Step) -> bool {
+    matches!(step, Step::partition { a, b, .. } if a.is_empty() || b.is_empty())
+}
+
 /// R4, R6: no message crosses an active partition or escapes a loss rate of 1, whatever else is
 /// added or healed.
 pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> Verdict {
     let end = || option::weighted(0.7, 0..4_u8);
     let change = prop_oneof![
         6 => any_partition(select(vec![Lifetime::Forever, Lifetime::OneHour, Lifetime::Expired])),
-        1 => (end(), end(), select(vec![0, CERTAIN])).prop_map(|(from, to, rate)| lose(from, to, rate, 0)),
+        2 => (end(), end(), select(vec![0, CERTAIN])).prop_map(|(from, to, rate)| lose(from, to, rate, 0)),
+        1 => (end(), end()).prop_map(|(from, to)| delay(from, to, Delay::Fixed(DELAY_MICROS), CERTAIN)),
         2 => Just(heal_expired()),
         1 => Just(heal_all()),
     ];
     let scripts = vec(change, 1..6).prop_map(|changes| {
         changes
             .into_iter()
+            .filter(|change| !has_empty_group(change))
             .flat_map(|change| [change].into_iter().chain(probe_links()))
             .collect()
     });
     let between = |kind| partition(vec![0], vec![1], kind, Lifetime::OneHour);
     let fixed = vec![
-        vec![network(SEED, CERTAIN, 0, 0), traffic(0, 1, 1)],
         vec![
-            lose(Some(0), None, 0, 0),
-            lose(None, Some(1), CERTAIN, 0),
-            heal_all(),
-            traffic(0, 1, 1),
+            partition(
+                (0..MANY_NODES).collect(),
+                vec![MANY_NODES],
+                Kind::Bidirectional,
+                Lifetime::Forever,
+            ),
+            traffic(MANY_NODES - 1, MANY_NODES, 1),
         ],
         vec![
             between(Kind::AsymmetricAtoB),
@@ -290,7 +201,10 @@ pub fn blocked_message_never_arrives(property: &mut PropertyRunner<Script>) -> V
     ];
     let verdict = property
         .every(shrink::by_steps(fixed), stops_blocked_messages)
-        .and_then(|| property.cases(48).forall(scripts, stops_blocked_messages));
+        .and_then(|| property.every(shrink::by_steps(certain_losses()), stops_blocked_messages))
+        .and_then(|| property.cases(48).forall(scripts, stops_blocked_messages))
+        .and_then(|| property.burst(&burst_of_rules(), stops_blocked_messages));
+
     let healed = [separate(0, 1, Lifetime::Forever), heal_all(), traffic(0, 1, 1)];
     let progress = Progress::new(&healed, "no message arrives after `heal_all`", |seen| {
         *seen == Response::traffic(vec![Sent::Arrived])
@@ -308,10 +222,44 @@ pub fn concurrent_calls_lose_no_partition(property: &mut PropertyRunner<Script>)
             traffic(0, 2, 1),
         ]
     };
-    property.races(
-        vec![script(Op::Separate(2)), script(Op::HealExpired)],
-        stops_blocked_messages,
-    )
+    let sending = |other| {
+        vec![
+            separate(0, 1, Lifetime::Forever),
+            separate(2, 3, Lifetime::Expired),
+            race(Op::Send(1), other, Schedule::default()),
+        ]
+    };
+
+    let others = [Op::Separate(2), Op::HealExpired];
+    let scripts = [others.map(script), others.map(sending)].concat();
+    property.races(scripts, |case| {
+        stops_blocked_messages(case).map_err(|violation| violation.rule(CONCURRENCY_RULE))
+    })
+}
+
+/// Returns `step` alone, and as the only effect of a `Loop`, a `Parallel` and an `If`.
+fn nestings(step: &Plan) -> [Plan; 4] {
+    let body = || vec![step.clone()];
+    [
+        step.clone(),
+        Plan::Loop(1, body()),
+        Plan::Parallel(vec![vec![action(1)], body()]),
+        Plan::If(CONDITION.into(), body(), body()),
+    ]
+}
+
+/// Returns the steps that `plan` is certain to run, without the nesting that [`nestings`] adds.
+fn flatten(plan: &[Plan]) -> Vec<&Plan> {
+    let mut steps = Vec::new();
+    for step in plan {
+        match step {
+            Plan::Loop(1, body) => steps.extend(flatten(body)),
+            Plan::Parallel(branches) => steps.extend(branches.iter().flat_map(|branch| flatten(branch))),
+            Plan::If(_, then, else_) if then == else_ => steps.extend(flatten(then)),
+            _ => steps.push(step),
+        }
+    }
+    steps
 }
 
 /// Requires the effect of each injected fault until a step or its duration ends it. A run may also
@@ -329,7 +277,7 @@ fn keeps_faults_active(case: &Case<'_, Script>) -> Result<(), Violation> {
                         .iter()
                         .any(|(kind, other, _)| *kind == EventKind::FaultRemoved && other == id)
                 };
-                for step in plan {
+                for step in flatten(plan) {
                     match step {
                         // A clock that runs ahead has its own checks.
                         Plan::Wait(millis) => {
@@ -414,14 +362,17 @@ fn without_misuse(mut plan: Vec<Plan>) -> Vec<Plan> {
 
 const FAULT_IDS: [&str; 3] = ["f1", "f10", "f2"];
 
-/// Sends on each link, and hits the failpoint of each fault.
+/// Sends on each link, and hits the failpoint of each fault. `heal_expired` must end none of them.
 fn probe_faults() -> Vec<Step> {
-    probe_links().chain(FAULT_IDS.map(|id| check(id.into()))).collect()
+    let mut steps = vec![heal_expired()];
+    steps.extend(probe_links());
+    steps.extend(FAULT_IDS.map(|id| check(id.into())));
+    steps
 }
 
 /// Runs each step as a scenario of its own, and probes the faults after it.
 fn probed(plan: Vec<Plan>) -> Vec<Step> {
-    let mut script = Vec::new();
+    let mut script = vec![invariant(CONDITION.into(), vec![true])];
     for step in plan {
         script.push(run_plan(&[step]));
         script.extend(probe_faults());
@@ -455,6 +406,47 @@ fn outlasting(fault: &Fault) -> [Vec<Step>; 2] {
     [twins, succession]
 }
 
+/// Returns scripts in which a fault is removed or expires beside a partition and loss rules that
+/// were added directly, and that resemble its own.
+fn ending_beside_rules() -> Vec<Vec<Step>> {
+    let life = LIFETIME_MS.start;
+    let faults = [
+        Fault::NetworkPartition(Kind::Bidirectional, vec![0, 1]),
+        Fault::NetworkDrop(CERTAIN, vec![2, 3]),
+        Fault::NetworkLatency(DELAY_MICROS, vec![2, 3]),
+        Fault::ProcessCrash,
+    ];
+
+    let mut scripts = Vec::new();
+    for fault in &faults {
+        for ending in [Plan::RemoveFault("f1".into()), Plan::Wait(life)] {
+            scripts.push(vec![
+                separate(0, 1, Lifetime::Forever),
+                lose(Some(2), None, CERTAIN, 0),
+                lose(Some(3), Some(0), CERTAIN, 0),
+                run_plan(&[inject("f1", fault, Some(life)), ending, action(1)]),
+                traffic(0, 1, 1),
+                traffic(2, 0, 1),
+                traffic(3, 0, 1),
+            ]);
+        }
+    }
+    scripts
+}
+
+/// Returns a script in which the first and the last of many faults must be in force.
+fn burst_of_faults() -> Vec<Step> {
+    let crash = |id: &str| inject(id, &Fault::ProcessCrash, None);
+    let others = Vec::from_iter((0..SMALL_BURST).map(|number| crash(&format!("other{number}"))));
+    vec![
+        run_plan(&[crash("first")]),
+        run_plan(&others),
+        run_plan(&[crash("last")]),
+        check("first".into()),
+        check("last".into()),
+    ]
+}
+
 /// R12: a fault blocks its messages or fails its failpoint until it ends, whichever other faults
 /// come and go. Its removal leaves the partitions and rules that were added directly.
 pub fn injected_fault_stays_active_until_it_ends(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -465,31 +457,27 @@ pub fn injected_fault_stays_active_until_it_ends(property: &mut PropertyRunner<S
             3 => id().prop_map(Plan::RemoveFault),
             1 => (0..LONGEST_WAIT_MS).prop_map(Plan::Wait),
     ];
-    let generated = vec(step, 2..10).prop_map(|plan| probed(without_misuse(plan)));
+    let generated = (vec(step, 2..10), any::<Index>()).prop_map(|(plan, nesting)| {
+        let nest = |step: &Plan| nesting.get(&nestings(step)).clone();
+        probed(without_misuse(plan).iter().map(nest).collect())
+    });
 
     let network = [
         Fault::NetworkPartition(Kind::Bidirectional, vec![0, 1]),
         Fault::NetworkDrop(CERTAIN, vec![0, 1]),
     ];
-    let fixed = local_faults()
-        .iter()
-        .chain(&network)
-        .flat_map(outlasting)
-        .collect::<Vec<_>>();
-    let beside_rules = network.map(|fault| {
-        vec![
-            separate(0, 1, Lifetime::Forever),
-            lose(Some(0), Some(2), CERTAIN, 0),
-            run_plan(&[inject("f1", &fault, None), Plan::RemoveFault("f1".into())]),
-            traffic(0, 1, 1),
-            traffic(0, 2, 1),
-        ]
-    });
+    let mut fixed = Vec::from_iter(local_faults().iter().chain(&network).flat_map(outlasting));
+    for step in nestings(&inject("f1", &Fault::ProcessCrash, None)) {
+        fixed.push(probed(vec![step]));
+    }
+    let keeps_rules =
+        |case: &Case<'_, Script>| stops_blocked_messages(case).map_err(|violation| violation.rule(REMOVAL_RULE));
 
     let verdict = property
         .every(shrink::by_steps(fixed), keeps_faults_active)
-        .and_then(|| property.every(shrink::by_steps(beside_rules), stops_blocked_messages))
-        .and_then(|| property.cases(32).forall(generated, keeps_faults_active));
+        .and_then(|| property.every(shrink::by_steps(ending_beside_rules()), keeps_rules))
+        .and_then(|| property.cases(32).forall(generated, keeps_faults_active))
+        .and_then(|| property.burst(&burst_of_faults(), keeps_faults_active));
 
     let script = [run_plan(&[inject("f1", &Fault::ProcessCrash, None)])];
     let progress = Progress::new(&script, "the run fails", |seen| matches!(seen, Response::run(Some(_))));

@@ -1,9 +1,9 @@
 //! Checks of scenarios, events and invariants.
 
 use crate::judge::network::network_fault;
-use crate::judge::{ODD_NANOS, PAST_F64, PAST_U16, SEEDS, check_each, compare, named, same_view};
+use crate::judge::violations::violating_runs;
+use crate::judge::{CERTAIN, ODD_NANOS, PAST_F64, PAST_U16, SEEDS, SMALL_BURST, check_each, compare, named, same_view};
 use ex10_protocol::{Event, EventKind, Fault, Plan, Report, Response, Script, Step, steps::*};
-use judge::generators::related_names;
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
 use proptest::{collection::vec, option, prelude::*};
 use runner::Protocol;
@@ -22,18 +22,18 @@ fn any_action() -> impl Strategy<Value = Plan> {
     named(&["act1", "act2", "act3"]).prop_map(Plan::Action)
 }
 
-fn plan_of(leaf: impl Strategy<Value = Plan> + 'static) -> impl Strategy<Value = Vec<Plan>> {
+pub fn plan_of(leaf: impl Strategy<Value = Plan> + 'static) -> impl Strategy<Value = Vec<Plan>> {
     let step = leaf.prop_recursive(3, 12, 4, |inner| {
         (0..4_u32, vec(inner, 0..4)).prop_map(|(count, steps)| Plan::Loop(count, steps))
     });
     vec(step, 0..6)
 }
 
-fn action_or_wait() -> impl Strategy<Value = Plan> {
+pub fn action_or_wait() -> impl Strategy<Value = Plan> {
     prop_oneof![2 => any_action(), 1 => (0..50_000_u32).prop_map(Plan::Wait)]
 }
 
-fn run_of(plan: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Step> {
+pub fn run_of(plan: impl Strategy<Value = Vec<Plan>>) -> impl Strategy<Value = Step> {
     plan.prop_map(|plan| run("scenario".to_owned(), plan))
 }
 
@@ -214,103 +214,6 @@ fn answers() -> impl Strategy<Value = Vec<bool>> {
     vec(any::<bool>(), 1..4)
 }
 
-/// R11: a run in which a checked invariant does not hold is never a success.
-pub fn violations_are_reported(property: &mut PropertyRunner<Script>) -> Verdict {
-    let leaf = prop_oneof![1 => named(&["one", "two"]).prop_map(Plan::CheckInvariant), 1 => action_or_wait()];
-    let scripts = (any::<bool>(), vec(run_of(plan_of(leaf)), 1..3)).prop_map(|(recovers, runs)| {
-        [
-            vec![
-                invariant("one".into(), vec![true]),
-                invariant("two".into(), vec![false, recovers]),
-            ],
-            runs,
-        ]
-        .concat()
-    });
-    let fixed = [violating_runs(), violating_branches()].concat();
-    let verdict = check_each(property, &fixed, hides_no_violation)
-        .and_then(|| property.cases(16).forall(scripts, hides_no_violation));
-    let holding = [
-        invariant("one".into(), vec![true]),
-        run_plan(&[Plan::CheckInvariant("one".into())]),
-    ];
-    let progress = Progress::new(&holding, "a run without a violation is no success", is_success);
-    property.require_progress(verdict, progress)
-}
-
-fn is_success(response: &Response) -> bool {
-    matches!(response, Response::run(Some(report)) if report.success)
-}
-
-/// An error from `run` also reports the violation.
-fn hides_no_violation(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let mut runs = case.steps().zip(case.expected());
-    match runs.find(|((_, _, actual), expected)| is_success(actual) && !is_success(expected)) {
-        Some(((at, ..), _)) => Err(Violation::new(
-            at,
-            "success: false, because an invariant does not hold",
-            "success: true",
-        )),
-        None => Ok(()),
-    }
-}
-
-/// Returns scripts with violations in each position, in nested steps and under similar names.
-fn violating_runs() -> Vec<Vec<Step>> {
-    let check = || Plan::CheckInvariant("one".into());
-    let mut scripts = Vec::new();
-    for answers in [vec![true], vec![false], vec![false, true], vec![true, false]] {
-        for plan in [
-            vec![check(), check(), action(1)],
-            vec![Plan::Loop(2, vec![check()])],
-            vec![Plan::Parallel(vec![vec![check(), check()], vec![]])],
-        ] {
-            scripts.push(vec![invariant("one".into(), answers.clone()), run_plan(&plan)]);
-        }
-    }
-    for later in ["one", "two"] {
-        scripts.push(vec![
-            invariant("one".into(), vec![true]),
-            invariant("two".into(), vec![false, true]),
-            run_plan(&["two", later].map(|name| Plan::CheckInvariant(name.into()))),
-        ]);
-    }
-    for other in related_names("one").into_iter().skip(1) {
-        scripts.push(vec![
-            invariant(other.clone(), vec![false]),
-            invariant("one".into(), vec![true]),
-            run_plan(&[check()]),
-            run_plan(&[Plan::CheckInvariant(other)]),
-        ]);
-    }
-    scripts.push(vec![
-        configure(false, true),
-        invariant("one".into(), vec![false]),
-        run_plan(&[check()]),
-    ]);
-    scripts
-}
-
-/// Returns scripts whose only violation is in one branch. The order of their events is unspecified.
-fn violating_branches() -> Vec<Vec<Step>> {
-    let check = |name: &str| vec![Plan::CheckInvariant(name.into())];
-    let steps = [
-        Plan::Parallel(vec![check("fails"), check("holds")]),
-        Plan::Parallel(vec![check("holds"), check("fails")]),
-        Plan::If("holds".into(), check("fails"), check("fails")),
-        Plan::If("fails".into(), check("fails"), check("fails")),
-    ];
-
-    let script = |step| {
-        vec![
-            invariant("holds".into(), vec![true]),
-            invariant("fails".into(), vec![false]),
-            run_plan(&[step]),
-        ]
-    };
-    steps.map(script).to_vec()
-}
-
 /// R11: if `check_invariants` is set, a report has the events of each check of that run, and each
 /// violation as the invariant gave it.
 pub fn report_records_each_invariant_check(property: &mut PropertyRunner<Script>) -> Verdict {
@@ -397,13 +300,24 @@ pub fn check_all_invariants_finds_any_violation(property: &mut PropertyRunner<Sc
                     .chain([check_all(), check_all()])
                     .collect()
             };
-            check_each(property, &[0, 19].map(script), |case| {
-                same_view(case, |response| match response {
-                    Response::check_all(Some(_)) => "a violation".into(),
-                    _ => "Ok(())".into(),
-                })
-            })
+            check_each(property, &[0, 19].map(script), finds_the_same_violations)
         })
+        .and_then(|| property.burst(&many_invariants(0), finds_the_same_violations))
+        .and_then(|| property.burst(&many_invariants(SMALL_BURST - 1), finds_the_same_violations))
+}
+
+/// Compares with the reference whether `check_all_invariants` returns a violation.
+fn finds_the_same_violations(case: &Case<'_, Script>) -> Result<(), Violation> {
+    same_view(case, |response| match response {
+        Response::check_all(Some(_)) => "a violation".into(),
+        _ => "Ok(())".into(),
+    })
+}
+
+/// Returns a script that checks many invariants, of which only number `failing` does not hold.
+fn many_invariants(failing: u16) -> Vec<Step> {
+    let invariants = (0..SMALL_BURST).map(|number| invariant(format!("rule{number:04}"), vec![number != failing]));
+    invariants.chain([check_all()]).collect()
 }
 
 /// R11: an invariant may block its thread.
@@ -453,36 +367,54 @@ pub fn simulated_waits_take_no_time(property: &mut PropertyRunner<Script>) -> Ve
         })
 }
 
-/// R7: two runners with the same seed run a scenario in the same way.
+/// Returns steps that run a scenario on a new network and runner, and then send messages.
+fn seeded_run(seed: u64) -> Vec<Step> {
+    // Nothing is removed, because a panic at a fault that was not injected does no harm.
+    let flips = |prefix: &str| {
+        let inject = |number| Plan::InjectFault(format!("{prefix}{number}"), Fault::ProcessCrash, None, 50);
+        Vec::from_iter((0..COIN_FLIPS).map(inject))
+    };
+    let mut plan = flips("f");
+    plan.push(Plan::Parallel(vec![flips("left"), flips("right")]));
+
+    // With different rates, the order of the draws decides which messages are lost.
+    for percent in [10, 20, 30, 40] {
+        let loss = Fault::NetworkDrop(percent, vec![0]);
+        plan.push(Plan::InjectFault(format!("loss{percent}"), loss, None, CERTAIN));
+    }
+
+    vec![network(seed, 0, 0, 0), run_seeded(seed, plan), traffic(0, 1, 100)]
+}
+
+/// Returns the IDs of the faults that a run has injected.
+fn injected_faults(report: &Report) -> BTreeSet<&str> {
+    let injections = report
+        .events
+        .iter()
+        .filter(|(kind, ..)| *kind == EventKind::FaultInjected);
+    injections.map(|(_, id, _)| id.as_str()).collect()
+}
+
+/// R7: two runners with the same seed inject the same faults, which lose the same messages.
 pub fn same_seed_injects_the_same_faults(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = SEEDS.map(|seed| {
-        // Nothing is removed, because a panic at a fault that was not injected does no harm.
-        let inject = |number| Plan::InjectFault(format!("f{number}"), Fault::ProcessCrash, None, 50);
-        let plan: Vec<Plan> = (0..COIN_FLIPS).map(inject).collect();
-        vec![run_seeded(seed, plan.clone()), run_seeded(seed, plan)]
-    });
+    let scripts = SEEDS.map(|seed| [seeded_run(seed), seeded_run(seed)].concat());
     let verdict = check_each(property, &scripts, |case| {
-        let mut runs = case.steps().map(|(_, _, response)| match response {
-            Response::run_seeded(Some(report)) => {
-                let injected = report.events.iter().map(|(kind, details, _)| (kind, details));
-                Some(
-                    injected
-                        .filter(|(kind, _)| **kind == EventKind::FaultInjected)
-                        .collect::<Vec<_>>(),
-                )
+        let half = case.steps().count() / 2;
+        for ((_, _, first), (at, _, second)) in case.steps().zip(case.steps().skip(half)) {
+            match (first, second) {
+                (Response::run_seeded(first), Response::run_seeded(second)) => ensure!(
+                    first.as_ref().map(injected_faults) == second.as_ref().map(injected_faults),
+                    Violation::new(at, "the same injected faults as in the first run", "different faults")
+                ),
+                _ => ensure!(
+                    first == second,
+                    Violation::new(at, "the same losses as after the first run", "different losses")
+                ),
             }
-            _ => None,
-        });
-        if runs.next() == runs.next() {
-            Ok(())
-        } else {
-            Err(Violation::new(
-                1,
-                "the same injected faults as in the first run",
-                "different faults",
-            ))
         }
+        Ok(())
     });
+
     let progress = Progress::new(
         &scripts[1],
         "the run has no events",
