@@ -206,6 +206,16 @@ impl Gossip for Driver {
         wait(&self.runtime, self.averages.exchange(n, peer));
     }
 
+    fn exchange_with_itself(&mut self, n: Node) -> bool {
+        let mut has_finished = false;
+        let exchange = async {
+            self.averages.exchange(n, n).await;
+            has_finished = true;
+        };
+        drive(&self.runtime, Box::pin(exchange));
+        has_finished
+    }
+
     fn together(&mut self, exchanges: Vec<(Node, Node, u16)>) {
         wait(&self.runtime, self.averages.together(exchanges));
     }

@@ -281,6 +281,9 @@ runner::protocol! {
         };
         /// Two nodes exchange.
         fn exchange(n: Node, peer: Node) => "n{n}.exchange(&n{peer}).await;";
+        /// Returns whether an exchange of a node with itself finishes. Other steps panic on a
+        /// deadlock, so they cannot tell it from a panic of the submission.
+        fn exchange_with_itself(n: Node) -> bool => "timeout(Duration::from_secs(1_000_000), n{n}.exchange(&n{n})).await.is_ok()";
         /// Runs concurrent exchanges. The third field is the lock at which a task pauses, or 0 for
         /// none. Exchanges of a node with itself are skipped.
         fn together(exchanges: Vec<(Node, Node, u16)>) => {

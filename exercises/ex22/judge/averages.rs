@@ -230,9 +230,14 @@ pub fn exchanges_conserve_the_totals(property: &mut PropertyRunner<Script>) -> V
     let step = (0..3_u16, 0..3_u16).prop_map(|(n, peer)| exchange(n, peer));
     // In the last start, the estimates are equal and the weights are not.
     let starts = [(8.0, 0.0, 0.0), (-8.0, 5.0, 1.0), (6.0, 2.0, 3.0)];
-    let verdict = property
-        .cases(48)
-        .forall(with_suffix(among_three(step), &all_shares()), check_totals);
+    let reads = all_shares();
+    let scripts = with_suffix(among_three(step), &reads);
+
+    // A node that panics when it is told to exchange with itself loses nothing. A deadlock is no
+    // panic of this probe, so it still fails the scripts.
+    let verdict = property.tolerating_panics(&[[exchange_with_itself(0)]], |property| {
+        property.cases(48).forall(scripts, check_totals)
+    });
     starts.into_iter().fold(verdict, |verdict, (own, other, weight)| {
         let script = [
             vec![value(0, own), weighted(1, other, weight)],
@@ -267,13 +272,17 @@ pub fn set_local_value_adjusts_the_sum_of_estimates(property: &mut PropertyRunne
         // The last change makes the total independent of the order.
         on_three_nodes(&[race(Change(0, 2.0), Change(0, 4.0)), change(0, 1.0)]),
     ];
+    let reads = all_shares();
+    let scripts = with_suffix(among_three(prop_oneof![exchange_of(3), changing]), &reads);
+    let adjusts_totals = |case: &Case<'_, Script>| {
+        let rule = "R13: the sum of the estimates changes by exactly what `set_local_value` adds.";
+        check_totals(case).map_err(|violation| violation.rule(rule))
+    };
+
     property
         .cases(32)
-        .forall(
-            with_suffix(among_three(prop_oneof![exchange_of(3), changing]), &all_shares()),
-            check_totals,
-        )
-        .and_then(|| property.races(races, check_totals))
+        .forall(scripts, adjusts_totals)
+        .and_then(|| property.races(races, adjusts_totals))
 }
 
 /// Returns races of two exchanges in opposite directions, in a chain, and with the same peer.

@@ -1,12 +1,13 @@
 //! Convergence bounds for whole clusters. `notes.md` gives their error probabilities.
 
-use crate::judge::any_state;
 use crate::judge::fixed::MODES;
 use crate::judge::progress::About;
+use crate::judge::{PORT, alive, any_state};
 use ex22_protocol::{
-    INTERVAL, Mode, Node, Response, SETTLING_ROUNDS, Script, State, Step, Update, detection_rounds, rounds, steps::*,
+    INTERVAL, Message, Mode, Node, Response, SETTLING_ROUNDS, Script, State, Step, Update, detection_rounds, rounds,
+    steps::*,
 };
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::Index, sample::select};
 
 /// Returns the size of the script's cluster, if R10 applies to it.
@@ -171,9 +172,46 @@ pub fn member_tables_converge(property: &mut PropertyRunner<Script>) -> Verdict 
     let verdict = property
         .cases(16)
         .forall(with_suffix(script, &[settle()]), check_agreement);
-    fixed.into_iter().fold(verdict, |verdict, script| {
+    let verdict = fixed.into_iter().fold(verdict, |verdict, script| {
         verdict.and_then(|| property.every(shrink::never([[script, vec![settle()]].concat()]), check_agreement))
-    })
+    });
+    verdict.and_then(|| property.burst(&large_table(), check_messages_omit_no_member))
+}
+
+/// Returns a script in which a node with a burst of members sends its table twice in each way.
+fn large_table() -> Vec<Step> {
+    let members = (1..=BURST).map(|node| alive(node, 1)).collect();
+    let sends = [addressed_round(), pull(), push_pull(Vec::new())];
+
+    let mut script = vec![node(Mode::Push, 1), announce(PORT), receive(members)];
+    script.extend(sends.clone());
+    script.extend(sends);
+    script
+}
+
+/// Checks that a node does not send the same part of its table twice, since the others would never
+/// learn the rest. Parts that change may still converge.
+fn check_messages_omit_no_member(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let mut earlier = Vec::new();
+    for (at, step, response) in case.steps() {
+        let message = match response {
+            Response::pull(message) | Response::push_pull(message) => Some(message),
+            Response::addressed_round((messages, _)) => messages.first().map(|(_, message)| message),
+            _ => None,
+        };
+        let Some(Message::Push(sent) | Message::PushPull(sent)) = message else {
+            continue;
+        };
+
+        let is_truncated = (1..usize::from(BURST)).contains(&sent.len());
+        if is_truncated && earlier.contains(&(step, sent)) {
+            let expected = format!("a message with all {BURST} members");
+            let actual = format!("the same {} members as the last time", sent.len());
+            return Err(Violation::new(at, expected, actual));
+        }
+        earlier.push((step, sent));
+    }
+    Ok(())
 }
 
 fn check_agreement(case: &Case<'_, Script>) -> Result<(), Violation> {

@@ -56,7 +56,7 @@ fn texts() -> Vec<String> {
     [related_names("key"), vec!["é".repeat(1025), String::new()]].concat()
 }
 
-/// Large heartbeats, similar names, shared addresses, replaced metadata and a long message.
+/// Large heartbeats, similar names, shared addresses, replaced or large metadata and a long message.
 pub fn higher_heartbeats() -> Scripts {
     let rising = boundary_values(0..=u64::MAX)
         .into_iter()
@@ -71,11 +71,18 @@ pub fn higher_heartbeats() -> Scripts {
         .iter()
         .map(|id| record(id, 1, Alive, "127.0.0.1:7000", &[]))
         .collect();
+    let with_much_metadata = Record {
+        metadata: (0..PAST_A_BATCH)
+            .map(|key| (format!("{key:04}"), "v".to_owned()))
+            .collect(),
+        ..record("n1", 1, Alive, "a:1", &[])
+    };
     let mut scripts = vec![
         rising.collect(),
         vec![announce(PORT), push_records(similar), records()],
         vec![receive(vec![alive(1, 0), alive(1, u64::MAX)]), members()],
         vec![receive(many(PAST_A_BATCH)), members()],
+        vec![push_records(vec![with_much_metadata]), records()],
     ];
     for old in [Alive, Suspect, Dead] {
         for new in [Alive, Suspect, Dead] {
@@ -480,7 +487,7 @@ pub fn merges() -> Scripts {
         rising.collect(),
         [merge(0, 1)].into_iter().chain(writes).collect(),
         vec![
-            merge_nodes(0, names.into_iter().map(|id| (id, 1, vec![])).collect()),
+            merge_nodes(0, names.into_iter().map(|id| (id, 1, pairs(&[("a", "1")]))).collect()),
             merge_nodes(0, vec![("n1".to_owned(), 2, many_keys)]),
             other_nodes(0),
         ],

@@ -112,6 +112,13 @@ pub fn keys_are_never_lost_or_stale(property: &mut PropertyRunner<Script>) -> Ve
             )
         })
         .and_then(|| property.burst(&large_merge(), holds_the_latest_keys))
+        .and_then(|| property.burst(&many_writes(), holds_the_latest_keys))
+}
+
+/// Returns a burst of writes of distinct keys, which another node then merges.
+fn many_writes() -> Vec<Step> {
+    let writes = (0..BURST).map(|key| set_text(0, format!("k{key}"), "v".to_owned()));
+    writes.chain([merge(1, 0), keys(1)]).collect()
 }
 
 /// Returns a merge of a burst of nodes, one of which has a burst of keys.
@@ -138,10 +145,14 @@ fn holds_the_latest_keys(case: &Case<'_, Script>) -> Result<(), Violation> {
         }
         response
     };
-    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+    let mut rule = "R15: a node holds the latest value of each key that it has set.";
+    for ((at, step, actual), expected) in case.steps().zip(case.expected()) {
+        if matches!(step, Step::merge { .. } | Step::merge_nodes { .. } | Step::copy { .. }) {
+            rule = "R16: a merge takes the latest state of each node, so every write must raise the version.";
+        }
         if project(actual) != project(expected) {
             let expected = format!("the keys of {}", Script::show(expected));
-            return Err(Violation::new(at, expected, Script::show(actual)));
+            return Err(Violation::new(at, expected, Script::show(actual)).rule(rule));
         }
     }
     Ok(())

@@ -3,7 +3,7 @@
 use crate::judge::{NEXT_PORT, PORT, alive, any_state, fixed};
 use ex22_protocol::State::{self, Alive, Dead, Suspect};
 use ex22_protocol::{MemberCall, Mode, Node, Own, Response, SELF, Script, Step, Update, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
@@ -12,6 +12,8 @@ use std::collections::BTreeMap;
 const ROUNDING: u64 = 2;
 /// The rounds that a node may take to exceed a heartbeat. R2 and R4 allow one.
 const GRACE_ROUNDS: usize = 3;
+
+const DETECTION_RULE: &str = "R9: `detect_failures` worsens the state of silent members, and changes nothing else.";
 
 /// The entries that a node may have for another member.
 struct Entry {
@@ -85,7 +87,8 @@ impl Model {
             ));
         }
         for (node, entry) in &mut self.entries {
-            match listed.iter().find(|update| update.node == *node) {
+            let index = listed.binary_search_by_key(node, |update| update.node);
+            match index.ok().map(|index| &listed[index]) {
                 Some(found)
                     if found.heartbeat == entry.heartbeat && (entry.best..=entry.worst).contains(&found.state) =>
                 {
@@ -153,12 +156,15 @@ fn updates_about_others() -> impl Strategy<Value = Update> {
     (1..4_u16, 0..5_u64, any_state()).prop_map(|(node, heartbeat, state)| Update { node, heartbeat, state })
 }
 
-/// Checks histories of these steps on an announced node in any mode, each followed by `suffix`.
+/// Checks histories of these steps on an announced node in any mode, each followed by `suffix`. A
+/// violation names `rule`.
 fn check_histories(
     property: &mut PropertyRunner<Script>,
     step: impl Strategy<Value = Step>,
     suffix: &[Step],
+    rule: &str,
 ) -> Verdict {
+    let check_table = |case: &Case<'_, Script>| check_table(case).map_err(|violation| violation.rule(rule));
     let start = |mode| vec![node(mode, 3), announce(PORT)];
     let script =
         (select(fixed::MODES.to_vec()), vec(step, 2..16)).prop_map(move |(mode, steps)| [start(mode), steps].concat());
@@ -184,7 +190,8 @@ pub fn member_entries_never_revert_to_older_updates(property: &mut PropertyRunne
         2 => Just(members()),
         2 => select(vec![round(), pull(), announce(NEXT_PORT), advance(60_000), receive(vec![alive(SELF, 9)])]),
     ];
-    check_histories(property.cases(48), step, &[round(), members()])
+    let rule = "R3: the winning update is kept, and no member is forgotten.";
+    check_histories(property.cases(48), step, &[round(), members()], rule)
         .and_then(|| property.every(fixed::equal_heartbeats(), check_table))
 }
 
@@ -203,7 +210,8 @@ pub fn node_refutes_updates_about_itself(property: &mut PropertyRunner<Script>) 
         2 => Just(own()),
         1 => (7001..7004_u16).prop_map(announce),
     ];
-    check_histories(property.cases(64), step, &final_reads())
+    let rule = "R4: a node keeps its own state and address, and its heartbeat exceeds all earlier ones.";
+    check_histories(property.cases(64), step, &final_reads(), rule)
 }
 
 /// R9, R17: `detect_failures` never suspects a member early, revives or removes one, or suspects
@@ -225,11 +233,35 @@ pub fn detect_failures_marks_only_timed_out_members(property: &mut PropertyRunne
         vec![own()],
     ]
     .concat();
-    check_histories(property.cases(96), step, &[detect(1500), members(), own()])
-        .and_then(|| property.every(shrink::by_steps([addressed]), check_table))
-        .and_then(|| require_detection(property))
-        .and_then(|| property.every_unless_panic(long_silences(), check_table))
-        .and_then(|| property.races(vec![vec![receive(before), advance(500), race, members()]], check_table))
+    check_histories(
+        property.cases(96),
+        step,
+        &[detect(1500), members(), own()],
+        DETECTION_RULE,
+    )
+    .and_then(|| property.every(shrink::by_steps([addressed]), check_table))
+    .and_then(|| require_detection(property))
+    .and_then(|| property.every_unless_panic(long_silences(), check_detection))
+    .and_then(|| property.every_unless_panic([long_death(3, 120)], check_detection))
+    .and_then(|| property.burst(&long_death(BURST, 1), check_detection))
+    .and_then(|| property.races(vec![vec![receive(before), advance(500), race, members()]], check_table))
+}
+
+fn check_detection(case: &Case<'_, Script>) -> Result<(), Violation> {
+    check_table(case).map_err(|violation| violation.rule(DETECTION_RULE))
+}
+
+/// Returns a script in which `count` members die, and stay dead for `rounds` rounds of a week each.
+/// This outlasts any grace period after which a node might forget them.
+fn long_death(count: Node, rounds: usize) -> Vec<Step> {
+    let week = 7 * 24 * 3_600_000;
+
+    let mut script = vec![announce(PORT), receive(fixed::many(count)), advance(5000), detect(1000)];
+    for _ in 0..rounds {
+        script.extend([advance(week), round(), detect(1000)]);
+    }
+    script.push(members());
+    script
 }
 
 /// Returns silences that end just before long timeouts, on a node that is new or has run for long.
@@ -258,7 +290,7 @@ fn require_detection(property: &mut PropertyRunner<Script>) -> Verdict {
                 && !listed.iter().any(|member| member.state == Dead)
             {
                 let expected = "n1 is Dead, because its heartbeat has not risen for 8 timeouts";
-                return Err(Violation::new(at, expected, format!("{listed:?}")));
+                return Err(Violation::new(at, expected, format!("{listed:?}")).rule(DETECTION_RULE));
             }
         }
         Ok(())
