@@ -141,6 +141,10 @@ impl Telemetry for Driver {
         parents::elsewhere()
     }
 
+    fn count_nested(&mut self, depth: u16) -> usize {
+        parents::count_nested(depth)
+    }
+
     fn root(&mut self, spans: u8, orphan: Option<u8>) -> Option<u8> {
         spans::root(spans, orphan)
     }
@@ -228,6 +232,10 @@ impl Telemetry for Driver {
         headers::reread(context)
     }
 
+    fn reread_caller(&mut self, flags: u8) -> Option<Context> {
+        headers::reread_caller(flags)
+    }
+
     fn add(&mut self, meter: Slot, counter: String, value: i64) {
         self.meters.add(meter, &counter, value);
     }
@@ -256,6 +264,14 @@ impl Telemetry for Driver {
         self.meters.count_recorded(count)
     }
 
+    fn count_counters(&mut self, count: u16) -> usize {
+        self.meters.count_counters(count)
+    }
+
+    fn count_histograms(&mut self, count: u16) -> usize {
+        self.meters.count_histograms(count)
+    }
+
     fn record_many(&mut self, count: u16) {
         for n in (1..=count).rev() {
             self.meters.record(0, "a", n.into());
@@ -278,12 +294,16 @@ impl Telemetry for Driver {
         exports::export_after_errors(errors)
     }
 
-    fn exported_copies(&mut self, others: u16) -> Vec<(bool, Vec<(String, String)>)> {
-        exports::exported_copies(others)
+    fn exported_copies(&mut self, user: String, others: u16) -> Vec<(bool, Vec<(String, String)>)> {
+        exports::exported_copies(&user, others)
     }
 
     fn exported_burst(&mut self, spans: u32) -> usize {
         exports::exported_burst(spans)
+    }
+
+    fn exported_overlapping(&mut self, spans: u16, flags: u8) -> usize {
+        exports::exported_overlapping(spans, flags)
     }
 
     fn exported_beside_failure(&mut self, spans: u16) -> [usize; 2] {

@@ -12,8 +12,8 @@ mod meters;
 mod parents;
 mod spans;
 
-use ex19_protocol::{Response, Script, Slot};
-use judge::{Case, Violation, ensure};
+use ex19_protocol::{Response, Script, Slot, steps};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::{prelude::*, sample::select};
 
 judge::main!(crate::driver::Driver);
@@ -59,11 +59,22 @@ const PAST_1024: u16 = 1100;
 /// More spans, instruments or values than a limit of 2,048 allows.
 const PAST_2048: u16 = 2100;
 
-/// Returns the property that all `count` spans or values of a burst are kept.
+/// Returns the property that exactly `count` spans, instruments or values of a burst are kept.
 fn keeps_all(count: u32) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
     move |case| {
         for (at, _, response) in case.steps() {
-            if let Response::exported_burst(kept) | Response::count_recorded(kept) = response {
+            let counts = match response {
+                Response::exported_burst(kept)
+                | Response::exported_overlapping(kept)
+                | Response::count_nested(kept)
+                | Response::count_counters(kept)
+                | Response::count_histograms(kept)
+                | Response::count_recorded(kept) => std::slice::from_ref(kept),
+                Response::exported_beside_failure(kept) => kept.as_slice(),
+                _ => continue,
+            };
+
+            for kept in counts {
                 // How many are lost may depend on the schedule, so the message does not say.
                 let actual = if *kept < count as usize { "fewer" } else { "more" };
                 ensure!(*kept == count as usize, Violation::new(at, count, actual));
@@ -71,4 +82,18 @@ fn keeps_all(count: u32) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> 
         }
         Ok(())
     }
+}
+
+/// Returns the property `matches_reference`, whose violations name `rule`.
+fn matches_reference_for(rule: &'static str) -> impl Fn(&Case<'_, Script>) -> Result<(), Violation> {
+    move |case| matches_reference(case).map_err(|violation| violation.rule(rule))
+}
+
+/// Runs `check`, whose scripts may end a span twice. A panic on the second `end` loses nothing.
+fn tolerate_second_end(
+    property: &mut PropertyRunner<Script>,
+    check: impl FnOnce(&mut PropertyRunner<Script>) -> Verdict,
+) -> Verdict {
+    let probes = [steps::start(0), steps::open(0)].map(|create| [create, steps::end(0), steps::end(0)]);
+    property.tolerating_panics(&probes, check)
 }

@@ -287,6 +287,9 @@ runner::protocol! {
         /// Whether a span is a root that is made on another thread than the one that entered
         /// another span.
         fn elsewhere() -> bool => "let _guard = span.enter(); thread::spawn(|| info_span!(\"other\").parent_id.is_none()).join()";
+        /// Nests spans, then leaves them one by one. Returns how many were current again just before
+        /// they were left.
+        fn count_nested(depth: u16) -> usize => "/* enter {depth} nested spans; then, from the innermost: */ info_span!(\"child\"); drop(guard); // how many children have the right parent";
         /// Which of some spans is the root, if one of them has no parent.
         fn root(spans: u8, orphan: Option<u8>) -> Option<u8> => "trace.root_span() // {spans} spans, without a parent: number {orphan:?}";
 
@@ -310,10 +313,13 @@ runner::protocol! {
         fn exported_contents(about: Record) -> Vec<(Record, bool)> => "span.end(); // with {about:?}; (exported contents, name, IDs and times are intact)";
         /// For each export of one span, returns whether it has the span's name and IDs, and its
         /// attributes.
-        fn exported_copies(others: u16) -> Vec<(bool, Vec<(String, String)>)> => "span.set_attribute(\"user\", \"x\"); /* and {others} others */ span.end(); provider.force_flush(); // each export: (has the same name and IDs, attributes)";
+        fn exported_copies(user: String, others: u16) -> Vec<(bool, Vec<(String, String)>)> => "span.set_attribute(\"user\", {user:?}); /* and {others} others */ span.end(); provider.force_flush(); // each export: (has the same name and IDs, attributes)";
         /// Ends many spans while an exporter that runs on another thread lags. Returns how many it
         /// has after a flush.
         fn exported_burst(spans: u32) -> usize => "tracer.start(\"n\").end(); /* {spans} spans, while the exporter lags */ provider.force_flush(); exporter.names().len()";
+        /// Starts spans under a caller with these flags, and only then ends them. Returns how many
+        /// the exporter has after a flush.
+        fn exported_overlapping(spans: u16, flags: u8) -> usize => "tracer.start_with_context(\"n\", &caller /* trace_flags: {flags} */); /* {spans} spans, then end them all */ provider.force_flush(); exporter.names().len()";
         /// Ends spans and drops the provider. Returns how many spans the two exporters have, between
         /// which a third one fails.
         fn exported_beside_failure(spans: u16) -> [usize; 2] => "/* exporters that work: [true, false, true] */ tracer.start(\"n\").end(); /* {spans} spans */ drop(provider); [exporter0.names().len(), exporter2.names().len()]";
@@ -348,11 +354,15 @@ runner::protocol! {
         };
         /// The context of the headers of a context.
         fn reread(context: Context) -> Option<Context> => "propagator.inject(&{context:?}, &mut headers); propagator.extract(&headers)";
+        /// The same for the context of a caller, whose flags may have unknown bits.
+        fn reread_caller(flags: u8) -> Option<Context> => "propagator.inject(&caller /* trace_flags: {flags} */, &mut headers); propagator.extract(&headers)";
 
         /// Adds to a counter.
         fn add(meter: Slot, counter: String, value: i64) => "meter{meter}.counter({counter:?}).add({value}).await;";
         /// Reads a counter.
         fn count(meter: Slot, counter: String) -> i64 => "meter{meter}.counter({counter:?}).get().await";
+        /// Adds 1 to many counters, and returns how many of them are then 1.
+        fn count_counters(count: u16) -> usize => "for n in 0..{count} {{ meter0.counter(&format!(\"c{{n}}\")).add(1).await; }} // how many of these counters are 1";
         /// Adds to one counter on two threads.
         fn race_additions(a: i64, b: i64, schedule: Schedule) -> Raced<()> => "race(|| meter0.counter(\"a\").add({a}), || meter0.counter(\"a\").add({b}));";
         /// Records a value.
@@ -367,6 +377,8 @@ runner::protocol! {
         fn record_many(count: u16) => "for n in (1..={count}).rev() {{ meter0.histogram(\"a\").record(n as f64).await; }}";
         /// Records many rising values, and returns how many the histogram has.
         fn count_recorded(count: u32) -> usize => "let h = meter0.histogram(\"a\"); for n in 0..{count} {{ h.record(n as f64).await; }} h.values().await.len()";
+        /// Records a value in many histograms, and returns how many of them then have one value.
+        fn count_histograms(count: u16) -> usize => "for n in 0..{count} {{ meter0.histogram(&format!(\"h{{n}}\")).record(1.0).await; }} // how many of these histograms have one value";
         /// Records in one histogram on two threads.
         fn race_records(a: f64, b: f64, schedule: Schedule) -> Raced<()> => "race(|| meter0.histogram(\"a\").record({a:?}), || meter0.histogram(\"a\").record({b:?}));";
         /// Records a value while another thread computes a percentile.
@@ -374,8 +386,8 @@ runner::protocol! {
         /// Drops all handles to instruments.
         fn drop_handles() => "drop(all_counter_and_histogram_handles);";
 
-        /// Runs the operations, ends all spans and returns the sorted names of the exported ones.
-        fn exported_after(operations: Vec<Operation>) -> Vec<String> => { format!("{} /* end all spans */ provider.force_flush(); exporter.names()", lines(operations)) };
+        /// Runs the operations, and returns the sorted names of the exported spans of tracers.
+        fn exported_after(operations: Vec<Operation>) -> Vec<String> => { format!("{} provider.force_flush(); exporter0.names() // without the spans of info_span!", lines(operations)) };
         /// Returns the exports of two providers when a span of one is the parent of a span of the
         /// other.
         fn two_providers() -> [Vec<String>; 2] => "let a = tracer_a.start(\"a\"); let guard = a.enter(); tracer_b.start(\"b\").end(); drop(guard); a.end(); /* flush both */ [exporter_a.names(), exporter_b.names()]";

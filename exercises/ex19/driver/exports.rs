@@ -155,7 +155,7 @@ fn essentials(span: &Span) -> (String, Vec<(String, String)>) {
     (format!("{ids:?}"), spans::attributes(span))
 }
 
-pub(super) fn exported_copies(others: u16) -> Vec<(bool, Vec<(String, String)>)> {
+pub(super) fn exported_copies(user: &str, others: u16) -> Vec<(bool, Vec<(String, String)>)> {
     let kept = Arc::new(Kept::default());
     let sink = Sink {
         kept: Arc::clone(&kept),
@@ -164,7 +164,7 @@ pub(super) fn exported_copies(others: u16) -> Vec<(bool, Vec<(String, String)>)>
     };
     let provider = TracerProvider::builder().with_exporter(sink).build();
     let mut span = provider.tracer("t").start_with_context("work", &headers::caller(1));
-    span.set_attribute("user", "x");
+    span.set_attribute("user", user);
     for number in 0..others {
         span.set_attribute(&format!("key-{number}"), "x");
     }
@@ -247,6 +247,23 @@ pub(super) fn exported_beside_failure(spans: u16) -> [usize; 2] {
     }
     drop(provider);
     kept.map(|kept| kept.all().len())
+}
+
+pub(super) fn exported_overlapping(spans: u16, flags: u8) -> usize {
+    let (provider, kept) = recording();
+    let tracer = provider.tracer("t");
+    let caller = headers::caller(flags);
+
+    let mut open = Vec::new();
+    for _ in 0..spans {
+        open.push(tracer.start_with_context("n", &caller));
+    }
+    for span in &mut open {
+        span.end();
+    }
+
+    provider.force_flush();
+    kept.all().len()
 }
 
 /// How often a lagging exporter gives way to a thread that waits for it, before it stops lagging.

@@ -59,3 +59,10 @@ pub(super) fn extract(traceparent: Option<String>, tracestate: Option<String>) -
 pub(super) fn reread(context: Context) -> Option<Context> {
     TraceContextPropagator::new().extract(&sent(context)).map(plain)
 }
+
+pub(super) fn reread_caller(flags: u8) -> Option<Context> {
+    let propagator = TraceContextPropagator::new();
+    let mut headers = HashMap::new();
+    propagator.inject(&caller(flags), &mut headers);
+    propagator.extract(&headers).map(plain)
+}

@@ -84,19 +84,51 @@ impl Meters {
         })
     }
 
+    pub(super) fn count_counters(&mut self, count: u16) -> usize {
+        let (runtime, meter) = self.runtime_and_meter();
+        runtime.block_on(async {
+            for n in 0..count {
+                meter.counter(&format!("c{n}")).add(1).await;
+            }
+
+            let mut kept = 0;
+            for n in 0..count {
+                let sum = meter.counter(&format!("c{n}")).get().await;
+                kept += usize::from(sum == 1);
+            }
+            kept
+        })
+    }
+
+    pub(super) fn count_histograms(&mut self, count: u16) -> usize {
+        let (runtime, meter) = self.runtime_and_meter();
+        runtime.block_on(async {
+            for n in 0..count {
+                meter.histogram(&format!("h{n}")).record(1.0).await;
+            }
+
+            let mut kept = 0;
+            for n in 0..count {
+                let values = meter.histogram(&format!("h{n}")).values().await;
+                kept += usize::from(values.len() == 1);
+            }
+            kept
+        })
+    }
+
     pub(super) fn percentile(&mut self, m: Slot, h: &str, p: f64) -> Option<f64> {
         let histogram = self.histogram(m, h);
         self.runtime().block_on(async { histogram.percentile(p).await })
     }
 
     /// Returns the runtime and meter 0.
-    fn prepare_race(&mut self) -> (&Runtime, &Meter) {
+    fn runtime_and_meter(&mut self) -> (&Runtime, &Meter) {
         let runtime = self.runtime.get_or_insert_with(|| Runtime::new(Flavor::Paused));
         (runtime, self.meters.entry(0).or_insert_with(new_meter))
     }
 
     pub(super) fn race_additions(&mut self, a: i64, b: i64, schedule: Schedule) -> Raced<()> {
-        let (runtime, meter) = self.prepare_race();
+        let (runtime, meter) = self.runtime_and_meter();
         let [first, second] = [a, b].map(|value| {
             let counter = Shared(meter).lookup(|meter| meter.counter("a"));
             move || async move { counter().add(value).await }
@@ -105,7 +137,7 @@ impl Meters {
     }
 
     pub(super) fn race_records(&mut self, a: f64, b: f64, schedule: Schedule) -> Raced<()> {
-        let (runtime, meter) = self.prepare_race();
+        let (runtime, meter) = self.runtime_and_meter();
         let [first, second] = [a, b].map(|value| {
             let histogram = Shared(meter).lookup(|meter| meter.histogram("a"));
             move || async move { histogram().record(value).await }

@@ -8,6 +8,9 @@ use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::thread;
 
+/// The name of the spans that `Operation::Open` creates.
+const MACRO_SPAN: &str = "work";
+
 /// The spans and guards of a sequence of operations.
 #[derive(Default)]
 struct Scope {
@@ -41,7 +44,7 @@ fn receive(scope: &mut Scope, name: &str, flags: u8) -> Span {
 }
 
 fn provider(scope: &mut Scope) -> &TracerProvider {
-    scope.provider.get_or_insert_with(|| TracerProvider::builder().build())
+    scope.provider.get_or_insert_with(|| exports::recording().0)
 }
 
 fn enter(scope: &mut Scope, s: Slot) {
@@ -80,7 +83,7 @@ fn unwind(scope: &mut Scope, s: Slot) {
 
 fn perform(scope: &mut Scope, operation: &Operation) {
     let (s, span) = match operation {
-        Operation::Open(s) => (s, open("work")),
+        Operation::Open(s) => (s, open(MACRO_SPAN)),
         Operation::Under(s, of) => match scope.slots.get(of) {
             Some(at) => (s, under(&name(*s), &scope.made[*at])),
             None => return,
@@ -162,6 +165,25 @@ pub(super) fn elsewhere() -> bool {
         .unwrap_or_else(|panic| resume_unwind(panic))
 }
 
+pub(super) fn count_nested(depth: u16) -> usize {
+    on_new_thread(move || {
+        let mut entered = Vec::new();
+        for _ in 0..depth {
+            let span = open("parent");
+            let guard = span.enter();
+            entered.push((span, guard));
+        }
+
+        let mut right = 0;
+        while let Some((span, guard)) = entered.pop() {
+            let child = open("child");
+            right += usize::from(child.parent_id.as_ref() == Some(&span.span_id));
+            drop(guard);
+        }
+        right
+    })
+}
+
 pub(super) fn exported_after(operations: Vec<Operation>) -> Vec<String> {
     on_new_thread(move || {
         let (recording, kept) = exports::recording();
@@ -170,11 +192,11 @@ pub(super) fn exported_after(operations: Vec<Operation>) -> Vec<String> {
             ..Scope::default()
         };
         operations.iter().for_each(|operation| perform(&mut scope, operation));
-        scope.guards.clear();
-        for span in &mut scope.made {
-            span.end();
-        }
         provider(&mut scope).force_flush();
-        kept.names()
+
+        // The statement leaves open which provider gets a span from `info_span!`.
+        let mut names = kept.names();
+        names.retain(|name| name != MACRO_SPAN);
+        names
     })
 }

@@ -1,8 +1,8 @@
 //! Inheritance of the sampling decision and `tracestate`.
 
-use crate::judge::{flags, slot, span, trace};
+use crate::judge::{FLAGS, flags, slot, span, trace};
 use ex19_protocol::{Operation, Response, Script, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation, matches_reference};
+use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference};
 use proptest::{collection::vec, prelude::*};
 
 /// R10: a new context is sampled and has an empty `trace_state`, and so has that of a root span.
@@ -46,21 +46,30 @@ pub fn child_span_inherits_flags_and_trace_state(property: &mut PropertyRunner<S
 
 /// R10: `from_span` returns the span's own IDs and the sampling decision of its trace.
 pub fn from_span_returns_its_ids_and_sampling_decision(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(48).forall(span_trees(), |case| {
-        for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-            let (Response::decisions(actual), Response::decisions(expected)) = (actual, expected) else {
-                continue;
-            };
-            for (number, (actual, expected)) in (1..).zip(actual.iter().zip(expected)) {
-                if !actual.has_own_ids || actual.sampled != expected.sampled {
-                    let expected = format!(
-                        "for span number {number}, its own IDs and sampled: {}",
-                        expected.sampled
-                    );
-                    return Err(Violation::new(at, expected, format!("{actual:?}")));
-                }
+    let ended_parents = FLAGS.map(|flags| {
+        let operations = vec![Operation::Receive(0, flags), Operation::End(0), Operation::Under(1, 0)];
+        vec![decisions(operations)]
+    });
+    property
+        .cases(48)
+        .forall(span_trees(), check_ids_and_sampling)
+        .and_then(|| property.every(ended_parents, check_ids_and_sampling))
+}
+
+fn check_ids_and_sampling(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+        let (Response::decisions(actual), Response::decisions(expected)) = (actual, expected) else {
+            continue;
+        };
+        for (number, (actual, expected)) in (1..).zip(actual.iter().zip(expected)) {
+            if !actual.has_own_ids || actual.sampled != expected.sampled {
+                let expected = format!(
+                    "for span number {number}, its own IDs and sampled: {}",
+                    expected.sampled
+                );
+                return Err(Violation::new(at, expected, format!("{actual:?}")));
             }
         }
-        Ok(())
-    })
+    }
+    Ok(())
 }

@@ -1,13 +1,15 @@
 //! Checks of span export.
 
 use crate::judge::{FLAGS, PAST_1024, PAST_2048, flags, keeps_all, long_text, one_of, slot};
-use ex19_protocol::{ExportCall, KEYS, Operation, Record, Response, Script, Status, Step, name, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
+use crate::judge::{matches_reference_for, tolerate_second_end};
+use ex19_protocol::Operation::{End, Enter, Leave, Open, Receive, Start};
+use ex19_protocol::{ExportCall, KEYS, Record, Response, Script, Status, Step, name, steps::*};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, matches_reference, shrink, with_suffix};
 use proptest::{collection::btree_map, collection::vec, prelude::*};
 use runner::schedule::Schedule;
 
 /// More spans than a queue of 10,000, 16,384 or 32,768 holds.
-const BURST: u32 = 34_000;
+const LONG_BURST: u32 = 34_000;
 /// More attributes or events than the 128 of `opentelemetry_sdk`, and than a `u8` counts.
 const PAST_U8: u16 = 300;
 
@@ -21,34 +23,62 @@ fn lifecycles() -> impl Strategy<Value = Vec<Step>> {
     vec(step, 1..16)
 }
 
+/// Generates nested spans that end in any order or never, followed by a flush.
+fn nested_lifecycles() -> impl Strategy<Value = Vec<Step>> {
+    let operations = prop_oneof![
+        2 => slot().prop_map(|s| vec![Start(s)]),
+        2 => slot().prop_map(|s| vec![Start(s), Enter(s)]),
+        1 => slot().prop_map(|s| vec![Open(s), Enter(s)]),
+        2 => slot().prop_map(|s| vec![Leave(s)]),
+        4 => slot().prop_map(|s| vec![End(s)]),
+    ];
+    vec(operations, 4..16).prop_map(|operations| vec![exported_after(operations.concat())])
+}
+
 /// R8: after a flush each span that was ended has been exported once, with its IDs and attributes,
 /// and no other.
 pub fn ended_spans_are_exported_once(property: &mut PropertyRunner<Script>) -> Verdict {
-    property
-        .cases(64)
-        .forall(with_suffix(lifecycles(), &[exported(0)]), matches_reference)
-        .and_then(|| {
-            let scripts = vec![
-                vec![start(0), end(0), exported(0), end(0), exported(0)],
-                vec![exported_copies(0)],
-                vec![two_providers()],
-                vec![exported_after(vec![
-                    Operation::Start(0),
-                    Operation::Enter(0),
-                    Operation::Start(1),
-                    Operation::Start(1),
-                ])],
-            ];
-            property.every(scripts, matches_reference)
-        })
-        .and_then(|| {
-            let batches = [vec![[start(0), end(0)]; PAST_2048.into()].concat(), vec![exported(0)]].concat();
-            property.every(
-                shrink::never([batches, vec![exported_copies(PAST_U8)]]),
-                matches_reference,
-            )
-        })
-        .and_then(|| property.burst_that_may_block(&[exported_burst(BURST)], keeps_all(BURST)))
+    let ends_twice = vec![start(0), end(0), exported(0), end(0), exported(0)];
+    let verdict = tolerate_second_end(property, |property| {
+        property
+            .cases(64)
+            .forall(with_suffix(lifecycles(), &[exported(0)]), matches_reference)
+            .and_then(|| property.every([ends_twice], matches_reference))
+            .and_then(|| property.cases(32).forall(nested_lifecycles(), matches_reference))
+    });
+
+    let twin_children = vec![Start(0), Enter(0), Start(1), End(1), Start(1), End(1)];
+    let short = [
+        exported_copies("x".into(), 0),
+        two_providers(),
+        exported_after(twin_children),
+    ];
+    let batches = [vec![[start(0), end(0)]; PAST_2048.into()].concat(), vec![exported(0)]].concat();
+    let long = [batches, vec![exported_copies("x".into(), PAST_U8)]];
+    let unusual_values = [String::new(), long_text()].map(|value| vec![exported_copies(value, 0)]);
+
+    verdict
+        .and_then(|| property.every(short.map(|step| vec![step]), matches_reference))
+        .and_then(|| property.every(shrink::never(long), matches_reference))
+        .and_then(|| property.every_unless_panic(unusual_values, matches_reference))
+        .and_then(|| property.burst(&[exported_copies("x".into(), BURST)], keeps_all_attributes))
+        .and_then(|| property.burst_that_may_block(&[exported_overlapping(BURST, 1)], keeps_all(BURST.into())))
+        .and_then(|| property.burst_that_may_block(&[exported_burst(LONG_BURST)], keeps_all(LONG_BURST)))
+}
+
+fn keeps_all_attributes(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let (Step::exported_copies { others, .. }, Response::exported_copies(copies)) = (step, response) else {
+            continue;
+        };
+
+        let expected = usize::from(*others) + 1;
+        if let Some((_, attributes)) = copies.iter().find(|(_, attributes)| attributes.len() != expected) {
+            let expected = format!("an exported span with {expected} attributes");
+            return Err(Violation::new(at, expected, format!("it has {}", attributes.len())));
+        }
+    }
+    Ok(())
 }
 
 /// R8: an export error affects neither other exporters nor later spans.
@@ -57,7 +87,10 @@ pub fn a_failing_exporter_stops_no_other(property: &mut PropertyRunner<Script>) 
         let asking: Vec<Step> = (0..works.len() as u8).map(exported).collect();
         [vec![provide(works)], lifecycles, asking].concat()
     });
-    property.cases(64).forall(script, matches_reference).and_then(|| {
+    let verdict = tolerate_second_end(property, |property| {
+        property.cases(64).forall(script, matches_reference)
+    });
+    verdict.and_then(|| {
         let scripts = vec![
             vec![
                 provide(vec![true, false, true]),
@@ -119,25 +152,52 @@ pub fn unsampled_spans_are_not_exported(property: &mut PropertyRunner<Script>) -
         3 => (slot(), flags()).prop_map(|(s, flags)| receive(s, flags)),
         3 => slot().prop_map(end),
     ];
-    property
-        .cases(48)
-        .forall(with_suffix(vec(step, 1..10), &[exported(0)]), matches_reference)
-        .and_then(|| {
-            let family = |flags| {
-                vec![
-                    Operation::Receive(0, flags),
-                    Operation::Enter(0),
-                    Operation::Start(1),
-                    Operation::Receive(2, flags ^ 1),
-                    Operation::Leave(0),
-                    Operation::Start(3),
-                ]
-            };
-            property.every(
-                FLAGS.map(|flags| vec![exported_after(family(flags))]).to_vec(),
-                matches_reference,
-            )
-        })
+    let export_rule = matches_reference_for("R8: a span is exported if and only if it is sampled and has ended.");
+    let inheritance_rule = matches_reference_for("R10: a child has the sampling decision of its parent.");
+    let verdict = tolerate_second_end(property, |property| {
+        property
+            .cases(48)
+            .forall(with_suffix(vec(step, 1..10), &[exported(0)]), &export_rule)
+    });
+
+    let families = FLAGS.map(|flags| {
+        let mut operations = vec![
+            Receive(0, flags),
+            Enter(0),
+            Start(1),
+            Receive(2, flags ^ 1),
+            Leave(0),
+            Start(3),
+        ];
+        operations.extend((0..4).map(End));
+        vec![exported_after(operations)]
+    });
+    let exports_none = |case: &Case<'_, Script>| {
+        keeps_all(0)(case).map_err(|violation| violation.rule("R8: an unsampled span is never exported."))
+    };
+
+    verdict
+        .and_then(|| property.every(families, inheritance_rule))
+        .and_then(|| property.every_unless_panic(spans_with_outcomes(), &export_rule))
+        .and_then(|| property.burst_that_may_block(&[exported_overlapping(BURST, 0)], exports_none))
+}
+
+/// Returns scripts that end a sampled or an unsampled span with a status or an event. Setting these
+/// is not a core operation.
+fn spans_with_outcomes() -> Vec<Vec<Step>> {
+    let outcomes = [
+        set_status(0, Status::Ok),
+        set_status(0, Status::Error("failed".into())),
+        add_event(0, "exception".into()),
+    ];
+
+    let mut scripts = Vec::new();
+    for outcome in outcomes {
+        for flags in [0, 1] {
+            scripts.push(vec![receive(0, flags), outcome.clone(), end(0), exported(0)]);
+        }
+    }
+    scripts
 }
 
 /// R8: when `force_flush` returns, every ended span has been exported once, even if other threads
@@ -198,7 +258,9 @@ pub fn dropping_the_provider_exports_every_ended_span(property: &mut PropertyRun
             exported_beside_failure(1),
             exported_beside_failure(PAST_1024),
         ];
-        property.every(shrink::never(scripts.map(|step| [step])), matches_reference)
+        property
+            .every(shrink::never(scripts.map(|step| [step])), matches_reference)
+            .and_then(|| property.burst_that_may_block(&[exported_beside_failure(BURST)], keeps_all(BURST.into())))
     })
 }
 

@@ -1,13 +1,16 @@
 //! The headers of W3C Trace Context, with the cases of the standard's own tests (w3c/trace-context,
 //! `test/test.py`) among others.
 
-use crate::judge::{one_of, span, trace};
+use crate::judge::{FLAGS, matches_reference_for, one_of, span, trace};
 use ex19_protocol::{CALLER, Context, Response, Script, Step, caller_state, steps::*};
 use judge::{Case, Progress, PropertyRunner, Verdict, Violation, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 /// The length of a `traceparent` of version 00, in bytes.
 const LENGTH: usize = 55;
+
+const INJECT_RULE: &str = "R11: `inject` writes the IDs and the sampling decision, and `extract` reads them back.";
+const EXTRACT_RULE: &str = "R12: `extract` reads a valid `traceparent`, and refuses an all-zero ID.";
 
 /// `tracestate` lists that are valid in both levels of the standard, and that need no
 /// normalization.
@@ -257,55 +260,84 @@ pub fn headers_never_corrupt_a_context(property: &mut PropertyRunner<Script>) ->
     });
     let header = prop_oneof![fields().prop_map(|fields| fields.join("-")), spoiled];
     let script = (contexts(), header).prop_map(|(context, header)| [vec![inject(context)], read(header)].concat());
-    let good = example("00");
-    let cut = (0..LENGTH).flat_map(|keep| {
-        [
-            good[..keep].to_owned(),
-            format!("{}é{}", &good[..keep], &good[keep + 1..]),
-        ]
-    });
-    let wide = (0..LENGTH - 1).map(|at| format!("{}é{}", &good[..at], &good[at + 2..]));
-    let zero = [CALLER.0, CALLER.1].map(|id| good.replace(id, &"0".repeat(id.len())));
-    let usual = ["00", "01"].map(|flags| read(format!("{}{flags}", &good[..LENGTH - 2])));
+    let unusual = [damaged_headers("00"), damaged_headers("cc"), unusual_carriers()];
+    let unknown_flags = FLAGS.map(|flags| vec![reread_caller(flags)]);
+    let usual = ["00", "01"].map(|flags| read(format!("00-{}-{}-{flags}", CALLER.0, CALLER.1)));
+
     property
         .cases(64)
         .forall(script, is_not_corrupted)
-        .and_then(|| {
-            property.every(
-                shrink::by_steps([cut.chain(wide).chain(zero).flat_map(read).collect()]),
-                is_not_corrupted,
-            )
-        })
-        .and_then(|| property.every(shrink::never([usual.concat()]), matches_reference))
+        .and_then(|| property.every(shrink::by_steps(unusual), is_not_corrupted))
+        .and_then(|| property.every(shrink::never([usual.concat()]), matches_reference_for(EXTRACT_RULE)))
+        .and_then(|| property.every_unless_panic(unknown_flags, is_not_corrupted))
+}
+
+/// Returns reads of headers of `version` that are cut, extended, not ASCII, or have an all-zero ID.
+fn damaged_headers(version: &str) -> Vec<Step> {
+    let good = example(version);
+
+    let mut headers = Vec::new();
+    for at in 0..LENGTH {
+        let (before, rest) = good.split_at(at);
+        headers.push(before.to_owned());
+
+        // Replacing two bytes keeps the length.
+        for after in [rest.get(1..), rest.get(2..)].into_iter().flatten() {
+            headers.push(format!("{before}é{after}"));
+        }
+    }
+    for tail in ["", "-", "-00", "0", "é", "-é"] {
+        headers.push(format!("{good}{tail}"));
+    }
+    for id in [CALLER.0, CALLER.1] {
+        headers.push(good.replace(id, &"0".repeat(id.len())));
+    }
+    headers.into_iter().flat_map(read).collect()
+}
+
+/// Returns reads without a `traceparent`, or with a long or malformed `tracestate`.
+fn unusual_carriers() -> Vec<Step> {
+    let mut states = Vec::from(["a=1", "", "a", "=", "a=1,,b", "é=é"].map(str::to_owned));
+    states.extend(long_states());
+
+    let mut script = vec![extract(None, None)];
+    for state in states {
+        script.push(extract(None, Some(state.clone())));
+        script.push(extract(Some(example("00")), Some(state)));
+    }
+    script
 }
 
 /// Accepts the refusal of a valid header, and a lenient reading of an invalid one.
 fn is_not_corrupted(case: &Case<'_, Script>) -> Result<(), Violation> {
     let is_zero = |id: &str| id.bytes().all(|digit| digit == b'0');
     for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
-        match (actual, expected) {
+        let violation = match (actual, expected) {
             (Response::inject((actual, _)), Response::inject((expected, _))) if actual != expected => {
-                return Err(Violation::new(
-                    at,
-                    format!("the traceparent {expected:?}"),
-                    format!("{actual:?}"),
-                ));
+                let expected = format!("the traceparent {expected:?}");
+                Violation::new(at, expected, format!("{actual:?}")).rule(INJECT_RULE)
+            }
+            (Response::reread_caller(Some(actual)), Response::reread_caller(Some(expected)))
+                if !has_same_traceparent(actual, expected) =>
+            {
+                let expected = format!("the caller's IDs and sampled: {}", expected.sampled);
+                Violation::new(at, expected, format!("{actual:?}")).rule(INJECT_RULE)
             }
             (Response::extract(Some(actual)), _) if is_zero(&actual.trace) || is_zero(&actual.span) => {
-                return Err(Violation::new(
-                    at,
-                    "no context with an all-zero ID",
-                    format!("{actual:?}"),
-                ));
+                Violation::new(at, "no context with an all-zero ID", format!("{actual:?}")).rule(EXTRACT_RULE)
             }
             (Response::extract(Some(actual)), Response::extract(Some(expected)))
-                if (&actual.trace, &actual.span, actual.sampled)
-                    != (&expected.trace, &expected.span, expected.sampled) =>
+                if !has_same_traceparent(actual, expected) =>
             {
-                return Err(Violation::new(at, format!("{expected:?}"), format!("{actual:?}")));
+                Violation::new(at, format!("{expected:?}"), format!("{actual:?}")).rule(EXTRACT_RULE)
             }
-            _ => {}
-        }
+            _ => continue,
+        };
+        return Err(violation);
     }
     Ok(())
+}
+
+fn has_same_traceparent(one: &Context, other: &Context) -> bool {
+    one.trace == other.trace && one.span == other.span && one.sampled == other.sampled
 }

@@ -1,16 +1,21 @@
 //! Counters and histograms.
 
-use crate::judge::{PAST_2048, keeps_all};
+use crate::judge::{PAST_2048, keeps_all, matches_reference_for};
 use ex19_protocol::{Response, Script, Slot, Step, steps::*};
 use judge::generators::related_names;
-use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix};
+use judge::{
+    BURST, Case, Progress, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink, with_suffix,
+};
 use proptest::{collection::vec, prelude::*};
 use runner::Protocol;
 use runner::schedule::Schedule;
 use std::collections::BTreeMap;
 
 /// More values than a histogram of 65,536 or 100,000 keeps.
-const BURST: u32 = 110_000;
+const LONG_BURST: u32 = 110_000;
+
+const COUNTER_RULE: &str = "R13: a counter is the sum of everything added under its name.";
+const HISTOGRAM_RULE: &str = "R14: a histogram keeps all values recorded under its name.";
 
 /// Generates a meter and an instrument name from small sets, so that steps often reuse them.
 fn instrument() -> impl Strategy<Value = (Slot, String)> {
@@ -27,6 +32,45 @@ fn similar_names() -> Vec<String> {
     .concat()
 }
 
+/// Returns a script that updates an instrument of each similar name, and then reads them all.
+fn with_similar_names(update: fn(String) -> Step, read: fn(Slot, String) -> Step) -> Vec<Step> {
+    let mut script: Vec<Step> = similar_names().into_iter().map(update).collect();
+    script.push(drop_handles());
+    script.extend(similar_names().into_iter().map(|name| read(0, name)));
+    script
+}
+
+fn similar_counters() -> Vec<Step> {
+    with_similar_names(|name| add(0, name, 1), count)
+}
+
+fn similar_histograms() -> Vec<Step> {
+    with_similar_names(|name| record(0, name, 0.1), values)
+}
+
+/// Returns a script in which a counter and a histogram have the same name.
+fn shared_name() -> Vec<Step> {
+    let updates = [add(0, "a".into(), 1), record(0, "a".into(), 5.0)];
+    let reads = [drop_handles(), count(0, "a".into()), values(0, "a".into())];
+    [&updates[..], &updates, &reads].concat()
+}
+
+/// Checks a script with unusual names. Refusing a name with a panic loses no value.
+fn check_unusual_names(property: &mut PropertyRunner<Script>, script: &[Step]) -> Verdict {
+    property.tolerating_panics(&[script], |property| {
+        property.every(shrink::by_steps([script.to_vec()]), matches_reference)
+    })
+}
+
+/// R13, R14: any text is a valid name for a counter, a histogram or both.
+pub fn instruments_accept_any_name(property: &mut PropertyRunner<Script>) -> Verdict {
+    let counters = shrink::by_steps([similar_counters(), shared_name()]);
+    let histograms = shrink::by_steps([similar_histograms()]);
+    property
+        .every(counters, matches_reference_for(COUNTER_RULE))
+        .and_then(|| property.every(histograms, matches_reference_for(HISTOGRAM_RULE)))
+}
+
 /// R13: a counter is the sum of the values added under its name in its meter, through any handle.
 pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
     let step = prop_oneof![
@@ -36,15 +80,8 @@ pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
     property
         .cases(48)
         .forall(vec(step, 1..14), matches_reference)
-        .and_then(|| {
-            let script = similar_names()
-                .into_iter()
-                .map(|name| add(0, name, 1))
-                .chain([drop_handles()])
-                .chain(similar_names().into_iter().map(|name| count(0, name)))
-                .collect();
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .and_then(|| check_unusual_names(property, &similar_counters()))
+        .and_then(|| property.every_unless_panic([shared_name()], matches_reference))
         .and_then(|| {
             let script = [1 << 31, 1 << 32, 1 << 53, 1, 1 << 62, 0]
                 .map(|n| [add(0, "a".into(), n), count(0, "a".into())])
@@ -59,6 +96,7 @@ pub fn counters_add_up(property: &mut PropertyRunner<Script>) -> Verdict {
             .concat();
             property.every(shrink::never([&script]), matches_reference)
         })
+        .and_then(|| property.burst(&[count_counters(BURST)], keeps_all(BURST.into())))
 }
 
 /// R13: a counter ignores negative values.
@@ -81,21 +119,37 @@ pub fn counter_ignores_negative_values(property: &mut PropertyRunner<Script>) ->
 }
 
 /// Requires the last response to be `expected` under every schedule.
-fn race_ends_with(property: &mut PropertyRunner<Script>, script: Vec<Step>, expected: &Response) -> Verdict {
+fn race_ends_with(
+    property: &mut PropertyRunner<Script>,
+    script: Vec<Step>,
+    expected: &Response,
+    rule: &str,
+) -> Verdict {
     property.races(vec![script], |case: &Case<'_, Script>| match case.steps().next_back() {
         Some((at, _, actual)) if actual != expected => {
-            Err(Violation::new(at, Script::show(expected), Script::show(actual)))
+            Err(Violation::new(at, Script::show(expected), Script::show(actual)).rule(rule))
         }
         _ => Ok(()),
     })
 }
 
-/// R13, R14: two threads that update the same new counter or histogram lose nothing.
+/// R13, R14: two threads that update the same new counter or histogram lose nothing. Nor does a
+/// `percentile` that runs during a `record`.
 pub fn concurrent_updates_lose_nothing(property: &mut PropertyRunner<Script>) -> Verdict {
     let additions = vec![race_additions(1, 2, Schedule::default()), count(0, "a".into())];
     let records = vec![race_records(1.0, 2.0, Schedule::default()), values(0, "a".into())];
-    race_ends_with(property, additions, &Response::count(3))
-        .and_then(|| race_ends_with(property, records, &Response::values(vec![1.0, 2.0])))
+    race_ends_with(property, additions, &Response::count(3), COUNTER_RULE)
+        .and_then(|| race_ends_with(property, records, &Response::values(vec![1.0, 2.0]), HISTOGRAM_RULE))
+        .and_then(|| {
+            // `percentile` is not a core operation, so it is judged only if it returns.
+            let median = percentile(0, "a".into(), 50.0);
+            let probe = [record_many(2), median.clone(), record(0, "a".into(), 3.0), median];
+            if property.returns(&probe) {
+                percentile_loses_no_value(property)
+            } else {
+                Verdict::Passed
+            }
+        })
 }
 
 /// R14: a histogram keeps all values of its name in its meter, also equal ones.
@@ -107,20 +161,47 @@ pub fn histograms_keep_all_values(property: &mut PropertyRunner<Script>) -> Verd
     property
         .cases(48)
         .forall(vec(step, 1..14), matches_reference)
-        .and_then(|| {
-            let script = similar_names()
-                .into_iter()
-                .map(|name| record(0, name, 0.1))
-                .chain([drop_handles()])
-                .chain(similar_names().into_iter().map(|name| values(0, name)))
-                .collect();
-            property.every(shrink::by_steps([script]), matches_reference)
-        })
+        .and_then(|| check_unusual_names(property, &similar_histograms()))
+        .and_then(|| property.every_unless_panic(unusual_recordings(), loses_no_value))
         .and_then(|| {
             let script = [record_many(PAST_2048), values(0, "a".into())];
             property.every(shrink::never([&script]), matches_reference)
         })
-        .and_then(|| property.burst(&[count_recorded(BURST)], keeps_all(BURST)))
+        .and_then(|| property.burst(&[count_recorded(LONG_BURST)], keeps_all(LONG_BURST)))
+        // Not a full burst, because each histogram may reserve memory.
+        .and_then(|| property.burst(&[count_histograms(PAST_2048)], keeps_all(PAST_2048.into())))
+}
+
+/// Returns scripts that record an extreme value or `NaN`, or take a percentile, among other values.
+fn unusual_recordings() -> Vec<Vec<Step>> {
+    let recording = |value| record(0, "a".into(), value);
+    let mut unusual = Vec::from([1e-310, f64::MAX, f64::MIN].map(recording));
+    unusual.push(record_nan(0, "a".into()));
+    unusual.extend([0.0, 50.0, 100.0].map(|p| percentile(0, "a".into(), p)));
+
+    let before = [2.0, 1.0, 2.0].map(recording);
+    let after = [recording(3.0), values(0, "a".into())];
+    unusual
+        .into_iter()
+        .map(|step| [&before[..], &[step], &after].concat())
+        .collect()
+}
+
+/// Checks that `values` has each value of the reference at least as often. It may also have `NaN`.
+fn loses_no_value(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let occurrences = |values: &[f64], value: f64| values.iter().filter(|other| **other == value).count();
+    for ((at, _, actual), expected) in case.steps().zip(case.expected()) {
+        let (Response::values(actual), Response::values(expected)) = (actual, expected) else {
+            continue;
+        };
+
+        let is_lost = |value: &f64| occurrences(actual, *value) < occurrences(expected, *value);
+        ensure!(
+            !expected.iter().any(is_lost),
+            Violation::wrong_value(at, expected, actual)
+        );
+    }
+    Ok(())
 }
 
 /// R14: a histogram keeps tiny, huge and infinite values.
@@ -138,7 +219,7 @@ pub fn percentile_loses_no_value(property: &mut PropertyRunner<Script>) -> Verdi
         race_percentile(3.0, Schedule::default()),
         values(0, "a".into()),
     ];
-    race_ends_with(property, script, &Response::values(vec![1.0, 2.0, 3.0]))
+    race_ends_with(property, script, &Response::values(vec![1.0, 2.0, 3.0]), HISTOGRAM_RULE)
 }
 
 /// R14: `percentile` is `None` without values, the minimum at 0, the maximum at 100, and otherwise

@@ -1,9 +1,9 @@
 //! Parent selection.
 
-use crate::judge::{flags, slot};
+use crate::judge::{PAST_2048, flags, keeps_all, matches_reference_for, slot, tolerate_second_end};
 use ex19_protocol::Operation::{End, Enter, Leave, New, Open, Receive, Start, Under, Unwind};
 use ex19_protocol::{Operation, Script, Slot, steps::*};
-use judge::{PropertyRunner, Verdict, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, matches_reference, shrink};
 use proptest::{collection::vec, prelude::*};
 
 /// Generates operations that create spans with `making`, and enter and exit them in stack order.
@@ -38,12 +38,17 @@ fn nested(making: impl Strategy<Value = Operation>) -> impl Strategy<Value = Vec
 
 /// R4, R3: `info_span!` makes a child of the current span, or a root span if there is none.
 pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = "R3: the parent is the last entered span whose guard is still alive.";
+    let has_right_parents = matches_reference_for(rule);
+    let keeps_all_entered =
+        |case: &Case<'_, Script>| keeps_all(PAST_2048.into())(case).map_err(|violation| violation.rule(rule));
+
     let operations = nested(slot().prop_map(Open));
     property
         .cases(64)
         .forall(
             operations.prop_map(|operations| vec![lineages(operations)]),
-            matches_reference,
+            &has_right_parents,
         )
         .and_then(|| {
             let script = vec![lineages(vec![
@@ -59,7 +64,7 @@ pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Sc
                 Leave(0),
                 Open(2),
             ])];
-            property.every(shrink::by_steps([script]), matches_reference)
+            property.every(shrink::by_steps([script]), &has_right_parents)
         })
         .and_then(|| {
             let script = [lineages(
@@ -68,8 +73,9 @@ pub fn info_span_is_a_child_of_the_current_span(property: &mut PropertyRunner<Sc
                     .chain((0..=255).rev().flat_map(|s| [Leave(s), Open(s)]))
                     .collect(),
             )];
-            property.every(shrink::never([&script]), matches_reference)
+            property.every(shrink::never([&script]), &has_right_parents)
         })
+        .and_then(|| property.burst(&[count_nested(PAST_2048)], keeps_all_entered))
 }
 
 /// R3: dropping a guard removes only its own span from the entered spans, in any order.
@@ -111,7 +117,9 @@ pub fn guards_may_be_dropped_in_any_order(property: &mut PropertyRunner<Script>)
                 1 => slot().prop_map(End),
             ];
             let script = vec(operation, 4..30).prop_map(|operations| vec![lineages(operations)]);
-            property.cases(48).forall(script, matches_reference)
+            tolerate_second_end(property, |property| {
+                property.cases(48).forall(script, matches_reference)
+            })
         })
         .and_then(|| {
             // Overlapping guards: the set of entered spans never becomes empty.
