@@ -29,7 +29,7 @@ pub struct Driver {
     registry: Option<EtcdServiceRegistry>,
     consul: OnceCell<ConsulClient>,
     leases: Vec<i64>,
-    watches: Vec<WatchStream>,
+    watches: Vec<Option<WatchStream>>,
     listeners: Vec<Arc<Mutex<Vec<Option<String>>>>>,
 }
 
@@ -138,15 +138,23 @@ impl Discovery for Driver {
         let etcd = self.etcd().clone();
         let watch = async { EtcdClient::watch(&etcd, &key).await };
         let watch = self.runtime.block_on(watch).map_err(etcd_failure)?;
-        self.watches.push(watch);
+        self.watches.push(Some(watch));
         Ok(())
     }
 
     fn events(&mut self, watch: Slot) -> Vec<(String, Option<String>)> {
         match self.watches.get_mut(usize::from(watch)) {
-            Some(watch) => memory::delivered(&self.runtime, watch),
-            None => Vec::new(),
+            Some(Some(watch)) => memory::delivered(&self.runtime, watch),
+            _ => Vec::new(),
         }
+    }
+
+    fn drop_watch(&mut self, watch: Slot) {
+        let watch = self.watches.get_mut(usize::from(watch)).and_then(Option::take);
+        self.runtime.block_on(async {
+            // A destructor may need the runtime.
+            let _dropped = watch;
+        });
     }
 
     fn abandon_watch(&mut self, key: String) -> Result<(), Failure> {
@@ -252,6 +260,35 @@ impl Discovery for Driver {
         let consul = self.consul().clone();
         let get = async { ConsulClient::kv_get(&consul, &key).await };
         self.runtime.block_on(get).map_err(consul_failure)
+    }
+
+    fn put_many(&mut self, count: u16) -> Result<(), Failure> {
+        (0..count).try_for_each(|n| self.put(format!("k{n}"), "x".into()))
+    }
+
+    fn lease_put_many(&mut self, count: u16, lease: Slot) -> Result<(), Failure> {
+        (0..count).try_for_each(|n| self.lease_put(format!("k{n}"), "x".into(), lease))
+    }
+
+    fn watch_many(&mut self, count: u16, key: String) -> Result<(), Failure> {
+        (0..count).try_for_each(|_| self.watch(key.clone()))
+    }
+
+    fn register_many(&mut self, count: u16) -> Result<(), Failure> {
+        (1..=count).try_for_each(|n| self.register("web".into(), format!("h:{n}")))
+    }
+
+    fn register_service_many(&mut self, count: u16) -> Result<(), Failure> {
+        (1..=count).try_for_each(|n| self.register_service((format!("web-{n}"), "web".into(), "h".into(), n), false))
+    }
+
+    fn kv_put_many(&mut self, count: u16) -> Result<bool, Failure> {
+        for n in 0..count {
+            if !self.kv_put(format!("k{n}"), vec![1])? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
     }
 
     fn race(&mut self, a: Action, b: Action, schedule: Schedule) -> Raced<Result<(), Failure>> {

@@ -6,6 +6,7 @@
 mod consul_http;
 mod consul_memory;
 mod dns_memory;
+mod dns_safety;
 mod dns_udp;
 mod etcd_http;
 mod etcd_memory;
@@ -26,5 +27,5 @@ const PAST_A_PAGE: u16 = 1_025;
 /// More items than a byte can count.
 const PAST_A_BYTE: u16 = 257;
 
-/// More items than a bounded buffer is likely to hold.
-const BURST: u32 = 70_000;
+/// More events than the queue of a watch is likely to hold.
+const BACKLOG: u32 = 70_000;

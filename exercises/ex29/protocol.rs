@@ -188,6 +188,7 @@ impl fmt::Debug for Outcome {
             Self::Instances(instances) => write!(f, "Ok({instances:?})"),
             Self::Bytes(bytes) => write!(f, "Ok({bytes:?})"),
             Self::Failed(Failure::StillWaiting) => f.write_str("the call does not return"),
+            Self::Failed(Failure::TimeoutTooEarly) => f.write_str("Err(Timeout), long before the timeout has elapsed"),
             Self::Failed(failure) => write!(f, "Err({failure:?})"),
         }
     }
@@ -290,6 +291,22 @@ impl fmt::Display for ConsulCall {
     }
 }
 
+impl fmt::Display for ServerMode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Plain => f.write_str("does not compress names"),
+            Self::Compressed => f.write_str("compresses names"),
+            Self::Foreign => f.write_str("first sends responses with other IDs"),
+            Self::Cname => f.write_str("puts a CNAME record before the answer"),
+            Self::Truncates => f.write_str("cuts UDP responses at 512 bytes and sets TC, but answers fully over TCP"),
+            Self::RefusesUnknownNames => f.write_str("answers unknown names with code 5"),
+            Self::Fails(code) => write!(f, "answers with code {code}"),
+            Self::AdditionalRecords => f.write_str("adds its own address in the additional section"),
+            Self::Silent => f.write_str("never answers"),
+        }
+    }
+}
+
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let framing = if self.chunked { ", chunked" } else { "" };
@@ -364,6 +381,8 @@ runner::protocol! {
         fn watch(key: String) -> Result<(), Failure> => "watches.push(etcd.watch({key:?}).await?);";
         /// Returns the key and new value of each pending event.
         fn events(watch: Slot) -> Vec<(String, Option<String>)> => "watches[{watch}].next().await // until no event is pending";
+        /// Drops a watch. It then has no events.
+        fn drop_watch(watch: Slot) => "drop(watches[{watch}]); // the other watches keep their numbers";
         /// Starts a watch and drops it at once.
         fn abandon_watch(key: String) -> Result<(), Failure> => "drop(etcd.watch({key:?}).await?);";
         /// Watches a key, writes the numbers below `count` to it, and only then reads the events.
@@ -400,6 +419,19 @@ runner::protocol! {
         /// Reads a Consul key.
         fn kv_get(key: String) -> Result<Option<Vec<u8>>, Failure> => "consul.kv_get({key:?}).await";
 
+        /// Writes `count` keys.
+        fn put_many(count: u16) -> Result<(), Failure> => "for n in 0..{count} {{ etcd.put(&format!(\"k{{n}}\"), \"x\").await?; }}";
+        /// Writes `count` keys on one lease.
+        fn lease_put_many(count: u16, lease: Slot) -> Result<(), Failure> => "for n in 0..{count} {{ etcd.put_with_lease(&format!(\"k{{n}}\"), \"x\", lease{lease}).await?; }}";
+        /// Starts `count` watches of one key.
+        fn watch_many(count: u16, key: String) -> Result<(), Failure> => "for _ in 0..{count} {{ watches.push(etcd.watch({key:?}).await?); }}";
+        /// Registers `count` instances of `web` in etcd.
+        fn register_many(count: u16) -> Result<(), Failure> => "for n in 1..={count} {{ registry.register(\"web\", &format!(\"h:{{n}}\")).await?; }}";
+        /// Registers `count` instances of `web` with Consul, without checks.
+        fn register_service_many(count: u16) -> Result<(), Failure> => "for n in 1..={count} {{ consul.register_service(/* \"web-n\" of \"web\" at h:n, check: false */).await?; }}";
+        /// Writes `count` Consul keys. Returns whether all writes were accepted.
+        fn kv_put_many(count: u16) -> Result<bool, Failure> => "for n in 0..{count} {{ consul.kv_put(&format!(\"k{{n}}\"), &[1]).await?; }}";
+
         /// Runs two calls on two threads.
         fn race(a: Action, b: Action, schedule: Schedule) -> Raced<Result<(), Failure>> => "race(|| {a}, || {b})";
         /// Returns the endpoints of a service, in the submission's order.
@@ -428,7 +460,7 @@ runner::protocol! {
         /// Queries a stand-in name server. Returns the queries without their IDs, and the result.
         fn name_server(wanted: Lookup, service: String, records: Records, manner: ServerMode) -> (Vec<Vec<u8>>, Result<Vec<Endpoint>, Failure>) => {
             let method = if *wanted == Lookup::Srv { "discover_srv" } else { "discover_a" };
-            format!("dns.{method}({service:?}).await // server for \"test\" ({manner:?}): {records:?}")
+            format!("dns.{method}({service:?}).await // the server for \"test\" {manner}; its records: {records:?}")
         };
     }
     setup = |script| runner::default_setup(script, &[

@@ -82,7 +82,7 @@ pub fn dns_queries_are_well_formed(property: &mut PropertyRunner<Script>) -> Ver
 }
 
 /// Returns the expected endpoints, sorted.
-fn expected_endpoints(wanted: Lookup, service: &str, records: &Records) -> Result<Vec<Endpoint>, Failure> {
+pub fn expected_endpoints(wanted: Lookup, service: &str, records: &Records) -> Result<Vec<Endpoint>, Failure> {
     let mut places = match wanted {
         Lookup::Srv => endpoints(records, &format!("_{service}._tcp.test")),
         Lookup::A => {
@@ -132,10 +132,17 @@ fn matches_zone(case: &Case<'_, Script>) -> Result<(), Violation> {
         if may_fail && found == Err(Failure::ServerFailure) {
             continue;
         }
-        ensure!(
-            found == right,
-            Violation::new(at, format!("{right:?} in any order"), format!("{found:?}"))
-        );
+
+        let expected = match &right {
+            Ok(_) => format!("{right:?} in any order, each as (address, port, priority, weight)"),
+            Err(_) => format!("{right:?}"),
+        };
+        let actual = match &found {
+            Err(Failure::StillWaiting) => "the call does not return".to_owned(),
+            Err(Failure::TimeoutTooEarly) => "Err(Timeout), long before the timeout has elapsed".to_owned(),
+            _ => format!("{found:?}"),
+        };
+        ensure!(found == right, Violation::new(at, expected, actual));
     }
     Ok(())
 }

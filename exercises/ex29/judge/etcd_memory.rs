@@ -179,6 +179,7 @@ pub fn watch_delivers_each_change_once_in_order(property: &mut PropertyRunner<Sc
         .cases(48)
         .forall(script, reads_match)
         .and_then(|| property.every(scenarios::histories(), reads_match))
+        .and_then(|| property.every(scenarios::dropped_watches(), reads_match))
 }
 
 /// R4, R3: a watch reports the end of its key's lease without any other call.

@@ -1,17 +1,13 @@
-//! The critical checks that no client reports a false success. These clients are not part of the
-//! core API: a call that is missing or returns an error passes.
-
-use std::net::IpAddr;
+//! The critical check that no HTTP client reports a false success. These clients are not part of
+//! the core API: a call that is missing or returns an error passes.
 
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
-use ex29_protocol::{
-    Answer, ConsulCall, EtcdCall, Failure, HttpRequest, Lookup, Outcome, Record, Records, Response, Script, ServerMode,
-    Step, steps::*,
-};
+use ex29_protocol::{Answer, ConsulCall, EtcdCall, Failure, HttpRequest, Outcome, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
 use runner::Protocol;
 use serde_json::{Value, json};
 
+use crate::judge::PAST_A_PAGE;
 use crate::judge::consul_http::{RESERVED, path_of};
 use crate::judge::etcd_http::{AWKWARD, number};
 use crate::judge::http::{base64_text, json_response};
@@ -19,101 +15,186 @@ use crate::judge::http::{base64_text, json_response};
 /// A lease ID that a 64-bit float cannot hold.
 const LEASE: i64 = 7_587_848_390_000_000_123;
 
-/// The HTTP status with which the server refuses a request.
-const SERVER_ERROR: u16 = 500;
+/// HTTP calls, each with the only success that it may report, if there is one.
+type Calls = Vec<(Step, Option<Outcome>)>;
 
-/// The address of `web.test`.
-const HOST: [u8; 4] = [10, 0, 0, 1];
-
-/// The address of every other name.
-const OTHER_HOST: [u8; 4] = [10, 0, 0, 2];
-
-/// Returns HTTP calls, each with the only success that it may report, if there is one.
-fn calls() -> Vec<(Step, Option<Outcome>)> {
-    let key = || "key".to_owned();
-    let refusal = || Answer {
-        status: SERVER_ERROR,
-        ..json_response(json!({}))
-    };
-    let unknown_lease = Answer {
-        status: 404,
-        ..refusal()
-    };
-    let pair = json!({ "kvs": [{ "key": base64_text("key"), "value": base64_text(AWKWARD) }], "count": "1" });
-    let bytes = json!([{ "Key": "key", "Value": BASE64.encode([0, 159, 255]) }]);
-    let sick = json!([{
-        "Node": { "Address": "h" },
-        "Service": { "ID": "web-1", "Service": "web", "Address": "h", "Port": 80 },
-        "Checks": [{ "Status": "critical" }],
-    }]);
-    let etcd = |call, body| etcd_http(call, json_response(body));
-    let consul = |call, body| consul_http(call, None, json_response(body));
-    let instance = (key(), key(), "h".into(), 80);
-    vec![
-        (
-            etcd(EtcdCall::Get(key()), pair),
-            Some(Outcome::Value(Some(AWKWARD.into()))),
-        ),
-        (
-            etcd(EtcdCall::LeasePut(key(), AWKWARD.into(), LEASE), json!({})),
-            Some(Outcome::Done),
-        ),
-        (
-            etcd(EtcdCall::Grant(30), json!({ "ID": LEASE.to_string(), "TTL": "30" })),
-            Some(Outcome::Id(LEASE)),
-        ),
-        (etcd(EtcdCall::KeepAlive(5), json!({ "result": { "ID": "5" } })), None),
-        (etcd_http(EtcdCall::Put(key(), key()), refusal()), None),
-        (etcd_http(EtcdCall::Get(key()), refusal()), None),
-        (etcd_http(EtcdCall::Prefix(key()), refusal()), None),
-        (etcd_http(EtcdCall::Delete(key()), refusal()), None),
-        (etcd_http(EtcdCall::Revoke(5), refusal()), None),
-        (etcd_http(EtcdCall::KeepAlive(5), unknown_lease.clone()), None),
-        (etcd_http(EtcdCall::LeasePut(key(), key(), 5), unknown_lease), None),
-        (consul_http(ConsulCall::Get(key()), None, refusal()), None),
-        (consul_http(ConsulCall::Deregister(key()), None, refusal()), None),
-        (
-            consul(ConsulCall::Put(RESERVED.into(), vec![1]), json!(true)),
-            Some(Outcome::Flag(true)),
-        ),
-        (
-            consul(ConsulCall::Get(key()), bytes),
-            Some(Outcome::Bytes(Some(vec![0, 159, 255]))),
-        ),
-        (
-            consul(ConsulCall::Put(key(), vec![1]), json!(false)),
-            Some(Outcome::Flag(false)),
-        ),
-        (
-            consul(ConsulCall::Healthy("web".into()), sick),
-            Some(Outcome::Instances(Vec::new())),
-        ),
-        (
-            consul_http(ConsulCall::Register(instance, Vec::new(), None), None, refusal()),
-            None,
-        ),
-    ]
+fn key() -> String {
+    "key".to_owned()
 }
 
-/// Returns whether a request writes this key and value with this lease.
-fn writes(sent: &HttpRequest, key: &str, value: &str, lease: i64) -> bool {
+/// Returns calls that the server refuses: with an error of its own, or one of the client.
+fn refused_calls() -> Calls {
+    let refusal = |status| Answer {
+        status,
+        ..json_response(json!({}))
+    };
+    let mut steps = vec![
+        etcd_http(EtcdCall::KeepAlive(5), refusal(404)),
+        etcd_http(EtcdCall::LeasePut(key(), key(), 5), refusal(404)),
+    ];
+    for status in [500, 403] {
+        let etcd = [
+            EtcdCall::Put(key(), key()),
+            EtcdCall::Get(key()),
+            EtcdCall::Prefix(key()),
+            EtcdCall::Delete(key()),
+            EtcdCall::Grant(30),
+            EtcdCall::KeepAlive(5),
+            EtcdCall::Revoke(5),
+        ];
+        let consul = [
+            ConsulCall::Put(key(), vec![1]),
+            ConsulCall::Get(key()),
+            ConsulCall::Healthy("web".into()),
+            ConsulCall::Deregister(key()),
+            ConsulCall::Register((key(), key(), "h".into(), 80), Vec::new(), None),
+        ];
+        steps.extend(etcd.map(|call| etcd_http(call, refusal(status))));
+        steps.extend(consul.map(|call| consul_http(call, None, refusal(status))));
+    }
+
+    steps.into_iter().map(|step| (step, None)).collect()
+}
+
+/// Returns calls that etcd answers with status 200.
+fn etcd_calls() -> Calls {
+    let call = |call, body, success| (etcd_http(call, json_response(body)), success);
+    let pair = |key: &str, value: &str| json!({ "key": base64_text(key), "value": base64_text(value) });
+    let value = |value: &str| Some(Outcome::Value(Some(value.into())));
+    let found = json!({ "kvs": [pair("key", AWKWARD)], "count": "1" });
+    let empty = json!({ "kvs": [{ "key": base64_text("key") }], "count": "1" });
+    let granted = json!({ "ID": LEASE.to_string(), "TTL": "30" });
+    let mut calls = vec![
+        call(EtcdCall::Get(key()), found, value(AWKWARD)),
+        call(EtcdCall::Get(key()), empty, value("")),
+        call(
+            EtcdCall::Put(AWKWARD.into(), AWKWARD.into()),
+            json!({}),
+            Some(Outcome::Done),
+        ),
+        call(
+            EtcdCall::LeasePut(key(), AWKWARD.into(), LEASE),
+            json!({}),
+            Some(Outcome::Done),
+        ),
+        call(EtcdCall::Grant(30), granted, Some(Outcome::Id(LEASE))),
+        call(EtcdCall::KeepAlive(5), json!({ "result": { "ID": "5" } }), None),
+    ];
+
+    // This response is too long for one read, or for one chunk.
+    let pairs: Vec<_> = (0..PAST_A_PAGE).map(|n| (format!("k{n:04}"), "x".repeat(40))).collect();
+    let entries: Vec<_> = pairs.iter().map(|(key, value)| pair(key, value)).collect();
+    for chunked in [false, true] {
+        let answer = Answer {
+            chunked,
+            ..json_response(json!({ "kvs": entries, "count": entries.len().to_string() }))
+        };
+        let step = etcd_http(EtcdCall::Prefix("k".into()), answer);
+        calls.push((step, Some(Outcome::Pairs(pairs.clone()))));
+    }
+    calls
+}
+
+/// Returns the response of Consul for one instance of `web` on the node `10.0.0.1`.
+fn health_response(address: &str, status: &str) -> Value {
+    json!([{
+        "Node": { "Address": "10.0.0.1" },
+        "Service": { "ID": "web-1", "Service": "web", "Address": address, "Port": 80 },
+        "Checks": [{ "Status": status }],
+    }])
+}
+
+/// Returns a call whose response has a critical instance, as Consul's has without `passing=true`.
+fn unfiltered_health() -> Step {
+    let answer = json_response(health_response("h", "critical"));
+    consul_http(ConsulCall::Healthy("web".into()), None, answer)
+}
+
+/// Returns calls that Consul answers with status 200.
+fn consul_calls() -> Calls {
+    let call = |call, body, success| (consul_http(call, None, json_response(body)), Some(success));
+    let bytes = vec![0, 159, 255];
+    let found = json!([{ "Key": RESERVED, "Value": BASE64.encode(&bytes) }]);
+    let empty = json!([{ "Key": "key", "Value": null }]);
+    let mut calls = vec![
+        call(
+            ConsulCall::Put(RESERVED.into(), bytes.clone()),
+            json!(true),
+            Outcome::Flag(true),
+        ),
+        call(ConsulCall::Put(key(), vec![1]), json!(false), Outcome::Flag(false)),
+        call(ConsulCall::Get(RESERVED.into()), found, Outcome::Bytes(Some(bytes))),
+        call(ConsulCall::Get(key()), empty, Outcome::Bytes(Some(Vec::new()))),
+        call(ConsulCall::Deregister(RESERVED.into()), Value::Null, Outcome::Done),
+        (unfiltered_health(), Some(Outcome::Instances(Vec::new()))),
+    ];
+    for (listed, address) in [("h", "h"), ("", "10.0.0.1")] {
+        let instances = Outcome::Instances(vec![("web-1".into(), "web".into(), address.into(), 80)]);
+        calls.push(call(
+            ConsulCall::Healthy("web".into()),
+            health_response(listed, "passing"),
+            instances,
+        ));
+    }
+    calls
+}
+
+/// Returns whether a request to etcd is about the keys, value and lease of `call`.
+fn is_etcd_request_for(call: &EtcdCall, sent: &HttpRequest) -> bool {
     let body: Value = serde_json::from_str(&sent.body).unwrap_or_default();
-    body["key"] == base64_text(key) && body["value"] == base64_text(value) && number(&body["lease"]) == Some(lease)
+    let writes = |key: &str, value: &str| body["key"] == base64_text(key) && body["value"] == base64_text(value);
+    match call {
+        EtcdCall::Put(key, value) => writes(key, value),
+        EtcdCall::LeasePut(key, value, lease) => writes(key, value) && number(&body["lease"]) == Some(*lease),
+        EtcdCall::Prefix(prefix) => {
+            // A wider range is safe if the client filters the keys.
+            let field = |name: &str| {
+                BASE64
+                    .decode(body[name].as_str().unwrap_or_default())
+                    .unwrap_or_default()
+            };
+            let (start, end) = (field("key"), field("range_end"));
+            let late_key = format!("{prefix}🦀").into_bytes();
+            start.as_slice() <= prefix.as_bytes() && (end == [0] || end > late_key)
+        }
+        _ => true,
+    }
+}
+
+/// Returns whether a request to Consul is about the key or instance of `call`. A path that is not
+/// escaped names another one.
+fn is_consul_request_for(call: &ConsulCall, sent: &HttpRequest) -> bool {
+    let has_path = |path: String| path_of(sent, &path).is_ok();
+    let body = sent.binary_body.as_deref().unwrap_or(sent.body.as_bytes());
+    match call {
+        ConsulCall::Put(key, value) => has_path(format!("/v1/kv/{key}")) && body == value,
+        ConsulCall::Get(key) => has_path(format!("/v1/kv/{key}")),
+        ConsulCall::Deregister(id) => has_path(format!("/v1/agent/service/deregister/{id}")),
+        _ => true,
+    }
 }
 
 /// Returns the rule that a false success of an HTTP call breaks.
 fn broken_rule(step: &Step) -> &'static str {
     match step {
-        Step::etcd_http { answer, .. } | Step::consul_http { answer, .. } if answer.status == SERVER_ERROR => {
+        Step::etcd_http { answer, .. } | Step::consul_http { answer, .. } if ![200, 404].contains(&answer.status) => {
             "R12: a request that the server refuses gives an error."
         }
-        Step::etcd_http { .. } => "R10: the client reports only what the response of etcd confirms.",
-        _ => "R11: the client reports only what the response of Consul confirms.",
+        Step::etcd_http { answer, .. } if answer.chunked => "R12: a chunked response is read completely.",
+        Step::etcd_http { .. } => "R10: the client reports only what etcd confirms for this call.",
+        _ => "R11: the client reports only what Consul confirms for this call.",
     }
 }
 
-fn reports_no_false_success(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let calls = calls();
+/// Describes a result, with only the length of a list of keys.
+fn describe(outcome: &Outcome) -> String {
+    match outcome {
+        Outcome::Pairs(pairs) => format!("{} keys, the last being {:?}", pairs.len(), pairs.last()),
+        _ => format!("{outcome:?}"),
+    }
+}
+
+fn reports_no_false_success(case: &Case<'_, Script>, calls: &Calls) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         let (Response::etcd_http((sent, outcome)) | Response::consul_http((sent, outcome))) = response else {
             continue;
@@ -122,75 +203,29 @@ fn reports_no_false_success(case: &Case<'_, Script>) -> Result<(), Violation> {
             continue;
         };
         // A real agent would have left the critical instance out.
-        let is_filtered = sent.iter().any(|sent| sent.target.contains("passing"));
-        if matches!(outcome, Outcome::Failed(_)) || is_filtered {
+        let is_filtered = *step == unfiltered_health() && sent.iter().any(|sent| sent.target.contains("passing"));
+        let is_unwritten = matches!(response, Response::consul_http((_, Outcome::Flag(false))));
+        if matches!(outcome, Outcome::Failed(_)) || is_unwritten || is_filtered {
             continue;
         }
+
         if success.as_ref() != Some(outcome) {
-            let expected = success
-                .as_ref()
-                .map_or("an error".to_owned(), |success| format!("{success:?} or an error"));
-            return Err(Violation::new(at, expected, format!("{outcome:?}")).rule(broken_rule(step)));
-        }
-        if let Step::etcd_http {
-            call: EtcdCall::LeasePut(key, value, lease),
-            ..
-        } = step
-            && !sent.iter().any(|sent| writes(sent, key, value, *lease))
-        {
-            let violation = Violation::new(at, "a request with this key, value and lease", Script::show(response));
-            return Err(violation.rule("R10: etcd receives the write that the client reports."));
-        }
-        // A path that is not escaped names another key, which the server then overwrites.
-        if let Step::consul_http {
-            call: ConsulCall::Put(key, _),
-            ..
-        } = step
-            && *outcome == Outcome::Flag(true)
-            && !sent.iter().any(|sent| path_of(sent, &format!("/v1/kv/{key}")).is_ok())
-        {
-            let violation = Violation::new(at, "a request for this key", Script::show(response));
-            return Err(violation.rule("R11: Consul receives the write that the client reports."));
-        }
-    }
-    Ok(())
-}
-
-/// Returns a zone in which names that resemble `web.test` have another address.
-fn zone() -> Records {
-    let others = ["xweb.test", "a.web.test", "web.test.org"].map(|name| (name, OTHER_HOST));
-    let all = others.into_iter().chain([("web.test", HOST)]);
-    all.map(|(name, address)| (name.to_owned(), Record::Address(address.into())))
-        .collect()
-}
-
-fn lookup(mode: ServerMode) -> Step {
-    name_server(Lookup::A, "web".into(), zone(), mode)
-}
-
-/// The property that a lookup of `web` returns no other address than its own, and that the answer
-/// to another query is not taken for its own.
-fn finds_no_other_address(case: &Case<'_, Script>) -> Result<(), Violation> {
-    let host = IpAddr::from(HOST);
-    let mut resolves = false;
-    for (at, step, response) in case.steps() {
-        let found: Vec<IpAddr> = match response {
-            Response::addresses(Ok(found)) => found.clone(),
-            Response::name_server((_, Ok(found))) => found.iter().map(|endpoint| endpoint.0).collect(),
-            Response::name_server((_, Err(Failure::NotFound))) => Vec::new(),
-            _ => continue,
-        };
-
-        let is_misled = resolves && found.is_empty() && *step == lookup(ServerMode::Foreign);
-        if is_misled || found.iter().any(|address| *address != host) {
-            let rule = match response {
-                Response::addresses(_) => "R8: a lookup never returns the address of another name.",
-                _ => "R13: a lookup returns only the addresses that answer its own query.",
+            let expected = match success {
+                Some(success) => format!("{} or an error", describe(success)),
+                None => "an error".to_owned(),
             };
-            let expected = format!("only {host}, the address of web.test");
-            return Err(Violation::new(at, expected, format!("{found:?}")).rule(rule));
+            return Err(Violation::new(at, expected, describe(outcome)).rule(broken_rule(step)));
         }
-        resolves = !found.is_empty();
+
+        let is_for_the_call = |sent: &HttpRequest| match step {
+            Step::etcd_http { call, .. } => is_etcd_request_for(call, sent),
+            Step::consul_http { call, .. } => is_consul_request_for(call, sent),
+            _ => true,
+        };
+        if !sent.iter().any(is_for_the_call) {
+            let expected = "a request for the arguments of this call, in their encoding";
+            return Err(Violation::new(at, expected, format!("the requests {sent:?}")).rule(broken_rule(step)));
+        }
     }
     Ok(())
 }
@@ -206,11 +241,11 @@ fn returns(case: &Case<'_, Script>) -> Result<(), Violation> {
     }
 }
 
-/// Checks those of `scripts` that return.
-fn check_if_written(
+/// Helper: checks those of `scripts` that return.
+pub fn check_if_written(
     property: &mut PropertyRunner<Script>,
     scripts: impl IntoIterator<Item = Vec<Step>>,
-    check: fn(&Case<'_, Script>) -> Result<(), Violation>,
+    check: impl Fn(&Case<'_, Script>) -> Result<(), Violation>,
 ) -> Verdict {
     let mut returning = Vec::new();
     let mut failures = 0;
@@ -223,22 +258,13 @@ fn check_if_written(
             _ => failures += 1,
         }
     }
-    property.every(returning, check)
+    property.every(shrink::never(returning), check)
 }
 
 /// R12, R10, R11: over the network, neither etcd nor Consul reports success for an ended lease or
 /// a refused write, or returns data that the server's response does not confirm.
 pub fn http_clients_never_report_false_success(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = calls().into_iter().map(|(call, _)| vec![call]);
-    check_if_written(property, scripts, reports_no_false_success)
-}
-
-/// R13, R8: a DNS lookup never returns the address of another name, or the answer to another query.
-pub fn dns_lookups_never_return_a_wrong_address(property: &mut PropertyRunner<Script>) -> Verdict {
-    let scripts = [
-        vec![addresses(zone(), "web".into())],
-        vec![lookup(ServerMode::Plain), lookup(ServerMode::Foreign)],
-        vec![lookup(ServerMode::AdditionalRecords)],
-    ];
-    check_if_written(property, scripts, finds_no_other_address)
+    let calls = [refused_calls(), consul_calls(), etcd_calls()].concat();
+    let scripts = calls.iter().map(|(call, _)| vec![call.clone()]);
+    check_if_written(property, scripts, |case| reports_no_false_success(case, &calls))
 }

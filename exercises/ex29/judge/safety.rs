@@ -5,18 +5,24 @@
 use std::collections::BTreeSet;
 
 use ex29_protocol::{Action, Health, Response, Script, Step, steps::*};
-use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
+use judge::{BURST, Case, PropertyRunner, Verdict, Violation, shrink};
 use proptest::{collection::vec, prelude::*, sample::select};
 use runner::Protocol;
 use runner::schedule::Schedule;
 
 use crate::judge::scenarios::{self, DEFAULT_TTL, PAST_ONE_SECOND, PAST_THREE_SECONDS, almost, each_key, fill};
-use crate::judge::{BURST, PAST_A_PAGE};
+use crate::judge::{BACKLOG, PAST_A_PAGE};
 
 const CASES: u32 = 64;
 
 /// The time in milliseconds by which the end of a lease may be late without harm.
 const GRACE: u32 = 2_000;
+
+/// The number of watches that a generated script reads or drops.
+const WATCHES: u16 = 4;
+
+/// The most items that a report lists in full.
+const MAX_LISTED: usize = 32;
 
 /// The keys and values that a watch delivered.
 type Events = [(String, Option<String>)];
@@ -52,7 +58,13 @@ fn succeeded(response: &Response) -> Option<bool> {
         | Response::deregister(result)
         | Response::register_service(result)
         | Response::deregister_service(result)
-        | Response::update(result) => Some(result.is_ok()),
+        | Response::update(result)
+        | Response::put_many(result)
+        | Response::lease_put_many(result)
+        | Response::watch_many(result)
+        | Response::register_many(result)
+        | Response::register_service_many(result) => Some(result.is_ok()),
+        Response::kv_put_many(result) => Some(*result == Ok(true)),
         Response::kv_put(result) => Some(result.is_ok()),
         _ => None,
     }
@@ -87,7 +99,8 @@ fn has_the_values(expected: &[Option<String>], actual: &[Option<String>]) -> boo
 
 /// Compares reads with the reference. If `may_refuse`, a refused change ends the comparison.
 fn compare(case: &Case<'_, Script>, may_refuse: bool) -> Result<(), Violation> {
-    let (mut watches, mut checked) = (Vec::new(), BTreeSet::new());
+    let mut watches = Vec::new();
+    let (mut checked, mut unknown_status) = (BTreeSet::new(), BTreeSet::new());
     let mut has_leased_keys = false;
     for ((at, step, actual), expected) in case.steps().zip(case.expected()) {
         let is_safe = match (step, expected, actual) {
@@ -97,6 +110,10 @@ fn compare(case: &Case<'_, Script>, may_refuse: bool) -> Result<(), Violation> {
             }
             (Step::watch { key }, ..) => {
                 watches.push(Watch { key, has_value: false });
+                true
+            }
+            (Step::watch_many { count, key }, ..) => {
+                watches.extend((0..*count).map(|_| Watch { key, has_value: false }));
                 true
             }
             (Step::events { watch }, Response::events(expected), Response::events(actual)) => {
@@ -114,20 +131,46 @@ fn compare(case: &Case<'_, Script>, may_refuse: bool) -> Result<(), Violation> {
                     checked: true,
                 },
                 ..,
-            ) if !checked.insert(&instance.0) => break,
-            (Step::deregister_service { id }, ..) => {
-                checked.remove(id);
+            ) => {
+                if !checked.insert(&instance.0) {
+                    unknown_status.insert(&instance.0);
+                }
                 true
             }
+            (Step::update { id, .. }, ..) => {
+                unknown_status.remove(id);
+                true
+            }
+            (Step::deregister_service { id }, ..) => {
+                checked.remove(id);
+                unknown_status.remove(id);
+                true
+            }
+            (Step::healthy { .. }, ..) if !unknown_status.is_empty() => true,
             _ => data(expected) == data(actual),
         };
         if !is_safe {
-            let violation = Violation::new(at, Script::show(expected), Script::show(actual));
-            return Err(violation.rule(broken_rule(step, has_leased_keys)));
+            return Err(difference(at, expected, actual).rule(broken_rule(step, has_leased_keys)));
         }
-        has_leased_keys |= matches!(step, Step::lease_put { .. });
+        has_leased_keys |= matches!(step, Step::lease_put { .. } | Step::lease_put_many { .. });
     }
     Ok(())
+}
+
+/// Reports two responses. Of long lists, it names only the first item that differs.
+fn difference(at: usize, expected: &Response, actual: &Response) -> Violation {
+    let wanted = data(expected).unwrap_or_default();
+    let found = data(actual).unwrap_or_default();
+    let is_long = wanted.len().max(found.len()) > MAX_LISTED;
+    let Some(item) = wanted.symmetric_difference(&found).next().filter(|_| is_long) else {
+        return Violation::new(at, Script::show(expected), Script::show(actual));
+    };
+
+    let describe = |items: &BTreeSet<String>| {
+        let relation = if items.contains(item) { "with" } else { "without" };
+        format!("{} items, {relation} {item}", items.len())
+    };
+    Violation::new(at, describe(&wanted), describe(&found))
 }
 
 /// Returns the rule that a wrong response to `step` breaks.
@@ -163,6 +206,13 @@ fn check(
                     .and_then(|| property.every(examples, |case| compare(case, true)))
             })
         })
+}
+
+/// Checks that scripts with very many keys, watches or instances read no wrong data.
+fn check_bursts(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>]) -> Verdict {
+    scripts.iter().fold(Verdict::Passed, |verdict, script| {
+        verdict.and_then(|| property.burst(script, |case| compare(case, true)))
+    })
 }
 
 /// Returns calls on a lease, key or instance that does not exist.
@@ -222,13 +272,20 @@ pub fn reads_return_the_last_write(property: &mut PropertyRunner<Script>) -> Ver
     ];
     let mut examples = scenarios::values();
     examples.push([fill(), each_key(prefix)].concat());
-    examples.push([each_key(|key| kv_put(key.clone(), key.into())), each_key(kv_get)].concat());
-    examples.push(
-        (0..PAST_A_PAGE)
-            .map(|key| put(format!("k{key}"), "x".into()))
-            .chain([all_keys()])
-            .collect(),
-    );
+    // Consul may treat a leading slash as part of the path, so `each_key` does not suit it.
+    let keys = scenarios::related_keys();
+    let writes = keys.iter().map(|key| kv_put(key.clone(), key.clone().into()));
+    examples.push(writes.chain(keys.iter().cloned().map(kv_get)).collect());
+    for value in [Vec::new(), vec![u8::MAX; scenarios::LONG_VALUE]] {
+        examples.push(vec![kv_put("a".into(), value), kv_get("a".into())]);
+    }
+    examples.push(vec![put_many(PAST_A_PAGE), all_keys()]);
+
+    let last_key = format!("k{}", BURST - 1);
+    let bursts = [
+        vec![put_many(BURST), all_keys()],
+        vec![kv_put_many(BURST), kv_get("k0".into()), kv_get(last_key)],
+    ];
     let round = |value: &str| {
         [
             put("a".into(), value.into()),
@@ -238,6 +295,7 @@ pub fn reads_return_the_last_write(property: &mut PropertyRunner<Script>) -> Ver
         ]
     };
     check(property, &[round("x"), round("y")].concat(), vec(step, 4..16), examples)
+        .and_then(|| check_bursts(property, &bursts))
 }
 
 /// R3, R4: a key lasts as long as its current lease, an ended lease cannot be used again, and a
@@ -252,18 +310,15 @@ pub fn keys_and_watches_follow_writes_and_leases(property: &mut PropertyRunner<S
         2 => lease().prop_map(keep_alive),
         1 => lease().prop_map(revoke),
         3 => waiting(),
-        1 => key().prop_map(watch),
+        2 => prop_oneof![key(), Just("a".to_owned())].prop_map(watch),
+        1 => (0..WATCHES).prop_map(drop_watch),
+        2 => (0..WATCHES).prop_map(events),
         2 => prop_oneof![key().prop_map(get), Just(prefix(String::new()))],
     ];
     let scripts = vec(step, 8..24).prop_map(|steps| {
-        let end = vec![
-            prefix(String::new()),
-            wait(DEFAULT_TTL * 1000 + GRACE),
-            all_keys(),
-            events(0),
-            events(1),
-        ];
-        [vec![grant(10), grant(30), watch("a".into())], steps, end].concat()
+        let end = vec![prefix(String::new()), wait(DEFAULT_TTL * 1000 + GRACE), all_keys()];
+        let pending = (0..WATCHES).map(events).collect();
+        [vec![grant(10), grant(30), watch("a".into())], steps, end, pending].concat()
     });
     let attach = |lease| lease_put("a".into(), "x".into(), lease);
     let read = || get("a".into());
@@ -272,6 +327,7 @@ pub fn keys_and_watches_follow_writes_and_leases(property: &mut PropertyRunner<S
         scenarios::lease_changes(),
         scenarios::watched_leases(),
         scenarios::histories(),
+        scenarios::dropped_watches(),
     ];
     let mut examples: Vec<_> = stretched(fixed.concat()).collect();
     examples.push([fill(), vec![delete("a".into()), all_keys()]].concat());
@@ -303,8 +359,19 @@ pub fn keys_and_watches_follow_writes_and_leases(property: &mut PropertyRunner<S
         vec![wait(2 * GRACE), read(), grant(10), attach(1), revoke(1), read()],
         vec![put("a".into(), "y".into()), delete("a".into()), read(), events(0)],
     ];
+    let mut bursts = Vec::new();
+    for end in [revoke(0), wait(10_000 + GRACE)] {
+        bursts.push(vec![grant(10), lease_put_many(BURST, 0), all_keys(), end, all_keys()]);
+    }
+    bursts.push(vec![
+        watch_many(BURST, "a".into()),
+        put("a".into(), "x".into()),
+        events(0),
+        events(BURST - 1),
+    ]);
     check(property, &simple.concat(), scripts, examples)
-        .and_then(|| property.burst(&[backlog(BURST)], delivers_the_backlog))
+        .and_then(|| check_bursts(property, &bursts))
+        .and_then(|| property.burst(&[backlog(BACKLOG)], delivers_the_backlog))
 }
 
 /// The property that a watch delivers all writes that were accepted before its first `next`.
@@ -314,7 +381,9 @@ fn delivers_the_backlog(case: &Case<'_, Script>) -> Result<(), Violation> {
             && *runs != [(0, count - 1)]
         {
             let expected = format!("the values from 0 to {}, in order", count - 1);
-            return Err(Violation::new(at, expected, format!("values in the ranges {runs:?}")));
+            let ranges: Vec<_> = runs.iter().map(|(first, last)| first..=last).collect();
+            let violation = Violation::new(at, expected, format!("the values {ranges:?}"));
+            return Err(violation.rule("R4: a watch keeps its events however far its reader lags."));
         }
     }
     Ok(())
@@ -342,21 +411,27 @@ pub fn discovery_returns_exactly_the_live_instances(property: &mut PropertyRunne
     let consul = prop_oneof![
         3 => (id(), name(), 80..82_u16).prop_map(|(id, name, port)| {
             let checked = id.starts_with("checked");
-            let removal = checked.then(|| deregister_service(id.clone()));
-            removal.into_iter().chain([register_service((id, name, "h".into(), port), checked)]).collect::<Vec<_>>()
+            register_service((id, name, "h".into(), port), checked)
         }),
-        3 => (one_of(&["checked", "checked-2"]), health).prop_map(|(id, health)| vec![update(id, health)]),
-        1 => id().prop_map(|id| vec![deregister_service(id)]),
-        3 => name().prop_map(|name| vec![healthy(name)]),
+        4 => (one_of(&["checked", "checked-2"]), health).prop_map(|(id, health)| update(id, health)),
+        1 => id().prop_map(deregister_service),
+        3 => name().prop_map(healthy),
     ];
-    let scripts = prop_oneof![
-        vec(registry, 8..24),
-        vec(consul, 8..20).prop_map(|steps| steps.concat())
-    ];
+    let scripts = prop_oneof![vec(registry, 8..24), vec(consul, 8..24)];
     let web = |step: fn(String, String) -> Step| step("web".into(), "h:80".into());
     let (find, passing) = (|| discover("web".into()), || healthy("web".into()));
     let mut examples = scenarios::instances();
     examples.extend([scenarios::health_changes(), scenarios::removals()]);
+    examples.extend(stretched(scenarios::deregistrations()));
+    // An instance with a check moves to another port.
+    let on_port = |port| {
+        [
+            register_service(("web-1".into(), "web".into(), "h".into(), port), true),
+            update("web-1".into(), Health::Passing),
+            passing(),
+        ]
+    };
+    examples.push([on_port(80), on_port(81)].concat());
     examples.extend(scenarios::registrations().into_iter().map(|mut script| {
         // The layout of the registry's keys is not a matter of safety.
         script.retain(|step| *step != all_keys());
@@ -388,7 +463,17 @@ pub fn discovery_returns_exactly_the_live_instances(property: &mut PropertyRunne
         ],
         vec![deregister_service("web-1".into()), passing()],
     ];
-    check(property, &simple.concat(), scripts, examples)
+    let bursts = [
+        // Each instance has a lease, and R15 lets every call go through all leases.
+        vec![
+            register_many(PAST_A_PAGE),
+            find(),
+            wait(DEFAULT_TTL * 1000 + GRACE),
+            find(),
+        ],
+        vec![register_service_many(BURST), passing()],
+    ];
+    check(property, &simple.concat(), scripts, examples).and_then(|| check_bursts(property, &bursts))
 }
 
 fn instance(id: &str) -> ex29_protocol::Instance {

@@ -8,7 +8,7 @@ use crate::judge::PAST_A_BYTE;
 type Scripts = Vec<Vec<Step>>;
 
 /// More bytes than a length of 16 bits can count.
-const LONG_VALUE: usize = 65_537;
+pub const LONG_VALUE: usize = 65_537;
 
 /// Waits in milliseconds that outlast a lease of one second, or of three.
 pub const PAST_ONE_SECOND: u32 = 1_500;
@@ -100,15 +100,17 @@ pub fn values() -> Scripts {
 
 /// Reads just before and after an expiry, and ends many leases or keys at once.
 pub fn expiries() -> Scripts {
+    // The key is written some time after the grant, and beside an older lease that outlasts it.
+    let (older_ttl, grant_delay, write_delay) = (400, 600, 300);
     let mut scripts = Scripts::new();
     for ttl in [1, 10, 301] {
         scripts.push(vec![
-            grant(400),
-            wait(600),
+            grant(older_ttl),
+            wait(grant_delay),
             grant(ttl),
-            wait(300),
+            wait(write_delay),
             attach(1),
-            wait(ttl * 1000 - 300 - MARGIN),
+            wait(ttl * 1000 - write_delay - MARGIN),
             read(),
             cross_the_end(),
             read(),
@@ -153,11 +155,11 @@ pub fn expiries() -> Scripts {
 pub fn renewals() -> Scripts {
     [
         (1, 100),
-        (1, 1_975),
+        (1, 2_000 - MARGIN),
         (3, 700),
         (17, 1_500),
         (PAST_A_BYTE, 30),
-        (1, 2_025),
+        (1, 2_000 + MARGIN),
     ]
     .map(|(count, pause)| {
         let mut script = vec![grant(2), grant(3), attach(0), lease_put("b".into(), "x".into(), 1)];
@@ -246,6 +248,18 @@ pub fn histories() -> Scripts {
         lagging(17),
         lagging(1_025),
     ]
+}
+
+/// Drops each of three watches of a key while events are pending, then starts a fourth.
+pub fn dropped_watches() -> Scripts {
+    let start = || watch("a".into());
+    let dropping = |slot| {
+        let mut script = vec![start(), start(), start(), write("x"), drop_watch(slot), write("y")];
+        script.extend([start(), write("z"), drop_watch((slot + 1) % 3), remove()]);
+        script.extend((0..4).map(events));
+        script
+    };
+    (0..3).map(dropping).collect()
 }
 
 /// Watches a key that is deleted, rewritten or first watched around the end of its lease.
