@@ -7,6 +7,7 @@ use runner::sorting::sort;
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
 use std::mem;
+use std::ops::Range;
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -74,6 +75,21 @@ fn new_gcounter(_: String) -> GCounter {
 
 fn new_pncounter(_: String) -> PNCounter {
     PNCounter::new()
+}
+
+/// Returns the merge of the numbered replicas, each of which has inserted `"0"`. It merges halves,
+/// because one replica at a time would take quadratic time.
+fn merge_writers(writers: Range<u32>) -> ORSet<Key> {
+    if writers.len() <= 1 {
+        let mut set = ORSet::new(format!("writer-{}", writers.start));
+        set.insert(Key(0.to_string()));
+        return set;
+    }
+
+    let middle = writers.start.midpoint(writers.end);
+    let mut set = merge_writers(writers.start..middle);
+    set.merge(&merge_writers(middle..writers.end));
+    set
 }
 
 impl Registry for Driver {
@@ -233,6 +249,12 @@ impl Registry for Driver {
         }
     }
 
+    fn set_remove_present(&mut self, c: Slot, value: String) {
+        if self.set_contains(c, value.clone()) {
+            self.set_remove(c, value);
+        }
+    }
+
     fn set_contains(&mut self, c: Slot, value: String) -> bool {
         self.sets.get(c, ORSet::new).contains(&Key(value))
     }
@@ -358,6 +380,28 @@ impl Registry for Driver {
 
     fn set_count(&mut self, c: Slot, count: u32) -> usize {
         (0..count).filter(|i| self.set_contains(c, i.to_string())).count()
+    }
+
+    fn set_contains_many(&mut self, c: Slot, count: u32, stride: usize) -> bool {
+        let mut values = (0..count).step_by(stride.max(1));
+        values.all(|i| self.set_contains(c, i.to_string()))
+    }
+
+    fn set_repeat(&mut self, c: Slot, count: u32) {
+        (0..count).for_each(|_| self.set_insert(c, 0.to_string()));
+    }
+
+    fn set_merge_writers(&mut self, c: Slot, count: u32) {
+        let writers = merge_writers(0..count);
+        self.sets.get(c, ORSet::new).merge(&writers);
+    }
+
+    fn set_merge_many(&mut self, c: Slot, other: Slot, count: u32) {
+        (0..count).for_each(|_| self.set_merge(c, other));
+    }
+
+    fn map_merge_many(&mut self, c: Slot, other: Slot, count: u32) {
+        (0..count).for_each(|_| self.map_merge(c, other));
     }
 
     fn map_insert_many(&mut self, c: Slot, count: u32, keys: u32) {

@@ -15,6 +15,9 @@ pub type Slot = u8;
 /// Slots whose replica IDs are easily confused, in consecutive pairs.
 pub const SIMILAR: Range<Slot> = 30..48;
 
+/// The slot whose replica ID is empty. It starts the last pair of [`SIMILAR`].
+pub const EMPTY_ID: Slot = SIMILAR.end - 2;
+
 /// How two timestamps compare.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
@@ -29,10 +32,12 @@ pub enum Order {
 /// Returns the replica ID of a slot. The first 26 are letters.
 pub fn replica(c: Slot) -> String {
     let similar = [
-        "db", "DB", "n1", "n10", "n2", "n02", "a", "a ", "", "0", "é", "è", "host:1", "host:2", "Aa", "BB",
+        "db", "DB", "n1", "n10", "n2", "n02", "a", "a ", "é", "è", "host:1", "host:2", "Aa", "BB",
     ];
     match c {
         0..26 => char::from(b'A' + c).to_string(),
+        EMPTY_ID => String::new(),
+        _ if c == EMPTY_ID + 1 => "0".to_owned(),
         _ if SIMILAR.contains(&c) => similar
             .get(usize::from(c - SIMILAR.start))
             .map_or_else(|| format!("{c:x>70}"), |id| (*id).to_owned()),
@@ -156,6 +161,10 @@ runner::protocol! {
         };
         /// Removes; whether there was something to remove.
         fn set_remove(c: Slot, value: String) -> bool => { format!("s{c}.remove(&{})", element(value)) };
+        /// Removes a value if it is present.
+        fn set_remove_present(c: Slot, value: String) => {
+            format!("if s{c}.contains(&{0}) {{ s{c}.remove(&{0}); }}", element(value))
+        };
         /// Whether a value is there.
         fn set_contains(c: Slot, value: String) -> bool => { format!("s{c}.contains(&{})", element(value)) };
         /// The values. Sorted: the contract fixes no order.
@@ -211,6 +220,18 @@ runner::protocol! {
         fn set_remove_many(c: Slot, count: u32) => "for i in 0..{count} {{ s{c}.remove(&i.to_string()); }}";
         /// Counts the numbered values that are present.
         fn set_count(c: Slot, count: u32) -> usize => "(0..{count}).filter(|i| s{c}.contains(&i.to_string())).count()";
+        /// Whether the numbered values below `count` that are multiples of `stride` are present.
+        fn set_contains_many(c: Slot, count: u32, stride: usize) -> bool =>
+            "(0..{count}).step_by({stride}).all(|i| s{c}.contains(&i.to_string()))";
+        /// Inserts the first numbered value `count` times.
+        fn set_repeat(c: Slot, count: u32) => "for _ in 0..{count} {{ s{c}.insert(0.to_string()); }}";
+        /// Merges `count` new replicas, each of which has inserted the first numbered value.
+        fn set_merge_writers(c: Slot, count: u32) =>
+            "s{c}.merge(&writers); // the merge of {count} new replicas, each of which has inserted \"0\"";
+        /// Merges another state `count` times.
+        fn set_merge_many(c: Slot, other: Slot, count: u32) => "for _ in 0..{count} {{ s{c}.merge(&s{other}); }}";
+        /// Merges another state `count` times.
+        fn map_merge_many(c: Slot, other: Slot, count: u32) => "for _ in 0..{count} {{ m{c}.merge(&m{other}); }}";
         /// Writes `count` times, cycling through `keys` numbered keys.
         fn map_insert_many(c: Slot, count: u32, keys: u32) =>
             "for i in 0..{count} {{ m{c}.insert((i % {keys}).to_string(), i); }}";

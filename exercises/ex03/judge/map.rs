@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use ex03_protocol::{Response, Script, Slot, Step, steps::*};
+use ex03_protocol::{EMPTY_ID, Response, Script, Slot, Step, steps::*};
 use judge::replicas::histories::{self, OLD, Writer, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
@@ -12,7 +12,7 @@ use proptest::{prelude::*, sample::select};
 
 use crate::judge::progress::non_empty_after;
 use crate::judge::tombstones::{CHURN, REMOVED, require_none_restored};
-use crate::judge::{A, B, C, HISTORIES, MANY};
+use crate::judge::{A, B, BURST, C, MANY, critical_histories};
 
 const KEYS: [&str; 2] = ["x", "y"];
 const MAP: Replicas<Script> = Replicas {
@@ -71,7 +71,11 @@ fn reading(maps: impl Strategy<Value = Slot>) -> impl Strategy<Value = Step> {
 /// R9: `get` returns the last value inserted under a key, unless the key was removed since.
 pub fn map_get_returns_the_last_value_inserted(property: &mut PropertyRunner<Script>) -> Verdict {
     let script = some(prop_oneof![writing(0..2, map_remove), reading(0..2_u8)]);
-    property.cases(128).forall(script.prop_map(numbered), matches_reference)
+    let with_the_empty_id = [map_insert(EMPTY_ID, "x".into(), 1), map_get(EMPTY_ID, "x".into())];
+    property
+        .cases(128)
+        .forall(script.prop_map(numbered), matches_reference)
+        .and_then(|| property.every(shrink::never([&with_the_empty_id]), matches_reference))
 }
 
 /// R9: `keys` and `contains_key` report exactly the keys that have a value.
@@ -110,7 +114,7 @@ pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Scrip
         .cases(256)
         .forall(script.prop_map(numbered), illustrated(MAP, explained_by_one_order))
         .and_then(|| {
-            HISTORIES.check(
+            critical_histories(property, |c| map_insert(c, "x".into(), 1)).check(
                 property,
                 Replicas {
                     look: |c| histories::KEYS.map(|key| map_get(c, key.into())).to_vec(),
@@ -125,20 +129,30 @@ pub fn map_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Scrip
         })
         .and_then(|| property.every(shrink::never([long_history()]), illustrated(MAP, matches_reference)))
         .and_then(|| {
-            let removed = [
-                map_insert_many(A, REMOVED, REMOVED),
-                map_copy(A, OLD),
-                map_remove_many(A, REMOVED),
-            ];
-            // Tombstones may be collected in a removal or in a merge.
-            let later = [
-                map_churn(A, CHURN),
-                map_merge(A, B),
-                map_merge(A, OLD),
-                map_count(A, REMOVED),
-            ];
-            require_none_restored(property, &[&removed[..], &later].concat())
+            let script = [map_insert_many(A, BURST, BURST), map_merge(B, A), map_count(B, BURST)];
+            property.burst(&script, matches_reference)
         })
+        .and_then(|| require_none_restored(property, &late_messages()))
+}
+
+/// Returns scripts in which a removal is separated from an old state by very many removals or
+/// merges.
+fn late_messages() -> [Vec<Step>; 2] {
+    let script = |keys, later: &[Step]| {
+        let removal = [
+            map_insert_many(A, keys, keys),
+            map_copy(A, OLD),
+            map_remove_many(A, keys),
+        ];
+        let delivery = [map_merge(C, A), map_merge(C, OLD), map_count(C, keys)];
+        [&removal[..], later, &delivery].concat()
+    };
+
+    // Tombstones may be collected in a removal or in a merge, or left out of a merge.
+    [
+        script(REMOVED, &[map_churn(A, CHURN), map_merge(A, B)]),
+        script(1, &[map_merge_many(A, B, BURST)]),
+    ]
 }
 
 fn explained_by_one_order(case: &Case<'_, Script>) -> Result<(), Violation> {
@@ -243,6 +257,8 @@ pub fn maps_converge(property: &mut PropertyRunner<Script>) -> Verdict {
 /// the reads are determined as long as the script is not shrunk.
 fn long_history() -> Vec<Step> {
     let key = || "0".to_owned();
+    // More writes of one key than a history of 4096 holds.
+    let overwrites = 4100;
     vec![
         map_insert_many(B, MANY, MANY),
         map_copy(B, OLD),
@@ -254,7 +270,7 @@ fn long_history() -> Vec<Step> {
         map_count(C, MANY),
         map_merge(B, C),
         map_count(B, MANY),
-        map_insert_many(B, 4100, 1),
+        map_insert_many(B, overwrites, 1),
         map_merge(A, B),
         map_get(A, key()),
         map_insert(A, key(), 7),

@@ -7,11 +7,11 @@ use ex03_protocol::{Response, Script, Slot, Step, replica, steps::*};
 use judge::replicas::histories::{OLD, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Replicas, Writes};
-use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference, shrink};
+use judge::{Case, PropertyRunner, Verdict, Violation, ensure, matches_reference};
 use proptest::prelude::*;
 
 use crate::judge::progress::non_empty_after;
-use crate::judge::{A, B, C, HISTORIES};
+use crate::judge::{A, B, C, HISTORIES, PAST_8_BITS, PAST_16_BITS, critical_histories};
 
 const REGISTER: Replicas<Script> = Replicas {
     copy: register_copy,
@@ -210,6 +210,7 @@ fn follows_the_rules(case: &Case<'_, Script>) -> bool {
 /// R6: a write overrides the writes that its register has observed, and all replicas pick the same
 /// winner.
 pub fn register_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<Script>) -> Verdict {
+    let histories = critical_histories(property, |c| register_set(c, 1));
     let register = prop_oneof![3 => REPLICAS, 1 => MESSAGES];
     let step = prop_oneof![
         3 => REGISTER.among(REPLICAS, write(REPLICAS)),
@@ -220,7 +221,7 @@ pub fn register_replicas_agree_on_the_last_writer(property: &mut PropertyRunner<
         .cases(256)
         .forall(script.prop_map(numbered), illustrated(REGISTER, explained_by_one_order))
         .and_then(|| {
-            HISTORIES.check(
+            histories.check(
                 property,
                 REGISTER,
                 [
@@ -273,6 +274,7 @@ pub fn merging_an_empty_register_keeps_the_value(property: &mut PropertyRunner<S
 
 /// R5, R6: a later write wins even if writes come faster than the clock advances.
 pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunner<Script>) -> Verdict {
+    let rule = "R5: a write gets a greater timestamp than all that its register has seen, even within one clock tick.";
     let rounds = || 1..400_u16;
     let script = prop_oneof![rounds().prop_map(register_follow), rounds().prop_map(register_relay)];
     property
@@ -283,11 +285,9 @@ pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunne
                 | (Step::register_relay { rounds }, Response::register_relay(response)) = (step, response)
                     && response < rounds
                 {
-                    return Err(Violation::new(
-                        at,
-                        format!("the latest write wins in all {rounds} rounds"),
-                        "an earlier value remains in some rounds",
-                    ));
+                    let expected = format!("the latest write wins in all {rounds} rounds");
+                    let violation = Violation::new(at, expected, "an earlier value remains in some rounds");
+                    return Err(violation.rule(rule));
                 }
             }
             Ok(())
@@ -308,11 +308,15 @@ pub fn register_orders_writes_within_one_clock_tick(property: &mut PropertyRunne
                     register_get(B),
                 ]
             };
-            property.every(
-                shrink::never([[300, 66_000].map(round).concat()]),
-                illustrated(REGISTER, matches_reference),
-            )
+            let script = [PAST_8_BITS, PAST_16_BITS].map(round).concat();
+            property.burst(&script, illustrated(REGISTER, shows_the_latest_write))
         })
+}
+
+/// The property of scripts in which each write has observed all earlier ones.
+fn shows_the_latest_write(case: &Case<'_, Script>) -> Result<(), Violation> {
+    let rule = "R6: a write wins over every write that its register had observed.";
+    matches_reference(case).map_err(|violation| violation.rule(rule))
 }
 
 /// R11: the merge of two `LWWRegister` is commutative, associative and idempotent.

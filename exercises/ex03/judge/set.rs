@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use ex03_protocol::{Response, Script, Slot, Step, steps::*};
-use judge::replicas::histories::{KEYS, OLD, illustrated};
+use judge::replicas::histories::{KEYS, OLD, Writer, illustrated};
 use judge::replicas::traffic::{MESSAGES, REPLICAS, plays_by_the_rules, some, some_meetings};
 use judge::replicas::{self, Presence, Replicas};
 use judge::{Case, PropertyRunner, Verdict, Violation, matches_reference, shrink};
@@ -11,13 +11,35 @@ use proptest::{prelude::*, sample::select};
 
 use crate::judge::progress::non_empty_after;
 use crate::judge::tombstones::{CHURN, REMOVED, require_none_restored};
-use crate::judge::{A, B, C, HISTORIES, MANY};
+use crate::judge::{A, B, BURST, C, HISTORIES, MANY, PAST_8_BITS, critical_histories};
 
 const SET: Replicas<Script> = Replicas {
     copy: set_copy,
     merge: set_merge,
     look: |c| ["x", "y"].map(|value| set_contains(c, value.into())).to_vec(),
 };
+
+/// The distance between the values that a burst looks up. A lookup may take linear time.
+const SAMPLE_STRIDE: usize = 47;
+
+/// Builds the step that removes a value.
+type Remove = fn(Slot, String) -> Step;
+
+/// Returns whether removing an absent value returns. A panic there loses no insertion, so the
+/// critical checks then leave such removals out.
+fn removes_absent_values(property: &mut PropertyRunner<Script>) -> bool {
+    let remove = || set_remove(A, "x".into());
+    let script = [remove(), set_insert(A, "x".into()), remove(), remove()];
+    property.returns(&script)
+}
+
+fn removal(of_absent_values: bool) -> Remove {
+    if of_absent_values {
+        set_remove
+    } else {
+        set_remove_present
+    }
+}
 
 /// Generates mostly the same value, so that replicas insert and remove it concurrently.
 fn value() -> impl Strategy<Value = String> {
@@ -33,12 +55,12 @@ fn inserting(sets: Range<Slot>) -> impl Strategy<Value = Step> {
     (sets, value()).prop_map(|(c, value)| set_insert(c, value))
 }
 
-fn removing(sets: Range<Slot>) -> impl Strategy<Value = Step> {
-    (sets, value()).prop_map(|(c, value)| set_remove(c, value))
+fn removing(sets: Range<Slot>, remove: Remove) -> impl Strategy<Value = Step> {
+    (sets, value()).prop_map(move |(c, value)| remove(c, value))
 }
 
-fn writing(sets: Range<Slot>) -> impl Strategy<Value = Step> {
-    prop_oneof![3 => inserting(sets.clone()), 2 => removing(sets)]
+fn writing(sets: Range<Slot>, remove: Remove) -> impl Strategy<Value = Step> {
+    prop_oneof![3 => inserting(sets.clone()), 2 => removing(sets, remove)]
 }
 
 /// Generates merges from both other replicas, followed by a query.
@@ -63,12 +85,14 @@ pub fn a_set_contains_what_was_inserted(property: &mut PropertyRunner<Script>) -
     let read = (0..2_u8, value()).prop_map(|(c, value)| set_contains(c, value));
     property
         .cases(128)
-        .forall(some(prop_oneof![writing(0..2), read]), matches_reference)
+        .forall(some(prop_oneof![writing(0..2, set_remove), read]), matches_reference)
 }
 
 /// R7: `remove` returns true exactly if the value was present.
 pub fn set_remove_returns_whether_the_value_was_present(property: &mut PropertyRunner<Script>) -> Verdict {
-    property.cases(128).forall(some(writing(0..2)), matches_reference)
+    property
+        .cases(128)
+        .forall(some(writing(0..2, set_remove)), matches_reference)
 }
 
 /// R7: `values`, `len` and `is_empty` count each value once, however often it was inserted.
@@ -80,7 +104,7 @@ pub fn a_set_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Ver
     ];
     property
         .cases(128)
-        .forall(some(prop_oneof![writing(0..2), read]), matches_reference)
+        .forall(some(prop_oneof![writing(0..2, set_remove), read]), matches_reference)
         .and_then(|| {
             property.every(
                 shrink::never([[
@@ -97,17 +121,18 @@ pub fn a_set_lists_each_value_once(property: &mut PropertyRunner<Script>) -> Ver
 /// R8: a removal deletes exactly the insertions that its replica has observed, so a concurrent
 /// insertion wins.
 pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Script>) -> Verdict {
+    let of_absent_values = removes_absent_values(property);
     let step = prop_oneof![
-        3 => writing(REPLICAS),
+        3 => writing(REPLICAS, removal(of_absent_values)),
         2 => SET.merging(REPLICAS),
         1 => (REPLICAS, value()).prop_map(|(c, value)| set_contains(c, value)),
     ];
     property
         .cases(256)
         .forall(some_meetings(step, meetings()), illustrated(SET, observed_remove))
-        .and_then(|| HISTORIES.check(property, MEMBERSHIP, [insert_key, remove_key], observed_remove))
+        .and_then(|| check_histories(property, of_absent_values))
         .and_then(|| {
-            let mut script = vec![insert_key(A, 0, 0); 260];
+            let mut script = vec![insert_key(A, 0, 0); PAST_8_BITS as usize];
             script.extend([
                 set_merge(B, A),
                 remove_key(B, 0, 0),
@@ -119,12 +144,32 @@ pub fn set_insert_wins_over_a_concurrent_remove(property: &mut PropertyRunner<Sc
             ]);
             property.every(vec![script], illustrated(SET, observed_remove))
         })
+        .and_then(|| {
+            let script = [
+                set_insert_many(A, BURST),
+                set_merge(B, A),
+                set_contains_many(B, BURST, SAMPLE_STRIDE),
+            ];
+            property.burst(&script, matches_reference)
+        })
+}
+
+/// Checks `contains` in the histories of a critical check.
+fn check_histories(property: &mut PropertyRunner<Script>, of_absent_values: bool) -> Verdict {
+    let remove: Writer<Script> = if of_absent_values {
+        remove_key
+    } else {
+        |c, key, _| set_remove_present(c, KEYS[key].into())
+    };
+    let histories = critical_histories(property, |c| insert_key(c, 0, 0));
+    histories.check(property, MEMBERSHIP, [insert_key, remove], observed_remove)
 }
 
 /// R8: merging an old state does not restore a removed value.
 pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut PropertyRunner<Script>) -> Verdict {
+    let of_absent_values = removes_absent_values(property);
     let step = prop_oneof![
-        4 => SET.among(REPLICAS, writing(REPLICAS)),
+        4 => SET.among(REPLICAS, writing(REPLICAS, removal(of_absent_values))),
         1 => SET.messages(REPLICAS),
         1 => (observed(), value()).prop_map(|(c, value)| set_contains(c, value)),
     ];
@@ -134,26 +179,42 @@ pub fn merging_an_old_set_does_not_restore_removed_values(property: &mut Propert
             some_meetings(step, prop_oneof![meetings(), merges_from_both()]),
             illustrated(SET, observed_remove),
         )
-        .and_then(|| HISTORIES.check(property, MEMBERSHIP, [insert_key, remove_key], observed_remove))
+        .and_then(|| check_histories(property, of_absent_values))
         .and_then(|| {
             let script = long_history(|c| set_count(c, MANY));
             property.every(shrink::never([&script]), illustrated(SET, matches_reference))
         })
-        .and_then(|| {
-            let removed = [
-                set_insert_many(A, REMOVED),
-                set_copy(A, OLD),
-                set_remove_many(A, REMOVED),
-            ];
-            // Tombstones may be collected in a removal or in a merge.
-            let later = [
-                set_churn(A, CHURN),
-                set_merge(A, B),
-                set_merge(A, OLD),
-                set_count(A, REMOVED),
-            ];
-            require_none_restored(property, &[&removed[..], &later].concat())
-        })
+        .and_then(|| require_none_restored(property, &late_messages()))
+}
+
+/// Returns scripts in which a removal is separated from an old state by very many removals, merges
+/// or insertions, or deletes the insertions of very many replicas.
+fn late_messages() -> [Vec<Step>; 4] {
+    // Tombstones may be collected in a removal or in a merge, or left out of a merge.
+    let many_removals = vec![
+        set_insert_many(A, REMOVED),
+        set_copy(A, OLD),
+        set_remove_many(A, REMOVED),
+        set_churn(A, CHURN),
+        set_merge(A, B),
+        set_merge(C, A),
+        set_merge(C, OLD),
+        set_count(C, REMOVED),
+    ];
+
+    let insert = || set_insert_many(A, 1);
+    let save = || set_copy(A, OLD);
+    let remove = || set_remove_many(A, 1);
+    let deliver = |mut script: Vec<Step>| {
+        script.extend([set_merge(A, OLD), set_count(A, 1)]);
+        script
+    };
+    [
+        many_removals,
+        deliver(vec![insert(), save(), remove(), set_merge_many(A, B, BURST)]),
+        deliver(vec![insert(), save(), set_repeat(A, BURST), remove()]),
+        deliver(vec![set_merge_writers(A, MANY), save(), remove()]),
+    ]
 }
 
 /// R8: after a merge, `values`, `len`, `is_empty` and `remove` agree with the observed insertions
@@ -164,7 +225,7 @@ pub fn set_queries_are_correct_after_merges(property: &mut PropertyRunner<Script
         1 => set_len(c),
         _ => set_is_empty(c),
     });
-    let step = prop_oneof![3 => SET.among(REPLICAS, writing(REPLICAS)), 2 => read];
+    let step = prop_oneof![3 => SET.among(REPLICAS, writing(REPLICAS, set_remove)), 2 => read];
     property
         .cases(256)
         .forall(some(step), illustrated(SET, observed_remove))
@@ -193,22 +254,24 @@ fn long_history(read: fn(Slot) -> Step) -> Vec<Step> {
         set_insert_many(A, MANY),
         set_copy(A, OLD),
         set_merge(B, A),
-        read(1),
+        read(B),
         set_remove_many(B, MANY - 2),
         set_merge(C, B),
         set_merge(C, OLD),
-        read(2),
+        read(C),
         set_insert_many(A, 2),
         set_merge(A, C),
         set_merge(A, OLD),
-        read(0),
+        read(A),
     ]
 }
 
 /// Compares each query with a model of the observed insertions and removals.
 fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
     let written = |step: &Step| match step {
-        Step::set_insert { c, .. } | Step::set_remove { c, .. } => Some((*c, false)),
+        Step::set_insert { c, .. } | Step::set_remove { c, .. } | Step::set_remove_present { c, .. } => {
+            Some((*c, false))
+        }
         Step::set_copy { copy, .. } => Some((*copy, true)),
         _ => None,
     };
@@ -219,7 +282,7 @@ fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
     for (at, step, response) in case.steps() {
         match (step, response) {
             (Step::set_insert { c, value }, _) => sets.insert(at, *c, value),
-            (Step::set_remove { c, value }, Response::set_remove(_)) => sets.remove(at, *c, value),
+            (Step::set_remove { c, value } | Step::set_remove_present { c, value }, _) => sets.remove(at, *c, value),
             (Step::set_merge { c, other }, _) => sets.merge(*c, *other),
             (Step::set_copy { c, copy }, _) => sets.copy(*c, *copy),
             (Step::set_contains { c, value }, Response::set_contains(answer)) => {
@@ -242,14 +305,17 @@ fn observed_remove(case: &Case<'_, Script>) -> Result<(), Violation> {
 
 /// R11: the merge of two `ORSet` is commutative, associative and idempotent.
 pub fn set_merge_is_commutative_associative_idempotent(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = replicas::laws(property.cases(96), &SET, some(SET.among(REPLICAS, writing(REPLICAS))));
+    let remove = removal(removes_absent_values(property));
+    let scripts = some(SET.among(REPLICAS, writing(REPLICAS, remove)));
+    let verdict = replicas::laws(property.cases(96), &SET, scripts);
     property.require_progress(verdict, non_empty_after(&SET, &[set_insert(A, "x".to_owned())]))
 }
 
 /// R11: `ORSet` replicas that have observed each other's changes have the same values.
 pub fn sets_converge(property: &mut PropertyRunner<Script>) -> Verdict {
+    let remove = removal(removes_absent_values(property));
     let verdict = replicas::converges(property.cases(96), &SET, |count| {
-        some(SET.among(0..count, writing(0..count)))
+        some(SET.among(0..count, writing(0..count, remove)))
     });
     property.require_progress(verdict, non_empty_after(&SET, &[set_insert(A, "x".to_owned())]))
 }
