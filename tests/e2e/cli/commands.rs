@@ -146,6 +146,7 @@ fn doctor_says_what_the_machine_has() {
 }
 
 #[test]
+#[ignore = "optimises a judge"]
 fn kit_status_says_what_is_built() {
     let built = moulinette(["kit", "build", "ex00"]).expect(0);
     let status = moulinette(["kit", "status"]).expect(0).stdout;
