@@ -4,7 +4,6 @@
 use base64::{Engine, prelude::BASE64_STANDARD as BASE64};
 use ex29_protocol::{Answer, ConsulCall, EtcdCall, Failure, HttpRequest, Outcome, Response, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, shrink};
-use runner::Protocol;
 use serde_json::{Value, json};
 
 use crate::judge::PAST_A_PAGE;
