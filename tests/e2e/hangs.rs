@@ -43,13 +43,18 @@ fn failures([id, file, function]: [&str; 3], fault: &str) -> Vec<Value> {
 fn assert_hangs(site: [&str; 3], fault: &str, cause: &str) {
     let hung = failures(site, fault);
     let panicked = failures(site, "assert!(std::hint::black_box(false));");
-    let ids = |checks: &[Value]| {
-        checks
-            .iter()
-            .map(|check| check["id"].clone())
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(ids(&hung), ids(&panicked));
+    let has_failed =
+        |failures: &[Value], check: &Value| failures.iter().any(|it| it["id"] == check["id"]);
+
+    for check in &panicked {
+        assert!(has_failed(&hung, check), "{check}");
+    }
+
+    // A critical check may tolerate a panic, but never a hang.
+    for check in hung.iter().filter(|check| check["critical"] != true) {
+        assert!(has_failed(&panicked, check), "{check}");
+    }
+
     assert!(!hung.is_empty());
     for check in hung {
         assert_eq!(check["verdict"], "timed_out", "{check}");
@@ -68,10 +73,8 @@ fn a_mutex_locked_twice_is_a_deadlock() {
 #[ignore = "builds the kit of ex09"]
 fn a_lost_wake_up_in_tokio_is_a_deadlock() {
     let fault = "tokio::sync::Notify::new().notified().await;";
-    // Critical checks tolerate a panic on the way to a refused call, but no hang. No such script
-    // calls this function.
     assert_hangs(
-        ["ex09", "registry.rs", "pub async fn discover_with_filters("],
+        ["ex09", "registry.rs", "pub async fn compact("],
         fault,
         "deadlock: ",
     );
