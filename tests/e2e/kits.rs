@@ -73,6 +73,15 @@ fn an_interrupted_kit_is_completed_by_two_graders_at_once() {
 
 fn a_runtime_edit_reuses_third_party_crates(cache: &Path) {
     let edited = course::create(false);
+    let build_edited = || {
+        let mut command = build(cache);
+        command.arg("--course").arg(edited.path());
+        finish(command).expect(0)
+    };
+
+    // This course has other tests. Listing them builds the judge's crates without optimisation too.
+    build_edited();
+
     let runtime = edited.path().join("grader/judge/src/lib.rs");
     let text = fs::read_to_string(&runtime).expect("the course has it");
     fs::write(&runtime, text + "// edited\n").expect("it can be written");
@@ -86,14 +95,7 @@ fn a_runtime_edit_reuses_third_party_crates(cache: &Path) {
         libraries
     };
     let before = third_party();
-    let mut command = build(cache);
-    command.arg("--course").arg(edited.path());
-    assert!(
-        finish(command)
-            .expect(0)
-            .stderr
-            .contains("building the kit")
-    );
+    assert!(build_edited().stderr.contains("building the kit"));
     assert_eq!(third_party(), before);
 }
 
