@@ -181,6 +181,7 @@ impl Session {
             "owner": self.owner,
             "marker": self.options.marker,
             "hides_names": hides_names,
+            "exercises": exercises,
             "criteria": marking.criteria(),
             "students": roster::list(marking.overview()?, hides_names),
         }))

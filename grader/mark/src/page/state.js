@@ -58,9 +58,9 @@ export function activeCriterion() {
   return criteria.find((criterion) => criterion.name === state.criterion) ?? criteria[0];
 }
 
-/** Returns the title of a criterion, with its exercise if the criteria belong to several. */
+/** Returns the title of a criterion, with its exercise if the class has several. */
 export function titleOf(criterion) {
-  const isAmbiguous = state.class.criteria.some((other) => other.exercise !== criterion.exercise);
+  const isAmbiguous = state.class.exercises.length > 1;
   return isAmbiguous ? `${criterion.exercise}: ${criterion.title}` : criterion.title;
 }
 
