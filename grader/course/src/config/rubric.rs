@@ -247,7 +247,14 @@ fn assemble(
         Ok(rubric) => Some(rubric),
         Err(errors) => {
             for error in errors {
-                source.report(&path_of(&error, last_regular), &error, remedy_for(&error));
+                let path = path_of(&error, last_regular);
+
+                // After a mistyped selector, an empty criterion would only repeat that error.
+                let is_empty = matches!(error, RubricError::NoChecks { .. });
+                let is_repetition = is_empty && source.has_problem_at(&path);
+                if !is_repetition {
+                    source.report(&path, &error, remedy_for(&error));
+                }
             }
             None
         }

@@ -98,6 +98,8 @@ impl Source<'_> {
 
         let action = if message.starts_with("missing field") {
             "add the key"
+        } else if message == "invalid type: map, expected a sequence" {
+            "write a list; a table that can be repeated has two brackets, as in `[[lint]]`"
         } else {
             "correct the value"
         };
@@ -108,6 +110,16 @@ impl Source<'_> {
     /// Returns whether no problem was reported so far.
     pub fn is_valid(&self) -> bool {
         self.problems.is_empty()
+    }
+
+    /// Returns whether a problem was reported on the line where the value at `path` starts.
+    pub fn has_problem_at(&self, path: &str) -> bool {
+        let Some(span) = self.span(path) else {
+            return false;
+        };
+        let line = Location::of(self.text, span).line;
+        let mut locations = self.problems.iter().flat_map(|problem| &problem.location);
+        locations.any(|location| location.line == line)
     }
 
     /// Reports a problem at `path`, or at its closest ancestor that exists in the file.

@@ -267,6 +267,18 @@ fn rubric_errors_name_their_line() {
 }
 
 #[test]
+fn a_table_in_place_of_a_list_is_explained() {
+    let problems = read_course("[assignment]\nname = 'hw'\n").unwrap_err();
+    assert!(format!("{problems:?}").contains("two brackets"));
+}
+
+#[test]
+fn a_mistyped_selector_is_one_error() {
+    let rubric = RUBRIC.replace("\"budget/parse-time\"", "\"budgets/*\"");
+    assert_eq!(read_rubric(&rubric).unwrap_err().len(), 1);
+}
+
+#[test]
 fn course_errors_name_their_line() {
     assert_rejected(
         COURSE,
