@@ -45,6 +45,7 @@ pub(super) fn publish<'a>(
 
     let mut rows = Vec::new();
     let mut class_page = ClassPage::default();
+    let mut submitted = BTreeSet::new();
 
     // The first closure runs in parallel, and the second gets its results in order. Scorecards are
     // large, so each is written and added to the class page at once, and only its row is kept.
@@ -54,6 +55,7 @@ pub(super) fn publish<'a>(
         |written| -> Result<(), CohortError> {
             let entry = written?;
             page::add(&mut class_page, &marker, &entry);
+            submitted.extend(review::submitted_exercises(&entry));
             rows.push(entry.row);
             Ok(())
         },
@@ -72,8 +74,10 @@ pub(super) fn publish<'a>(
 
     class_page.drafts = super::drafts::list(class, catalog, &rows);
 
-    // Tell the instructor about each file of theirs that was copied before being replaced.
     let mut all_notes = notes.to_vec();
+    all_notes.extend(review::review_selection(class, catalog, &submitted));
+
+    // Tell the instructor about each file of theirs that was copied before being replaced.
     for (file, copy) in &writer.kept {
         all_notes.push(Attention::new(Concern::Ignored, describe_copy(file, copy)));
     }

@@ -1,11 +1,12 @@
 //! Collects the things in a scored class that need the instructor's attention.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::entry::{Entry, Marker};
 use super::{Attention, Class, Concern, Manifest, Platform, Row, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
+use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY, UNPLACED_FILE};
@@ -81,6 +82,39 @@ pub(super) fn list<'a>(
         }
     }
     list
+}
+
+/// Returns the exercises that the scored upload of `entry` holds.
+pub(super) fn submitted_exercises(entry: &Entry<'_>) -> Vec<ExerciseId> {
+    let scores = entry.card.iter().flat_map(|card| &card.exercises);
+    scores
+        .filter(|score| score.state != State::Missing)
+        .map(|score| score.id.clone())
+        .collect()
+}
+
+/// Reports a class that was graded without `--assignment`, if everything that was `submitted`
+/// belongs to one assignment. The other exercises then cost every student their points.
+pub(super) fn review_selection(
+    class: &Class,
+    catalog: &Catalog,
+    submitted: &BTreeSet<ExerciseId>,
+) -> Option<Attention> {
+    if class.manifest.assignment.is_some() || submitted.is_empty() {
+        return None;
+    }
+
+    let mut assignments = catalog.rules.assignments.iter();
+    let assignment = assignments.find(|it| submitted.iter().all(|id| it.exercises.contains(id)))?;
+    let mut graded = class.manifest.settings.exercises.keys();
+    let example = graded.find(|id| !assignment.exercises.contains(id))?;
+
+    let name = &assignment.name;
+    let text = format!(
+        "no upload has an exercise outside `{name}`, but others such as {example} count as 0; \
+         to grade only that assignment, add `--assignment {name} --confirm`"
+    );
+    Some(Attention::new(Concern::Empty, text))
 }
 
 /// Reports what concerns the class as a whole: input that had no effect, the roster's warnings, and

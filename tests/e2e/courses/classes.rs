@@ -83,6 +83,33 @@ fn exercises_are_added_to_a_graded_assignment_and_removed() {
 }
 
 #[test]
+fn a_forgotten_assignment_is_named() {
+    let example = course();
+    assign(&example, "'lists'");
+    example.write("in/ada", &[("lists/src/lib.rs", RIGHT)]);
+
+    let output = example.run("cohort in -o class").expect(0).stdout;
+    assert!(output.contains("`--assignment hw --confirm`"), "{output}");
+
+    let advised = "cohort in -o class --assignment hw --confirm";
+    let output = example.run(advised).expect(0).stdout;
+    assert!(output.contains("Nothing needs attention"), "{output}");
+    assert_eq!(grades(&example), ["ada|graded|100.00|1"]);
+}
+
+#[test]
+fn a_term_names_an_upload_for_another_assignment() {
+    let example = course();
+    assign(&example, "'lists'");
+    example.write("in/ada", &[("lists/src/lib.rs", RIGHT)]);
+    example.write("in/bob", &[("maps/src/lib.rs", RIGHT)]);
+    example.run("cohort in -o class --assignment hw").expect(0);
+
+    let output = example.run("term class -o term").expect(0).stdout;
+    assert!(output.contains("empty: bob"), "{output}");
+}
+
+#[test]
 fn newer_worksheet_moves_a_student_without_a_download() {
     let example = course();
     assign(&example, "'lists'");

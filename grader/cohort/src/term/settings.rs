@@ -53,7 +53,8 @@ pub(super) fn resolve(
         require_category(graded, &rules)?;
         if graded.class.manifest.assignment.is_none() {
             let text = format!(
-                "graded without `--assignment`, so it is named after its directory and weighs {}",
+                "graded without `--assignment`, so no assignment's settings apply; it is named after its \
+                 directory, and counts with the weight {}",
                 rules.assignment_weight(&graded.name).number()
             );
             notes.push(graded.note(Concern::Ignored, &text));

@@ -227,7 +227,7 @@ impl Update {
 
         let mut text = format!(
             "this would undo changes that were applied to the class:\n{}\nNothing was changed. To go ahead, add \
-             `--confirm`. Otherwise correct the file.",
+             `--confirm`. Otherwise correct the file or the option that differs.",
             announce::list(&shown, &self.class.manifest),
         );
         if !shown.iter().all(Change::is_personal) {

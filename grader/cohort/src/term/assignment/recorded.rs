@@ -18,7 +18,8 @@ enum NotFinal {
     #[error("grading did not finish; run `{cohort}`", cohort = advise!("cohort --output {}", dir.display()))]
     Unfinished { dir: PathBuf },
     #[error(
-        "awaiting hand marks; fill in `{dir}/{HAND_MARKS}`, then run `{rescore}`",
+        "awaiting hand marks; fill in `{dir}/{HAND_MARKS}` or use `{mark}`, then run `{rescore}`",
+        mark = advise!("mark {}", dir.display()),
         rescore = advise!("rescore {} --apply", dir.display())
     )]
     AwaitingHandMarks { dir: PathBuf },
@@ -89,6 +90,7 @@ impl Graded {
             Concern::Conflict,
             Concern::Doubtful,
             Concern::Signature,
+            Concern::Empty,
             Concern::Attempts,
             Concern::Time,
             Concern::Roster,
