@@ -66,6 +66,7 @@ pub(super) fn group_commands(mut program: Command, is_handout: bool, width: usiz
             template += &describe_command(&program, name, width);
         }
     }
+    template += "\nAdd `--help` to a command to see examples of it.\n";
     template += &format!("\n{header}Options:{header:#}\n{{options}}");
 
     for (_, names) in hidden {

@@ -247,7 +247,7 @@ fn warnings(draft: &Draft, counts: &Counts) -> Vec<String> {
         let tests = count(counts.unit_tests, "unit test");
         warnings.push(format!(
             "the starter lacks the solution's {tests}; if students cannot know what is tested, \
-             set `kinds` under `[tests]` in exercise.toml"
+             leave unit tests out with `kinds = [\"integration\", \"doc\"]` under `[tests]` in exercise.toml"
         ));
     } else if grades_unit_tests && !differences.unknown_items.is_empty() {
         let names = differences.unknown_items.join("`, `");
