@@ -74,7 +74,8 @@ impl Campaign {
             Some(program) => program.canonicalize()?,
             None => env::current_exe()?.with_file_name("moulinette-under-test"),
         };
-        let groups = [prepare_samples(&program)?, prepare_students(&program)?];
+        let samples = prepare_samples(&program)?;
+        let students = prepare_students(&program)?;
         let faults = Fault::all()?;
         let next = AtomicU64::new(self.first);
         let table = Mutex::new(BTreeMap::<_, Counts>::new());
@@ -88,7 +89,13 @@ impl Campaign {
                 // all.
                 let fault = faults[(number * 17) as usize % faults.len()];
                 // Two gradings in three are of a sample, because only those can lose points.
-                let subjects = &groups[usize::from(number % 3 == 2)];
+                // The students' gradings lack some processes, such as a bench.
+                let suits_students = students.iter().any(|it| fault.can_disturb(it));
+                let subjects = if number % 3 == 2 && suits_students {
+                    &students
+                } else {
+                    &samples
+                };
                 let column = trial(number, fault, subjects)
                     .map_err(|error| format!("grading {number}: {error}"))?;
                 let mut table = table.lock().map_err(|error| error.to_string())?;

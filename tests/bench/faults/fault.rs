@@ -63,17 +63,21 @@ impl Fault {
         Ok([of_processes.concat(), shortages.repeat(3)].concat())
     }
 
-    /// Chooses a subject whose grading this fault can disturb.
-    pub fn choose<'a>(self, subjects: &'a [Subject], random: &mut StdRng) -> Result<&'a Subject> {
-        let fits = |subject: &&Subject| match self {
+    /// Returns whether the grading of `subject` has something for this fault to disturb.
+    pub fn can_disturb(self, subject: &Subject) -> bool {
+        match self {
             Self::Kill(role) | Self::Stop(role) | Self::Fail(role) => {
                 subject.processes.iter().any(|seen| seen.0 == role)
             }
             Self::Shortage(_) => true,
-        };
+        }
+    }
+
+    /// Chooses a subject whose grading this fault can disturb.
+    pub fn choose<'a>(self, subjects: &'a [Subject], random: &mut StdRng) -> Result<&'a Subject> {
         Ok(subjects
             .iter()
-            .filter(fits)
+            .filter(|subject| self.can_disturb(subject))
             .choose(random)
             .ok_or(format!("cannot {self}: none was seen"))?)
     }
