@@ -13,6 +13,7 @@ mod cohort; // whole classes: LMS downloads, rosters, kills, partitions
 mod compatibility; // files that released versions wrote
 mod course_text; // solutions with the API of the course text
 mod courses; // ordinary cargo courses: their kinds of tests, crates and settings
+mod cycles; // no import cycle between the modules of a crate
 mod faults; // machines that fail, and many graders at once
 mod generated; // code that a build script generates, and the loopback
 mod handout;
