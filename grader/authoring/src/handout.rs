@@ -19,7 +19,7 @@ use crate::repository::lints;
 use moulinette_compile::context::{Context, Environment};
 use moulinette_compile::interface;
 use moulinette_course::handout::{
-    Handout, MANIFEST, MANIFEST_DIGEST, Manifest, Options, PublishedExercise,
+    Handout, HandoutIndex, INDEX, INDEX_DIGEST, Options, PublishedExercise,
 };
 use moulinette_course::{Course, catalog, portable_manifest};
 use moulinette_host::toolchain::pinned;
@@ -44,7 +44,7 @@ use writer::Writer;
 /// Writes the handout of `exercises` into the empty directory `root`. `program` is the executable
 /// that students get, without any course.
 ///
-/// The exercises come from [`moulinette_compile::prebuilt::prebuild`]. The manifest is written
+/// The exercises come from [`moulinette_compile::prebuilt::prebuild`]. The index is written
 /// last, so an interrupted handout is recognized as incomplete.
 pub fn write(
     root: &Path,
@@ -85,12 +85,12 @@ pub fn write(
     crates.write(&mut out)?;
 
     write_readmes(&mut out, release, &tools, &languages)?;
-    write_manifest(&mut out, env, published, options)?;
+    write_index(&mut out, env, published, options)?;
     Ok(Handout::open(root)?)
 }
 
 /// Writes the sources, tests, kit and rubric of one exercise, and adds its starter to `crates`.
-/// Returns the exercise's entry in the manifest. The kit is its precompiled libraries and programs.
+/// Returns the exercise's entry in the index. The kit is its precompiled libraries and programs.
 fn write_exercise(
     out: &mut Writer<'_>,
     crates: &mut Crates,
@@ -166,14 +166,14 @@ fn write_readmes(
     Ok(())
 }
 
-/// Writes the manifest, with the digests of all files written so far, and then its own digest.
-fn write_manifest(
+/// Writes the index, with the digests of all files written so far, and then its own digest.
+fn write_index(
     out: &mut Writer<'_>,
     env: &Environment,
     exercises: BTreeMap<ExerciseId, PublishedExercise>,
     options: Options,
 ) -> Result<(), HandoutError> {
-    let manifest = Manifest {
+    let index = HandoutIndex {
         toolchain: env.toolchain.version().to_owned(),
         glibc: out.glibc,
         kit_key: env.kit.key().to_owned(),
@@ -182,8 +182,8 @@ fn write_manifest(
         exercises,
         files: out.digests.clone(),
     };
-    let json = serde_json::to_vec_pretty(&manifest)?;
+    let json = serde_json::to_vec_pretty(&index)?;
 
-    out.write_file(MANIFEST, &json)?;
-    out.write_file(MANIFEST_DIGEST, format!("{}\n", blake3::hash(&json)))
+    out.write_file(INDEX, &json)?;
+    out.write_file(INDEX_DIGEST, format!("{}\n", blake3::hash(&json)))
 }

@@ -153,7 +153,7 @@ impl Diagnosis {
             return;
         };
 
-        let required = handout.manifest.glibc;
+        let required = handout.index.glibc;
         if let Some(installed) = glibc::installed()
             && installed < required
         {

@@ -122,7 +122,7 @@ pub(super) fn run(args: &HandoutArgs, common: &Common) -> Result<Exit, CliError>
         "wrote the handout of {} to `{}`\nit needs Linux on {ARCH} with glibc {} or newer",
         ids.join(", "),
         args.dir.display(),
-        handout.manifest.glibc
+        handout.index.glibc
     ))?;
     for (id, package) in &catalog.packages {
         let names: Vec<&str> = package.parts.keys().map(String::as_str).collect();

@@ -155,7 +155,7 @@ fn update_settings(args: &InitArgs, common: &Common) -> io::Result<()> {
 /// supported.
 fn rust_release(course: &Course) -> String {
     let version = match course.handout() {
-        Some(handout) => Some(handout.manifest.toolchain.clone()),
+        Some(handout) => Some(handout.index.toolchain.clone()),
         None => installed_version(),
     };
 

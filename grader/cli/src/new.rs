@@ -1,5 +1,6 @@
-//! `moulinette new`: starts a course, or adds an exercise or drafts of checks to one.
+//! `moulinette new`: starts a course, or adds an exercise to one.
 
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
@@ -9,8 +10,6 @@ use moulinette_authoring::adopt::{self, Adoption, Files, Inputs};
 use moulinette_course::skeleton;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
-
-mod checks;
 
 /// The subcommands of `moulinette new`.
 #[derive(Debug, Subcommand)]
@@ -37,10 +36,12 @@ pub enum NewAction {
         /// The exercise ID, such as vector-clock
         id: ExerciseId,
     },
-    /// Draft hidden checks from a starter's signatures, and show their inputs with the reference's answers
+    /// Removed in version 2.0. It only explains how to write a check by hand
+    #[command(hide = true, disable_help_flag = true)]
     Checks {
-        /// The exercise
-        id: ExerciseId,
+        /// Accepted and ignored, so that any old command line gets the explanation
+        #[arg(allow_hyphen_values = true)]
+        arguments: Vec<OsString>,
     },
 }
 
@@ -88,7 +89,11 @@ pub(super) fn run(action: &NewAction, common: &Common) -> Result<Exit, CliError>
             write_example(dir, exercise, settings)
         }
         NewAction::Exercise { id } => write_example(&find_course(common)?, id, Files::new()),
-        NewAction::Checks { id } => checks::run(id, &find_course(common)?, common),
+        NewAction::Checks { .. } => Err(CliError::usage(
+            "`new checks` was removed in version 2.0; write the check by hand in \
+             `exercises/ID/checks.rs`, as \"Running a check without points\" in the manual shows \
+             (docs/drafts.md)",
+        )),
     }
 }
 

@@ -9,7 +9,7 @@ use moulinette_compile::context::Environment;
 use moulinette_compile::harness;
 use moulinette_compile::kit::{JudgeBuild, Kit};
 use moulinette_course::Course;
-use moulinette_course::handout::{Damaged, Handout, MANIFEST, MANIFEST_DIGEST};
+use moulinette_course::handout::{Damaged, Handout, INDEX, INDEX_DIGEST};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
 use moulinette_engine::run::result_cache::ResultCache;
@@ -27,8 +27,8 @@ pub(super) fn handout_root() -> Option<PathBuf> {
     let root = program.ancestors().nth(2).unwrap_or(&program);
 
     let embedded = Program::current().embedded;
-    let has_manifest = || root.join(MANIFEST).exists() || root.join(MANIFEST_DIGEST).exists();
-    let is_in_handout = embedded.is_erased() || (!embedded.has_course() && has_manifest());
+    let has_index = || root.join(INDEX).exists() || root.join(INDEX_DIGEST).exists();
+    let is_in_handout = embedded.is_erased() || (!embedded.has_course() && has_index());
     is_in_handout.then(|| root.to_owned())
 }
 
@@ -85,12 +85,7 @@ pub(super) fn cache_and_toolchain(common: &Common) -> Result<(PathBuf, Toolchain
         Some(handout) => {
             handout.verify(&cache)?;
             let library = handout.root.join("kit/lib").join(harness::LIBRARY);
-            pinned::locate(
-                &handout.manifest.toolchain,
-                &library,
-                rustc.as_deref(),
-                &cache,
-            )
+            pinned::locate(&handout.index.toolchain, &library, rustc.as_deref(), &cache)
         }
         None => Toolchain::locate(rustc.as_deref().unwrap_or("rustc".as_ref()), &cache),
     };

@@ -11,7 +11,6 @@ use moulinette_course::listing::Listing;
 use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunOptions;
-use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use sandbox::SandboxMode;
 
@@ -197,9 +196,8 @@ fn describe_drafts(course: &Course, id: &ExerciseId) -> Option<String> {
         [] => "a draft in checks.rs has a syntax error".to_owned(),
         names => format!("drafts without a requirement: {}", names.join(", ")),
     };
-    let command = advise!("new checks {}", id);
     Some(format!(
-        "{drafts}; drafts have no points, and `{command}` tries them"
+        "{drafts}; drafts have no points, and only `cohort` runs them"
     ))
 }
 

@@ -96,13 +96,13 @@ impl Class {
 
         let mut usable = Vec::new();
         results.drafts.clear();
-        for trial in grader.try_drafts(&package).await? {
-            let name = trial.id.name().to_owned();
-            match &trial.problem {
+        for draft in grader.run_drafts_on_reference(&package).await? {
+            let name = draft.id.name().to_owned();
+            match &draft.problem {
                 Some(problem) => problems.push(format!("draft `{name}` of {id}: {problem}")),
-                None => usable.push(trial.id),
+                None => usable.push(draft.id),
             }
-            results.drafts.push((name, trial.problem));
+            results.drafts.push((name, draft.problem));
         }
 
         let inputs = (&self.manifest.settings, &package.key, &usable);

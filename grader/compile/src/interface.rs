@@ -47,7 +47,7 @@ pub(crate) fn compare(
     // A handout has no reference, so it records the result.
     let published = course
         .handout()
-        .and_then(|handout| handout.manifest.exercises.get(&package.exercise.id));
+        .and_then(|handout| handout.index.exercises.get(&package.exercise.id));
     let changed = match published {
         Some(published) => published.changed_signatures.clone(),
         None => mirrors.changed_signatures(),

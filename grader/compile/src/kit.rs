@@ -77,7 +77,7 @@ impl Kit {
             let directory = cache.join(format!("kit/handout-{:.16}", handout.digest));
             return Self {
                 directory,
-                key: handout.manifest.kit_key.clone(),
+                key: handout.index.kit_key.clone(),
                 judge_build: JudgeBuild::default(),
             };
         }

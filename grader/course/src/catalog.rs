@@ -211,7 +211,7 @@ pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
         rules.unpublished = rules.exercises.clone();
         rules
             .unpublished
-            .retain(|id| !handout.manifest.exercises.contains_key(id));
+            .retain(|id| !handout.index.exercises.contains_key(id));
     }
     Ok(rules)
 }
@@ -219,7 +219,7 @@ pub fn read_rules(course: &Course) -> Result<CourseRules, Invalid> {
 /// Reads `course.toml`. In a handout, it may mention exercises that were not published.
 fn read_course_file(course: &Course) -> Result<CourseRules, Vec<Diagnostic>> {
     let known = match course.handout() {
-        Some(handout) => handout.manifest.course_exercises.clone(),
+        Some(handout) => handout.index.course_exercises.clone(),
         None => course.entries("exercises"),
     };
 

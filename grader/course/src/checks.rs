@@ -32,7 +32,6 @@ mod code;
 mod compiler_error;
 mod convert;
 mod declarations;
-pub mod drafting;
 mod driver;
 mod function;
 mod helpers;

@@ -14,15 +14,15 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
-/// The file that holds the [`Manifest`].
-pub const MANIFEST: &str = "handout.json";
+/// The file that holds the [`HandoutIndex`].
+pub const INDEX: &str = "handout.json";
 
-/// The file that holds the manifest's digest.
-pub const MANIFEST_DIGEST: &str = "handout.json.blake3";
+/// The file that holds the index's digest.
+pub const INDEX_DIGEST: &str = "handout.json.blake3";
 
-/// The description of a handout.
+/// The contents of `handout.json`: a handout's exercises, and the digests of its files.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Manifest {
+pub struct HandoutIndex {
     /// The output of `rustc -vV` for the compiler that built the libraries.
     pub toolchain: String,
     /// The oldest glibc that loads its programs and procedural macros.
@@ -72,11 +72,11 @@ pub struct PublishedExercise {
 /// A handout on disk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Handout {
-    /// The directory that holds the manifest.
+    /// The directory that holds the index.
     pub root: PathBuf,
-    /// The parsed manifest.
-    pub manifest: Manifest,
-    /// The manifest's digest, which identifies the handout.
+    /// The parsed index.
+    pub index: HandoutIndex,
+    /// The index's digest, which identifies the handout.
     pub digest: String,
 }
 
@@ -88,38 +88,38 @@ pub struct Handout {
 pub struct Damaged(pub PathBuf);
 
 impl Handout {
-    /// Reads the manifest in `root`. The other files are not checked yet.
+    /// Reads the index in `root`. The other files are not checked yet.
     pub fn open(root: &Path) -> Result<Self, Damaged> {
-        let digest_path = root.join(MANIFEST_DIGEST);
+        let digest_path = root.join(INDEX_DIGEST);
         let digest_text = fs::read_to_string(&digest_path).map_err(|_| Damaged(digest_path))?;
         let digest = digest_text.trim().to_owned();
 
-        let manifest_path = root.join(MANIFEST);
-        let bytes = read_checked(&manifest_path, &digest)?;
-        let manifest = serde_json::from_slice(&bytes).map_err(|_| Damaged(manifest_path))?;
+        let index_path = root.join(INDEX);
+        let bytes = read_checked(&index_path, &digest)?;
+        let index = serde_json::from_slice(&bytes).map_err(|_| Damaged(index_path))?;
 
         Ok(Self {
             root: root.to_owned(),
-            manifest,
+            index,
             digest,
         })
     }
 
-    /// Reads a file by relative path, and checks it against the manifest.
+    /// Reads a file by relative path, and checks it against the index.
     pub fn read(&self, path: &str) -> Result<Vec<u8>, Damaged> {
         read_checked(
             &self.root.join(path),
-            self.manifest.files.get(path).map_or("", String::as_str),
+            self.index.files.get(path).map_or("", String::as_str),
         )
     }
 
-    /// Returns the relative paths of all files, including the manifest.
+    /// Returns the relative paths of all files, including the index.
     pub fn paths(&self) -> impl Iterator<Item = &str> {
-        self.manifest
+        self.index
             .files
             .keys()
             .map(String::as_str)
-            .chain([MANIFEST, MANIFEST_DIGEST])
+            .chain([INDEX, INDEX_DIGEST])
     }
 
     /// Returns the notices that tell a student why the marks for `exercises` may differ from the
@@ -129,7 +129,7 @@ impl Handout {
         let mut is_any_judged = false;
         let mut with_omitted_tests = Vec::new();
         for id in exercises {
-            let Some(exercise) = self.manifest.exercises.get(id) else {
+            let Some(exercise) = self.index.exercises.get(id) else {
                 continue;
             };
 
@@ -142,7 +142,7 @@ impl Handout {
 
         let mut notices = Vec::new();
         // The general notice depends on the options that the handout was packaged with.
-        if let Some(general) = self.manifest.options.notice(is_any_judged) {
+        if let Some(general) = self.index.options.notice(is_any_judged) {
             notices.push(general);
         }
         if !with_omitted_tests.is_empty() {
@@ -154,7 +154,7 @@ impl Handout {
         notices
     }
 
-    /// Checks every file against the manifest.
+    /// Checks every file against the index.
     ///
     /// A whole course has hundreds of megabytes, so a success is recorded in `cache_dir` and holds
     /// until the metadata of a file changes.
@@ -166,7 +166,7 @@ impl Handout {
             return Ok(());
         }
 
-        for (relative, expected) in &self.manifest.files {
+        for (relative, expected) in &self.index.files {
             let path = self.root.join(relative);
             let is_intact = cache::digest(&path).is_ok_and(|digest| digest == *expected);
             if !is_intact {

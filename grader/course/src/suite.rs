@@ -153,7 +153,7 @@ impl Suite {
 
     /// Reads the tests of an exercise, and returns them with their checks.
     ///
-    /// A handout's manifest lists its checks, so none are returned for it.
+    /// A handout's index lists its checks, so none are returned for it.
     pub(super) fn read(
         course: &Course,
         exercise: &Exercise,

@@ -1,25 +1,27 @@
-//! Tries [drafts](moulinette_course::drafts) on the reference, before they run on anything else.
+//! Runs [drafts](moulinette_course::drafts) on the reference, before they run on a class.
 
-use crate::grade::{BuildStage, Grader, reference_problems};
-use crate::run::RunError;
-use crate::run::sampling;
+use tokio::time::timeout;
+
+use crate::grade::{Build, BuildMode, BuildStage, Grader, reference_problems};
+use crate::run::{JudgeError, RunError};
 use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
-use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
 
-pub use sampling::Script;
+/// The wall time that a draft may take on the reference, as a multiple of one script's CPU limit.
+///
+/// The judge calls the reference in its own process, whose limits are very generous. Nobody has
+/// verified that the reference returns on a draft's inputs, and a class must not wait that long.
+const TIMEOUT_FACTOR: u32 = 60;
 
 /// The result of running one draft on the reference.
 #[derive(Debug)]
-pub struct Trial {
+pub struct DraftOnReference {
     /// The ID of the draft.
     pub id: CheckId,
-    /// Its scripts, with the reference's answers. Those that end in a panic come last.
-    pub scripts: Vec<Script>,
-    /// The reason why the reference does not pass, if it does not.
+    /// The reason why the reference does not pass the draft. `None` if the reference passes.
     pub problem: Option<String>,
 }
 
@@ -29,53 +31,60 @@ impl Grader {
     /// # Errors
     ///
     /// Fails if the drafts do not compile, and on faults of the host.
-    pub async fn try_drafts(&self, package: &Package) -> Result<Vec<Trial>, RunError> {
-        let stage = BuildStage::new(self, package);
-        let context = stage.context().await?;
-
-        let mut trials = Vec::new();
-        let mut sampled_ids = Vec::new();
-        for check in &package.checks {
-            let name = check.id.name().to_owned();
-            let seed = self.options.seed;
-            let job = context.job(Stage::Checks, move |it| sampling::sample(it, &name, seed));
-
-            let (scripts, problem) = match job.await? {
-                Ok(scripts) => {
-                    sampled_ids.push(check.id.clone());
-                    (scripts, None)
-                }
-                Err(problem) => (Vec::new(), Some(problem.to_string())),
-            };
-            trials.push(Trial {
-                id: check.id.clone(),
-                scripts,
-                problem,
-            });
-        }
-        if sampled_ids.is_empty() {
-            return Ok(trials);
-        }
-
-        // As a submission, the reference fails a draft whose answers depend on chance.
+    pub async fn run_drafts_on_reference(
+        &self,
+        package: &Package,
+    ) -> Result<Vec<DraftOnReference>, RunError> {
+        let ids: Vec<CheckId> = package.checks.iter().map(|it| it.id.clone()).collect();
+        let scope = Scope::Only(ids.clone());
         let sources = reference::sources(&self.env.course, package);
-        let scope = Scope::Only(sampled_ids);
-        let results = self.check(package, sources, &scope).await?;
-        for trial in trials.iter_mut().filter(|trial| trial.problem.is_none()) {
-            trial.problem = describe_failure(&results, &trial.id);
+        let stage = BuildStage::new(self, package);
+        let built = stage.build(sources, BuildMode::Clean(&scope)).await?;
+
+        // Each draft runs alone, so that a mistake in one draft does not stop the other drafts.
+        let mut results = Vec::new();
+        for id in ids {
+            let problem = match &built {
+                Ok(build) => self.find_problem_of_draft(build, &id).await?,
+                Err(rejected) => describe_failure(rejected.clone()),
+            };
+            results.push(DraftOnReference { id, problem });
         }
-        Ok(trials)
+        Ok(results)
+    }
+
+    /// Runs the draft `id` on the `reference`, and returns the reason if it does not pass.
+    async fn find_problem_of_draft(
+        &self,
+        reference: &Build,
+        id: &CheckId,
+    ) -> Result<Option<String>, RunError> {
+        let script_limits = reference.context.package.exercise.limits.limits();
+        let time_limit = script_limits.cpu * TIMEOUT_FACTOR;
+
+        let scope = Scope::Only(vec![id.clone()]);
+        let run = reference.run_checks(&scope, &self.options);
+        let Ok(outcome) = timeout(time_limit, run).await else {
+            return Ok(Some(format!(
+                "the reference did not finish within {time_limit:?}; narrow the inputs"
+            )));
+        };
+
+        match outcome {
+            Ok(results) => Ok(describe_failure(results)),
+            Err(RunError::Check { reason, .. }) => Ok(Some(reason)),
+            // The judge ends with the reference, for example when an input overflows the stack.
+            Err(RunError::Judge(error @ JudgeError::Failed { .. })) => Ok(Some(error.to_string())),
+            Err(error) => Err(error),
+        }
     }
 }
 
-/// Returns the reason why the reference, with these `results`, does not pass the check `id`.
-fn describe_failure(results: &RunResults, id: &CheckId) -> Option<String> {
-    let RunResults::Graded { checks, .. } = results else {
-        let problems = reference_problems(results.clone()).join("; ");
-        return Some(format!("the reference cannot be run: {problems}"));
-    };
-
-    let check = checks.iter().find(|check| check.id == *id)?;
-    let is_passed = check.verdict.earns();
-    (!is_passed).then(|| format!("the reference fails it: {}", check.detail))
+/// Describes the failures in the reference's `results`. Returns `None` if every check passed.
+fn describe_failure(results: RunResults) -> Option<String> {
+    let problems = reference_problems(results);
+    if problems.is_empty() {
+        return None;
+    }
+    Some(format!("the reference fails: {}", problems.join("; ")))
 }

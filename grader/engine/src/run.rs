@@ -29,7 +29,6 @@ pub(crate) mod reads;
 mod repeat;
 pub mod replay;
 pub mod result_cache;
-pub(crate) mod sampling;
 pub(crate) mod streaming;
 pub mod trial;
 

@@ -1,4 +1,4 @@
-//! Drafts of hidden checks: writing them, running them on a class, and accepting them.
+//! Drafts of hidden checks: running them on a class, and accepting them.
 
 use std::fs;
 
@@ -7,7 +7,6 @@ use super::{Example, MANIFEST};
 const CHECKS: &str = "course/exercises/lists/checks.rs";
 
 const STARTER: &str = "pub fn half(_n: u32) -> u32 { panic!() }
-pub fn apply(_f: impl Fn()) {}
 pub struct Stack<T>(Vec<T>);
 impl<T> Stack<T> {
     pub fn new() -> Self { panic!() }
@@ -16,7 +15,6 @@ impl<T> Stack<T> {
 }";
 
 const REFERENCE: &str = "pub fn half(n: u32) -> u32 { assert!(n != 3); n / 2 }
-pub fn apply(_f: impl Fn()) {}
 pub struct Stack<T>(Vec<T>);
 impl<T> Stack<T> {
     pub fn new() -> Self { Self(Vec::new()) }
@@ -26,6 +24,26 @@ impl<T> Stack<T> {
 
 const TESTS: &str =
     "#[test]\nfn halves() { assert_eq!(lists::half(2), 1); assert_eq!(lists::half(8), 4); }\n";
+
+const DRAFTS: &str = "/// Draft: `half` rounds down.
+#[check(n = 0..9, reference_panics = skip)]
+fn half_rounds_down(n: u32) -> u32 { lists::half(n) }
+
+/// Draft: the last value is on top.
+#[check]
+fn last_value_is_on_top() -> lists::Stack<i32> { lists::Stack::new() }
+
+#[operations]
+impl lists::Stack<i32> {
+    #[inputs(value = 0..9)]
+    fn push(&mut self, value: i32);
+    fn peek(&self) -> Option<&i32>;
+}
+
+/// Draft: includes an input on which the reference panics.
+#[check(n = 2..5)]
+fn small_values_are_halved(n: u32) -> u32 { lists::half(n) }
+";
 
 /// Returns a course, and a class in which two of three students round up.
 fn course() -> Example {
@@ -74,21 +92,19 @@ fn draft_changes_no_mark_until_it_is_accepted() {
     grade_class();
     let before = for_students();
 
-    let printed = example.run("new checks lists").expect(0).stdout;
-    assert_contains(&printed, "with 2 drafts");
-    assert_contains(&printed, "skipped `apply`");
-    assert_contains(&printed, "lists::half(3)  // panicked");
-    assert_contains(&printed, "stack.peek()");
-
-    grade_class();
+    write_checks(DRAFTS);
+    let warnings = grade_class().stderr;
+    assert_contains(
+        &warnings,
+        "`small_values_are_halved` of lists: the reference panics",
+    );
     let page = read(&example, "class/index.html");
     assert_contains(&page, "2 of 3 students differ");
     assert_contains(&page, "0 of 3 students differ");
     assert_contains(&page, "// their answer:");
     assert_eq!(for_students(), before);
 
-    let drafts = read(&example, CHECKS);
-    let broken = drafts.replace("lists::half(n)", "lists::third(n)");
+    let broken = DRAFTS.replace("lists::half(n)", "lists::third(n)");
     write_checks(&broken);
     assert_contains(&grade_class().stderr, "no mark depends on a draft");
     assert_contains(&read(&example, "class/index.html"), "not run");
@@ -98,31 +114,41 @@ fn draft_changes_no_mark_until_it_is_accepted() {
     let settings = read(&example, "course/exercises/lists/exercise.toml");
     let settings = format!("{settings}\n[[requirement]]\nid = 'R1'\ntext = 'It is a stack.'\n");
     example.write("course/exercises/lists", &[("exercise.toml", &settings)]);
-    write_checks(&broken.replace("/// Draft: calls", "/// R1: calls"));
+    write_checks(&broken.replace("/// Draft: the last", "/// R1: the last"));
 
     let first_in = REFERENCE.replace(".last()", ".first()");
     let graded = example.grade(&[("src/lib.rs", &first_in)]);
-    graded.assert_verdicts("halves=passed hidden/stack_new_is_right=failed");
+    graded.assert_verdicts("halves=passed hidden/last_value_is_on_top=failed");
 }
 
 #[test]
-fn existing_checks_are_not_overwritten() {
+fn removed_generator_says_what_to_do_instead() {
     let example = course();
-    let own = "// Notes of the instructor.\n";
-    example.write("", &[(CHECKS, own)]);
+    for command in ["new checks", "new checks lists", "new checks --help"] {
+        let message = example.run(command).expect(2).stderr;
+        assert_contains(&message, "write the check by hand");
+    }
 
-    assert_ne!(example.run("new checks lists").code, 0);
-    assert_eq!(read(&example, CHECKS), own);
+    let help = example.run("new --help").expect(0).stdout;
+    assert!(!help.contains("\n  checks"), "{help}");
 }
 
 #[test]
 #[ignore = "builds a judge"]
-fn input_on_which_the_reference_never_returns_is_named() {
-    let waits = REFERENCE.replace("assert!(n != 3);", "while std::hint::black_box(n) == 3 {}");
+fn class_does_not_wait_for_a_reference_that_never_returns() {
+    let waits = REFERENCE.replace("assert!(n != 3);", "while n == 3 { std::thread::park() }");
     let files = [("src/lib.rs", waits.as_str()), ("tests/half.rs", TESTS)];
-    let example = Example::new("[limits]\ncpu_ms = 1000\n", &files);
+    let example = Example::new("[limits]\ncpu_ms = 250\n", &files);
     example.write("course/templates/lists", &[("src/lib.rs", STARTER)]);
+    let upload = [("Cargo.toml", MANIFEST), ("src/lib.rs", REFERENCE)];
+    example.write("uploads/ada/lists", &upload);
 
-    let printed = example.run("new checks lists").expect(1).stdout;
-    assert_contains(&printed, "at `lists::half(3)`; narrow the inputs");
+    let first_draft = DRAFTS.split("\n\n").next().unwrap();
+    example.write("", &[(CHECKS, first_draft)]);
+
+    let warnings = example
+        .run("cohort uploads --output class")
+        .expect(0)
+        .stderr;
+    assert_contains(&warnings, "the reference did not finish within 15s");
 }

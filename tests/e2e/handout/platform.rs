@@ -34,9 +34,9 @@ fn the_required_glibc_is_stated_and_checked() {
         2,
         symbols.split("GLIBC_2.").filter_map(minor).max().unwrap(),
     );
-    let manifest = fs::read(student.handout.join("handout.json")).unwrap();
-    let mut manifest: serde_json::Value = serde_json::from_slice(&manifest).unwrap();
-    let stated: Version = serde_json::from_value(manifest["glibc"].take()).unwrap();
+    let index = fs::read(student.handout.join("handout.json")).unwrap();
+    let mut index: serde_json::Value = serde_json::from_slice(&index).unwrap();
+    let stated: Version = serde_json::from_value(index["glibc"].take()).unwrap();
     let installed = glibc::installed().unwrap();
     assert!(used <= stated && stated <= installed, "{used}, {stated}");
     // A handout from Debian 12 runs on RHEL 9. On later systems, std itself uses newer symbols.

@@ -19,7 +19,7 @@ pub fn write(
     url: &str,
     mut options: Vec<String>,
 ) -> io::Result<PathBuf> {
-    for id in handout.manifest.exercises.keys() {
+    for id in handout.index.exercises.keys() {
         options.push(format!("--exercise={id}"));
     }
 

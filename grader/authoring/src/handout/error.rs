@@ -56,7 +56,7 @@ pub enum HandoutError {
     /// A rubric cannot be written as TOML.
     #[error(transparent)]
     Rubric(#[from] toml::ser::Error),
-    /// The manifest or the index of a kit cannot be written as JSON.
+    /// The index of the handout or of a kit cannot be written as JSON.
     #[error(transparent)]
     Json(#[from] serde_json::Error),
     /// The handout would contain part of a solution.

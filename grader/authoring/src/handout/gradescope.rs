@@ -49,7 +49,7 @@ pub fn write(handout: &Handout, options: Settings<'_>, path: &Path) -> Result<()
 
 /// Returns the text of `settings.sh`, from which the autograder reads its options.
 fn render_settings(handout: &Handout, options: Settings<'_>) -> String {
-    let exercises = handout.manifest.exercises.keys();
+    let exercises = handout.index.exercises.keys();
     let ids: Vec<&str> = exercises.map(ExerciseId::as_str).collect();
     let max_score = match options.max_score {
         Some(points) => points.to_string(),

@@ -36,7 +36,6 @@ const EXAMPLES: &[&str] = &[
     "kit clean",
     "new course my-course --starters starters --solutions solutions",
     "new exercise stack --course my-course",
-    "new checks stack --course my-course",
     "verify --course my-course",
     "sample export samples ex00/perfect --course .",
     "sample diff ex00/perfect samples/ex00/perfect --course . > sample.patch",

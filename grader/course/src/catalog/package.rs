@@ -138,7 +138,7 @@ impl Package {
         // digest) under which results are cached.
         let published = course
             .handout()
-            .and_then(|handout| handout.manifest.exercises.get(id));
+            .and_then(|handout| handout.index.exercises.get(id));
         let checks = match published {
             Some(published) => {
                 // A handout may leave out budgets (performance checks). Drop their settings too.

@@ -64,7 +64,7 @@ fn variable_for(object: &Type) -> String {
     snake_case(&name)
 }
 
-pub(super) fn snake_case(name: &str) -> String {
+fn snake_case(name: &str) -> String {
     let mut variable = String::new();
     for letter in name.chars() {
         if letter.is_uppercase() && !variable.is_empty() {

@@ -9,7 +9,7 @@ use super::Mistake;
 use super::check::is_same_type;
 use super::declarations::{Declaration, Declarations};
 
-pub(super) const INTEGERS: [&str; 12] = [
+const INTEGERS: [&str; 12] = [
     "u8", "u16", "u32", "u64", "u128", "usize", "i8", "i16", "i32", "i64", "i128", "isize",
 ];
 

@@ -147,7 +147,7 @@ pub(super) fn run(
 }
 
 /// Parses one JSON event from each line that is not empty.
-pub(super) fn parse_events(stdout: &[u8]) -> serde_json::Result<Vec<Event>> {
+fn parse_events(stdout: &[u8]) -> serde_json::Result<Vec<Event>> {
     stdout
         .split(|byte| *byte == b'\n')
         .filter(|line| !line.is_empty())
