@@ -8,19 +8,19 @@ use crate::{Course, config};
 use moulinette_host::scheduler;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::msg;
-use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
 
 mod assignments;
 mod inputs;
 mod key;
 mod package;
+mod release;
 
 pub use assignments::{Part, PartError, Parts};
 use inputs::{required_text, workspace_crates};
 pub use key::exercise_key;
 pub use package::Package;
+pub use release::NothingReleased;
 
 /// All exercises, and the rules of the course.
 #[derive(Debug, Clone)]
@@ -36,33 +36,7 @@ pub struct Catalog {
 #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n\n"))]
 pub struct Invalid(pub Vec<Diagnostic>);
 
-/// Every exercise has a release date in the future.
-#[derive(Debug, thiserror::Error)]
-#[error("no exercise is released yet; select some with `--assignment`")]
-pub struct NothingReleased;
-
 impl Catalog {
-    /// Removes the exercises that are not released at `time`. Returns a note that names them.
-    pub fn retain_released(
-        &mut self,
-        time: jiff::Timestamp,
-    ) -> Result<Option<Message>, NothingReleased> {
-        let unreleased: Vec<String> = self
-            .packages
-            .extract_if(.., |id, _| !self.rules.is_released(id, time))
-            .map(|(id, _)| id.into())
-            .collect();
-        if unreleased.is_empty() {
-            return Ok(None);
-        }
-        if self.packages.is_empty() {
-            return Err(NothingReleased);
-        }
-
-        let note = msg!("note-unreleased", exercises = unreleased.join(", "));
-        Ok(Some(note))
-    }
-
     /// Reads the `wanted` exercises (all, if empty), without extensions if those are switched off.
     ///
     /// # Errors

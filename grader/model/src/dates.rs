@@ -58,26 +58,22 @@ pub struct AmbiguousDueDate {
 impl CourseRules {
     /// Returns the dates of `exercise` in the named assignment, which no other assignment affects.
     ///
-    /// Without a name, returns the earliest release and the latest due date among the exercise's
-    /// assignments that have dates. See [`CourseRules::require_one_due_date`].
+    /// Without a name, returns the release of the exercise's first assignment to be released, and
+    /// the latest due date among its assignments that have dates. See
+    /// [`CourseRules::require_one_due_date`].
     pub fn dates(&self, assignment: Option<&str>, exercise: &ExerciseId) -> Dates {
         if let Some(name) = assignment {
             return self.dates_in(self.assignment(name), exercise);
         }
 
-        let all: Vec<Dates> = self
-            .dated(exercise)
-            .map(|assignment| self.dates_in(Some(assignment), exercise))
-            .collect();
-        let first_released = all.iter().min_by_key(|dates| time(&dates.release));
-        let last_due = all.iter().max_by_key(|dates| time(&dates.due));
+        // `None` sorts first, so an assignment without a release is the first to be released.
+        let first_released = self.assignments_of(exercise).min_by_key(|it| it.release);
+        let due_in = |assignment| time(&self.dates_in(Some(assignment), exercise).due);
+        let last_due = self.dated(exercise).max_by_key(|it| due_in(it));
 
-        match (first_released, last_due) {
-            (Some(first), Some(last)) => Dates {
-                release: first.release.clone(),
-                due: last.due.clone(),
-            },
-            _ => self.dates_in(None, exercise),
+        Dates {
+            release: self.dates_in(first_released, exercise).release,
+            due: self.dates_in(last_due, exercise).due,
         }
     }
 
@@ -106,7 +102,8 @@ impl CourseRules {
         }
     }
 
-    /// Returns whether `exercise` is released at `now`, when no assignment is selected.
+    /// Returns whether `exercise` is released at `now`. An exercise is released unless it belongs
+    /// only to assignments that are not [released](Assignment::is_released).
     pub fn is_released(&self, exercise: &ExerciseId, now: Timestamp) -> bool {
         time(&self.dates(None, exercise).release).is_none_or(|release| release <= now)
     }
@@ -171,14 +168,26 @@ impl CourseRules {
         Dates { release, due }
     }
 
-    /// Returns the assignments of `exercise` that set a date. The others only group exercises.
-    fn dated(&self, exercise: &ExerciseId) -> impl Iterator<Item = &Assignment> {
+    /// Returns the assignments that list `exercise`.
+    fn assignments_of(&self, exercise: &ExerciseId) -> impl Iterator<Item = &Assignment> {
         let all = self.assignments.iter();
-        all.filter(move |it| it.release.or(it.due).is_some() && it.exercises.contains(exercise))
+        all.filter(move |assignment| assignment.exercises.contains(exercise))
+    }
+
+    /// Returns the assignments of `exercise` that set a date. Only these affect its due date.
+    fn dated(&self, exercise: &ExerciseId) -> impl Iterator<Item = &Assignment> {
+        self.assignments_of(exercise)
+            .filter(|assignment| assignment.release.is_some() || assignment.due.is_some())
     }
 }
 
 impl Assignment {
+    /// Returns whether the assignment is released at `now`. An assignment without a `release` date
+    /// is always released.
+    pub fn is_released(&self, now: Timestamp) -> bool {
+        self.release.is_none_or(|release| release <= now)
+    }
+
     /// Returns the due date of `section`, if it has its own. Case does not matter.
     pub fn section_due(&self, section: &str) -> Option<Timestamp> {
         for (name, due) in &self.sections {

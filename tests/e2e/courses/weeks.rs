@@ -124,6 +124,61 @@ fn a_week_counts_and_publishes_only_its_own_tests() {
 }
 
 #[test]
+fn only_tests_that_belong_to_no_released_week_are_left_out() {
+    const FIRST: &str = "tests.lists = ['tests/first.rs']";
+    const SECOND: &str = "tests.lists = ['tests/second.rs']";
+    const BOTH: &str = "tests.lists = ['tests/first.rs', 'tests/second.rs']";
+    const WHOLE: &str = "";
+
+    let example = course();
+    let (general, _) = SETTINGS.split_once("[[assignment]]").unwrap();
+    let released_dates = ["", "due = 2999-01-01", "release = 2020-01-01"];
+    // The tests of the released week, those of the later week, and whether `second.rs` is released.
+    let selections = [
+        (FIRST, SECOND, false),
+        (FIRST, BOTH, false),
+        (FIRST, WHOLE, false),
+        (WHOLE, SECOND, true),
+    ];
+
+    for (row, dates) in released_dates.iter().enumerate() {
+        for (column, (released, later, has_second)) in selections.iter().enumerate() {
+            let settings = format!(
+                "{general}
+                [[assignment]]\nname = 'w1'\nexercises = ['lists']\n{released}\n{dates}
+                [[assignment]]\nname = 'w2'\nexercises = ['lists']\n{later}\nrelease = 2999-01-01"
+            );
+            example.write("course", &[("rubrics/course.toml", &settings)]);
+
+            let copy = format!("copy-{row}-{column}");
+            example.run(&format!("init {copy}")).expect(0);
+            let tests = search(&example, &format!("{copy}/lists/tests"), "fn ");
+            assert!(tests.contains("first.rs"), "{settings}\n{tests}");
+            assert_eq!(tests.contains("second.rs"), *has_second, "{settings}");
+        }
+    }
+}
+
+#[test]
+fn work_of_a_first_week_without_dates_gets_full_marks() {
+    let example = course();
+    let undated = SETTINGS.replace("due = 2020-01-10\n", "");
+    example.write("course", &[("rubrics/course.toml", &undated)]);
+    let work = [
+        ("Cargo.toml", MANIFEST),
+        ("src/lib.rs", "pub mod one;\n"),
+        ("src/one.rs", DOUBLE),
+    ];
+    example.write("work/lists", &work);
+
+    for folder in ["work", "work/lists"] {
+        let card = grade(&example, folder).0;
+        assert_eq!(card["mark"], 100.0);
+        assert!(card["notes"].to_string().contains("the tests of w2"));
+    }
+}
+
+#[test]
 fn a_selection_of_nothing_is_an_error_with_a_suggestion() {
     let example = course();
     let mistyped = SETTINGS.replace("tests/first.rs", "tests/frist.rs");

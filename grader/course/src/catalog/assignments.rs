@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::{Catalog, Package};
@@ -14,8 +13,6 @@ use crate::suite::Places;
 use crate::{Course, config};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::{CheckId, ExerciseId};
-use moulinette_model::locale::msg;
-use moulinette_model::message::Message;
 use moulinette_model::rules::{Assignment, CourseRules};
 
 /// The most places that the remedy for an unknown one names.
@@ -59,77 +56,19 @@ impl Catalog {
         Ok(())
     }
 
-    /// Keeps only the checks of the named assignments, and of those before them in course.toml that
-    /// select tests, unless they are released after both `now` and the named one.
-    pub fn retain_assignments_up_to(
-        &mut self,
-        names: &[&str],
-        now: Timestamp,
-    ) -> Result<(), PartError> {
-        let assignments = self.rules.assignments.clone();
-        let mut kept = names.to_vec();
-        for (index, named) in assignments.iter().enumerate() {
-            if !names.contains(&named.name.as_str()) {
-                continue;
-            }
-
-            let time = named.release.map_or(now, |release| release.max(now));
-            for earlier in &assignments[..index] {
-                let is_released = earlier.release.is_none_or(|release| release <= time);
-                if is_released && !earlier.tests.is_empty() && !self.lacks_tests_of(&earlier.name) {
-                    kept.push(&earlier.name);
-                }
-            }
-        }
-        self.retain_assignments(&kept)
-    }
-
     /// Removes the checks that none of the named assignments counts.
-    fn retain_assignments(&mut self, names: &[&str]) -> Result<(), PartError> {
+    pub(super) fn retain_assignments(&mut self, names: &[&str]) -> Result<(), PartError> {
         if let Some(name) = names.iter().find(|name| self.lacks_tests_of(name)) {
             return Err(PartError::Unpublished((*name).to_owned()));
         }
 
         for package in self.packages.values_mut() {
-            let counted = package.checks_of(names);
-            if names.iter().any(|name| package.parts.contains_key(*name)) {
+            if package.has_part_in(names) {
+                let counted = package.checks_of(names);
                 package.retain_checks(|id| counted.contains(id))?;
             }
         }
         Ok(())
-    }
-
-    /// Removes the checks that only assignments with a release after `time` count. Returns a note
-    /// that names those assignments.
-    pub fn retain_released_tests(&mut self, time: Timestamp) -> Result<Option<Message>, PartError> {
-        let mut released = Vec::new();
-        let mut unreleased = Vec::new();
-        for assignment in &self.rules.assignments {
-            // An assignment without dates only groups tests.
-            match (assignment.release, assignment.due) {
-                (None, None) => {}
-                (Some(release), _) if release > time => unreleased.push(assignment.name.as_str()),
-                _ => released.push(assignment.name.as_str()),
-            }
-        }
-
-        let mut left_out = BTreeSet::new();
-        for (id, package) in &mut self.packages {
-            let withheld = &package.checks_of(&unreleased) - &package.checks_of(&released);
-            if withheld.is_empty() || !self.rules.is_released(id, time) {
-                continue;
-            }
-
-            for (name, part) in &package.parts {
-                if unreleased.contains(&name.as_str()) && !part.checks.is_disjoint(&withheld) {
-                    left_out.insert(name.clone());
-                }
-            }
-            package.retain_checks(|id| !withheld.contains(id))?;
-        }
-
-        let names = Vec::from_iter(left_out).join(", ");
-        Ok((!names.is_empty()).then(|| msg!("note-unreleased-tests", assignments = names)))
     }
 
     /// Returns whether an exercise lacks checks that the assignment `name` counts, because they
@@ -154,14 +93,22 @@ impl Package {
         Ok(package)
     }
 
+    /// Returns whether the exercise is divided, and one of the named assignments has a part of it.
+    pub(super) fn has_part_in(&self, names: &[&str]) -> bool {
+        names.iter().any(|name| self.parts.contains_key(*name))
+    }
+
     /// Returns the checks that any of the named assignments counts.
-    fn checks_of(&self, names: &[&str]) -> BTreeSet<CheckId> {
+    pub(super) fn checks_of(&self, names: &[&str]) -> BTreeSet<CheckId> {
         let parts = names.iter().filter_map(|name| self.parts.get(*name));
         parts.flat_map(|part| part.checks.clone()).collect()
     }
 
     /// Removes the other checks with their code, and scales the rubric to those that are kept.
-    fn retain_checks(&mut self, is_kept: impl Fn(&CheckId) -> bool) -> Result<(), PartError> {
+    pub(super) fn retain_checks(
+        &mut self,
+        is_kept: impl Fn(&CheckId) -> bool,
+    ) -> Result<(), PartError> {
         let mut dropped: Vec<CheckId> = self.checks.iter().map(|it| it.id.clone()).collect();
         dropped.retain(|id| !is_kept(id));
         if dropped.is_empty() {

@@ -1,0 +1,106 @@
+//! Leaves out the exercises and checks that are not released yet.
+//!
+//! One rule serves both: an exercise or a check is left out if it belongs only to assignments whose
+//! `release` is in the future. An assignment without a `release` is released from the start.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+
+use super::Catalog;
+use super::assignments::PartError;
+use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
+
+/// Every exercise belongs only to assignments whose release is in the future.
+#[derive(Debug, thiserror::Error)]
+#[error("no exercise is released yet; select some with `--assignment`")]
+pub struct NothingReleased;
+
+impl Catalog {
+    /// Removes the exercises that are not released at `time`. Returns a note that names the removed
+    /// exercises, if there are any.
+    pub fn retain_released(&mut self, time: Timestamp) -> Result<Option<Message>, NothingReleased> {
+        let unreleased: Vec<String> = self
+            .packages
+            .extract_if(.., |id, _| !self.rules.is_released(id, time))
+            .map(|(id, _)| id.into())
+            .collect();
+        if unreleased.is_empty() {
+            return Ok(None);
+        }
+        if self.packages.is_empty() {
+            return Err(NothingReleased);
+        }
+
+        let note = msg!("note-unreleased", exercises = unreleased.join(", "));
+        Ok(Some(note))
+    }
+
+    /// Removes the checks that are not released at `time`. Returns a note that names the assignments
+    /// of the removed checks, if there are any.
+    pub fn retain_released_tests(&mut self, time: Timestamp) -> Result<Option<Message>, PartError> {
+        let mut released = Vec::new();
+        let mut unreleased = Vec::new();
+        for assignment in &self.rules.assignments {
+            if assignment.is_released(time) {
+                released.push(assignment.name.as_str());
+            } else {
+                unreleased.push(assignment.name.as_str());
+            }
+        }
+
+        let mut left_out = BTreeSet::new();
+        for package in self.packages.values_mut() {
+            // Without a released part, the exercise keeps all its checks. It is then either left
+            // out as a whole, or graded because the user chose its folder or its handout.
+            if !package.has_part_in(&released) {
+                continue;
+            }
+
+            let withheld = &package.checks_of(&unreleased) - &package.checks_of(&released);
+            for (name, part) in &package.parts {
+                if !part.checks.is_disjoint(&withheld) {
+                    left_out.insert(name.clone());
+                }
+            }
+            package.retain_checks(|id| !withheld.contains(id))?;
+        }
+
+        if left_out.is_empty() {
+            return Ok(None);
+        }
+        let names = Vec::from_iter(left_out).join(", ");
+        Ok(Some(msg!("note-unreleased-tests", assignments = names)))
+    }
+
+    /// Keeps the checks that students get with the assignments `names`: the checks of these
+    /// assignments, and the checks of earlier assignments that select `tests`.
+    ///
+    /// An assignment is earlier if it comes first in `course.toml`, and is released by `now` or by
+    /// the release of the named assignment.
+    pub fn retain_assignments_up_to(
+        &mut self,
+        names: &[&str],
+        now: Timestamp,
+    ) -> Result<(), PartError> {
+        let assignments = self.rules.assignments.clone();
+        let mut kept = names.to_vec();
+        for (index, assignment) in assignments.iter().enumerate() {
+            if !names.contains(&assignment.name.as_str()) {
+                continue;
+            }
+
+            // A handout may be prepared in advance, for the day of the assignment's release.
+            let published_at = assignment.release.map_or(now, |release| release.max(now));
+            for earlier in &assignments[..index] {
+                let selects_tests = !earlier.tests.is_empty();
+                let is_available = !self.lacks_tests_of(&earlier.name);
+                if earlier.is_released(published_at) && selects_tests && is_available {
+                    kept.push(&earlier.name);
+                }
+            }
+        }
+        self.retain_assignments(&kept)
+    }
+}
