@@ -19,31 +19,12 @@ const COURSE: [&str; 4] = ["exercises", "reference", "rubrics", "templates"];
 /// The policy in each language.
 const POLICIES: [&str; 2] = ["POLICY.md", "docs/policy.fr.md"];
 
-/// The crates whose code can change a result: `engine` and those that it depends on. The key of
-/// the kit covers the runtimes.
-const ENGINE_CRATES: [&str; 7] = [
-    "compile",
-    "course",
-    "engine",
-    "host",
-    "model",
-    "sandbox",
-    "submission",
-];
+/// The package that produces the stored results. The digest covers it and all that it depends on.
+const ENGINE: &str = "moulinette-engine";
 
-/// The modules and files of those crates that no stored result depends on.
-const WITHOUT_EFFECT: [&str; 10] = [
-    "course/src/samples",
-    "course/src/statement",
-    "course/src/translation",
-    "engine/src/replay",
-    "engine/src/watch",
-    "model/src/dates",
-    "model/src/locale/fr",
-    "model/src/rubric",
-    "model/src/scorecard",
-    "model/src/term",
-];
+/// The only dependency of the engine that the digest leaves out. Scoring starts from stored results
+/// and is repeated in every run. `tests/e2e/tidy.rs` checks that no earlier stage calls it.
+const SCORE: &str = "moulinette-score";
 
 /// The start of a test module inside a source file.
 const TEST_MODULE: &str = "\n#[cfg(test)]\nmod tests {";
@@ -89,8 +70,7 @@ fn run() -> Result<()> {
     // Published crates never change, so for them the version is enough.
     env::var_os("CARGO_PKG_VERSION").hash(&mut hasher);
     if is_checkout {
-        hash_engine(&package, &mut hasher)?;
-        hash_dependencies(&root, &mut hasher)?;
+        hash_engine(&root, &mut hasher)?;
     }
     let digest = hasher.finish();
     println!("cargo::rustc-env=MOULINETTE_ENGINE_DIGEST={digest:016x}");
@@ -149,22 +129,84 @@ fn push_field(blob: &mut Vec<u8>, field: &[u8]) -> Result<()> {
     Ok(())
 }
 
-/// Hashes the engine's sources without their tests. The digest only tells builds apart, so it need
-/// not be cryptographic.
-fn hash_engine(grader: &Path, hasher: &mut DefaultHasher) -> Result<()> {
-    let mut files = Vec::new();
-    for name in ENGINE_CRATES {
-        for part in ["Cargo.toml", "src"] {
-            let path = grader.join(name).join(part);
-            watch(&path);
-            collect_files(&path, &mut files)?;
+/// Hashes the engine and every crate that it depends on, directly or not. The digest only tells
+/// builds apart, so it need not be cryptographic.
+fn hash_engine(root: &Path, hasher: &mut DefaultHasher) -> Result<()> {
+    let bytes = read(&root.join("Cargo.lock"))?;
+    // Git may check the file out with the line ends of Windows.
+    let lockfile = String::from_utf8(bytes)?.replace('\r', "");
+
+    let packages = engine_packages(&lockfile);
+    if packages.is_empty() {
+        return Err(format!("Cargo.lock has no package `{ENGINE}`").into());
+    }
+
+    for (name, entry) in packages {
+        // The entry of a third-party crate has the checksum of its code. Our own crates have no
+        // `source`, and their code is in the repository.
+        entry.hash(hasher);
+        if !entry.contains("\nsource = ") {
+            hash_sources(&root.join(crate_folder(name)), hasher)?;
         }
+    }
+    Ok(())
+}
+
+/// Returns the name and the lockfile's entry of the engine and of each crate that it depends on,
+/// apart from its own dependency on [`SCORE`].
+fn engine_packages(lockfile: &str) -> BTreeSet<(&str, &str)> {
+    let mut packages = BTreeSet::new();
+    let mut pending = vec![ENGINE];
+
+    while let Some(name) = pending.pop() {
+        // A crate has several entries if several of its versions are locked.
+        let first_line = format!("name = \"{name}\"\n");
+        for entry in lockfile.split("[[package]]\n") {
+            if entry.starts_with(&first_line) && packages.insert((name, entry.trim_end())) {
+                let mut dependencies = dependency_names(entry);
+                if name == ENGINE {
+                    dependencies.retain(|dependency| *dependency != SCORE);
+                }
+                pending.extend(dependencies);
+            }
+        }
+    }
+    packages
+}
+
+/// Returns the names in the lines of a lockfile's entry that read ` "syn",` or ` "syn 2.0.1",`.
+fn dependency_names(entry: &str) -> Vec<&str> {
+    let mut names = Vec::new();
+    for line in entry.lines() {
+        if let Some(quoted) = line.strip_prefix(" \"")
+            && let Some((name, _)) = quoted.split_once([' ', '"'])
+        {
+            names.push(name);
+        }
+    }
+    names
+}
+
+/// Returns the folder of one of our packages: `grader/judge/macros` for `moulinette-judge-macros`.
+fn crate_folder(package: &str) -> String {
+    package
+        .replacen("moulinette", "grader", 1)
+        .replace('-', "/")
+}
+
+/// Hashes the manifest and the sources of the crate in `folder`, without its tests.
+fn hash_sources(folder: &Path, hasher: &mut DefaultHasher) -> Result<()> {
+    let mut files = Vec::new();
+    for part in ["Cargo.toml", "src"] {
+        let path = folder.join(part);
+        watch(&path);
+        collect_files(&path, &mut files)?;
     }
     files.sort();
 
     for file in &files {
-        let path = file.strip_prefix(grader)?;
-        if is_test_file(path) || has_no_effect(path) {
+        let path = file.strip_prefix(folder)?;
+        if is_test_file(path) {
             continue;
         }
 
@@ -187,47 +229,6 @@ fn without_tests(text: &str) -> &str {
         Some((_, rest)) if rest.trim().is_empty() => code,
         _ => text,
     }
-}
-
-/// Hashes the lockfile's entries for the third-party crates that the engine uses, directly or not.
-fn hash_dependencies(root: &Path, hasher: &mut DefaultHasher) -> Result<()> {
-    let bytes = read(&root.join("Cargo.lock"))?;
-    // Git may check the file out with the line ends of Windows.
-    let lockfile = String::from_utf8(bytes)?.replace('\r', "");
-    let entries: Vec<&str> = lockfile.split("[[package]]\n").collect();
-
-    let mut pending = Vec::from(ENGINE_CRATES.map(|name| format!("moulinette-{name}")));
-    let mut used = BTreeSet::new();
-    while let Some(name) = pending.pop() {
-        // A crate has several entries if several of its versions are locked.
-        let first_line = format!("name = \"{name}\"\n");
-        for entry in &entries {
-            if entry.starts_with(&first_line) && used.insert(entry.trim_end()) {
-                pending.extend(dependency_names(entry));
-            }
-        }
-    }
-
-    used.hash(hasher);
-    Ok(())
-}
-
-/// Returns the names in the lines of a lockfile's entry that read ` "syn",` or ` "syn 2.0.1",`.
-fn dependency_names(entry: &str) -> Vec<String> {
-    let mut names = Vec::new();
-    for line in entry.lines() {
-        if let Some(quoted) = line.strip_prefix(" \"")
-            && let Some((name, _)) = quoted.split_once([' ', '"'])
-        {
-            names.push(name.to_owned());
-        }
-    }
-    names
-}
-
-fn has_no_effect(path: &Path) -> bool {
-    let module = path.with_extension("");
-    WITHOUT_EFFECT.iter().any(|name| module.starts_with(name))
 }
 
 fn is_test_file(path: &Path) -> bool {

@@ -6,16 +6,36 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-const ENGINE_CRATES: &str = "compile course engine host model sandbox submission";
 const CODE: &str = "fn run() {}\n\n#[cfg(test)]\nmod tests {\n    fn a() {}\n}\n";
 const LOCKFILE: &str = r#"[[package]]
 name = "moulinette-engine"
 dependencies = [
+ "moulinette-compile",
+ "moulinette-score",
  "parser 1.0.0",
 ]
 
 [[package]]
+name = "moulinette-compile"
+dependencies = [
+ "moulinette-host",
+]
+
+[[package]]
+name = "moulinette-host"
+
+[[package]]
+name = "moulinette-score"
+
+[[package]]
+name = "moulinette-report"
+dependencies = [
+ "charts",
+]
+
+[[package]]
 name = "parser"
+source = "registry"
 dependencies = [
  "lexer",
 ]
@@ -23,10 +43,12 @@ dependencies = [
 [[package]]
 name = "lexer"
 version = "lexer-1"
+source = "registry"
 
 [[package]]
 name = "charts"
 version = "charts-1"
+source = "registry"
 "#;
 
 /// A small repository without links, and the compiled build script.
@@ -39,7 +61,7 @@ impl Repository {
             repository.write(path, "");
         }
         repository.write("Cargo.lock", LOCKFILE);
-        for name in ENGINE_CRATES.split(' ').chain(["judge", "runner"]) {
+        for name in "compile engine host judge report runner score".split(' ') {
             repository.write(&format!("grader/{name}/Cargo.toml"), "");
             repository.write(&format!("grader/{name}/src/lib.rs"), CODE);
         }
@@ -94,7 +116,7 @@ fn code_and_dependencies_of_the_engine_change_the_digest() {
             format!("{CODE}\nfn late() {{}}\n"),
         ),
         ("grader/compile/src/harness.rs.in", CODE.to_owned()),
-        ("grader/engine/src/watchdog.rs", CODE.to_owned()),
+        ("grader/engine/src/new_module.rs", CODE.to_owned()),
         ("Cargo.lock", LOCKFILE.replace("lexer-1", "lexer-2")),
     ] {
         assert!(repository.changes_digest(path, &text), "{path}");
@@ -108,13 +130,22 @@ fn tests_and_other_code_keep_the_digest() {
     for (path, text) in [
         ("grader/engine/src/lib.rs", CODE.replace("fn a", "fn b")),
         ("grader/engine/src/run/tests.rs", CODE.to_owned()),
-        ("grader/engine/src/watch.rs", CODE.to_owned()),
+        ("grader/score/src/card.rs", CODE.to_owned()),
         ("grader/report/src/lib.rs", CODE.to_owned()),
         ("rubrics/course.toml", "pass_mark = 60".to_owned()),
         ("Cargo.lock", LOCKFILE.replace("charts-1", "charts-2")),
     ] {
         assert!(!repository.changes_digest(path, &text), "{path}");
     }
+}
+
+#[test]
+fn a_crate_counts_as_soon_as_the_engine_depends_on_it() {
+    let repository = Repository::new();
+    let lockfile = LOCKFILE.replace(" \"lexer\",", " \"moulinette-report\",");
+    repository.write("Cargo.lock", &lockfile);
+
+    assert!(repository.changes_digest("grader/report/src/page.rs", CODE));
 }
 
 #[test]

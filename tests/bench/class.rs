@@ -5,8 +5,8 @@
 
 use std::path::{Path, PathBuf};
 
+use moulinette_authoring::samples::{self, Files};
 use moulinette_course::Course;
-use moulinette_course::samples::{self, Files};
 use serde::Deserialize;
 
 use crate::Result;

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::{env, fs};
 
+use moulinette_authoring::samples;
 use moulinette_authoring::verify::samples::Expected;
-use moulinette_course::samples;
 use serde_json::Value;
 
 use crate::support::{

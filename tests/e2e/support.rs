@@ -9,7 +9,8 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 use std::time::Duration;
 use std::{env, fs};
 
-use moulinette_course::{Course, samples};
+use moulinette_authoring::samples;
+use moulinette_course::Course;
 use moulinette_host::cache::closed_to_others;
 use serde_json::Value;
 use tempfile::TempDir;

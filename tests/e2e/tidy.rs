@@ -5,9 +5,9 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use moulinette_authoring::samples;
 use moulinette_authoring::verify::files::check_layout;
 use moulinette_course::catalog::Catalog;
-use moulinette_course::samples;
 use proc_macro2::{TokenStream, TokenTree};
 use syn::visit::{self, Visit};
 
@@ -236,6 +236,26 @@ fn the_top_level_has_no_stray_entries() {
                 .any(|name| Path::new(file).starts_with(name))
     });
     assert_none(&stray, "move these into an existing top-level folder");
+}
+
+/// The digest of the engine leaves out the crate `score`, so no stored result may depend on it.
+#[test]
+fn the_engine_calls_score_only_after_results_are_stored() {
+    let mut users = Vec::new();
+    for (file, text) in sources() {
+        let mut code = text.lines().filter(|line| !line.trim().starts_with("//"));
+        if file.starts_with("grader/engine/") && code.any(|line| line.contains("moulinette_score"))
+        {
+            users.push(file);
+        }
+    }
+    assert_eq!(
+        users,
+        [
+            "grader/engine/src/grade.rs",
+            "grader/engine/src/grade/grading.rs"
+        ]
+    );
 }
 
 /// Returns whether a file belongs to the libraries that the exercises' own code uses.

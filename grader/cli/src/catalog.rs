@@ -1,8 +1,9 @@
 //! `moulinette list` and `moulinette show`: describe the exercises and assignments.
 
 use super::{CliError, Common, Exit, output, selection, session};
+use moulinette_authoring::statement;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::{Course, portable_manifest, statement};
+use moulinette_course::{Course, portable_manifest};
 use moulinette_model::advise;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;

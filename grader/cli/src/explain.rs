@@ -7,8 +7,8 @@ use clap::Args;
 use super::report::{for_stdout, read_scorecard};
 use super::{CliError, Common, Exit, output};
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::scorecard::Scorecard;
 use moulinette_report::{Options, explain};
+use moulinette_score::scorecard::Scorecard;
 
 /// The arguments of `moulinette explain`.
 #[derive(Debug, Args)]

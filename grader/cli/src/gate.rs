@@ -10,8 +10,8 @@ use super::output::{self, FileId};
 use super::{Common, Exit};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::gate::{GateOutcome, GateResult};
-use moulinette_model::scorecard::Scorecard;
 use moulinette_score::gates;
+use moulinette_score::scorecard::Scorecard;
 
 /// The conditions that a scorecard must meet. A repeated option replaces the earlier one, so that
 /// the arguments of a generated script override its settings.

@@ -18,8 +18,8 @@ use moulinette_engine::run::RunOptions;
 use moulinette_host::signals;
 use moulinette_model::command_line;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::scorecard::{Scorecard, State};
 use moulinette_report::{Format, Options, render, unmet_gates};
+use moulinette_score::scorecard::{Scorecard, State};
 
 /// The arguments of `moulinette grade`.
 #[derive(Debug, Args)]

@@ -11,8 +11,8 @@ use nix::unistd::geteuid;
 use super::{CliError, Common, output};
 use moulinette_host::cache;
 use moulinette_model::command_line::{self, Context};
-use moulinette_model::scorecard::Scorecard;
 use moulinette_report::{Format, Options, render};
+use moulinette_score::scorecard::Scorecard;
 
 /// The extension of the file, next to the scorecard, that has the arguments of its grading.
 const CONTEXT_EXTENSION: &str = "arguments";

@@ -9,17 +9,17 @@ use super::{CliError, Common, Exit, SandboxArg, class_course, output, selection,
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_engine::grade::Grader;
-use moulinette_engine::replay::Replay;
 use moulinette_engine::run::RunOptions;
+use moulinette_feedback::replay::Replay;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::command_line;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard};
 use moulinette_model::verdict::Verdict;
 use moulinette_report::replay::{Before, rejected, render};
 use moulinette_report::{Options, find_checks};
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, Scorecard};
 use moulinette_submission::load::LoadOutcome;
 
 mod sources;

@@ -10,9 +10,9 @@ use super::gate::Baseline;
 use super::{CliError, Common, Exit, output};
 use moulinette_model::advise;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{Audience, Scorecard};
 use moulinette_report::classroom50::Submission;
 use moulinette_report::{Format, Options, render};
+use moulinette_score::scorecard::{Audience, Scorecard};
 
 /// Options that select the reports to write.
 #[derive(Debug, Args)]

@@ -5,7 +5,8 @@ use std::path::{Path, PathBuf};
 use clap::Subcommand;
 
 use super::{CliError, Common, Exit, output, session};
-use moulinette_course::{Course, samples};
+use moulinette_authoring::samples;
+use moulinette_course::Course;
 use moulinette_model::advise;
 
 /// Explains where samples come from.

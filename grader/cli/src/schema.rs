@@ -4,7 +4,7 @@ use schemars::schema_for;
 
 use moulinette_course::config::{AdjustmentsFile, CourseFile, RubricFile};
 use moulinette_model::exercise::Exercise;
-use moulinette_model::scorecard::Scorecard;
+use moulinette_score::scorecard::Scorecard;
 
 /// A format with a published schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]

@@ -12,17 +12,17 @@ use indicatif::{ProgressBar, ProgressDrawTarget};
 use super::{CliError, Common, Exit, SandboxArg, output, progress, report, selection, session};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::run::RunOptions;
-use moulinette_engine::watch::{Watch, WatchError};
+use moulinette_feedback::watch::{Watch, WatchError};
 use moulinette_host::signals;
 use moulinette_model::command_line;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 use moulinette_model::progress::{Event, Observer};
-use moulinette_model::scorecard::Audience;
-use moulinette_model::watch::Update;
 use moulinette_report::Options;
 use moulinette_report::watch::Log;
+use moulinette_report::watch::Update;
 use moulinette_score as score;
+use moulinette_score::scorecard::Audience;
 
 /// The arguments of `moulinette watch`.
 #[derive(Debug, Args)]

@@ -10,9 +10,9 @@ use moulinette_model::message::Message;
 use moulinette_model::points::Points;
 use moulinette_model::repetition::RepetitionCause;
 use moulinette_model::scale::Scale;
-use moulinette_model::scorecard::{Scorecard, State};
 use moulinette_model::verdict::Verdict;
 use moulinette_report::diff::Marks;
+use moulinette_score::scorecard::{Scorecard, State};
 
 mod marker;
 mod parallel;

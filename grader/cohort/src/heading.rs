@@ -7,9 +7,9 @@ use super::files::{self, Texts};
 use super::{Class, Student};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
-use moulinette_model::scorecard::{Audience, Scorecard};
 use moulinette_model::{dates, locale};
 use moulinette_report::{self as report, Format, Heading, Options};
+use moulinette_score::scorecard::{Audience, Scorecard};
 
 impl Class {
     /// Renders the scorecard file of `student` as a report for `readers`.

@@ -8,8 +8,8 @@ use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::{CHANGED_SIGNATURE, MISPLACED_ENTRY, UNPLACED_FILE};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 mod attempt;
 

@@ -393,7 +393,7 @@ fn has_manifest(files: &Tree, folder: &str) -> bool {
 }
 
 /// Reads the files at or below `path`, keyed by their path relative to `root`.
-pub(super) fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
+pub fn read_tree(root: &Path, path: &Path) -> Result<Tree, CourseError> {
     // Unlike a submission, a course is trusted, and is often assembled from links.
     let entries = WalkDir::new(path)
         .follow_links(true)

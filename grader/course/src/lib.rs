@@ -15,8 +15,8 @@
 //! public checks from a [`listing`] and the [`cases`], and [`discovery`], which finds the hidden ones.
 //! [`checks`] expands an exercise's `checks.rs` into the files of a judge.
 //!
-//! The other modules produce text from a course: [`statement`], [`translation`] and
-//! [`portable_manifest`] for students, and [`samples`] and [`skeleton`] for its authors.
+//! The other modules produce text from a course: [`translation`] and [`portable_manifest`] for
+//! students, and [`skeleton`] for its authors.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -41,15 +41,13 @@ pub mod listing;
 mod parts;
 pub mod path_crates;
 pub mod portable_manifest;
-pub mod samples;
 pub mod skeleton;
 pub mod source_edit;
-pub mod statement;
 pub mod suite;
 pub mod testing;
 pub mod translation;
 
-pub use files::{Course, CourseError, MAX_FILE_BYTES, Origin, hash_file};
+pub use files::{Course, CourseError, MAX_FILE_BYTES, Origin, SAMPLES, hash_file, read_tree};
 pub use parts::is_ignored;
 
 /// The contents of a course's files, by path.

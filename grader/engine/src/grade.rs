@@ -18,7 +18,7 @@ use moulinette_model::lint::Tool;
 use moulinette_model::message::Message;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
-use moulinette_model::scorecard::Scorecard;
+use moulinette_score::scorecard::Scorecard;
 use moulinette_submission::load::{Sources, Submission};
 
 mod build;

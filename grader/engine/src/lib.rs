@@ -2,11 +2,8 @@
 //!
 //! Start with [`grade::Grader::grade`], which turns an upload into a scorecard. Its stages are
 //! loading and the policy ([`moulinette_submission`]), the build ([`moulinette_compile`]), the
-//! checks ([`run`]) and scoring ([`moulinette_score`]). [`watch`] repeats them on every save, and
-//! [`replay`] repeats one counterexample.
+//! checks ([`run`]) and scoring ([`moulinette_score`]).
 
 pub mod drafts;
 pub mod grade;
-pub mod replay;
 pub mod run;
-pub mod watch;

@@ -22,14 +22,14 @@ mod error;
 mod hidden;
 mod job;
 mod judging;
-pub(crate) mod lints;
+pub mod lints;
 mod performance;
 pub mod public;
 pub(crate) mod reads;
 mod repeat;
 pub mod replay;
 pub mod result_cache;
-pub(crate) mod streaming;
+pub mod streaming;
 pub mod trial;
 
 use batches::FAIL_FAST_BATCH;

@@ -5,7 +5,7 @@ use sandbox::{CPU_CLOCK, Layer, LayerState, Network, PRIVATE_LOOPBACK, Sandbox};
 use moulinette_model::exercise::{Exercise, Module};
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
-use moulinette_model::scorecard::{InactiveLayer, SandboxReport};
+use moulinette_model::result::{InactiveLayer, SandboxReport};
 
 /// Returns the reason and the remedy if `sandbox` cannot run `exercise`, or cannot confine it as
 /// `mode`, the value of `--sandbox`, demands.

@@ -1,7 +1,7 @@
 //! Writes a failing script as the body of a Rust test.
 //!
 //! The body calls the steps on `driver`. The grader supplies that variable and the functions
-//! `assert_returns` and `shows`; see `grader/engine/src/replay/support.rs.in`.
+//! `assert_returns` and `shows`; see `grader/feedback/src/replay/support.rs.in`.
 
 use runner::Protocol;
 

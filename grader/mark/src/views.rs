@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 use crate::roster::Member;
 use moulinette_cohort::marking::{Deduction, ExerciseFiles, File, LeftOut, Marks, Work};
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::Scorecard;
 use moulinette_report::{escape, markup, results};
+use moulinette_score::scorecard::Scorecard;
 
 /// The start of the path of a file that belongs to no exercise.
 const OUTSIDE: &str = "../";

@@ -1,7 +1,7 @@
 //! The data types that all crates of the grader share, and the program's wording in each language.
 //!
 //! An [`exercise`] has [`check`]s. Running them gives [`run_results`], each with a [`verdict`]. A
-//! [`rubric`] and the course's [`rules`] turn those into a [`scorecard`], with [`exact`] fractions
+//! [`rubric`] and the course's [`rules`] turn those into a scorecard, with [`exact`] fractions
 //! that are rounded to [`points`] once. [`locale`] holds the translated messages, and
 //! [`command_line`] the commands that they advise.
 //!
@@ -33,12 +33,10 @@ pub mod rules;
 pub mod run_results;
 pub mod scale;
 pub mod scope;
-pub mod scorecard;
 pub mod shim;
 pub mod starter;
 pub mod term;
 pub mod text;
 pub mod verdict;
-pub mod watch;
 
 pub use judge::diagram;

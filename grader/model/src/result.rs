@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::adjustment::HandMarks;
@@ -14,7 +15,6 @@ use super::message::Message;
 use super::repetition::Repetition;
 use super::rubric::Rubric;
 use super::run_results::RunResults;
-use super::scorecard::{Digests, ExerciseDigests, SandboxReport};
 
 /// An exercise with its rubric and run results.
 #[derive(Debug, Clone)]
@@ -72,4 +72,51 @@ pub struct Session {
     /// The compiler calls that were repeated, for the exercises that have any.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub build_repetitions: BTreeMap<ExerciseId, Vec<Repetition>>,
+}
+
+/// Digests that identify the inputs of a grading.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Digests {
+    /// Digest of the submitted files that were loaded.
+    pub submission: String,
+    /// Digest of the exercises, references, rubrics and runtimes.
+    pub course: String,
+}
+
+/// Digests that identify the inputs for one exercise.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ExerciseDigests {
+    /// Digest of its submitted files; empty if there are none.
+    pub submission: String,
+    /// Digest of its checks and reference.
+    pub checks: String,
+    /// Digest of its rubric file.
+    pub rubric: String,
+}
+
+/// The isolation in effect during grading.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SandboxReport {
+    /// The requested mode: `auto`, `strict` or `off`.
+    pub mode: String,
+    /// The layers that were in force.
+    pub layers: Vec<String>,
+    /// The inactive layers, each with the reason.
+    #[serde(default)]
+    pub inactive: Vec<InactiveLayer>,
+    /// Whether network exercises were allowed on the host's network (`--allow-host-loopback`).
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub host_loopback: bool,
+    /// Warnings about weakened isolation.
+    #[serde(default)]
+    pub warning: Option<Message>,
+}
+
+/// A layer of confinement that was not in force.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct InactiveLayer {
+    /// Its name.
+    pub name: String,
+    /// `off`, or what the host lacks.
+    pub reason: String,
 }

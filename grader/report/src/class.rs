@@ -8,7 +8,7 @@ use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
-use moulinette_model::scorecard::{Scorecard, State};
+use moulinette_score::scorecard::{Scorecard, State};
 
 mod checks;
 mod distribution;

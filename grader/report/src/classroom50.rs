@@ -12,7 +12,7 @@ use serde_json::json;
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::Scorecard;
+use moulinette_score::scorecard::Scorecard;
 
 use super::{gates, json, markdown, overall, view};
 

@@ -8,7 +8,7 @@ use super::{escape, overall, sanitize, view};
 
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 /// Maximum number of exercises that are named on a student's line.
 const MAX_EXERCISES: usize = 5;

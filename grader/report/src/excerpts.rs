@@ -3,7 +3,7 @@
 use crate::escape;
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::Transcript;
-use moulinette_model::scorecard::CheckScore;
+use moulinette_score::scorecard::CheckScore;
 
 /// Stands for lines that were left out.
 const OMISSION: &str = "[...]";

@@ -4,8 +4,8 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 use moulinette_model::points::Points;
 use moulinette_model::run_results::CounterexampleStep;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard, State};
 use moulinette_model::verdict::{FindingKind, Verdict};
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard, State};
 
 use super::failures::{self, Failure, Section};
 use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};

@@ -1,10 +1,10 @@
 //! Groups the failed checks of an exercise by cause, and words each group.
 
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{
+use moulinette_model::verdict::{Resource, Verdict};
+use moulinette_score::scorecard::{
     CheckScore, ExerciseScore, InvariantScore, RequirementScore, State,
 };
-use moulinette_model::verdict::{Resource, Verdict};
 
 use super::escape;
 use super::excerpts::{self, Excerpt};

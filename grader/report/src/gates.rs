@@ -2,7 +2,7 @@
 
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{Scorecard, State};
+use moulinette_score::scorecard::{Scorecard, State};
 
 use super::view;
 

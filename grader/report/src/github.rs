@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 
 use moulinette_model::advise;
 use moulinette_model::locale::{tr, translate_stored};
-use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::FindingKind;
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::{escape, failures, gates, lints, overall, view};
 

@@ -12,7 +12,7 @@ use serde::Serialize;
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use super::{gates, json, markdown, overall, view};
 

@@ -3,7 +3,7 @@
 use moulinette_model::comment::{Comment, Place};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{CriterionScore, ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{CriterionScore, ExerciseScore, Scorecard};
 
 use super::page::{BOLD, PLAIN, Page};
 use super::{escape, markup, view};

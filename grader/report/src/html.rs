@@ -7,7 +7,7 @@ use sha2::{Digest, Sha256};
 use moulinette_model::diagram::Diagram;
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::locale::{self, tr};
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use super::failures::{self, Failure};
 use super::markup::prose;

@@ -11,8 +11,8 @@ use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::locale::translate_stored;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 
 use super::failures::Failure;
 use super::{escape, overall, view};

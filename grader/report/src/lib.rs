@@ -19,7 +19,7 @@ use moulinette_model::gate::GateOutcome;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::Scorecard;
+use moulinette_score::scorecard::Scorecard;
 
 pub mod class;
 pub mod classroom50;

@@ -2,7 +2,7 @@
 
 use moulinette_model::advise;
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{ExerciseScore, RequirementScore, Scorecard};
+use moulinette_score::scorecard::{ExerciseScore, RequirementScore, Scorecard};
 
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};

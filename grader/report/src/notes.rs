@@ -9,8 +9,8 @@ use serde::Serialize;
 use moulinette_model::ids::CheckId;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::run_results::CompileError;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore};
 use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{CheckScore, ExerciseScore};
 
 use super::{escape, lints};
 

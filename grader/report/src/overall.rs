@@ -6,7 +6,7 @@ use moulinette_model::command_line;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
-use moulinette_model::scorecard::{Score, Scorecard, State};
+use moulinette_score::scorecard::{Score, Scorecard, State};
 
 use super::{escape, gates, hand_marks, view};
 

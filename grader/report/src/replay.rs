@@ -9,9 +9,9 @@ use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::{CheckRecord, Replayed, RunResults};
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, Trust};
 use moulinette_model::verdict::Verdict;
 use moulinette_model::{advise, command_line};
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, Trust};
 
 /// Lines shown of the output of one call. The last ones are kept, since they hold the backtrace.
 const MAX_OUTPUT_LINES: usize = 200;

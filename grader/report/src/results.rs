@@ -5,7 +5,7 @@ use maud::{Markup, html};
 use super::failures::{self, Failure};
 use super::markup::prose;
 use super::{escape, view};
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 /// Renders the outcome, the lost points and each failure. It uses no inline style. A button with
 /// `data-file` and `data-line` stands for a link to that line.

@@ -4,7 +4,7 @@ use anstyle::Style;
 use moulinette_model::gate::GateOutcome;
 use moulinette_model::locale::tr;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 
 use super::failures::{self, Failure};
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};

@@ -14,7 +14,7 @@ use insta::assert_snapshot;
 
 use super::{Format, Options};
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{Audience, Scorecard, State, Timing};
+use moulinette_score::scorecard::{Audience, Scorecard, State, Timing};
 use sample::{HOSTILE, card};
 
 const FORMATS: [Format; 8] = [

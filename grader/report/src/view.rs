@@ -8,7 +8,7 @@ use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::locale::{decimal, tr, translate_stored};
 use moulinette_model::points::{Points, Weight};
-use moulinette_model::scorecard::{ConceptScore, ExerciseScore, Scorecard, State};
+use moulinette_score::scorecard::{ConceptScore, ExerciseScore, Scorecard, State};
 
 use super::{Options, escape, failures};
 

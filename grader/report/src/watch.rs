@@ -8,8 +8,11 @@ use super::page::{BOLD, DIM, FAILED, PASSED, PLAIN, Page, WARNING};
 use super::{Options, failures, terminal, view};
 use moulinette_model::locale::{self, tr};
 use moulinette_model::run_results::{CheckRecord, CompileError};
-use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
-use moulinette_model::watch::{Change, Update};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
+
+mod update;
+
+pub use update::{Change, Update};
 
 /// Checks listed for each kind of change, before and again after the first results.
 const MAX_LISTED: usize = 4;

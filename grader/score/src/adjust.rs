@@ -1,11 +1,11 @@
 //! Applies manual adjustments to a finished scorecard.
 
 use crate::overall;
+use crate::scorecard::{Scorecard, State};
 use moulinette_model::adjustment::{Adjustment, AppliedAdjustment};
 use moulinette_model::exact::Exact;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
-use moulinette_model::scorecard::{Scorecard, State};
 
 /// Changes the marks of a freshly computed `card`, and records each change on it.
 ///

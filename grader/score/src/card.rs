@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 
 use crate::criteria::Hand;
+use crate::scorecard::{Audience, ExerciseScore, Schema, Scorecard, State};
 use crate::{exercise, late, overall, requirements, timing};
 use moulinette_model::exact::Exact;
 use moulinette_model::result::{ExerciseResult, Session};
 use moulinette_model::rules::{BonusLimit, CourseRules};
-use moulinette_model::scorecard::{Audience, ExerciseScore, Schema, Scorecard, State};
 
 /// Returns the unredacted scorecard. The order of `results` does not matter.
 ///

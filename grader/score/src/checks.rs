@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use crate::scorecard::{CheckScore, Trust, VoidedCheck};
 use crate::trust;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckId;
 use moulinette_model::language::Text;
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::run_results::{CheckRecord, RunResults};
-use moulinette_model::scorecard::{CheckScore, Trust, VoidedCheck};
 use moulinette_model::verdict::Verdict;
 
 /// Returns each check of the exercise with its verdict, in the exercise's order. They have no

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use crate::count;
+use crate::scorecard::{CheckScore, Score};
 use moulinette_model::adjustment::HandMark;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::{CheckId, CriterionId};
 use moulinette_model::points::Points;
 use moulinette_model::rubric::{Criterion, Rubric, Rule};
-use moulinette_model::scorecard::{CheckScore, Score};
 use moulinette_model::verdict::Verdict;
 
 /// The points of a criterion and of each of its checks.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::criteria::{self, FindingCounts, Hand};
+use crate::scorecard::{CapScore, CheckScore, CriterionScore, ExerciseScore, Score, State};
 use crate::{checks, count, penalties, requirements, stand_in, trust};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckId;
@@ -10,9 +11,6 @@ use moulinette_model::points::{Points, Weight};
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::rubric::{Criterion, Rubric};
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::{
-    CapScore, CheckScore, CriterionScore, ExerciseScore, Score, State,
-};
 use moulinette_model::verdict::Verdict;
 
 /// Applies the rubric to the run results: sums the points of the criteria, caps them if a critical

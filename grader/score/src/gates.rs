@@ -3,11 +3,11 @@
 //! A gate fails only if it would fail however the inconclusive checks turn out, and is met only if
 //! it would be met. Otherwise it is undecided.
 
+use crate::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::gate::{Gate, GateCause, GateOutcome, GateResult};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::points::Points;
 use moulinette_model::rubric::Rubric;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::Verdict;
 
 /// The outcome of a gate for one exercise, or for one of its checks.

@@ -4,13 +4,13 @@ use super::score;
 use super::testing::{
     Subject, check_id, criterion, exercise_id, findings, points, session, subject,
 };
+use crate::scorecard::Scorecard;
 use moulinette_model::adjustment::{HandMark, HandMarks};
 use moulinette_model::points::Points;
 use moulinette_model::result::{ExerciseResult, Session};
 use moulinette_model::rubric::{Criterion, Critical};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::Scorecard;
 use moulinette_model::verdict::{FindingKind, Verdict};
 
 /// Has 60 + 20 points for checks, 20 by hand, and a bonus of 5 for a check.

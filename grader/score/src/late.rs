@@ -3,10 +3,10 @@
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, Unit};
 
+use crate::scorecard::Lateness;
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::{CourseRules, LatePolicy};
-use moulinette_model::scorecard::Lateness;
 
 /// Returns the deduction from `percent`, or `None` if the exercise is on time or has no due date.
 ///

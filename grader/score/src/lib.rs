@@ -5,7 +5,7 @@
 //!
 //! # Where to start
 //!
-//! Read [`score`] in `card.rs`, which builds the scorecard. It calls `exercise.rs` for the points
+//! Read [`score`] in `card.rs`, which builds the [`scorecard`]. It calls `exercise.rs` for the points
 //! of each exercise, `late.rs` for the late policy, and `overall.rs` for the mean and the letter.
 //! `docs/rubric-reference.md` gives the same rules from an instructor's point of view.
 //!
@@ -39,6 +39,7 @@ mod late;
 mod overall;
 mod penalties;
 mod requirements;
+pub mod scorecard;
 mod stand_in;
 pub mod term;
 pub mod testing;

@@ -1,9 +1,9 @@
 //! Combines the percentages of the exercises into the overall mark and its letter.
 
+use crate::scorecard::ExerciseScore;
 use moulinette_model::exact::Exact;
 use moulinette_model::points::Points;
 use moulinette_model::rules::{BonusLimit, CourseRules};
-use moulinette_model::scorecard::ExerciseScore;
 
 /// The overall percentage. The bounds are equal unless a check was inconclusive.
 pub(crate) struct Mean {

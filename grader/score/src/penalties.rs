@@ -1,11 +1,11 @@
 //! Deducts points for findings, such as compiler warnings.
 
 use crate::count;
+use crate::scorecard::{CheckScore, PenaltyScore};
 use moulinette_model::lint::Tool;
 use moulinette_model::points::Points;
 use moulinette_model::rubric::Penalties;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::{CheckScore, PenaltyScore};
 use moulinette_model::verdict::{Finding, FindingKind, MISPLACED_ENTRY};
 
 /// Returns the findings to show, in the order of the files, each once.

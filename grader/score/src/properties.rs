@@ -4,13 +4,13 @@ use proptest::prelude::*;
 
 use super::score;
 use super::testing::{Subject, criterion, findings, record, session, subject};
+use crate::scorecard::{Scorecard, Timing};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::rubric::{Criterion, Critical, Rule};
 use moulinette_model::rules::{CourseRules, LatePolicy};
 use moulinette_model::run_results::{CheckRecord, Measurement, RunResults};
-use moulinette_model::scorecard::{Scorecard, Timing};
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 
 const VERDICTS: [Verdict; 8] = [

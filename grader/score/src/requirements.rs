@@ -3,13 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::scorecard::{
+    CheckScore, ConceptScore, ExerciseScore, InvariantScore, RequirementScore, State,
+};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::concepts::Concepts;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::language::Text;
-use moulinette_model::scorecard::{
-    CheckScore, ConceptScore, ExerciseScore, InvariantScore, RequirementScore, State,
-};
 use moulinette_model::verdict::Verdict;
 
 /// Counts the passed `checks` of each requirement of `exercise`. A requirement without checks is

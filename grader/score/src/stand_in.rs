@@ -8,10 +8,10 @@ use std::mem;
 
 use crate::criteria::{self, Hand};
 use crate::exercise::points_before_penalties;
+use crate::scorecard::CheckScore;
 use moulinette_model::ids::CheckId;
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::CheckScore;
 use moulinette_model::verdict::Verdict;
 
 /// Moves the verdict of the stand-in among `checks`, if there is one, to the cheapest public test.

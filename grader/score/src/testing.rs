@@ -8,10 +8,9 @@ use moulinette_model::exact::Exact;
 use moulinette_model::exercise::{Exercise, Network, ProcessLimits, Requirement};
 use moulinette_model::ids::{CheckId, ExerciseId};
 use moulinette_model::points::{Points, Weight};
-use moulinette_model::result::{ExerciseResult, Session};
+use moulinette_model::result::{Digests, ExerciseDigests, ExerciseResult, SandboxReport, Session};
 use moulinette_model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule, Visibility};
 use moulinette_model::run_results::{CheckRecord, RunResults};
-use moulinette_model::scorecard::{Digests, ExerciseDigests, SandboxReport};
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 
 /// An exercise with its rubric.

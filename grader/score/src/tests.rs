@@ -4,12 +4,12 @@ use super::score;
 use super::testing::{
     check_id, criterion, exercise_id, findings, points, record, session, subject,
 };
+use crate::scorecard::{Audience, ExerciseScore, Scorecard, State};
 use moulinette_model::points::{Points, Weight};
 use moulinette_model::result::ExerciseResult;
 use moulinette_model::rubric::{Criterion, Penalties, Rubric, RubricError, Rule};
 use moulinette_model::rules::{CourseRules, LatePolicy, Letter, Letters};
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::{Audience, ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::{FindingKind, Verdict};
 
 const FAILED: Verdict = Verdict::Failed;

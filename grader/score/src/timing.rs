@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use crate::scorecard::{CheckTiming, ExerciseTiming, Timing};
 use moulinette_model::result::{ExerciseResult, Session};
 use moulinette_model::run_results::{CheckRecord, Measurement, RunResults};
-use moulinette_model::scorecard::{CheckTiming, ExerciseTiming, Timing};
 
 /// JSON cannot represent infinity, so values are clamped to this magnitude.
 const MAX_MAGNITUDE: f64 = 1e12;

@@ -1,11 +1,11 @@
 //! Tells the points that are decided inside the submission's process from those decided outside it.
 
 use crate::criteria::{self, FindingCounts};
+use crate::scorecard::{Score, Trust, TrustScore};
 use moulinette_model::exact::Exact;
 use moulinette_model::exercise::{BudgetUnit, Exercise};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::rubric::Rubric;
-use moulinette_model::scorecard::{Score, Trust, TrustScore};
 use moulinette_model::verdict::Verdict;
 
 /// Returns where the verdict of a check is decided.

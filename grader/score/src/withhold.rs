@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 
+use crate::scorecard::{Audience, Scorecard};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
@@ -12,7 +13,6 @@ use moulinette_model::result::{ExerciseResult, Session};
 use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::{Audience, Scorecard};
 
 /// The part of an exercise that students see until it is due.
 struct PublicPart {

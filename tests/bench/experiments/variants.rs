@@ -8,11 +8,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use moulinette_authoring::samples;
 use moulinette_authoring::verify::case::{self, VerifyCase};
 use moulinette_authoring::verify::samples::to_sources;
 use moulinette_authoring::verify::{mutants, score_results};
+use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::{Course, samples};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;

@@ -79,7 +79,7 @@ impl Subject {
             .with_samples(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/..")))?;
         let exported = TempDir::new()?;
         let root = exported.path().join("sample");
-        moulinette_course::samples::export(&course, sample, &root)?;
+        moulinette_authoring::samples::export(&course, sample, &root)?;
         let mut files = BTreeMap::new();
         for entry in walkdir::WalkDir::new(&root)
             .into_iter()

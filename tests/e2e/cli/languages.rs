@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use moulinette_course::samples;
+use moulinette_authoring::samples;
 
 use crate::support::{checkout, command, finish, scratch};
 

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use moulinette_course::samples;
+use moulinette_authoring::samples;
 use walkdir::WalkDir;
 
 use crate::support::{checkout, scratch};

@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use super::HandoutError;
 use super::writer::Writer;
 use crate::repository::lockfile;
+use crate::statement;
 use moulinette_course::catalog::Package;
 use moulinette_course::portable_manifest::Manifest;
-use moulinette_course::{Course, lints, statement, translation};
+use moulinette_course::{Course, lints, translation};
 use moulinette_model::language::Language;
 use moulinette_model::lint::Tool;
 

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::{RepositoryError, lints, workspace};
+use crate::statement;
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::portable_manifest::Manifest;
 use moulinette_course::suite::Test;
 use moulinette_course::translation::Translation;
-use moulinette_course::{Course, cargo_config, statement};
+use moulinette_course::{Course, cargo_config};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{self, tr};
 

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::{Problem, api, starter, translations};
+use crate::{samples, statement};
 use moulinette_course::Course;
 use moulinette_course::catalog::Package;
-use moulinette_course::{discovery, samples, statement};
+use moulinette_course::discovery;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::language::Language;
 use moulinette_model::rules::CourseRules;

@@ -61,10 +61,10 @@ fn failed_by_samples(course: &Course, package: &Package) -> BTreeSet<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::samples;
     use crate::verify::mutants;
     use moulinette_course::catalog::Catalog;
     use moulinette_course::embedded::{Blob, Embedded};
-    use moulinette_course::samples;
 
     #[test]
     fn only_a_mutant_or_a_sample_that_names_a_check_fails_it() {

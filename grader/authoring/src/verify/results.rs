@@ -6,12 +6,12 @@ use jiff::Timestamp;
 
 use moulinette_course::catalog::Package;
 use moulinette_model::ids::CheckId;
-use moulinette_model::result::{ExerciseResult, Session};
+use moulinette_model::result::{Digests, ExerciseDigests, ExerciseResult, SandboxReport, Session};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::{CheckRecord, CompileError, RunResults};
-use moulinette_model::scorecard::{Digests, ExerciseDigests, ExerciseScore, SandboxReport};
 use moulinette_model::verdict::{Finding, Verdict};
 use moulinette_score as score;
+use moulinette_score::scorecard::ExerciseScore;
 
 /// The verdict that each check must get. A check that is not listed must pass.
 pub(super) type Verdicts = BTreeMap<CheckId, Verdict>;

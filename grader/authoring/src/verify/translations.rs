@@ -4,8 +4,9 @@
 use std::collections::BTreeSet;
 
 use super::Problem;
+use crate::statement;
 use moulinette_course::catalog::Package;
-use moulinette_course::{Course, statement, translation};
+use moulinette_course::{Course, translation};
 use moulinette_model::exercise::{Exercise, Requirement};
 use moulinette_model::language::{Language, Text};
 use moulinette_model::rules::CourseRules;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 
 use crate::{CliError, output};
-use moulinette_engine::replay::WrittenTest;
+use moulinette_feedback::replay::WrittenTest;
 use moulinette_model::locale::tr;
 use moulinette_report::sanitize;
 

@@ -11,7 +11,7 @@ use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, Choice, Decisions, HandMarks};
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::rules::CourseRules;
-use moulinette_model::scorecard::Scorecard;
+use moulinette_score::scorecard::Scorecard;
 
 mod manual;
 

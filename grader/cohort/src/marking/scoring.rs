@@ -12,7 +12,7 @@ use moulinette_model::adjustment::{Adjustment, HandMark, HandMarks};
 use moulinette_model::comment::Comment;
 use moulinette_model::ids::{CriterionId, ExerciseId};
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 impl Standing<'_> {
     /// Returns the points on which the markers agree.

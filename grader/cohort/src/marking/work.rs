@@ -12,8 +12,8 @@ use moulinette_course::Course;
 use moulinette_course::translation::Translation;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 use moulinette_report::notes::{self, Note};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 /// The texts that students were given for each path: the original, and its translations.
 pub(super) type Starter = BTreeMap<String, Vec<String>>;

@@ -87,7 +87,7 @@ impl<'a> BuildStage<'a> {
     }
 
     /// Applies the policy, and checks that this host can run the exercise.
-    pub(crate) async fn admit(&self, sources: Sources) -> Built<Admitted> {
+    pub async fn admit(&self, sources: Sources) -> Built<Admitted> {
         let exercise = self.package.exercise.clone();
         let scan = move || policy::scan(sources, &exercise);
         let admitted = match self.queue.run(Stage::Policy, scan).await {
@@ -102,7 +102,7 @@ impl<'a> BuildStage<'a> {
     }
 
     /// Compiles sources that [`Self::admit`] has admitted.
-    pub(crate) async fn compile(
+    pub async fn compile(
         &self,
         admitted: Admitted,
         mode: BuildMode<'_>,

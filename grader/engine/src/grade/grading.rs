@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::result::{ExerciseResult, Session};
+use moulinette_model::result::{ExerciseDigests, ExerciseResult, Session};
 use moulinette_model::rules::CourseRules;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::{ExerciseDigests, Scorecard};
 use moulinette_score as score;
+use moulinette_score::scorecard::Scorecard;
 
 /// Everything that scoring needs besides the rubrics.
 #[derive(Debug, Clone, Serialize, Deserialize)]

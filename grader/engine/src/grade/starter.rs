@@ -25,7 +25,7 @@ static PASSES: Mutex<BTreeMap<String, Passes>> = Mutex::new(BTreeMap::new());
 impl Grader {
     /// Takes the points of `lints` away unless one of the `others` passes that the starter fails.
     /// Budgets do not count, and neither does the rule apply if the starter passes everything.
-    pub(crate) async fn require_progress(
+    pub async fn require_progress(
         &self,
         package: &Package,
         lints: &mut [CheckRecord],

@@ -13,9 +13,8 @@ use moulinette_host::scheduler::Queue;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::lint::Tool;
 use moulinette_model::repetition::Repetition;
-use moulinette_model::result::Session;
+use moulinette_model::result::{Digests, ExerciseDigests, Session};
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scorecard::{Digests, ExerciseDigests};
 use moulinette_submission::load::Submission;
 
 /// The parts of a course that can affect a mark.

@@ -16,7 +16,7 @@ use moulinette_model::verdict::Verdict;
 use moulinette_submission::policy::Admitted;
 
 /// Runs the lints in `scope` on a submission that compiles, in one job.
-pub(crate) async fn run(
+pub async fn run(
     context: &Context,
     admitted: Admitted,
     scope: &Scope,

@@ -52,7 +52,7 @@ pub async fn counterexamples(
 /// A budget, or a hidden check without a script, is run as in grading, and nothing is captured.
 ///
 /// The script is not trusted: the reference runs it in a sandbox of its own, like a submission.
-pub(crate) async fn with_output(
+pub async fn with_output(
     context: &Context,
     programs: &Programs,
     id: CheckId,

@@ -6,8 +6,8 @@ use super::{Ratio, Row};
 use crate::failures::Failure;
 use crate::{escape, values, view};
 use moulinette_model::ids::CheckId;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, Scorecard, State};
 
 /// A student who passes this share of the other checks is strong, as is the top quarter.
 const STRONG_PASS_RATE: f64 = 0.9;

@@ -8,7 +8,7 @@ use crate::escape;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
-use moulinette_model::scorecard::State;
+use moulinette_score::scorecard::State;
 
 /// Renders the table with its key, a search box, a row per student and a last row of means.
 pub(super) fn render(page: &ClassPage) -> Markup {

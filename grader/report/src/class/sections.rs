@@ -10,7 +10,7 @@ use super::{ClassPage, Ratio, distribution, drafts, heat_map, uploads};
 use crate::markup::prose;
 use crate::view;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::scorecard::State;
+use moulinette_score::scorecard::State;
 
 /// The number of checks or students named where a list must be short.
 const SHOWN: usize = 3;

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 
 use moulinette_model::ids::CheckKind;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
 use super::requirements::is_called_by;
 use super::{Failure, candidates, group};

@@ -1,8 +1,8 @@
 //! Finds the requirement that a failure is about. A check may test several, and the order in which
 //! it names them says nothing about the mistake.
 
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 
 use super::reason;
 

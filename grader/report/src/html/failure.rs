@@ -9,7 +9,7 @@ use moulinette_model::diagram::Diagram;
 use moulinette_model::lint::LintFinding;
 use moulinette_model::locale::tr;
 use moulinette_model::run_results::Counterexample;
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, Scorecard};
 
 /// Returns the element ID of a failure.
 pub(crate) fn anchor(exercise: &ExerciseScore, failure: &Failure<'_>) -> String {

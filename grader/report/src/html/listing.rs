@@ -7,7 +7,7 @@ use maud::{Markup, html};
 use moulinette_model::comment::Comment;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use super::prose;
 use crate::notes::{self, NoteKind};

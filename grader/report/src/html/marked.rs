@@ -4,7 +4,7 @@ use maud::{Markup, html};
 
 use moulinette_model::comment::Comment;
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{CriterionScore, ExerciseScore, Scorecard};
+use moulinette_score::scorecard::{CriterionScore, ExerciseScore, Scorecard};
 
 use super::{listing, prose};
 use crate::{Options, escape, hand_marks, markup, view};

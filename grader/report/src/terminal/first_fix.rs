@@ -1,8 +1,8 @@
 //! The first thing to fix in an exercise, as the summary and watch mode show it.
 
 use moulinette_model::locale::tr;
-use moulinette_model::scorecard::{ExerciseScore, Scorecard};
 use moulinette_model::verdict::{MISPLACED_ENTRY, UNPLACED_FILE, Verdict};
+use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
 use crate::failures::Failure;
 use crate::page::{BOLD, DIM, FAILED, PLAIN, Page, WARNING};

@@ -3,8 +3,8 @@
 use super::sample::card;
 use crate::class::{ClassPage, Student};
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{Scorecard, State};
 use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{Scorecard, State};
 
 /// Returns a scorecard with checks `hidden/c0` to `hidden/c19`, all passed but those in `open`.
 fn with_verdict(verdict: Verdict, open: &[usize]) -> Scorecard {

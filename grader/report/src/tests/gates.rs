@@ -3,8 +3,8 @@
 use super::{FORMATS, Format, Options, Points, Scorecard, render, student};
 use moulinette_model::gate::{Gate, GateOutcome, GateResult};
 use moulinette_model::locale::{self, Language};
-use moulinette_model::scorecard::CapScore;
 use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::CapScore;
 
 /// Returns a scorecard above the pass mark, with one exercise whose checks all pass.
 fn passing() -> Scorecard {

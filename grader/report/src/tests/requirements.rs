@@ -4,8 +4,8 @@
 use super::{Format, Options, render, student};
 use crate::explain;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::{CapScore, CheckScore, InvariantScore, Scorecard};
 use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::{CapScore, CheckScore, InvariantScore, Scorecard};
 
 /// The positions of checks in the sample: two of R2 and two of R3.
 const MERGE: usize = 2;

@@ -9,15 +9,15 @@ use moulinette_model::exercise::{Exercise, Network, ProcessLimits, Requirement};
 use moulinette_model::ids::CheckId;
 use moulinette_model::locale::msg;
 use moulinette_model::points::{Points, Weight};
-use moulinette_model::result::{ExerciseResult, Session};
+use moulinette_model::result::{Digests, ExerciseDigests, ExerciseResult, SandboxReport, Session};
 use moulinette_model::rubric::{Criterion, Penalties, Penalty, Rubric, Rule, Visibility};
 use moulinette_model::rules::{CourseRules, LatePolicy, Letter, Letters};
 use moulinette_model::run_results::{
     CheckRecord, CompileError, Counterexample, CounterexampleStep, Measurement, RunResults,
 };
-use moulinette_model::scorecard::{Digests, ExerciseDigests, SandboxReport, Scorecard};
 use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 use moulinette_score::score;
+use moulinette_score::scorecard::Scorecard;
 
 /// Text that needs escaping in every format.
 pub const HOSTILE: &str = "\u{1b}[2J\u{202e}<script>\r\n::error::`*| ##[group]";

@@ -5,8 +5,8 @@ use insta::assert_snapshot;
 use super::{Format, Options, render, student};
 use crate::explain;
 use moulinette_model::points::Points;
-use moulinette_model::scorecard::CapScore;
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
+use moulinette_score::scorecard::CapScore;
 
 #[test]
 fn the_summary_fits_the_terminal() {

@@ -4,7 +4,7 @@ use moulinette_model::advise;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::locale::{decimal, tr};
 use moulinette_model::run_results::{Counterexample, CounterexampleStep};
-use moulinette_model::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
+use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore, Scorecard};
 
 use super::{MAX_INLINE_CHARS, concept, on_one_line};
 use crate::failures::{Failure, Section, candidates, suspects};

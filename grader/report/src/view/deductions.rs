@@ -5,10 +5,10 @@ use jiff::tz::TimeZone;
 use moulinette_model::dates;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::run_results::CompileError;
-use moulinette_model::scorecard::{
+use moulinette_model::verdict::{Finding, FindingKind, Verdict};
+use moulinette_score::scorecard::{
     CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, State,
 };
-use moulinette_model::verdict::{Finding, FindingKind, Verdict};
 
 use super::{first_checks, points};
 use crate::escape;

@@ -13,7 +13,7 @@ use moulinette_engine::grade::Grading;
 use moulinette_model::adjustment::{Adjustment, HandMarks};
 use moulinette_model::advise;
 use moulinette_model::rules::CourseRules;
-use moulinette_model::scorecard::Scorecard;
+use moulinette_score::scorecard::Scorecard;
 
 impl Marker<'_> {
     /// Completes `automatic`, the entry that the checks alone give, with the points that the

@@ -6,15 +6,15 @@
 use std::io;
 use std::path::Path;
 
-use super::files::{Course, CourseError, read_tree};
-use super::translation::{Translation, TranslationError};
+use moulinette_course::translation::{Translation, TranslationError};
+use moulinette_course::{Course, CourseError, read_tree};
 use moulinette_model::language::Language;
 
 mod diff;
 pub mod patch;
 
-pub use super::files::SAMPLES as FOLDER;
 pub use diff::diff;
+pub use moulinette_course::SAMPLES as FOLDER;
 pub use patch::Files;
 
 /// The file that holds a sample's changes to its base.
@@ -185,7 +185,7 @@ mod tests {
 
     /// Returns the course with samples of ex00, given by name and patch.
     fn course_with(patches: &[(&str, &str)]) -> Course {
-        let mut course = crate::testing::built_in_course();
+        let mut course = moulinette_course::testing::built_in_course();
         for (name, patch) in patches {
             course.insert(format!("{FOLDER}/ex00/{name}/{PATCH}"), (*patch).to_owned());
             course.insert(

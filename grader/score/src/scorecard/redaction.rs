@@ -1,8 +1,8 @@
 //! Removes from a scorecard the parts that only instructors may see.
 
 use super::{Audience, ExerciseScore, Scorecard};
-use crate::ids::CheckKind;
-use crate::rubric::Visibility;
+use moulinette_model::ids::CheckKind;
+use moulinette_model::rubric::Visibility;
 
 impl Scorecard {
     /// Redacts the scorecard for `audience`. Redaction cannot be undone.

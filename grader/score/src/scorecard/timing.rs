@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{CheckId, ExerciseId};
-use crate::repetition::Repetition;
-use crate::run_results::Measurement;
+use moulinette_model::ids::{CheckId, ExerciseId};
+use moulinette_model::repetition::Repetition;
+use moulinette_model::run_results::Measurement;
 
 /// Durations, measurements and repetitions, which vary between runs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::grade::{Build, BuildMode, BuildStage, Grader};
-pub use crate::run::replay::Replayed;
-use crate::run::{self, RunError};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Built;
 use moulinette_compile::rustc::{Executable, TestRejected};
 use moulinette_course::catalog::Package;
+use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
+pub use moulinette_engine::run::replay::Replayed;
+use moulinette_engine::run::{self, RunError};
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::run_results::StoredScript;

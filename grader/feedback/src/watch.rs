@@ -12,13 +12,13 @@ use std::time::Duration;
 
 use tokio::sync::watch::{Receiver, Sender, channel};
 
-use crate::grade::{GradeError, Grader};
-use crate::run::RunError;
 use moulinette_course::catalog::Catalog;
+use moulinette_engine::grade::{GradeError, Grader};
+use moulinette_engine::run::RunError;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::message::Message;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::watch::Update;
+use moulinette_report::watch::Update;
 use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
 
 mod exercise;

@@ -12,9 +12,9 @@ use sandbox::{Job, Outcome, Profile};
 
 use super::rewrite::SUPPORT;
 use super::{starter_manifest, support};
-use crate::run::RunError;
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::{Executable, TestRejected};
+use moulinette_engine::run::RunError;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::text::plain;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::Scorecard;
-use crate::language::{Language, Translations};
+use moulinette_model::language::{Language, Translations};
 
 impl Scorecard {
     /// Returns the scorecard with the course's text in `language`, for rendering only.

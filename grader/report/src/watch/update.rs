@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use super::ids::ExerciseId;
-use super::run_results::{CheckRecord, CompileError};
-use super::scorecard::Scorecard;
-use super::verdict::Verdict;
+use moulinette_model::ids::ExerciseId;
+use moulinette_model::run_results::{CheckRecord, CompileError};
+use moulinette_model::verdict::Verdict;
+use moulinette_score::scorecard::Scorecard;
 
 /// A step of watch mode. Runs never overlap, so an event belongs to the last one that started.
 #[derive(Debug, Clone, Copy)]

@@ -9,20 +9,21 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::adjustment::AppliedAdjustment;
-use super::comment::Comment;
-use super::exact::Exact;
-use super::exercise::{Network, ProcessLimits};
-use super::gate::{GateOutcome, GateResult};
-use super::ids::{CheckId, CriterionId, ExerciseId};
-use super::language::Translations;
-use super::lint::{LintFinding, Tool};
-use super::message::Message;
-use super::points::{Points, Weight};
-use super::rubric::{Rule, Visibility};
-use super::run_results::{CompileError, Counterexample};
-use super::scale::Scale;
-use super::verdict::{Finding, FindingKind, Resource, Verdict};
+use moulinette_model::adjustment::AppliedAdjustment;
+use moulinette_model::comment::Comment;
+use moulinette_model::exact::Exact;
+use moulinette_model::exercise::{Network, ProcessLimits};
+use moulinette_model::gate::{GateOutcome, GateResult};
+use moulinette_model::ids::{CheckId, CriterionId, ExerciseId};
+use moulinette_model::language::Translations;
+use moulinette_model::lint::{LintFinding, Tool};
+use moulinette_model::message::Message;
+use moulinette_model::points::{Points, Weight};
+use moulinette_model::result::{Digests, ExerciseDigests, SandboxReport};
+use moulinette_model::rubric::{Rule, Visibility};
+use moulinette_model::run_results::{CompileError, Counterexample};
+use moulinette_model::scale::Scale;
+use moulinette_model::verdict::{Finding, FindingKind, Resource, Verdict};
 
 mod redaction;
 mod timing;
@@ -323,7 +324,7 @@ pub struct CheckScore {
     pub printed: String,
     /// The input and the output of a public case that did not pass. `printed` has its standard error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub transcript: Option<Box<super::run_results::Transcript>>,
+    pub transcript: Option<Box<moulinette_model::run_results::Transcript>>,
     /// The cargo command that runs a public test which did not pass.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
@@ -439,53 +440,6 @@ pub struct Lateness {
     pub kept_percent: f64,
     /// The points deducted.
     pub lost: Points,
-}
-
-/// Digests that identify the inputs of a grading.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct Digests {
-    /// Digest of the submitted files that were loaded.
-    pub submission: String,
-    /// Digest of the exercises, references, rubrics and runtimes.
-    pub course: String,
-}
-
-/// Digests that identify the inputs for one exercise.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct ExerciseDigests {
-    /// Digest of its submitted files; empty if there are none.
-    pub submission: String,
-    /// Digest of its checks and reference.
-    pub checks: String,
-    /// Digest of its rubric file.
-    pub rubric: String,
-}
-
-/// The isolation in effect during grading.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct SandboxReport {
-    /// The requested mode: `auto`, `strict` or `off`.
-    pub mode: String,
-    /// The layers that were in force.
-    pub layers: Vec<String>,
-    /// The inactive layers, each with the reason.
-    #[serde(default)]
-    pub inactive: Vec<InactiveLayer>,
-    /// Whether network exercises were allowed on the host's network (`--allow-host-loopback`).
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub host_loopback: bool,
-    /// Warnings about weakened isolation.
-    #[serde(default)]
-    pub warning: Option<Message>,
-}
-
-/// A layer of confinement that was not in force.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct InactiveLayer {
-    /// Its name.
-    pub name: String,
-    /// `off`, or what the host lacks.
-    pub reason: String,
 }
 
 impl ConceptScore {

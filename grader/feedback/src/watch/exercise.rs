@@ -4,16 +4,16 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use crate::grade::{Build, BuildMode, BuildStage, Grader};
-use crate::run::streaming::Streaming;
-use crate::run::{self, RunError, replay};
 use moulinette_compile::incremental::Incremental;
 use moulinette_course::catalog::Package;
+use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
+use moulinette_engine::run::streaming::Streaming;
+use moulinette_engine::run::{self, RunError, replay};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::run_results::{CheckRecord, RunResults, StoredScript};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
-use moulinette_model::watch::{Change, Update};
+use moulinette_report::watch::{Change, Update};
 use moulinette_submission::load::{LoadOutcome, Sources};
 use moulinette_submission::policy::Admitted;
 

@@ -12,8 +12,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::Course;
-use crate::catalog::Package;
+use moulinette_course::Course;
+use moulinette_course::catalog::Package;
 use moulinette_model::exercise::Requirement;
 use moulinette_model::ids::{CheckId, CheckKind, ExerciseId};
 use moulinette_model::language::unwrap_lines;
@@ -288,11 +288,11 @@ fn table_row(title: &str, points: &str, checks: &[&CheckId], package: &Package) 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::catalog::Catalog;
+    use moulinette_course::catalog::Catalog;
 
     #[test]
     fn shipped_statements_show_every_requirement_and_criterion() {
-        let course = crate::testing::built_in_course();
+        let course = moulinette_course::testing::built_in_course();
         for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
             let source = course
                 .text(&format!("exercises/{id}/statement.md"))
