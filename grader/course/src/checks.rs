@@ -1,5 +1,7 @@
 //! Expands an exercise's `checks.rs` into a protocol, a driver, a judge and workloads.
 //!
+//! Each part of a check ends up in one of the generated files. Students get only the public files.
+//!
 //! ```text
 //! /// R1: duplicates are removed.                   judge.rs      private
 //! #[check(values = vec(0..5, 0..12))]               judge.rs      private
@@ -7,10 +9,13 @@
 //! { unique(values) }                                driver.rs     public
 //! ```
 //!
-//! `parse` reads the file. `shape` decides how each type is sent to the judge, with the starter's
-//! `declarations`, and `convert` writes the conversions. A module for each generated file then
-//! puts the author's text together with generated [`code`], which remembers where each piece came
-//! from, so that [`CompilerError`] can point at the author's line.
+//! The expansion has three steps:
+//!
+//! 1. `parse` sorts the items of the file into checks, budgets and helpers.
+//! 2. `shape` works out the structure of each argument and result, from the starter's
+//!    `declarations`. `convert` uses that structure to send values between the judge and the runner.
+//! 3. `protocol`, `driver`, `judge` and `workload` each write one file, as [`code::Code`]. That type
+//!    remembers where each piece came from, so that [`CompilerError`] can point at the author's line.
 
 use std::ops::Range;
 
@@ -36,26 +41,29 @@ mod driver;
 mod function;
 mod helpers;
 mod judge;
+mod operations;
 mod parse;
 mod protocol;
 mod settings;
 mod shape;
+mod syntax;
 mod workload;
 
 pub use compiler_error::{CompilerError, Highlight};
 
-/// Returns the path of the file in a course.
+/// Returns the path of an exercise's `checks.rs`, relative to the root of the course.
 pub fn path(id: &ExerciseId) -> String {
     format!("exercises/{id}/checks.rs")
 }
 
-/// The meaning of a `checks.rs`.
+/// The hidden checks and budgets that a `checks.rs` declares, and the files generated from it.
 #[derive(Debug)]
 pub struct Expansion {
     /// The name and the doc comment of each hidden check.
     pub(crate) checks: Vec<(String, Header)>,
+    /// The settings of each budget, in the same form as a `[[budget]]` of exercise.toml.
     budgets: Vec<Budget>,
-    /// Each requirement that a check or a budget names, with the place of that function's name.
+    /// Each requirement that a check or a budget names, with the byte range of that function's name.
     requirements: Vec<(String, Range<usize>)>,
     /// The generated files, by their name in `exercises/ID/`.
     files: Vec<(&'static str, Code)>,
@@ -76,8 +84,8 @@ pub(crate) fn read(course: &Course, id: &ExerciseId) -> Result<Option<Expansion>
     text.map(|text| expand(course, id, &text)).transpose()
 }
 
-/// Returns the names and texts of the files that the exercise's `checks.rs` stands for. There are
-/// none if it has a mistake, which the catalog reports.
+/// Returns the name and the text of each file that is generated from the exercise's `checks.rs`.
+/// Returns no files if `checks.rs` is missing or has a mistake. The catalog reports mistakes later.
 pub(crate) fn generated_files(files: &Tree, id: &ExerciseId) -> Vec<(&'static str, String)> {
     let Some(bytes) = files.get(&path(id)) else {
         return Vec::new();
@@ -90,42 +98,22 @@ pub(crate) fn generated_files(files: &Tree, id: &ExerciseId) -> Vec<(&'static st
     generated.map(|(name, code)| (name, code.text)).collect()
 }
 
-/// Adds the budgets of the exercise's `checks.rs` to its settings.
+/// Adds the budgets that the exercise's `checks.rs` declares to the settings in `exercise`.
 ///
 /// # Errors
 ///
-/// Fails if the file has a mistake, or disagrees with the exercise's other files.
+/// Fails if `checks.rs` has a mistake, names an unknown requirement, or conflicts with a
+/// hand-written judge or with the budgets of exercise.toml.
 pub(crate) fn add_budgets(course: &Course, exercise: &mut Exercise) -> Result<(), Diagnostic> {
     let id = &exercise.id;
     let Some(expansion) = read(course, id)? else {
         return Ok(());
     };
 
-    for (name, code) in &expansion.files {
-        let used = course.bytes(&format!("exercises/{id}/{name}"));
-        let has_own_budgets = *name == workload::FILE && !exercise.budgets.is_empty();
-        if used != Some(code.text.as_bytes()) || has_own_budgets {
-            return Err(Diagnostic::about(
-                course.label(&path(id)),
-                format!("this file stands for `{name}`, which the exercise also has or needs"),
-                "write all hidden checks in one way, and all budgets in one way",
-            ));
-        }
-    }
-
-    for (requirement, place) in expansion.requirements {
-        let mut known = exercise.requirements.iter();
-        if !known.any(|known| known.id == requirement) {
-            let mistake = Mistake {
-                place,
-                message: format!("exercise.toml has no requirement `{requirement}`"),
-                remedy: format!(
-                    "add a `[[requirement]]` with `id = \"{requirement}\"` and a `text`"
-                ),
-            };
-            let text = course.text(&path(id)).unwrap_or_default();
-            return Err(mistake.locate(course, id, &text));
-        }
+    expansion.require_no_conflict(course, exercise)?;
+    if let Err(mistake) = expansion.require_known_requirements(exercise) {
+        let text = course.text(&path(id)).unwrap_or_default();
+        return Err(mistake.locate(course, id, &text));
     }
 
     exercise.budgets.extend(expansion.budgets);
@@ -133,11 +121,11 @@ pub(crate) fn add_budgets(course: &Course, exercise: &mut Exercise) -> Result<()
 }
 
 impl Expansion {
+    /// Parses `text` and generates the files. The course's `files` supply the types of exercise `id`.
     fn new(files: &Tree, id: &ExerciseId, text: &str) -> Result<Self, Mistake> {
         let items = parse::items(text)?;
         let declarations = Declarations::read(files, id, &items);
         let file = parse::File::new(text, &items, &declarations)?;
-        let protocol_crate = format!("{}_protocol", id.crate_name());
 
         let mut expansion = Self {
             checks: Vec::new(),
@@ -158,7 +146,10 @@ impl Expansion {
             expansion.budgets.push(budget.settings.clone());
         }
 
+        // Generate only the files that are needed. An exercise with only budgets here may still have
+        // a hand-written judge.
         if !file.checks.is_empty() {
+            let protocol_crate = format!("{}_protocol", id.crate_name());
             expansion.files.extend([
                 ("protocol.rs", protocol::write(&file)),
                 ("driver.rs", driver::write(&file, &protocol_crate)?),
@@ -173,6 +164,55 @@ impl Expansion {
         Ok(expansion)
     }
 
+    /// Fails if the exercise also declares its hidden checks or its budgets outside `checks.rs`.
+    fn require_no_conflict(&self, course: &Course, exercise: &Exercise) -> Result<(), Diagnostic> {
+        let id = &exercise.id;
+        let conflict = |message: String, remedy: &str| {
+            Err(Diagnostic::about(course.label(&path(id)), message, remedy))
+        };
+
+        for (name, code) in &self.files {
+            // The course has the generated text, unless the author wrote a file of the same name.
+            let in_course = course.bytes(&format!("exercises/{id}/{name}"));
+            let is_hand_written = in_course != Some(code.text.as_bytes());
+            let is_workload = *name == workload::FILE;
+
+            if is_workload && (is_hand_written || !exercise.budgets.is_empty()) {
+                return conflict(
+                    "this file has a `#[budget]`, but the exercise also has a `workload.rs` or a \
+                     `[[budget]]` in exercise.toml"
+                        .to_owned(),
+                    "move all budgets into `checks.rs`, or move all of them to `workload.rs` and \
+                     exercise.toml",
+                );
+            }
+            if is_hand_written {
+                return conflict(
+                    format!("this file has a `#[check]`, but the exercise also has a `{name}`"),
+                    "move all hidden checks into `checks.rs` and delete `protocol.rs`, `driver.rs` \
+                     and `judge.rs`, or move all of them to `judge.rs`",
+                );
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if a check or a budget names a requirement that exercise.toml does not have.
+    fn require_known_requirements(&self, exercise: &Exercise) -> Result<(), Mistake> {
+        for (id, place) in &self.requirements {
+            let is_known = exercise.requirements.iter().any(|known| known.id == *id);
+            if !is_known {
+                return Err(Mistake {
+                    place: place.clone(),
+                    message: format!("exercise.toml has no requirement `{id}`"),
+                    remedy: format!("add a `[[requirement]]` with `id = \"{id}\"` and a `text`"),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Records that `function` names these `requirements`, so that they can be validated later.
     fn add_requirements(&mut self, requirements: &[String], function: &syn::Ident) {
         for requirement in requirements {
             self.requirements
@@ -181,10 +221,10 @@ impl Expansion {
     }
 }
 
-/// A mistake that the grader finds without the compiler.
+/// A mistake in a `checks.rs` that the grader finds without the compiler.
 #[derive(Debug)]
 struct Mistake {
-    /// A range of bytes in `checks.rs`.
+    /// The bytes of `checks.rs` that the message points at.
     place: Range<usize>,
     message: String,
     remedy: String,
@@ -199,6 +239,7 @@ impl Mistake {
         }
     }
 
+    /// Converts the mistake to a diagnostic that quotes its line. `text` is the whole `checks.rs`.
     fn locate(self, course: &Course, id: &ExerciseId, text: &str) -> Diagnostic {
         Diagnostic {
             file: course.label(&path(id)),

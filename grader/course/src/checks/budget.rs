@@ -11,12 +11,13 @@ use crate::discovery::Header;
 use moulinette_model::exercise::{self, BudgetUnit};
 use moulinette_model::ids::CheckId;
 
-/// The name by which inputs and arguments receive the size.
+/// The name of the variable that holds the input size, in the expressions and the body of a budget.
 pub(super) const SIZE: &str = "size";
 
+/// The valid input sizes.
 const SIZES: RangeInclusive<u64> = 1..=u32::MAX as u64;
 
-/// The options that set a limit.
+/// The options that set the limit of a budget, each with the quantity that it limits.
 const KINDS: [(&str, BudgetUnit); 4] = [
     ("growth", BudgetUnit::Growth),
     ("time", BudgetUnit::Time),
@@ -24,46 +25,30 @@ const KINDS: [(&str, BudgetUnit); 4] = [
     ("count", BudgetUnit::Count),
 ];
 
-/// A budget with its workload.
+/// A budget of a `checks.rs`, with the function that it measures.
 pub(super) struct Budget {
+    /// The limit and the sizes, in the same form as a `[[budget]]` of exercise.toml.
     pub settings: exercise::Budget,
     /// The operation to measure.
     pub function: Function,
-    /// The expressions that give its arguments, other than the size.
+    /// The expressions that compute the function's arguments, other than `size`.
     pub inputs: Vec<Pair>,
 }
 
 impl Budget {
+    /// Reads the function `item`, whose `#[budget(..)]` is `attribute`.
     pub fn new(item: &ItemFn, attribute: &Attribute, header: &Header) -> Result<Self, Mistake> {
         let function = Function::new(&item.sig, Some(&item.block))?;
+        validate_function(&function, header)?;
         let name = &function.name;
-        if format!("budget/{name}").parse::<CheckId>().is_err() {
-            let remedy = "use ASCII letters, digits and `_`";
-            return Err(Mistake::new(name, "invalid name of a budget", remedy));
-        }
-        let [requirement] = header.requirements.as_slice() else {
-            return Err(Mistake::new(
-                name,
-                "a budget has one requirement",
-                "remove the others",
-            ));
-        };
-        if function.output.is_none() {
-            let remedy = "return a number that shows that the work was done, such as a length";
-            return Err(Mistake::new(name, "this budget returns nothing", remedy));
-        }
 
+        // Take `size` before the inputs: it is an option, even if an argument has that name too.
         let mut settings = Settings::of(attribute)?;
         let size = settings.take_number(SIZE, SIZES)?;
         let inputs = function.take_inputs(&mut settings)?;
         let sizes = take_sizes(&mut settings)?;
         let unit = take_unit(&mut settings)?;
-        let mut limits = Vec::new();
-        for (option, kind) in KINDS {
-            if let Some(limit) = settings.take_number(option, 0.0..=1e9)? {
-                limits.push((kind, limit));
-            }
-        }
+        let limits = take_limits(&mut settings)?;
         settings.finish()?;
 
         let [(kind, limit)] = limits[..] else {
@@ -76,7 +61,7 @@ impl Budget {
 
         let settings = exercise::Budget {
             id: name.to_string(),
-            requirement: requirement.clone(),
+            requirement: header.requirements[0].clone(),
             workload: format!("{name}_workload"),
             kind,
             unit,
@@ -92,6 +77,38 @@ impl Budget {
     }
 }
 
+/// Fails unless a budget has a valid name, exactly one requirement, and a return type.
+fn validate_function(function: &Function, header: &Header) -> Result<(), Mistake> {
+    let name = &function.name;
+    if format!("budget/{name}").parse::<CheckId>().is_err() {
+        let remedy = "use ASCII letters, digits and `_`";
+        return Err(Mistake::new(name, "invalid name of a budget", remedy));
+    }
+
+    if header.requirements.len() != 1 {
+        let remedy = "name only one in its doc comment";
+        return Err(Mistake::new(name, "a budget has one requirement", remedy));
+    }
+
+    if function.output.is_none() {
+        let remedy = "return a number that shows that the work was done, such as a length";
+        return Err(Mistake::new(name, "this budget returns nothing", remedy));
+    }
+    Ok(())
+}
+
+/// Takes every option that sets a limit, and returns each limited quantity with its limit.
+fn take_limits(settings: &mut Settings) -> Result<Vec<(BudgetUnit, f64)>, Mistake> {
+    let mut limits = Vec::new();
+    for (option, kind) in KINDS {
+        if let Some(limit) = settings.take_number(option, 0.0..=1e9)? {
+            limits.push((kind, limit));
+        }
+    }
+    Ok(limits)
+}
+
+/// Takes the list `sizes`. Returns an empty list if the option is not set.
 fn take_sizes(settings: &mut Settings) -> Result<Vec<u64>, Mistake> {
     let Some(list) = settings.take("sizes") else {
         return Ok(Vec::new());
@@ -102,6 +119,7 @@ fn take_sizes(settings: &mut Settings) -> Result<Vec<u64>, Mistake> {
         .collect()
 }
 
+/// Takes the string `unit`, which names the things that a `count` budget counts.
 fn take_unit(settings: &mut Settings) -> Result<Option<String>, Mistake> {
     match settings.take("unit") {
         Some(Expr::Lit(ExprLit {
@@ -117,6 +135,7 @@ fn take_unit(settings: &mut Settings) -> Result<Option<String>, Mistake> {
     }
 }
 
+/// Requires at least three increasing `sizes` for a growth budget, and a single `size` otherwise.
 fn require_sizes(
     attribute: &Attribute,
     kind: BudgetUnit,
@@ -140,6 +159,7 @@ fn require_sizes(
     Ok(())
 }
 
+/// Fails if an argument of `function` other than `size` gets no value from the `inputs`.
 fn require_inputs(function: &Function, inputs: &[Pair]) -> Result<(), Mistake> {
     for argument in &function.arguments {
         let name = &argument.name;

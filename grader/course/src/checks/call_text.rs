@@ -7,46 +7,35 @@ use std::ops::Range;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use quote::ToTokens;
-use syn::Type;
+use syn::{Block, Type};
 
 use super::check::{Check, Step};
-use super::shape::{Shape, last_segment};
+use super::shape::Shape;
+use super::syntax::last_segment;
 
-/// Returns the format string for a `step` of `check`.
+/// Returns the format string that shows a `step` of `check` as Rust code, such as
+/// `stack.push({argument_0:?});`.
 pub(super) fn of(check: &Check, step: &Step) -> String {
+    // The name by which the report refers to the check's object. Empty if there is no object.
     let variable = check.object.as_ref().map(variable_for).unwrap_or_default();
-    let values: Vec<String> = step.shapes.iter().enumerate().map(placeholder).collect();
 
-    let mut text = String::new();
-    let expression = match &step.body {
-        None => format!("{variable}.{}({})", step.name, values.join(", ")),
-        Some(body) => {
-            let mut words = Vec::new();
-            for statement in &body.stmts {
-                add_words(statement.to_token_stream(), false, &mut words);
-            }
-            for word in words.iter_mut().filter(|word| word.text == "self") {
-                word.text.clone_from(&variable);
-            }
+    let mut placeholders = Vec::new();
+    for (index, shape) in step.shapes.iter().enumerate() {
+        placeholders.push(placeholder(index, shape));
+    }
 
-            for (argument, value) in step.arguments.iter().zip(values) {
-                let name = argument.name.to_string();
-                if argument.is_mutable {
-                    text += &format!("let mut {name} = {value}; ");
-                } else if !substitute(&mut words, &name, &value) {
-                    text += &format!("let {name} = {value}; ");
-                }
-            }
-
-            let is_block = body.stmts.len() > 1 && matches!(step.result, Shape::Object);
-            if is_block {
-                format!("{{{{ {} }}}}", join(&words))
-            } else {
-                join(&words)
-            }
-        }
+    let Call {
+        bindings,
+        expression,
+    } = match &step.body {
+        Some(body) => Call::of_body(step, body, &variable, &placeholders),
+        None => Call {
+            bindings: String::new(),
+            expression: format!("{variable}.{}({})", step.name, placeholders.join(", ")),
+        },
     };
 
+    // A step that yields the object is shown as an assignment, so that the next line can use it.
     let is_constructor = check.object.is_some() && step.receiver.is_none();
     let statement = match &step.result {
         _ if is_constructor => format!("let mut {variable} = {expression};"),
@@ -54,10 +43,52 @@ pub(super) fn of(check: &Check, step: &Step) -> String {
         _ if step.output.is_none() => format!("{};", expression.trim_end_matches(';')),
         _ => expression,
     };
-    text + &statement
+    bindings + &statement
 }
 
-/// Returns `ring_buffer` for `RingBuffer<u8>`.
+/// The two parts of the format string of a step.
+struct Call {
+    /// The `let` statements for the arguments that are not written into the expression itself.
+    bindings: String,
+    expression: String,
+}
+
+impl Call {
+    /// Writes the `body` of `step` on one line, with `variable` in place of `self`. `placeholders`
+    /// has the format placeholder of each argument.
+    fn of_body(step: &Step, body: &Block, variable: &str, placeholders: &[String]) -> Self {
+        let mut words = Vec::new();
+        for statement in &body.stmts {
+            add_words(statement.to_token_stream(), false, &mut words);
+        }
+        for word in words.iter_mut().filter(|word| word.text == "self") {
+            variable.clone_into(&mut word.text);
+        }
+
+        // Write each value where its argument is used, if possible. Otherwise bind it with `let`.
+        let mut bindings = String::new();
+        for (argument, value) in step.arguments.iter().zip(placeholders) {
+            let name = argument.name.to_string();
+            if argument.is_mutable {
+                bindings += &format!("let mut {name} = {value}; ");
+            } else if !substitute(&mut words, &name, value) {
+                bindings += &format!("let {name} = {value}; ");
+            }
+        }
+
+        // Several statements need braces if their value is assigned to the object's variable.
+        let mut expression = join(&words);
+        if body.stmts.len() > 1 && matches!(step.result, Shape::Object) {
+            expression = format!("{{{{ {expression} }}}}");
+        }
+        Self {
+            bindings,
+            expression,
+        }
+    }
+}
+
+/// Returns a variable name for a value of the type `object`: `ring_buffer` for `RingBuffer<u8>`.
 fn variable_for(object: &Type) -> String {
     let name =
         last_segment(object).map_or("Object".to_owned(), |segment| segment.ident.to_string());
@@ -75,8 +106,10 @@ fn snake_case(name: &str) -> String {
     variable
 }
 
-fn placeholder((index, shape): (usize, &Shape)) -> String {
+/// Returns the format placeholder for the argument at `index`, such as `&{argument_0:?}`.
+fn placeholder(index: usize, shape: &Shape) -> String {
     let borrow = match shape {
+        // A string literal is a reference already.
         Shape::Reference { target, .. } if matches!(**target, Shape::Str) => "",
         Shape::Reference {
             is_mutable: true, ..
@@ -90,11 +123,13 @@ fn placeholder((index, shape): (usize, &Shape)) -> String {
 /// A token or a bracket, as a part of a format string.
 struct Word {
     text: String,
+    /// The bytes of the token in `checks.rs`.
     place: Range<usize>,
-    /// Whether it is directly in braces, where a name may be that of a field.
+    /// Whether the token is directly inside braces, where a name may be a field, as in `Point { x }`.
     is_in_braces: bool,
 }
 
+/// Appends `tokens` to `words` as a flat list, with braces escaped for a format string.
 fn add_words(tokens: TokenStream, is_in_braces: bool, words: &mut Vec<Word>) {
     let word = |text: &str, span: proc_macro2::Span| Word {
         text: text.replace('{', "{{").replace('}', "}}"),
@@ -120,7 +155,9 @@ fn add_words(tokens: TokenStream, is_in_braces: bool, words: &mut Vec<Word>) {
     }
 }
 
-/// Replaces the variable `name` by `value` if it occurs just once. Returns whether it did.
+/// Replaces the variable `name` in `words` by `value`, and returns whether it did so.
+///
+/// The variable must occur exactly once, in a place where the value means the same as the variable.
 fn substitute(words: &mut [Word], name: &str, value: &str) -> bool {
     let positions: Vec<usize> = (0..words.len())
         .filter(|index| words[*index].text == name)
@@ -129,6 +166,7 @@ fn substitute(words: &mut [Word], name: &str, value: &str) -> bool {
         return false;
     };
 
+    // `Point { x }` would become `Point { 3 }`, and `&[1].len()` would borrow the length.
     let is_receiver = words.get(position + 1).is_some_and(|next| next.text == ".");
     if words[position].is_in_braces || (is_receiver && value.starts_with('&')) {
         return false;
@@ -143,8 +181,10 @@ fn join(words: &[Word]) -> String {
     let mut previous_end = None;
     for word in words {
         let has_gap = previous_end.is_some_and(|end| end < word.place.start);
-        if has_gap && !text.ends_with(['(', '[']) && ![".", ")", "]"].contains(&word.text.as_str())
-        {
+        // A gap in these places is usually a line break, which needs no space on a single line.
+        let follows_bracket = text.ends_with(['(', '[']);
+        let attaches_to_previous = [".", ")", "]"].contains(&word.text.as_str());
+        if has_gap && !follows_bracket && !attaches_to_previous {
             text.push(' ');
         }
         text += &word.text;

@@ -2,45 +2,68 @@
 
 use std::ops::Deref;
 
-use quote::ToTokens;
-use syn::{Attribute, Expr, ImplItem, ItemFn, ItemImpl, ReceiverKind, TraitItemFn, Type};
+use syn::{Attribute, Expr, ItemFn, ReceiverKind, TraitItemFn, Type};
 
 use super::Mistake;
 use super::declarations::Declarations;
 use super::function::Function;
-use super::parse::find;
-use super::settings::{Pair, Settings, elements, name_of};
-use super::shape::{Errors, Shape, last_segment, type_arguments};
+use super::operations::Operations;
+use super::settings::{Pair, Settings};
+use super::shape::{Errors, Shape};
+use super::syntax::find_attribute;
 use crate::discovery::Header;
 use moulinette_model::ids::CheckId;
 
+/// The number of scripts that a check generates, unless it sets `cases`.
 const DEFAULT_CASES: u32 = 256;
+
+/// The maximum number of operations in a script, unless the check sets `length`.
 const DEFAULT_LENGTH: u32 = 30;
 
-/// A hidden check.
+/// The values of the option `errors`. The first value is the default.
+const ERRORS: [(&str, Errors); 3] = [
+    ("any", Errors::Any),
+    ("variant", Errors::Variant),
+    ("value", Errors::Value),
+];
+
+/// The values of the option `reference_panics`, each with whether it skips the input. The first
+/// value is the default.
+const REFERENCE_PANICS: [(&str, bool); 2] = [("error", false), ("skip", true)];
+
+/// A hidden check of a `checks.rs`.
+///
+/// Each script of the check starts with the step `first`. If that step constructs an object, a random
+/// sequence of `operations` on the object follows.
 pub(super) struct Check {
+    /// The requirements and the summary from the doc comment.
     pub header: Header,
-    /// The only step, or the constructor.
+    /// The step that runs the body of the check's own function.
     pub first: Step,
+    /// The methods that a script may call on the object. Empty if there is no object.
     pub operations: Vec<Step>,
     /// The type that `first` constructs, if the check has operations.
     pub object: Option<Type>,
+    /// The function or closure that judges the result, in place of a comparison with the reference.
     pub accept: Option<Expr>,
+    /// The number of scripts to generate.
     pub cases: u32,
-    /// The most operations in a script.
+    /// The maximum number of operations in a script.
     pub length: u32,
+    /// Whether an input on which the reference panics is skipped. Otherwise it is an error.
     pub skips_panics: bool,
 }
 
-/// A step of the protocol.
+/// A step of the generated protocol: one call of a check's function or of an operation.
 pub(super) struct Step {
-    /// Its name in the protocol.
+    /// The name of the step in the protocol.
     pub id: String,
     function: Function,
-    /// The shape of each argument.
+    /// The shape of each argument, in order.
     pub shapes: Vec<Shape>,
+    /// The shape of the return type.
     pub result: Shape,
-    /// Has a generator for every argument whose values cannot be listed.
+    /// The generators of the arguments. An [enumerable](Shape::is_enumerable) argument may have none.
     pub inputs: Vec<Pair>,
 }
 
@@ -53,6 +76,10 @@ impl Deref for Step {
 }
 
 impl Check {
+    /// Reads the function `item`, whose `#[check(..)]` is `attribute`.
+    ///
+    /// If the function returns a type with operations, the check takes its methods from
+    /// `all_operations`. `declarations` has the types that signatures may name.
     pub fn new(
         item: &ItemFn,
         attribute: &Attribute,
@@ -61,95 +88,101 @@ impl Check {
         declarations: &Declarations,
     ) -> Result<Self, Mistake> {
         let function = Function::new(&item.sig, Some(&item.block))?;
-        let id = function.name.to_string();
-        if format!("hidden/{id}").parse::<CheckId>().is_err() || id.starts_with("r#") {
-            let remedy = "use ASCII letters, digits and `_`";
-            return Err(Mistake::new(
-                &function.name,
-                "invalid name of a check",
-                remedy,
-            ));
-        }
+        let id = check_name(&function)?;
 
+        // Take the generators first, so that an argument may have the name of an option.
         let mut settings = Settings::of(attribute)?;
         let inputs = function.take_inputs(&mut settings)?;
-        let choices = [
-            ("any", Errors::Any),
-            ("variant", Errors::Variant),
-            ("value", Errors::Value),
-        ];
-        let errors = settings.take_choice("errors", &choices)?;
-        let skips_panics =
-            settings.take_choice("reference_panics", &[("error", false), ("skip", true)])?;
+        let errors = settings.take_choice("errors", &ERRORS)?;
+        let skips_panics = settings.take_choice("reference_panics", &REFERENCE_PANICS)?;
         let cases = settings.take_number("cases", 1..=100_000)?;
 
+        // The other options depend on whether the check constructs an object.
         let object = all_operations.constructed_by(&function.output_type());
         let mut accept = None;
         let mut length = None;
-        let mut selected = Vec::new();
+        let mut methods = Vec::new();
         if let Some(object) = &object {
             length = settings.take_number("length", 1..=1000)?;
-            selected = all_operations.select(object, settings.take("operations").as_ref())?;
+            methods = all_operations.select(object, settings.take("operations").as_ref())?;
         } else {
             accept = settings.take("accept");
         }
         settings.finish()?;
 
+        // Turn the methods and the function itself into steps.
         let reader = StepReader {
             declarations,
             errors,
             object: object.as_ref(),
         };
         let mut operations = Vec::new();
-        for method in selected {
+        for method in methods {
             operations.push(reader.read_operation(&id, &method)?);
         }
+        let first = reader.read(id, function, inputs)?;
 
-        let has_one_script = function.arguments.is_empty() && operations.is_empty();
+        // Without arguments and operations, every generated script would be the same.
+        let has_one_script = first.arguments.is_empty() && operations.is_empty();
+        let default_cases = if has_one_script { 1 } else { DEFAULT_CASES };
+
         Ok(Self {
             header,
-            first: reader.read(id, function, inputs)?,
+            first,
             operations,
             object,
             accept,
-            cases: cases.unwrap_or(if has_one_script { 1 } else { DEFAULT_CASES }),
+            cases: cases.unwrap_or(default_cases),
             length: length.unwrap_or(DEFAULT_LENGTH),
             skips_panics,
         })
     }
 
+    /// Returns the first step, followed by the operations.
     pub fn steps(&self) -> impl Iterator<Item = &Step> {
         std::iter::once(&self.first).chain(&self.operations)
     }
 }
 
+/// Returns the name of a check's `function`. Fails if the name is not valid in a check's ID.
+fn check_name(function: &Function) -> Result<String, Mistake> {
+    let name = function.name.to_string();
+    let is_valid = format!("hidden/{name}").parse::<CheckId>().is_ok() && !name.starts_with("r#");
+    if !is_valid {
+        let message = "invalid name of a check";
+        let remedy = "use ASCII letters, digits and `_`";
+        return Err(Mistake::new(&function.name, message, remedy));
+    }
+    Ok(name)
+}
+
 /// Reads the steps of one check.
 struct StepReader<'a> {
     declarations: &'a Declarations,
+    /// The check's option `errors`, which applies to the results of all its steps.
     errors: Errors,
+    /// The type of the check's object, if it has one.
     object: Option<&'a Type>,
 }
 
 impl StepReader<'_> {
+    /// Returns the step `id`, which calls `function` with values from the generators `inputs`.
+    ///
+    /// Fails if a type is not supported, or if an argument lacks a generator.
     fn read(&self, id: String, function: Function, inputs: Vec<Pair>) -> Result<Step, Mistake> {
         let mut shapes = Vec::new();
         for argument in &function.arguments {
+            // An argument is sent whole, even if it is an error.
             let shape = Shape::of(&argument.ty, self.declarations, Errors::Value, None)?;
 
             let name = &argument.name;
             let has_generator = inputs.iter().any(|pair| pair.names.contains(name));
             if !has_generator && !shape.is_enumerable() {
-                let attribute = if function.receiver.is_some() {
-                    "inputs"
-                } else {
-                    "check"
-                };
+                let is_operation = function.receiver.is_some();
+                let attribute = if is_operation { "inputs" } else { "check" };
+                let message = format!("`{name}` has no generator");
                 let remedy = format!("write one as in `#[{attribute}({name} = 0..10)]`");
-                return Err(Mistake::new(
-                    name,
-                    format!("`{name}` has no generator"),
-                    remedy,
-                ));
+                return Err(Mistake::new(name, message, remedy));
             }
             shapes.push(shape);
         }
@@ -165,11 +198,13 @@ impl StepReader<'_> {
         })
     }
 
-    /// Reads an operation of the check `check_id`. Each check has steps of its own, because its
-    /// options decide how errors are sent.
+    /// Returns the step that calls `method` on the object of the check `check_id`.
+    ///
+    /// Two checks that call the same method get separate steps, because each check's option `errors`
+    /// decides the type of the step's response.
     fn read_operation(&self, check_id: &str, method: &TraitItemFn) -> Result<Step, Mistake> {
         let function = Function::new(&method.sig, method.default.as_ref())?;
-        let mut settings = match find(&method.attrs, "inputs") {
+        let mut settings = match find_attribute(&method.attrs, "inputs") {
             Some(attribute) => Settings::of(attribute)?,
             None => Settings::default(),
         };
@@ -180,133 +215,19 @@ impl StepReader<'_> {
         let id = format!("{check_id}_{}", name.trim_start_matches("r#"));
         let step = self.read(id, function, inputs)?;
 
-        match step.receiver.as_ref().map(|receiver| &receiver.kind) {
-            Some(ReceiverKind::Reference(..)) => Ok(step),
-            Some(ReceiverKind::Value) if matches!(step.result, Shape::Object) => Ok(step),
-            _ => Err(Mistake::new(
+        // The next operation of the script needs an object too.
+        let leaves_object = match step.receiver.as_ref().map(|receiver| &receiver.kind) {
+            Some(ReceiverKind::Reference(..)) => true,
+            Some(ReceiverKind::Value) => matches!(step.result, Shape::Object),
+            _ => false,
+        };
+        if !leaves_object {
+            return Err(Mistake::new(
                 &step.name,
                 "an operation takes `&self` or `&mut self`, or takes `self` and returns `Self`",
-                "call this one in the body of a check",
-            )),
-        }
-    }
-}
-
-/// The methods of all blocks with `#[operations]`.
-#[derive(Default)]
-pub(super) struct Operations(Vec<Operation>);
-
-struct Operation {
-    owner: Type,
-    method: TraitItemFn,
-    is_used: bool,
-}
-
-impl Operations {
-    pub fn add(&mut self, block: &ItemImpl) -> Result<(), Mistake> {
-        if let Some(parameter) = block.generics.type_params().next() {
-            let message = "operations cannot have type parameters";
-            return Err(Mistake::new(
-                parameter,
-                message,
-                "choose a type, as in `impl Stack<u32>`",
+                "remove this function from `#[operations]`, and call it in the body of a check",
             ));
         }
-
-        for member in &block.items {
-            // The syntax of a trait's method, whose body is optional, has no `pub`.
-            let tokens = match member {
-                ImplItem::Fn(_) | ImplItem::Verbatim(_) => member.to_token_stream().into_iter(),
-                _ => {
-                    return Err(Mistake::new(
-                        member,
-                        "this is not a method",
-                        "move it out of the block",
-                    ));
-                }
-            };
-            let without_pub = tokens.filter(|token| token.to_string() != "pub");
-            self.0.push(Operation {
-                owner: (*block.self_ty).clone(),
-                method: syn::parse2(without_pub.collect())?,
-                is_used: false,
-            });
-        }
-        Ok(())
+        Ok(step)
     }
-
-    /// Returns the type with operations that `output` is, or holds in an `Option` or a `Result`.
-    fn constructed_by(&self, output: &Type) -> Option<Type> {
-        let mut candidates = vec![output];
-        if let Some(segment) = last_segment(output)
-            && (segment.ident == "Option" || segment.ident == "Result")
-        {
-            candidates.extend(type_arguments(segment).first());
-        }
-
-        let has_operations = |ty: &&Type| self.0.iter().any(|known| is_same_type(&known.owner, ty));
-        candidates.into_iter().find(has_operations).cloned()
-    }
-
-    /// Returns the operations of `object` that `list` names, or else all.
-    fn select(&mut self, object: &Type, list: Option<&Expr>) -> Result<Vec<TraitItemFn>, Mistake> {
-        let mut unmatched = Vec::new();
-        for element in list.map(elements).transpose()?.unwrap_or_default() {
-            unmatched.push(name_of(element)?);
-        }
-
-        let mut selected = Vec::new();
-        for operation in &mut self.0 {
-            let name = &operation.method.sig.ident;
-            let is_wanted = list.is_none() || unmatched.contains(name);
-            if is_wanted && is_same_type(&operation.owner, object) {
-                unmatched.retain(|other| other != name);
-                operation.is_used = true;
-                selected.push(operation.method.clone());
-            }
-        }
-
-        match unmatched.first() {
-            Some(name) => {
-                let remedy = "declare it in the type's block with `#[operations]`";
-                Err(Mistake::new(
-                    name,
-                    format!("unknown operation `{name}`"),
-                    remedy,
-                ))
-            }
-            None => Ok(selected),
-        }
-    }
-
-    /// Fails if no check would call one of the operations.
-    pub fn require_used(&self) -> Result<(), Mistake> {
-        let Some(unused) = self.0.iter().find(|operation| !operation.is_used) else {
-            return Ok(());
-        };
-        let name = &unused.method.sig.ident;
-        let remedy = "write a check that returns the type of this block, or remove the operation";
-        Err(Mistake::new(
-            name,
-            format!("no check calls `{name}`"),
-            remedy,
-        ))
-    }
-}
-
-/// Returns whether two types are written alike, apart from their modules and lifetimes.
-pub(super) fn is_same_type(left: &Type, right: &Type) -> bool {
-    if let (Type::Reference(left), Type::Reference(right)) = (left, right) {
-        return is_same_type(&left.elem, &right.elem);
-    }
-    let (Some(left), Some(right)) = (last_segment(left), last_segment(right)) else {
-        return left == right;
-    };
-
-    let left_arguments = type_arguments(left);
-    let right_arguments = type_arguments(right);
-    let mut pairs = left_arguments.iter().zip(&right_arguments);
-    left.ident == right.ident
-        && left_arguments.len() == right_arguments.len()
-        && pairs.all(|(left, right)| is_same_type(left, right))
 }

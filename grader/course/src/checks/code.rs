@@ -1,4 +1,4 @@
-//! Generated code that remembers which part of `checks.rs` each piece stands for.
+//! Generated code that remembers which part of `checks.rs` each piece comes from.
 
 use std::ops::Range;
 
@@ -7,19 +7,22 @@ use quote::ToTokens;
 
 use crate::source_edit::{Patch, bytes};
 
-/// The text of a generated file.
+/// The text of a generated file, with a map from its pieces back to `checks.rs`.
 #[derive(Debug, Default)]
 pub(super) struct Code {
     pub text: String,
     pieces: Vec<Piece>,
 }
 
-/// A part of the generated text, with its origin.
+/// A part of the generated text, with the part of `checks.rs` that it comes from.
 #[derive(Debug)]
 struct Piece {
+    /// The bytes in the generated text.
     generated: Range<usize>,
+    /// The bytes in `checks.rs`.
     original: Range<usize>,
-    /// `None` for a copy. For generated code, the advice to give if it does not compile.
+    /// The advice to give if the piece does not compile. `None` if the piece is an exact copy of the
+    /// author's text.
     advice: Option<String>,
 }
 
@@ -29,7 +32,8 @@ impl Code {
         self.text += text;
     }
 
-    /// Appends text that stands for the bytes `original`. `advice` may be empty.
+    /// Appends generated `text`. A compiler error in that text is shown at the bytes `original` of
+    /// `checks.rs`, together with `advice`, which may be empty.
     pub fn push_for(&mut self, original: Range<usize>, advice: &str, text: &str) {
         self.push_piece(text, original, Some(advice.to_owned()));
     }
@@ -39,12 +43,15 @@ impl Code {
         self.copy_range(source, bytes(syntax));
     }
 
-    /// Like [`Self::copy`], for syntax that leaves its function. Lifetime parameters become `'_`.
-    /// In a method of the type `owner`, `self` becomes `this`, and `Self` that type.
+    /// Appends the author's text of `syntax`, changed so that it compiles outside its own function.
+    ///
+    /// Lifetime parameters become `'_`. If `syntax` is from a method of the type `owner`, then `self`
+    /// becomes `this`, and `Self` becomes `owner`.
     pub fn copy_detached(&mut self, source: &str, syntax: &impl ToTokens, owner: Option<&str>) {
         let mut patches = Vec::new();
         detach(syntax.to_token_stream(), owner, &mut patches);
 
+        // Copy the text between the replacements, so that each copied byte keeps its exact origin.
         let mut rest = bytes(syntax);
         for (replaced, text) in patches {
             self.copy_range(source, rest.start..replaced.start);
@@ -68,47 +75,54 @@ impl Code {
         });
     }
 
-    /// Returns the bytes of `checks.rs` that the `generated` bytes stand for, and the advice for an
-    /// error there.
+    /// Maps the range `generated` of this text back to `checks.rs`, to show a compiler error there.
+    ///
+    /// Returns the bytes of `checks.rs` and the advice for the error, which may be empty. Returns
+    /// `None` if the range has no origin in `checks.rs`.
     pub fn origin(&self, generated: &Range<usize>) -> Option<(Range<usize>, &str)> {
+        // Widen an empty range to one byte, so that it overlaps the piece that it lies in.
+        let generated_end = generated.end.max(generated.start + 1);
         let overlaps = |piece: &&Piece| {
-            piece.generated.start < generated.end.max(generated.start + 1)
-                && generated.start < piece.generated.end
+            piece.generated.start < generated_end && generated.start < piece.generated.end
         };
         let first = self.pieces.iter().find(overlaps)?;
-        if let Some(advice) = first.advice.as_deref().filter(|advice| !advice.is_empty()) {
+        let last = self.pieces.iter().rfind(overlaps)?;
+
+        // Advice is about the whole origin of its piece.
+        if let Some(advice) = &first.advice
+            && !advice.is_empty()
+        {
             return Some((first.original.clone(), advice));
         }
 
-        let last = self.pieces.iter().rfind(overlaps)?;
         let start = first
             .translate(generated.start)
             .unwrap_or(first.original.start);
-        let end = last.translate(generated.end).unwrap_or(last.original.end);
-        let end = if end < start { first.original.end } else { end };
+        let mut end = last.translate(generated.end).unwrap_or(last.original.end);
+        // The pieces may be in another order than their origins.
+        if end < start {
+            end = first.original.end;
+        }
         Some((start..end, ""))
     }
 }
 
 impl Piece {
-    /// Returns the position in `checks.rs` of a position in or next to a copy.
+    /// Maps a `position` in the generated text to `checks.rs`. A position outside the piece counts as
+    /// the nearest end of the piece. Returns `None` unless the piece is a copy of the author's text.
     fn translate(&self, position: usize) -> Option<usize> {
-        let offset =
-            position.clamp(self.generated.start, self.generated.end) - self.generated.start;
-        self.advice
-            .is_none()
-            .then_some(self.original.start + offset)
+        let is_copy = self.advice.is_none();
+        let nearest = position.clamp(self.generated.start, self.generated.end);
+        let offset = nearest - self.generated.start;
+        is_copy.then_some(self.original.start + offset)
     }
 }
 
-/// Adds the edits of [`Code::copy_detached`] to `patches`, in order.
+/// Adds to `patches`, in source order, the replacements that [`Code::copy_detached`] makes in
+/// `tokens`: `'a` becomes `'_`, and in a method of `owner`, `self` becomes `this` and `Self` becomes
+/// `owner`.
 fn detach(tokens: TokenStream, owner: Option<&str>, patches: &mut Vec<Patch>) {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
-    let is_mark = |index: Option<usize>, mark: char| {
-        let token = index.and_then(|index| tokens.get(index));
-        matches!(token, Some(TokenTree::Punct(punct)) if punct.as_char() == mark)
-    };
-
     for (index, token) in tokens.iter().enumerate() {
         let name = match token {
             TokenTree::Group(group) => {
@@ -119,12 +133,9 @@ fn detach(tokens: TokenStream, owner: Option<&str>, patches: &mut Vec<Patch>) {
             TokenTree::Punct(_) | TokenTree::Literal(_) => continue,
         };
 
-        // The label of a loop follows none of these marks.
-        let is_lifetime = is_mark(index.checked_sub(1), '\'')
-            && ['&', '<', '+']
-                .iter()
-                .any(|mark| is_mark(index.checked_sub(2), *mark));
-        let starts_path = is_mark(Some(index + 1), ':');
+        let is_lifetime = ends_with_start_of_lifetime(&tokens[..index]);
+        // `self::item` names a module, and `Self::new` needs `<Type>::new` if the type is generic.
+        let starts_path = tokens.get(index + 1).and_then(punctuation) == Some(':');
 
         let replacement = match owner {
             _ if is_lifetime && name != "static" => "_".to_owned(),
@@ -134,5 +145,21 @@ fn detach(tokens: TokenStream, owner: Option<&str>, patches: &mut Vec<Patch>) {
             _ => continue,
         };
         patches.push((name.span().byte_range(), replacement));
+    }
+}
+
+/// Returns whether `tokens` end with `&'`, `<'` or `+ '`, so that the next identifier is a lifetime.
+/// The label of a loop also follows a `'`, but never these other characters.
+fn ends_with_start_of_lifetime(tokens: &[TokenTree]) -> bool {
+    let [.., before, quote] = tokens else {
+        return false;
+    };
+    punctuation(quote) == Some('\'') && matches!(punctuation(before), Some('&' | '<' | '+'))
+}
+
+fn punctuation(token: &TokenTree) -> Option<char> {
+    match token {
+        TokenTree::Punct(punct) => Some(punct.as_char()),
+        _ => None,
     }
 }

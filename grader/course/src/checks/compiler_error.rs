@@ -4,21 +4,22 @@ use std::ops::Range;
 
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
 
+use super::Expansion;
 use crate::Course;
 use moulinette_model::ids::ExerciseId;
 
-/// An error of the compiler.
+/// An error that rustc reported while compiling a judge.
 #[derive(Debug, Clone, Default)]
 pub struct CompilerError {
-    /// Its first line.
+    /// The headline of the error.
     pub message: String,
-    /// Its code, such as `E0308`.
+    /// The error code, such as `E0308`.
     pub code: Option<String>,
-    /// The code that it points at.
+    /// The pieces of source code that the error points at.
     pub highlights: Vec<Highlight>,
-    /// Its notes.
+    /// The compiler's `note:` lines.
     pub notes: Vec<String>,
-    /// Its suggestions.
+    /// The compiler's `help:` lines.
     pub help: Vec<String>,
 }
 
@@ -27,42 +28,38 @@ pub struct CompilerError {
 pub struct Highlight {
     /// The file's path, as the compiler gives it.
     pub file: String,
-    /// The range in that file.
+    /// The byte range in that file.
     pub bytes: Range<usize>,
-    /// The text beside it. May be empty.
+    /// The text that the compiler prints beside the code. May be empty.
     pub label: String,
-    /// Whether it is the place of the error, rather than its context.
+    /// Whether this code is the place of the error, rather than context for it.
     pub is_primary: bool,
 }
 
 impl CompilerError {
-    /// Renders the error with the lines of the exercise's `checks.rs`. Returns `None` if it is not
-    /// about code that was generated from them.
+    /// Renders the error with the lines of the exercise's `checks.rs` in place of generated code.
+    /// Returns `None` if the error's primary place was not generated from `checks.rs`.
     pub fn render_in_checks(&self, course: &Course, id: &ExerciseId) -> Option<String> {
         let path = super::path(id);
         let text = course.text(&path)?;
         let expansion = super::expand(course, id, &text).ok()?;
 
+        // Move each highlight to its origin in `checks.rs`, and drop those without an origin.
         let mut annotations = Vec::new();
-        let mut advice = None;
+        let mut primary_advice = None;
         for highlight in &self.highlights {
-            let mut files = expansion.files.iter();
-            let file =
-                files.find(|(name, _)| highlight.file.ends_with(&format!("exercises/{id}/{name}")));
-            let Some((place, own_advice)) =
-                file.and_then(|(_, code)| code.origin(&highlight.bytes))
-            else {
+            let Some((place, advice)) = highlight.origin(&expansion, id) else {
                 continue;
             };
 
             let mut kind = AnnotationKind::Context;
             if highlight.is_primary {
                 kind = AnnotationKind::Primary;
-                advice = Some(own_advice);
+                primary_advice = Some(advice);
             }
             annotations.push(kind.span(place).label(&highlight.label));
         }
-        let advice = advice?;
+        let advice = primary_advice?;
 
         let mut title = Level::ERROR.primary_title(&self.message);
         if let Some(code) = &self.code {
@@ -71,7 +68,7 @@ impl CompilerError {
         let snippet = Snippet::source(&*text).path(course.label(&path));
         let mut report = title.element(snippet.annotations(annotations));
 
-        // The compiler's notes are about generated code, so the advice goes first.
+        // The compiler's notes are about generated code, so our advice goes first.
         if !advice.is_empty() {
             report = report.element(Level::HELP.message(advice));
         }
@@ -82,5 +79,22 @@ impl CompilerError {
             report = report.element(Level::HELP.message(help));
         }
         Some(Renderer::plain().render(&[report]))
+    }
+}
+
+impl Highlight {
+    /// Returns the bytes of `checks.rs` that the highlighted code was generated from, and the advice
+    /// for an error there. Returns `None` if the code has no origin in `checks.rs`.
+    fn origin<'a>(
+        &self,
+        expansion: &'a Expansion,
+        id: &ExerciseId,
+    ) -> Option<(Range<usize>, &'a str)> {
+        for (name, code) in &expansion.files {
+            if self.file.ends_with(&format!("exercises/{id}/{name}")) {
+                return code.origin(&self.bytes);
+            }
+        }
+        None
     }
 }

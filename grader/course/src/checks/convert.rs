@@ -1,8 +1,13 @@
-//! Writes the expressions that convert values to the protocol's types and back.
+//! Writes the Rust expressions that convert values to the protocol's types and back.
+//!
+//! The judge and the runner exchange only *wire types*: standard types, and the protocol's copies of
+//! the exercise's enums and structs. To *encode* a value is to convert it to its wire type, and to
+//! *decode* is the reverse.
 
 use super::shape::{Data, List, Shape, Variant};
 
-/// The names that a protocol uses for its own items.
+/// The names that a protocol uses for its own items. The protocol's copy of an exercise's type with
+/// such a name gets the suffix `Type`.
 const RESERVED: [&str; 14] = [
     "AnyDriver",
     "AnyError",
@@ -20,24 +25,25 @@ const RESERVED: [&str; 14] = [
     "Vec",
 ];
 
-/// Writes code for one of the generated files.
+/// Writes wire types and conversions for one of the generated files.
 #[derive(Clone, Copy)]
 pub(super) struct Converter<'a> {
     /// The start of the paths of the protocol's items, such as `lab_protocol::`.
     pub prefix: &'a str,
 }
 
-/// The source of a value that is sent.
+/// The code that produced a value which is to be encoded.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Source {
-    /// It has exactly the declared type.
+    /// The body of a check or an operation. The value has exactly the declared type.
     Body,
-    /// It owns its contents, and its numbers may be of other types.
+    /// A generator. The value is owned even if the argument is a reference. Its numbers may have
+    /// other types than the declared ones, since `0..5` generates `i32`.
     Generator,
 }
 
 impl Converter<'_> {
-    /// Returns the type by which the protocol sends values of `shape`.
+    /// Returns the wire type of `shape`, as Rust code.
     pub fn wire_type(self, shape: &Shape) -> String {
         let prefix = self.prefix;
         match shape {
@@ -52,13 +58,15 @@ impl Converter<'_> {
             Shape::List(_, item) => format!("Vec<{}>", self.wire_type(item)),
             Shape::Set(_, item) => format!("std::collections::BTreeSet<{}>", self.wire_type(item)),
             Shape::Map(_, key, value) => {
-                let (key, value) = (self.wire_type(key), self.wire_type(value));
+                let key = self.wire_type(key);
+                let value = self.wire_type(value);
                 format!("std::collections::BTreeMap<{key}, {value}>")
             }
             Shape::Tuple(elements) => tuple(elements.iter().map(|element| self.wire_type(element))),
             Shape::Option(inner) => format!("Option<{}>", self.wire_type(inner)),
             Shape::Result(value, error) => {
-                let (value, error) = (self.wire_type(value), self.wire_type(error));
+                let value = self.wire_type(value);
+                let error = self.wire_type(error);
                 format!("std::result::Result<{value}, {error}>")
             }
             Shape::Data(data) if RESERVED.contains(&data.name.as_str()) => {
@@ -67,33 +75,40 @@ impl Converter<'_> {
             Shape::Data(data) => format!("{prefix}{}", data.name),
             Shape::Variant(data) => format!("{prefix}{}Variant", data.name),
             Shape::AnyError => format!("{prefix}AnyError"),
+            // The object stays in the runner, so nothing is sent for it.
             Shape::Object => "()".to_owned(),
         }
     }
 
-    /// Converts the expression `value`, a reference to a value of `shape`, to the protocol's type.
+    /// Returns an expression that encodes `value` as the wire type of `shape`.
+    ///
+    /// `value` is a Rust expression whose type is a reference to `shape`.
     pub fn encode(self, shape: &Shape, value: &str, source: Source) -> String {
         let encode = |shape: &Shape, value: &str| self.encode(shape, value, source);
         let is_generated = source == Source::Generator;
         let wire = self.wire_type(shape);
 
         match shape {
+            // Numbers from a generator are first converted to the declared type.
             Shape::Integer(name) if is_generated => {
                 format!("judge::calls::integer::<{name}, _>({value})")
             }
             Shape::Float(bits) if is_generated => format!("{wire}(f64::from(*{value}) as f{bits})"),
+
             Shape::Bool | Shape::Char | Shape::Integer(_) => format!("{wire}::clone({value})"),
             Shape::Float(_) => format!("{wire}(*{value})"),
             Shape::String | Shape::Str => format!("str::to_owned({value})"),
+
+            // Only the target of a pointer is sent. A generator yields that target directly.
             Shape::Reference { target: inner, .. } | Shape::Pointer(_, inner) => match source {
                 Source::Generator => encode(inner, value),
                 Source::Body => encode(inner, &format!("(&**{value})")),
             },
+
+            // Containers are rebuilt from their encoded parts.
             Shape::List(_, item) | Shape::Set(_, item) => {
-                format!(
-                    "{value}.iter().map(|item| {}).collect::<{wire}>()",
-                    encode(item, "item")
-                )
+                let item = encode(item, "item");
+                format!("{value}.iter().map(|item| {item}).collect::<{wire}>()")
             }
             Shape::Map(_, key, item) => {
                 let entry = tuple([encode(key, "key"), encode(item, "item")]);
@@ -108,15 +123,20 @@ impl Converter<'_> {
                 let unknown = format!("this variant of `{}` is not in the starter", data.name);
                 format!("match {value} {{ {arms} _ => panic!({unknown:?}) }}")
             }
+
+            // These values carry no data.
             Shape::AnyError => wire,
             Shape::Object => "()".to_owned(),
         }
     }
 
-    /// Converts the expression `value`, of the protocol's type, to a value of `shape`. The targets
-    /// of references are leaked.
+    /// Returns an expression that decodes `value` into a value of `shape`.
+    ///
+    /// `value` is a Rust expression of the wire type. Where `shape` has a reference, the expression
+    /// leaks the target, so that the reference stays valid for the rest of the script.
     pub fn decode(self, shape: &Shape, value: &str) -> String {
         let decode = |shape: &Shape, value: &str| self.decode(shape, value);
+        // Writes code that maps each element, bound to `pattern`, to `item`, and collects the results.
         let collect = |pattern: &str, item: String, collection: &str| {
             format!("{value}.into_iter().map(|{pattern}| {item}).collect::<{collection}>()")
         };
@@ -126,6 +146,7 @@ impl Converter<'_> {
                 value.to_owned()
             }
             Shape::Float(_) => format!("{value}.0"),
+
             Shape::Reference { is_mutable, target } => {
                 let owned = decode(target, value);
                 let borrow = if *is_mutable { "" } else { "&*" };
@@ -135,6 +156,8 @@ impl Converter<'_> {
                 }
             }
             Shape::Pointer(path, inner) => format!("{path}::from({})", decode(inner, value)),
+
+            // Containers are rebuilt from their decoded parts.
             Shape::List(List::Vec | List::Slice, item) => {
                 collect("item", decode(item, "item"), "Vec<_>")
             }
@@ -144,18 +167,14 @@ impl Converter<'_> {
                     "std::convert::TryFrom::try_from({items}).ok().expect(\"a list as long as the array\")"
                 )
             }
-            Shape::List(List::Other(name), item) | Shape::Set(name, item) => collect(
-                "item",
-                decode(item, "item"),
-                &format!("std::collections::{name}<_>"),
-            ),
+            Shape::List(List::Other(name), item) | Shape::Set(name, item) => {
+                let collection = format!("std::collections::{name}<_>");
+                collect("item", decode(item, "item"), &collection)
+            }
             Shape::Map(name, key, item) => {
                 let entry = tuple([decode(key, "key"), decode(item, "item")]);
-                collect(
-                    "(key, item)",
-                    entry,
-                    &format!("std::collections::{name}<_, _>"),
-                )
+                let collection = format!("std::collections::{name}<_, _>");
+                collect("(key, item)", entry, &collection)
             }
             Shape::Tuple(elements) => convert_tuple(elements, value, decode),
             Shape::Option(inner) => convert_option(inner, value, decode),
@@ -164,12 +183,16 @@ impl Converter<'_> {
                 let arms = convert_variants(data, &self.wire_type(shape), &data.path, decode);
                 format!("match {value} {{ {arms} }}")
             }
+
+            // The contents of these values were not sent. Of an error, at most the name of its
+            // variant remains, which `accept` gets as a `&str`.
             Shape::Variant(_) => format!("&*format!(\"{{:?}}\", {value}).leak()"),
             Shape::AnyError | Shape::Object => "()".to_owned(),
         }
     }
 
-    /// Like [`Self::decode`], for a value that is used at once. An outer reference leaks nothing.
+    /// Like [`Self::decode`], for a value that is needed only during one step. If `shape` is a
+    /// reference, the expression borrows a temporary instead of leaking the target.
     pub fn decode_temporary(self, shape: &Shape, value: &str) -> String {
         match shape {
             Shape::Reference { is_mutable, target } => {
@@ -189,7 +212,7 @@ pub(super) fn tuple(elements: impl IntoIterator<Item = String>) -> String {
 }
 
 impl Variant {
-    /// Returns its path, given that of its type.
+    /// Returns the path of this variant of the type `owner`. For a struct, that is `owner` itself.
     pub fn path(&self, owner: &str) -> String {
         match &self.name {
             Some(name) => format!("{owner}::{name}"),
@@ -198,28 +221,32 @@ impl Variant {
     }
 }
 
+/// Returns a `match` that applies `convert` to each element of the tuple `value`.
 fn convert_tuple(
     elements: &[Shape],
     value: &str,
     convert: impl Fn(&Shape, &str) -> String,
 ) -> String {
-    let names: Vec<String> = (0..elements.len())
-        .map(|index| format!("field_{index}"))
-        .collect();
-    let converted = tuple(
-        elements
-            .iter()
-            .zip(&names)
-            .map(|(shape, name)| convert(shape, name)),
-    );
-    format!("match {value} {{ {} => {converted} }}", tuple(names))
+    let mut bindings = Vec::new();
+    let mut converted = Vec::new();
+    for (index, shape) in elements.iter().enumerate() {
+        let binding = format!("field_{index}");
+        converted.push(convert(shape, &binding));
+        bindings.push(binding);
+    }
+
+    let pattern = tuple(bindings);
+    let converted = tuple(converted);
+    format!("match {value} {{ {pattern} => {converted} }}")
 }
 
+/// Returns a `match` that applies `convert` to the contents of the `Option` in `value`.
 fn convert_option(inner: &Shape, value: &str, convert: impl Fn(&Shape, &str) -> String) -> String {
     let some = convert(inner, "item");
     format!("match {value} {{ Some(item) => Some({some}), None => None }}")
 }
 
+/// Returns a `match` that applies `convert` to either side of the `Result` in `value`.
 fn convert_result(
     ok: &Shape,
     error: &Shape,
@@ -231,7 +258,8 @@ fn convert_result(
     format!("match {value} {{ Ok(item) => Ok({ok}), Err(error) => Err({error}) }}")
 }
 
-/// Returns the arms of a `match` that converts the type `from` to its copy `to`.
+/// Returns the arms of a `match` that turns each variant of the type `from` into the same variant of
+/// the type `to`. Both types have the variants of `data`, and `convert` is applied to each field.
 fn convert_variants(
     data: &Data,
     from: &str,
@@ -248,8 +276,10 @@ fn convert_variants(
             bindings += &format!("{member}: {binding}, ");
             values += &format!("{member}: {}, ", convert(shape, &binding));
         }
-        let (from, to) = (variant.path(from), variant.path(to));
-        arms += &format!("{from} {{ {bindings}.. }} => {to} {{ {values}}}, ");
+
+        let matched = variant.path(from);
+        let built = variant.path(to);
+        arms += &format!("{matched} {{ {bindings}.. }} => {built} {{ {values}}}, ");
     }
     arms
 }

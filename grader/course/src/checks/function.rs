@@ -5,46 +5,46 @@ use syn::{Block, FnArg, Ident, Pat, Receiver, ReturnType, Signature, Type, parse
 use super::Mistake;
 use super::settings::{Pair, Settings};
 
-/// A function whose body runs on the submission.
+/// The function of a check, an operation or a budget. Its body calls the submission.
 #[derive(Clone)]
 pub(super) struct Function {
     pub name: Ident,
+    /// The `self` parameter of an operation.
     pub receiver: Option<Receiver>,
+    /// The parameters other than `self`.
     pub arguments: Vec<Argument>,
-    /// `None` if it returns nothing.
+    /// The return type. `None` if the signature has none.
     pub output: Option<Type>,
-    /// `None` for an operation that only calls the method of its name.
+    /// The body. An operation may have none, and then calls the submission's method of the same name.
     pub body: Option<Block>,
 }
 
+/// A parameter of a [`Function`].
 #[derive(Clone)]
 pub(super) struct Argument {
     pub name: Ident,
+    /// Whether the parameter is declared as `mut name`.
     pub is_mutable: bool,
     pub ty: Type,
 }
 
 impl Function {
+    /// Reads a function. Fails if it is generic or `async`, or if a parameter is a pattern.
     pub fn new(signature: &Signature, body: Option<&Block>) -> Result<Self, Mistake> {
         if let Some(parameter) = signature.generics.type_params().next() {
             let message = "a check cannot have type parameters";
-            return Err(Mistake::new(
-                parameter,
-                message,
-                "choose a type, such as `u32`",
-            ));
+            let remedy = "choose a type, such as `u32`";
+            return Err(Mistake::new(parameter, message, remedy));
         }
         if let Some(keyword) = &signature.asyncness {
             let message = "a check cannot be `async`";
-            return Err(Mistake::new(
-                keyword,
-                message,
-                "wait for the future in the body",
-            ));
+            let remedy = "wait for the future in the body";
+            return Err(Mistake::new(keyword, message, remedy));
         }
 
         let mut arguments = Vec::new();
         for input in &signature.inputs {
+            // The other kind of input is `self`, which is stored as the receiver.
             let FnArg::Typed(input) = input else { continue };
             let Pat::Ident(binding) = &*input.pat else {
                 let message = "an argument of a check needs a name";
@@ -76,7 +76,8 @@ impl Function {
         self.output.clone().unwrap_or_else(unit)
     }
 
-    /// Takes the pairs that set its arguments.
+    /// Removes from `settings` the pairs that give values to the function's arguments, and returns
+    /// these pairs. Fails if a pair such as `(a, b) = ..` also names something that is no argument.
     pub fn take_inputs(&self, settings: &mut Settings) -> Result<Vec<Pair>, Mistake> {
         let mut inputs = Vec::new();
         for argument in &self.arguments {

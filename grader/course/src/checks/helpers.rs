@@ -1,6 +1,6 @@
-//! Chooses the helper items that go into public files.
+//! Chooses the helper items of `checks.rs` that go into the public files: the driver and the workload.
 //!
-//! A driver gets only the items that its bodies name, directly or not. Generators and acceptance
+//! A public file gets only the items that its code names, directly or not. Generators and acceptance
 //! functions thus stay in the judge. If a use is overlooked, the driver fails to compile.
 
 use std::collections::BTreeSet;
@@ -15,20 +15,23 @@ use super::code::Code;
 use super::function::Function;
 use super::parse::File;
 use super::settings::name_of;
-use super::shape::last_segment;
+use super::syntax::last_segment;
 
-/// The crates that only a judge has.
+/// The crates that only a judge can import.
 const PRIVATE_CRATES: [&str; 2] = ["judge", "proptest"];
 
-/// The names that some public code may refer to.
+/// Collects the names of the items that the code of one public file may refer to.
 #[derive(Default)]
-pub(super) struct Uses(BTreeSet<String>);
+pub(super) struct Uses {
+    names: BTreeSet<String>,
+}
 
 impl Uses {
+    /// Adds the names in the signature and the body of `function`.
     pub fn add_function(&mut self, function: &Function) {
         let mut locals = Locals::default();
         for argument in &function.arguments {
-            locals.0.insert(argument.name.to_string());
+            locals.names.insert(argument.name.to_string());
             self.add_tokens(argument.ty.to_token_stream(), &Locals::default());
         }
         self.add_tokens(function.output.to_token_stream(), &Locals::default());
@@ -39,67 +42,67 @@ impl Uses {
         }
     }
 
+    /// Adds the names in `expression`.
     pub fn add_expression(&mut self, expression: &Expr) {
         let mut locals = Locals::default();
         locals.visit_expr(expression);
         self.add_tokens(expression.to_token_stream(), &locals);
     }
 
+    /// Adds the names in the definition of the helper `item`.
     fn add_item(&mut self, item: &Item) {
         let mut locals = Locals::default();
         locals.visit_item(item);
         self.add_tokens(item.to_token_stream(), &locals);
     }
 
-    /// Works on tokens, because names also occur in the arguments of macros.
+    /// Adds each identifier in `tokens` that may name a helper, other than the variables `locals`.
+    ///
+    /// This works on tokens rather than syntax, because names also occur in the arguments of macros.
     fn add_tokens(&mut self, tokens: TokenStream, locals: &Locals) {
         let tokens: Vec<TokenTree> = tokens.into_iter().collect();
         for (index, token) in tokens.iter().enumerate() {
             match token {
                 TokenTree::Group(group) => self.add_tokens(group.stream(), locals),
                 TokenTree::Ident(name) if may_name_item(&tokens, index, locals) => {
-                    self.0.insert(name.to_string());
+                    self.names.insert(name.to_string());
                 }
-                // A format string can name a constant.
-                TokenTree::Literal(literal) => {
-                    for placeholder in literal.to_string().split('{').skip(1) {
-                        let name = placeholder.split(['}', ':']).next().unwrap_or_default();
-                        if name.starts_with(char::is_uppercase) {
-                            self.0.insert(name.to_owned());
-                        }
-                    }
-                }
+                TokenTree::Literal(literal) => self.add_format_constants(&literal.to_string()),
                 _ => {}
             }
         }
     }
 
-    /// Appends the imports of `file`, and the helpers that are used, to `code`.
+    /// Adds the constants that `literal` would name as a format string, such as `MAX` in `"{MAX:3}"`.
+    fn add_format_constants(&mut self, literal: &str) {
+        for placeholder in literal.split('{').skip(1) {
+            let name = placeholder.split(['}', ':']).next().unwrap_or_default();
+            if name.starts_with(char::is_uppercase) {
+                self.names.insert(name.to_owned());
+            }
+        }
+    }
+
+    /// Appends to `code` the imports of `file`, and the helpers that the public code uses, directly
+    /// or through other helpers.
     ///
     /// # Errors
     ///
-    /// Fails if that would publish an acceptance function.
+    /// Fails if a used helper is the `accept` function of a check, since students would then get it.
     pub fn copy_helpers(mut self, file: &File<'_>, code: &mut Code) -> Result<(), Mistake> {
-        // An item that is used may use further ones.
-        let mut copied = BTreeSet::new();
-        while let Some(index) = self.find_uncopied(file, &copied) {
+        // A used helper may use further helpers, so repeat until no new helper is found.
+        let mut used = BTreeSet::new();
+        while let Some(index) = self.find_new_helper(file, &used) {
             self.add_item(file.helpers[index]);
-            copied.insert(index);
+            used.insert(index);
         }
 
-        for accept in file.checks.iter().filter_map(|check| check.accept.as_ref()) {
-            if let Ok(name) = name_of(accept)
-                && copied
-                    .iter()
-                    .any(|index| name_of_item(file.helpers[*index]) == Some(&name))
-            {
-                let message = format!("students would get `{name}`, because a body uses it");
-                return Err(Mistake::new(&name, message, "use it only for `accept`"));
-            }
+        for &index in &used {
+            require_not_acceptance_function(file.helpers[index], file)?;
         }
 
         for (index, item) in file.helpers.iter().enumerate() {
-            if copied.contains(&index) || is_public_import(item) {
+            if used.contains(&index) || is_public_import(item) {
                 code.copy(file.source, item);
                 code.push("\n");
             }
@@ -107,75 +110,100 @@ impl Uses {
         Ok(())
     }
 
-    /// Returns the index of a helper that is used and not among the `copied` ones.
-    fn find_uncopied(&self, file: &File<'_>, copied: &BTreeSet<usize>) -> Option<usize> {
-        let is_helper = |name: &Ident| {
-            file.helpers
-                .iter()
-                .any(|item| name_of_item(item) == Some(name))
-        };
-        let is_used = |name: &Ident| self.0.contains(&name.to_string());
+    /// Returns the index of a helper of `file` that is needed, and is not among the `found` indices.
+    fn find_new_helper(&self, file: &File<'_>, found: &BTreeSet<usize>) -> Option<usize> {
+        let mut indices = 0..file.helpers.len();
+        indices.find(|index| !found.contains(index) && self.needs(file.helpers[*index], file))
+    }
 
-        (0..file.helpers.len()).find(|index| {
-            let is_needed = match file.helpers[*index] {
-                // An `impl` goes with those of its type and its trait that this file declares.
-                Item::Impl(block) => {
-                    let trait_name = block
-                        .trait_
-                        .as_ref()
-                        .and_then(|(path, _)| path.segments.last());
-                    let names = last_segment(&block.self_ty).into_iter().chain(trait_name);
-                    let own: Vec<_> = names
-                        .map(|it| &it.ident)
-                        .filter(|it| is_helper(it))
-                        .collect();
-                    !own.is_empty() && own.into_iter().all(is_used)
-                }
-                item => name_of_item(item).is_some_and(is_used),
-            };
-            is_needed && !copied.contains(index)
-        })
+    /// Returns whether the public code needs the `helper` of `file`.
+    fn needs(&self, helper: &Item, file: &File<'_>) -> bool {
+        let is_used = |name: &Ident| self.names.contains(&name.to_string());
+        let Item::Impl(block) = helper else {
+            return name_of_item(helper).is_some_and(is_used);
+        };
+
+        // No code names an `impl` block. The block is needed if its type and its trait are used. Only
+        // a type or a trait that `checks.rs` itself declares counts for this.
+        let mut names = Vec::new();
+        names.extend(last_segment(&block.self_ty).map(|segment| &segment.ident));
+        if let Some((trait_path, _)) = &block.trait_ {
+            names.extend(trait_path.segments.last().map(|segment| &segment.ident));
+        }
+        names.retain(|name| declares_helper(file, name));
+
+        !names.is_empty() && names.into_iter().all(is_used)
     }
 }
 
-/// The names of variables, which hide items.
+/// Returns whether `file` has a helper called `name`.
+fn declares_helper(file: &File<'_>, name: &Ident) -> bool {
+    let mut helpers = file.helpers.iter();
+    helpers.any(|helper| name_of_item(helper) == Some(name))
+}
+
+/// Fails if a check of `file` names `helper` in its option `accept`.
+fn require_not_acceptance_function(helper: &Item, file: &File<'_>) -> Result<(), Mistake> {
+    for check in &file.checks {
+        if let Some(accept) = &check.accept
+            && let Ok(name) = name_of(accept)
+            && name_of_item(helper) == Some(&name)
+        {
+            let message = format!("students would get `{name}`, because a body uses it");
+            return Err(Mistake::new(&name, message, "use it only for `accept`"));
+        }
+    }
+    Ok(())
+}
+
+/// The names of the variables in a piece of code. A variable shadows a helper of the same name.
 #[derive(Default)]
-struct Locals(BTreeSet<String>);
+struct Locals {
+    names: BTreeSet<String>,
+}
 
 impl Visit<'_> for Locals {
     fn visit_pat_ident(&mut self, binding: &PatIdent) {
         // In a pattern, a name in capitals is a constant.
         let name = binding.ident.to_string();
         if !name.starts_with(char::is_uppercase) {
-            self.0.insert(name);
+            self.names.insert(name);
         }
         visit::visit_pat_ident(self, binding);
     }
 }
 
-/// Returns `false` if the identifier at `index` is a field, a method, a variable or the end of a
-/// longer path.
+/// Returns whether the identifier at `index` in `tokens` may refer to a helper item. A field, a
+/// method, one of the variables `locals` and a later segment of a path cannot.
 fn may_name_item(tokens: &[TokenTree], index: usize, locals: &Locals) -> bool {
-    let text_at = |offset: isize| match index
-        .checked_add_signed(offset)
-        .and_then(|at| tokens.get(at))
-    {
-        Some(TokenTree::Group(_)) | None => String::new(),
-        Some(token) => token.to_string(),
+    // Returns the text of the token that is `offset` places after the identifier.
+    let text_at = |offset: isize| {
+        let position = index.checked_add_signed(offset);
+        match position.and_then(|position| tokens.get(position)) {
+            Some(TokenTree::Group(_)) | None => String::new(),
+            Some(token) => token.to_string(),
+        }
     };
 
+    // `value.name`, but not the range `0..name`.
     let is_member = text_at(-1) == "." && text_at(-2) != ".";
+    // `module::name`
     let ends_path = text_at(-1) == ":" && text_at(-2) == ":";
-    let is_label = text_at(1) == ":" && text_at(2) != ":";
+    // `name: value` in a struct or a parameter list.
+    let is_field_name = text_at(1) == ":" && text_at(2) != ":";
     let is_declared = text_at(-1) == "fn";
+
+    // A call may refer to a helper function, even if a variable elsewhere has the same name.
     let is_called = matches!(
         tokens.get(index + 1),
         Some(TokenTree::Group(group)) if group.delimiter() == Delimiter::Parenthesis
     );
-    let is_variable = locals.0.contains(&text_at(0)) && !is_called;
-    !(is_member || ends_path || is_label || is_declared || is_variable)
+    let is_variable = locals.names.contains(&text_at(0)) && !is_called;
+
+    !(is_member || ends_path || is_field_name || is_declared || is_variable)
 }
 
+/// Returns the name that `item` defines. Imports and `impl` blocks define none.
 fn name_of_item(item: &Item) -> Option<&Ident> {
     match item {
         Item::Const(item) => Some(&item.ident),
@@ -191,8 +219,8 @@ fn name_of_item(item: &Item) -> Option<&Ident> {
     }
 }
 
-/// Returns whether `item` is an import that also compiles outside the judge. It is copied even if
-/// no body names it, because it may bring a trait into scope.
+/// Returns whether `item` is an import that also compiles outside the judge. Such an import is
+/// copied even if no body names it, because it may bring a trait into scope.
 fn is_public_import(item: &Item) -> bool {
     let Item::Use(import) = item else {
         return false;

@@ -7,12 +7,15 @@ use syn::{Attribute, Item, ItemFn};
 
 use super::Mistake;
 use super::budget::Budget;
-use super::check::{Check, Operations};
+use super::check::Check;
 use super::declarations::Declarations;
+use super::operations::Operations;
+use super::syntax::find_attribute;
 use crate::discovery::Header;
 
-/// The contents of a `checks.rs`.
+/// A parsed `checks.rs`.
 pub(super) struct File<'a> {
+    /// The text of the file.
     pub source: &'a str,
     pub checks: Vec<Check>,
     pub budgets: Vec<Budget>,
@@ -20,17 +23,18 @@ pub(super) struct File<'a> {
     pub helpers: Vec<&'a Item>,
 }
 
-/// Parses `text` as Rust.
+/// Parses `text` as a Rust file, and returns its top-level items.
 pub(super) fn items(text: &str) -> Result<Vec<Item>, Mistake> {
     let tokens = text.parse::<TokenStream>().map_err(|error| Mistake {
         place: error.span().byte_range(),
-        message: "a bracket or a quote has no partner, or a token is invalid".to_owned(),
+        message: "unmatched bracket or quote, or invalid token".to_owned(),
         remedy: "correct the syntax".to_owned(),
     })?;
     Ok(syn::parse2::<syn::File>(tokens)?.items)
 }
 
 impl<'a> File<'a> {
+    /// Sorts the `items` that were parsed from `source`, and reads the checks and budgets among them.
     pub fn new(
         source: &'a str,
         items: &'a [Item],
@@ -43,47 +47,30 @@ impl<'a> File<'a> {
             helpers: Vec::new(),
         };
 
+        // A check may come before the operations that it calls, so collect all operations first.
         let mut operations = Operations::default();
         let mut functions = Vec::new();
         for item in items {
             match item {
-                Item::Impl(block) if find(&block.attrs, "operations").is_some() => {
+                Item::Impl(block) if find_attribute(&block.attrs, "operations").is_some() => {
                     operations.add(block)?;
                 }
-                Item::Impl(block) if block.items.iter().any(is_declaration) => {
-                    let message = "this block has a method without a body";
-                    return Err(Mistake::new(
-                        &block.self_ty,
-                        message,
-                        "write `#[operations]` before it",
-                    ));
+                Item::Fn(function) if is_check_or_budget(function)? => functions.push(function),
+                helper => {
+                    validate_helper(helper)?;
+                    file.helpers.push(helper);
                 }
-                Item::Fn(function) if is_marked(function)? => functions.push(function),
-                Item::Mod(module) if module.content.is_none() => {
-                    let message = "`checks.rs` cannot have modules in other files";
-                    return Err(Mistake::new(
-                        module,
-                        message,
-                        "move the module's items here",
-                    ));
-                }
-                _ => file.helpers.push(item),
             }
         }
 
         for function in functions {
-            let header = Header::of(&function.attrs).map_err(|error| {
-                let name = &function.sig.ident;
-                let remedy = "a check that is not ready for students starts with `/// Draft:`";
-                Mistake::new(name, format!("`{name}` {error}"), remedy)
-            })?;
-
-            if let Some(attribute) = find(&function.attrs, "check") {
+            let header = read_header(function)?;
+            if let Some(attribute) = find_attribute(&function.attrs, "check") {
                 let check = Check::new(function, attribute, header, &mut operations, declarations)?;
                 file.checks.push(check);
-            } else if let Some(attribute) = find(&function.attrs, "budget") {
-                file.budgets
-                    .push(Budget::new(function, attribute, &header)?);
+            } else if let Some(attribute) = find_attribute(&function.attrs, "budget") {
+                let budget = Budget::new(function, attribute, &header)?;
+                file.budgets.push(budget);
             }
         }
 
@@ -92,34 +79,52 @@ impl<'a> File<'a> {
         Ok(file)
     }
 
+    /// Fails if two steps or budgets would have the same name in the generated code.
     fn require_distinct_names(&self) -> Result<(), Mistake> {
+        // Each generated name, with the name that the author wrote.
         let mut names = Vec::new();
-        for check in &self.checks {
-            names.extend(check.steps().map(|step| (step.id.clone(), &step.name)));
+        for step in self.checks.iter().flat_map(Check::steps) {
+            names.push((&step.id, &step.name));
         }
         for budget in &self.budgets {
-            names.push((budget.settings.id.clone(), &budget.function.name));
+            names.push((&budget.settings.id, &budget.function.name));
         }
 
         let mut seen = BTreeSet::new();
-        for (id, name) in names {
-            if !seen.insert(id) {
-                return Err(Mistake::new(
-                    name,
-                    format!("the name `{name}` is taken"),
-                    "choose another",
-                ));
+        for (generated, written) in names {
+            if !seen.insert(generated) {
+                let message = format!("the name `{written}` is taken");
+                return Err(Mistake::new(written, message, "rename this function"));
             }
         }
         Ok(())
     }
 }
 
-/// Returns the attribute called `name`.
-pub(super) fn find<'a>(attributes: &'a [Attribute], name: &str) -> Option<&'a Attribute> {
-    attributes
-        .iter()
-        .find(|attribute| attribute.path().is_ident(name))
+/// Returns the requirements and the summary in the doc comment of a check or a budget.
+fn read_header(function: &ItemFn) -> Result<Header, Mistake> {
+    Header::of(&function.attrs).map_err(|error| {
+        let name = &function.sig.ident;
+        let remedy = "a check that is not ready for students starts with `/// Draft:`";
+        Mistake::new(name, format!("`{name}` {error}"), remedy)
+    })
+}
+
+/// Fails if a helper item could not be compiled when it is copied into a generated file.
+fn validate_helper(item: &Item) -> Result<(), Mistake> {
+    match item {
+        Item::Impl(block) if block.items.iter().any(is_declaration) => {
+            let message = "this block has a method without a body";
+            let remedy = "write `#[operations]` before the block";
+            Err(Mistake::new(&block.self_ty, message, remedy))
+        }
+        Item::Mod(module) if module.content.is_none() => {
+            let message = "`checks.rs` cannot have modules in other files";
+            let remedy = "move the module's items here";
+            Err(Mistake::new(module, message, remedy))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Returns whether a member of an `impl` is a signature without a body.
@@ -127,13 +132,16 @@ fn is_declaration(member: &syn::ImplItem) -> bool {
     matches!(member, syn::ImplItem::Verbatim(_))
 }
 
-/// Returns whether `function` is a check or a budget. Fails if it only looks like one.
-fn is_marked(function: &ItemFn) -> Result<bool, Mistake> {
+/// Returns whether `function` has the attribute `#[check]` or `#[budget]`.
+///
+/// Fails if the function has several of these attributes, or if it has none although its doc comment
+/// names a requirement.
+fn is_check_or_budget(function: &ItemFn) -> Result<bool, Mistake> {
     let name = &function.sig.ident;
-    let attributes = function.attrs.iter().map(Attribute::path);
-    let marks = attributes.filter(|path| path.is_ident("check") || path.is_ident("budget"));
+    let paths = function.attrs.iter().map(Attribute::path);
+    let attributes = paths.filter(|path| path.is_ident("check") || path.is_ident("budget"));
 
-    match marks.count() {
+    match attributes.count() {
         0 if Header::of(&function.attrs).is_ok() => Err(Mistake::new(
             name,
             format!("`{name}` names a requirement, but would not run"),

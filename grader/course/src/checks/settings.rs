@@ -9,56 +9,63 @@ use syn::{Attribute, Expr, ExprAssign, Ident, Lit, Meta, Token};
 
 use super::Mistake;
 
-/// The pairs of an attribute that have not been taken yet.
+/// The `NAME = VALUE` pairs of an attribute.
+///
+/// The reader takes each pair that it knows. [`Self::finish`] then reports any pair that is left.
 #[derive(Default)]
 pub(super) struct Settings {
     pairs: Vec<Pair>,
-    /// The names that were asked for.
+    /// The names that the reader has asked for, in backticks. An error lists them as the valid names.
     known: Vec<String>,
 }
 
-/// `name = value`, or `(a, b) = value`.
+/// One entry of an attribute: `name = value`, or `(a, b) = value` with several names.
 pub(super) struct Pair {
     pub names: Vec<Ident>,
     pub value: Expr,
 }
 
+impl Pair {
+    /// Reads one entry of an attribute, which must be an assignment to a name or a tuple of names.
+    fn parse(entry: Expr) -> Result<Self, Mistake> {
+        let Expr::Assign(ExprAssign { left, right, .. }) = entry else {
+            let remedy = "write `NAME = VALUE`";
+            return Err(Mistake::new(&entry, "this value has no name", remedy));
+        };
+
+        let names = match &*left {
+            Expr::Tuple(tuple) => tuple.elems.iter().map(name_of).collect::<Result<_, _>>()?,
+            single => vec![name_of(single)?],
+        };
+        Ok(Self {
+            names,
+            value: *right,
+        })
+    }
+}
+
 impl Settings {
+    /// Reads the pairs of `attribute`. Fails if an entry is not a pair, or if a name is set twice.
     pub fn of(attribute: &Attribute) -> Result<Self, Mistake> {
         let mut settings = Self::default();
-        if matches!(attribute.meta, Meta::Path(_)) {
+        let has_parentheses = !matches!(attribute.meta, Meta::Path(_));
+        if !has_parentheses {
             return Ok(settings);
         }
 
+        // Rust parses `name = value` as an assignment expression.
         let parser = Punctuated::<Expr, Token![,]>::parse_terminated;
-        let mut seen = Vec::new();
+        let mut seen_names = Vec::new();
         for entry in attribute.parse_args_with(parser)? {
-            let Expr::Assign(ExprAssign { left, right, .. }) = entry else {
-                return Err(Mistake::new(
-                    &entry,
-                    "this has no name",
-                    "write `NAME = VALUE`",
-                ));
-            };
-            let names = match &*left {
-                Expr::Tuple(tuple) => tuple.elems.iter().map(name_of).collect::<Result<_, _>>()?,
-                single => vec![name_of(single)?],
-            };
-
-            for name in &names {
-                if seen.contains(name) {
-                    return Err(Mistake::new(
-                        name,
-                        format!("`{name}` is set twice"),
-                        "remove one",
-                    ));
+            let pair = Pair::parse(entry)?;
+            for name in &pair.names {
+                if seen_names.contains(name) {
+                    let message = format!("`{name}` is set twice");
+                    return Err(Mistake::new(name, message, "remove one of the values"));
                 }
-                seen.push(name.clone());
+                seen_names.push(name.clone());
             }
-            settings.pairs.push(Pair {
-                names,
-                value: *right,
-            });
+            settings.pairs.push(pair);
         }
         Ok(settings)
     }
@@ -71,11 +78,12 @@ impl Settings {
         Some(self.pairs.remove(index))
     }
 
+    /// Removes the pair that sets `name`, and returns its value.
     pub fn take(&mut self, name: &str) -> Option<Expr> {
         self.take_pair(name).map(|pair| pair.value)
     }
 
-    /// Takes a number that must lie in `range`.
+    /// Removes the option `name`, and returns its value, which must be a number in `range`.
     pub fn take_number<T>(
         &mut self,
         name: &str,
@@ -89,7 +97,8 @@ impl Settings {
             .transpose()
     }
 
-    /// Takes one of the words in `choices`, and returns its meaning. The first is the default.
+    /// Removes the option `name`, whose value must be one of the words in `choices`, and returns the
+    /// meaning of that word. If the option is not set, returns the meaning of the first word.
     pub fn take_choice<T: Copy>(
         &mut self,
         name: &str,
@@ -104,6 +113,7 @@ impl Settings {
                 return Ok(*meaning);
             }
         }
+
         let words: Vec<String> = choices
             .iter()
             .map(|(word, _)| format!("`{word}`"))
@@ -116,7 +126,7 @@ impl Settings {
         ))
     }
 
-    /// Fails if a pair was not taken.
+    /// Fails if a pair is left, since its name is then neither an argument nor an option.
     pub fn finish(self) -> Result<(), Mistake> {
         let Some(name) = self.pairs.iter().flat_map(|pair| &pair.names).next() else {
             return Ok(());
@@ -131,6 +141,7 @@ impl Settings {
     }
 }
 
+/// Returns the identifier that `expression` consists of. Fails for any other expression.
 pub(super) fn name_of(expression: &Expr) -> Result<Ident, Mistake> {
     if let Expr::Path(named) = expression
         && let Some(name) = named.path.get_ident()
@@ -144,7 +155,7 @@ pub(super) fn name_of(expression: &Expr) -> Result<Ident, Mistake> {
     ))
 }
 
-/// Returns the elements of a list such as `[1, 2]`.
+/// Returns the elements of a list such as `[1, 2]`. Fails for an empty list or another expression.
 pub(super) fn elements(expression: &Expr) -> Result<Vec<&Expr>, Mistake> {
     match expression {
         Expr::Array(list) if !list.elems.is_empty() => Ok(list.elems.iter().collect()),
@@ -156,7 +167,7 @@ pub(super) fn elements(expression: &Expr) -> Result<Vec<&Expr>, Mistake> {
     }
 }
 
-/// Returns the value of a literal that must lie in `range`.
+/// Returns the value of a numeric literal. Fails if `expression` is no such literal within `range`.
 pub(super) fn number<T>(expression: &Expr, range: RangeInclusive<T>) -> Result<T, Mistake>
 where
     T: FromStr + PartialOrd + Display,
