@@ -46,7 +46,7 @@ fn scorecards_are_deterministic() {
     // A busy host can leave a budget inconclusive. Such provisional scorecards are not compared.
     let cards = (0..4)
         .find_map(|_| four_cards())
-        .expect("the budgets are decided in one of four attempts");
+        .expect("the budgets are decided in one of four runs");
     let [first, second, kept, cached] = cards.map(|outcome| split(&outcome));
     assert_eq!(first.0, second.0, "two gradings differ outside `timing`");
     assert_eq!(first.0, kept.0, "a grading with the cache enabled differs");

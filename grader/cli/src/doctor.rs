@@ -11,7 +11,7 @@ use super::{CliError, Common, Exit, Program, output};
 use moulinette_compile::kit::{self, Kit};
 use moulinette_compile::rustc::self_test;
 use moulinette_course::{Course, lints};
-use moulinette_engine::run::trial::try_toolchain;
+use moulinette_engine::run::self_test::test_verdicts;
 use moulinette_host::cache::closed_to_others;
 use moulinette_host::{advice, glibc, isolation};
 
@@ -186,9 +186,9 @@ impl Diagnosis {
         }
     }
 
-    /// Repeats the trial that a toolchain must pass before it grades.
+    /// Repeats the self-test that a toolchain must pass before it grades.
     fn check_verdicts(&mut self, machine: &Machine) {
-        match try_toolchain(&machine.toolchain, &machine.sandbox, &machine.scratch) {
+        match test_verdicts(&machine.toolchain, &machine.sandbox, &machine.scratch) {
             Ok(()) => self.line("verdicts", "right for tests, `should_panic` and doctests"),
             Err(reason) => {
                 let toolchain = machine.toolchain.describe();

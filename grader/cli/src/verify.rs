@@ -154,8 +154,8 @@ fn verify_exercises(
         if let Some(drafts) = describe_drafts(&grader.env.course, id) {
             output::print(&format!("  note: {drafts}"))?;
         }
-        // The instructor has chosen all other files, so only a trial's decisions are news.
-        if package.suite.needs_trial() {
+        // The instructor has chosen all other files, so only an observation's decisions are news.
+        if package.suite.needs_observation() {
             for line in leaks::describe_files(&grader.env.course, package) {
                 output::print(&format!("  {line}"))?;
             }

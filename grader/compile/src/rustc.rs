@@ -28,28 +28,28 @@ mod error;
 mod failed_call;
 pub(super) mod flags;
 mod integration_test;
+mod known_tests;
 mod library;
 mod limits;
 mod lint_tools;
 mod lints;
 mod manifest_settings;
+mod merge_search;
 mod probe;
 mod program;
 mod restrictions;
 mod self_test;
 mod test_program;
-mod trial;
-mod unit_attempts;
 mod unit_tests;
 
 pub use error::{BuildError, NotCompiled};
 pub use integration_test::TestRejected;
+pub use known_tests::{KnownTest, build_known_tests, known_tests, known_tests_digest};
 pub use library::{Compiled, Emit};
 pub(crate) use lint_tools::{CRATE, Checked, ClippyOptions};
 pub use program::{Executable, Program};
 pub use self_test::{SelfTestError, self_test};
 pub use test_program::{Crates, TestProgram, test_files};
-pub use trial::{TrialTest, build_trial, trial_digest, trial_tests};
 
 /// The only folder of a working directory that the compiler may write to.
 pub const OUT: &str = "out";
@@ -257,21 +257,21 @@ impl Builder<'_> {
         Ok(outcome)
     }
 
-    /// Calls `attempt`, and repeats it between runs of the control until its outcome `is_final`.
+    /// Calls `call_compiler`, and repeats it between runs of the control until its outcome `is_final`.
     ///
     /// The same sources always compile in the same way. A failure that does not recur was therefore
     /// the host's, even if its cause is unknown.
     fn with_retries(
         &self,
-        attempt: impl Fn() -> Result<Outcome, BuildError>,
+        call_compiler: impl Fn() -> Result<Outcome, BuildError>,
         is_final: impl Fn(&Outcome) -> bool,
     ) -> Result<Outcome, BuildError> {
         let Some(control) = self.control else {
-            return attempt();
+            return call_compiler();
         };
 
         let call = |_: &[usize]| -> Result<_, BuildError> {
-            let outcome = attempt()?;
+            let outcome = call_compiler()?;
             let stands = is_final(&outcome);
             Ok(vec![failed_call::Call::new(outcome, stands)])
         };

@@ -4,15 +4,15 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-/// The result of a trial of the reference. Paths are relative to its folder.
+/// The result of an observation of the reference. Paths are relative to its folder.
 ///
 /// Only files that [await a decision](crate::suite::Suite::undecided) are listed. One that is not
 /// listed stays private.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FileUse {
-    /// The exercise's key, if a test failed in the trial. That test may read more files once a
-    /// setting lets it finish, so the trial is repeated when the key changes.
+    /// The exercise's key, if a test failed in the observation. That test may read more files once a
+    /// setting lets it finish, so the observation is repeated when the key changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failed_with: Option<String>,
     /// The files that the compiler reads for the code of a public test.

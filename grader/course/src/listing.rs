@@ -78,12 +78,13 @@ impl Listing {
     }
 
     /// Returns the exercise's listing, unless it is missing, invalid, not for this `digest`, or
-    /// from a failed trial with other settings.
+    /// from a failed observation with other settings.
     pub fn read(course: &Course, exercise: &ExerciseId, digest: &str) -> Option<Self> {
         let listing: Self = toml::from_slice(course.bytes(&Self::path(exercise))?).ok()?;
         let failed_with = listing.files.failed_with.as_ref();
-        let is_trial_current = failed_with.is_none_or(|key| *key == exercise_key(course, exercise));
-        (listing.digest == digest && is_trial_current).then_some(listing)
+        let is_observation_current =
+            failed_with.is_none_or(|key| *key == exercise_key(course, exercise));
+        (listing.digest == digest && is_observation_current).then_some(listing)
     }
 
     /// Returns the text of the file.

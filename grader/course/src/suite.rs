@@ -55,7 +55,7 @@ pub struct Suite {
     pub files: BTreeMap<String, Vec<u8>>,
     /// The paths in `files` that students must not see.
     pub secret: BTreeSet<String>,
-    /// The files of the reference that only a trial can show to belong to the tests. Until the
+    /// The files of the reference that only an observation can show to belong to the tests. Until the
     /// tests are listed, `files` has them all.
     #[serde(skip)]
     pub undecided: BTreeSet<String>,
@@ -68,7 +68,7 @@ pub struct Suite {
     #[serde(skip)]
     pub withheld: BTreeSet<String>,
     /// The setting `generated`. A build script can read any file of the reference, so its outputs
-    /// are private unless a trial shows that students need them.
+    /// are private unless an observation shows that students need them.
     #[serde(skip)]
     pub has_build_script: bool,
     /// The files with tests of other assignments. `files` has a shorter version of each, or none.
@@ -207,8 +207,8 @@ impl Suite {
         }
     }
 
-    /// Returns whether only a trial can show which files of the reference students get.
-    pub fn needs_trial(&self) -> bool {
+    /// Returns whether only an observation can show which files of the reference students get.
+    pub fn needs_observation(&self) -> bool {
         !self.undecided.is_empty() || self.has_build_script
     }
 

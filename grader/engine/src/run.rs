@@ -14,8 +14,8 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
 pub(crate) mod answers;
-mod attempt;
 mod batches;
+mod check_run;
 pub mod checks;
 mod control;
 mod error;
@@ -29,8 +29,8 @@ pub(crate) mod reads;
 mod repeat;
 pub mod replay;
 pub mod result_cache;
+pub mod self_test;
 pub mod streaming;
-pub mod trial;
 
 use batches::FAIL_FAST_BATCH;
 use checks::record;

@@ -1,14 +1,14 @@
 //! Repeats steps whose result the host may have caused.
 //!
-//! An attempt is void if the grader *observed* trouble, such as a pause or a signal from outside.
+//! A run is void if the grader *observed* trouble, such as a pause or a signal from outside.
 //! The step is then repeated while all other jobs of this process wait, so they cannot starve it.
 //!
 //! Other failures, such as an abort, may be the host's or the submission's. They are repeated too,
 //! but beside the other jobs, since a submission can cause them at will. Such a failure counts if it
-//! recurs. If it does not, the caller learns that the attempts disagree.
+//! recurs. If it does not, the caller learns that the runs disagree.
 //!
 //! A *control* runs before each repetition: known-good code that needs as much from the host.
-//! Trouble that lasts from one attempt to the next also meets the control between them.
+//! Trouble that lasts from one run to the next also meets the control between them.
 
 use nix::libc::{SIGHUP, SIGINT, SIGKILL, SIGQUIT, SIGTERM, SIGXCPU};
 use sandbox::{Outcome, Termination};
@@ -23,7 +23,7 @@ mod tests;
 
 pub use crowding::is_crowded;
 use history::History;
-pub use history::{Attempt, Discarded, Settled};
+pub use history::{Discarded, Run, Settled};
 
 /// The most repetitions of one step.
 const RETRIES: usize = 2;
@@ -44,25 +44,25 @@ pub fn cause_of_failure(outcome: &Outcome, may_signal_itself: bool) -> Cause {
     }
 }
 
-/// Runs `count` steps, and repeats those whose attempt is in doubt. Returns their results in order.
+/// Runs `count` steps, and repeats those whose run is in doubt. Returns their results in order.
 ///
-/// `run` makes one attempt at each of the steps with the given positions. If `is_crowded` says that
+/// `run` makes one run of each of the steps with the given positions. If `is_crowded` says that
 /// the grader's own jobs may take from each other, every repetition runs alone. A step that is in
-/// doubt to the end keeps its last attempt, provided that `control` passes after that too.
+/// doubt to the end keeps its last run, provided that `control` passes after that too.
 ///
 /// Repetitions must not wait for another job of this process, for example through a lock file.
 ///
 /// # Errors
 ///
 /// Returns the error of `control`, or else that of the last call of `run`.
-pub fn settle<A: Attempt, E>(
+pub fn settle<R: Run, E>(
     count: usize,
-    mut run: impl FnMut(&[usize]) -> Result<Vec<A>, E>,
+    mut run: impl FnMut(&[usize]) -> Result<Vec<R>, E>,
     control: impl Fn() -> Result<(), E>,
     is_crowded: impl Fn() -> bool,
-) -> Result<Vec<Settled<A>>, E> {
+) -> Result<Vec<Settled<R>>, E> {
     let mut history = History::new(count);
-    let mut last_run = history.attempt(&mut run);
+    let mut last_run = history.run_pending(&mut run);
 
     for _ in 0..RETRIES {
         // Nobody waits for the result of a cancelled job, so it must not hold up the others.
@@ -73,7 +73,7 @@ pub fn settle<A: Attempt, E>(
         if !history.has_seen_trouble() && !is_crowded() {
             if control().is_ok() {
                 tracing::debug!("retrying a failure of unknown cause, beside the other jobs");
-                last_run = history.attempt(&mut run);
+                last_run = history.run_pending(&mut run);
                 continue;
             }
             history.blame_host();
@@ -85,7 +85,7 @@ pub fn settle<A: Attempt, E>(
             if control_result.is_err() {
                 history.blame_host();
             }
-            last_run = history.attempt(&mut run);
+            last_run = history.run_pending(&mut run);
             control_result
         });
         // A settled step counts even if the control failed, since the trouble has then passed.
@@ -94,7 +94,7 @@ pub fn settle<A: Attempt, E>(
         }
     }
 
-    // The trouble may have begun during the last attempt.
+    // The trouble may have begun during the last run.
     if !history.is_settled() && !scheduler::is_cancelled() && control().is_err() {
         exclusion::run_alone(&control)?;
     }

@@ -147,14 +147,18 @@ impl Toolchain {
         Ok(self)
     }
 
-    /// Runs `trial`, unless this toolchain has passed the trial of this `name` before. A change to
-    /// the compiler or to one of its libraries makes it another toolchain.
-    pub fn try_once<E>(&self, name: &str, trial: impl FnOnce() -> Result<(), E>) -> Result<(), E> {
+    /// Runs `self_test`, unless the cache records that this toolchain has passed the self-test
+    /// called `name`. The record expires when the compiler or one of its libraries changes.
+    pub fn self_test_once<E>(
+        &self,
+        name: &str,
+        self_test: impl FnOnce() -> Result<(), E>,
+    ) -> Result<(), E> {
         let sysroot = self.trusted.ancestors().nth(2).unwrap_or(&self.trusted);
         let fingerprint = mirror::fingerprint(sysroot, &self.host, &self.version).ok();
         let key = fingerprint.map(|fingerprint| Key::of_fingerprint(name, &fingerprint));
 
-        ProbeCache::new(&self.cache).get(key, || trial().map(|()| "passed".to_owned()))?;
+        ProbeCache::new(&self.cache).get(key, || self_test().map(|()| "passed".to_owned()))?;
         Ok(())
     }
 

@@ -5,12 +5,12 @@ use serde::{Deserialize, Serialize};
 
 use super::verdict::Verdict;
 
-/// An attempt after which its step was run again.
+/// A run after which its step was run again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Repetition {
-    /// Why the attempt did not settle the step.
+    /// Why the run did not settle the step.
     pub cause: RepetitionCause,
-    /// The verdict of the attempt, if it gave one. A compiler call gives none.
+    /// The verdict of the run, if it gave one. A compiler call gives none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verdict: Option<Verdict>,
 }
@@ -29,7 +29,7 @@ pub enum RepetitionCause {
     FullDisk,
     /// Code that is known to work failed just afterwards.
     ControlFailed,
-    /// The grader could not complete the attempt, for example because a judge was killed.
+    /// The grader could not complete the run, for example because a judge was killed.
     Interrupted,
     /// The host or the submission may have caused the failure. If the check then passes, it is
     /// inconclusive.

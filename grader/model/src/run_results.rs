@@ -102,7 +102,7 @@ pub struct CheckRecord {
     /// block.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
-    /// The earlier attempts, if the check was repeated; kept in the timing block.
+    /// The earlier runs, if the check was repeated; kept in the timing block.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repetitions: Vec<Repetition>,
     /// Wall time spent, milliseconds; kept in the timing block.

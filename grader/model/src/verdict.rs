@@ -35,7 +35,7 @@ pub enum Verdict {
     Exhausted,
     /// The part of the submission that the check needs is missing or does not compile.
     NotCompiled,
-    /// Not attempted; the detail says why.
+    /// The check was not run; the detail says why.
     NotRun,
     /// The grader could not decide. The mark is provisional: a range from failing to passing.
     Inconclusive,

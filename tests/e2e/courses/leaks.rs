@@ -225,7 +225,7 @@ fn work_outside_the_code_is_private_and_graded_from_the_submission() {
 }
 
 #[test]
-fn trial_is_repeated_when_a_setting_lets_a_test_go_on() {
+fn observation_is_repeated_when_a_setting_lets_a_test_go_on() {
     let test = r#"#[test] fn late() {
         assert!(std::process::Command::new("/bin/true").status().unwrap().success());
         assert_eq!(std::fs::read_to_string(["la", "te.txt"].concat()).unwrap(), lists::TEXT);

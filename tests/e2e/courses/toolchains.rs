@@ -3,7 +3,7 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 
-use moulinette_engine::run::trial::try_toolchain;
+use moulinette_engine::run::self_test::test_verdicts;
 use moulinette_host::toolchain::Toolchain;
 use sandbox::{Job, Launcher, Layer, Outcome, ProcessSandbox, Profile, Sandbox, SandboxError};
 
@@ -56,14 +56,14 @@ impl Sandbox for SkippingSandbox {
 }
 
 #[test]
-fn a_toolchain_that_passes_a_failing_test_fails_its_trial() {
-    for (skipped, test) in [("::trial", "test"), ("::doctest", "doctest")] {
+fn a_toolchain_that_passes_a_failing_test_fails_its_self_test() {
+    for (skipped, test) in [("::known", "test"), ("::doctest", "doctest")] {
         let real = in_process::sandbox();
         let sandbox = SkippingSandbox { real, skipped };
         let installed = Toolchain::locate("rustc".as_ref(), cache()).unwrap();
         let toolchain = installed.for_jobs(&sandbox, cache()).unwrap();
 
-        let error = try_toolchain(&toolchain, &sandbox, &std::env::temp_dir()).unwrap_err();
+        let error = test_verdicts(&toolchain, &sandbox, &std::env::temp_dir()).unwrap_err();
 
         let expected = format!("a failing {test} got the verdict `passed` instead of `failed`");
         assert_eq!(error.to_string(), expected);
@@ -71,14 +71,17 @@ fn a_toolchain_that_passes_a_failing_test_fails_its_trial() {
 }
 
 #[test]
-fn only_a_passed_trial_is_remembered() {
+fn only_a_passed_self_test_is_remembered() {
     let place = scratch();
     let toolchain = Toolchain::locate("rustc".as_ref(), place.path()).unwrap();
 
-    assert_eq!(toolchain.try_once("first", || Err(1)), Err(1));
-    assert_eq!(toolchain.try_once("first", || Ok::<_, u8>(())), Ok(()));
-    assert_eq!(toolchain.try_once("first", || Err(2)), Ok(()));
-    assert_eq!(toolchain.try_once("second", || Err(3)), Err(3));
+    assert_eq!(toolchain.self_test_once("first", || Err(1)), Err(1));
+    assert_eq!(
+        toolchain.self_test_once("first", || Ok::<_, u8>(())),
+        Ok(())
+    );
+    assert_eq!(toolchain.self_test_once("first", || Err(2)), Ok(()));
+    assert_eq!(toolchain.self_test_once("second", || Err(3)), Err(3));
 }
 
 #[test]

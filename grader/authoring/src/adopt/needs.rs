@@ -57,7 +57,7 @@ impl<'a> Search<'a> {
         let Solution { grader, course, .. } = solution;
         let package = Package::unlisted(course, &solution.package.exercise.id)
             .map_err(super::trial::invalid)?
-            .for_trial(course, &solution.package.suite.listing);
+            .for_observation(course, &solution.package.suite.listing);
 
         let mut permissions = Vec::new();
         let mut unsupported = None;

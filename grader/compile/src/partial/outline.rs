@@ -29,7 +29,7 @@ mod driver_parts;
 mod reader;
 mod stubs;
 
-pub(super) use cases::{Case, MARKER};
+pub(super) use cases::{Case, DISABLED_CASE};
 use driver_parts::Initializer;
 pub(super) use stubs::Stub;
 

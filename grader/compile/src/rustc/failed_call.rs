@@ -40,7 +40,7 @@ impl Call {
     }
 }
 
-impl retry::Attempt for Call {
+impl retry::Run for Call {
     fn doubt(&self) -> Option<RepetitionCause> {
         self.doubt
     }

@@ -231,14 +231,14 @@ impl Builder<'_> {
             return Ok(false);
         };
 
-        let trial = Unit {
+        let with_course_edition = Unit {
             emit: Emit::Metadata,
             edition: Some(self.course_edition()),
             ..unit
         };
-        let job = self.unit_job(admitted, trial, crates);
+        let job = self.unit_job(admitted, with_course_edition, crates);
         let (_, remaining) =
-            self.run_lowering_lints(job, admitted.sources(), &self.output(trial))?;
+            self.run_lowering_lints(job, admitted.sources(), &self.output(with_course_edition))?;
 
         // Editions word the same error differently, so compare the lines.
         let line_of = |error: &Message| {
@@ -270,7 +270,7 @@ impl Builder<'_> {
     /// Compiles the library again with the [`shims`] that the submission lacks, if there are any. A
     /// shim is a `pub` or an accessor that lets the checks read a private field.
     ///
-    /// A failed attempt writes no library, so the previous one stays in place.
+    /// A failed call writes no library, so the previous one stays in place.
     fn rebuild_with_shims(&self, admitted: &Admitted, unit: Unit<'_>) -> Result<(), BuildError> {
         // Use a separate folder for rustc's incremental state. In a shared one, the builds with and
         // without shims would invalidate each other.

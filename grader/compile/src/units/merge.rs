@@ -11,7 +11,7 @@
 //!                                           include!("lib.h_1.rs"); #[test] fn h() {} extern crate h;
 //! ```
 //!
-//! The empty test `h` is a marker. If the program lists it, the module was really compiled with the
+//! The empty test `h` is a sentinel. If the program lists it, the module was really compiled with the
 //! course's code in it: see [`missing_module`].
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -192,7 +192,7 @@ impl Merge<'_> {
             taken,
         };
 
-        // Build the text for both ends of the module. The closing items are the marker test and the
+        // Build the text for both ends of the module. The closing items are the sentinel test and the
         // `extern crate` items.
         let start = self.add_included_file(&destination, Position::Start, macro_plan, course_files);
         let mut end = self.add_included_file(&destination, Position::End, macro_plan, course_files);
@@ -242,7 +242,7 @@ impl Merge<'_> {
         format!("::{}::std::include!({path:?}); ", self.alias)
     }
 
-    /// Returns the last items of `module`: the marker test if it has `course_items`, the harness if
+    /// Returns the last items of `module`: the sentinel test if it has `course_items`, the harness if
     /// it is the crate's root, and the course's `extern crate` items.
     fn closing_items(&self, module: &Module, course_items: &[&TestItem]) -> String {
         let alias = self.alias;
@@ -353,7 +353,7 @@ fn is_duplicate(item: &Item, text: &str, course_item: &TestItem) -> bool {
 /// Returns the module of the submission that `test` needs, unless the program, whose tests are
 /// `listed`, proves that the course's code is in it.
 ///
-/// The proof is the marker test that a merge adds to the module. Without it, a macro could define a
+/// The proof is the sentinel test that a merge adds to the module. Without it, a macro could define a
 /// module and tests of the expected names.
 pub fn missing_module<'u>(
     tests: &'u UnitTests,
@@ -368,10 +368,10 @@ pub fn missing_module<'u>(
 
     // The segments are taken from the test's path, which has `r#` where the program lists it.
     let depth = module_segments(module).count();
-    let mut marker: Vec<&str> = test.split("::").take(depth).collect();
-    marker.push(alias);
+    let mut sentinel: Vec<&str> = test.split("::").take(depth).collect();
+    sentinel.push(alias);
 
-    if listed.contains(&marker.join("::")) {
+    if listed.contains(&sentinel.join("::")) {
         None
     } else {
         Some(module)

@@ -90,7 +90,7 @@ impl Package {
     /// Returns a copy of an [unlisted](Self::unlisted) package with a check for each test of
     /// `listing`, graded or not.
     #[must_use]
-    pub fn for_trial(&self, course: &Course, listing: &Listing) -> Self {
+    pub fn for_observation(&self, course: &Course, listing: &Listing) -> Self {
         let mut package = self.clone();
         package.checks = package
             .suite

@@ -52,7 +52,7 @@ impl<'a> Crates<'a> {
         })
     }
 
-    /// Returns the paths of the files and folders of the reference that tests get without a trial:
+    /// Returns the paths of the files and folders of the reference that tests get without an observation:
     /// the root files of integration tests, and those that `[tests]` names in exercise.toml.
     fn given_places<'p>(&'p self, targets: &'p [Target]) -> Vec<&'p String> {
         let settings = &self.exercise.tests;
@@ -86,7 +86,7 @@ impl<'a> Crates<'a> {
                 continue;
             }
 
-            // No trial observes the files that the solution changes in `src/`.
+            // No observation observes the files that the solution changes in `src/`.
             let is_work = if path.starts_with("src/") {
                 !path.ends_with(".rs")
             } else if used.compiled.contains(path) {
@@ -210,8 +210,8 @@ impl<'a> Crates<'a> {
             hash_file(&mut hasher, "", format!("{config:?}").as_bytes());
         }
 
-        let needs_trial = suite.needs_trial();
-        if needs_trial {
+        let needs_observation = suite.needs_observation();
+        if needs_observation {
             let question = format!("{:?} {:?}", suite.undecided, suite.secret);
             hash_file(&mut hasher, "", question.as_bytes());
             for skipped in self.exercise.tests.skip.keys() {
@@ -225,8 +225,9 @@ impl<'a> Crates<'a> {
             }
         }
 
-        // Only unit tests and doctests are in `src/`, but a trial runs the solution too.
-        let reads_sources = needs_trial || kinds.iter().any(|kind| *kind != TestKind::Integration);
+        // Only unit tests and doctests are in `src/`, but an observation runs the solution too.
+        let reads_sources =
+            needs_observation || kinds.iter().any(|kind| *kind != TestKind::Integration);
         for (path, bytes) in &self.reference {
             if reads_sources || !path.starts_with("src/") {
                 hash_file(&mut hasher, path, bytes);

@@ -1,4 +1,4 @@
-//! Finds the files of a reference that students get only if a trial shows that tests use them.
+//! Finds the files of a reference that students get only if an observation shows that tests use them.
 
 use std::collections::BTreeSet;
 

@@ -127,7 +127,7 @@ impl<'a> BuildStage<'a> {
     pub async fn context(&self) -> Result<&Context, RunError> {
         let prepare = || async {
             let context = Context::prepare(&self.grader.env, self.package, &self.queue).await?;
-            run::trial::require_pass(&context).await?;
+            run::self_test::require_pass(&context).await?;
             Ok(context)
         };
         self.context.get_or_try_init(prepare).await

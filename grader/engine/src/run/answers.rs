@@ -33,7 +33,7 @@ pub(crate) async fn record(unlisted: &Context, listing: &mut Listing) -> Result<
     }
 
     let context = Context {
-        package: Arc::new(unlisted.package.for_trial(course, listing)),
+        package: Arc::new(unlisted.package.for_observation(course, listing)),
         ..unlisted.clone()
     };
     listing.answers = run_repeatedly(&context, &ids).await?;
@@ -82,11 +82,11 @@ async fn run_repeatedly(
 fn run_once(job: &CheckJob<'_>, ids: &[CheckId]) -> Result<BTreeMap<CheckId, Answer>, RunError> {
     let mut answers = BTreeMap::new();
     job.settle_public(ids, |testing, id| {
-        let (attempt, answer) = testing.answer(id)?;
-        // An attempt that the host has disturbed is repeated, and the last one counts.
+        let (check_run, answer) = testing.answer(id)?;
+        // A run that the host has disturbed is repeated, and the last one counts.
         answers.remove(id);
         answers.extend(answer.map(|answer| (id.clone(), answer)));
-        Ok(attempt)
+        Ok(check_run)
     })?;
     Ok(answers)
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use judge::Timeouts;
 use sandbox::{Job, Launcher, Limits, Network, Profile, Sandbox, SandboxError};
 
-use super::attempt::Conditions;
+use super::check_run::Conditions;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_compile::rustc::Program;
 use moulinette_host::isolation;

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::trial::TrialError;
+use super::self_test::VerdictTestError;
 use moulinette_compile::context::{Context, PrepareError};
 use moulinette_compile::kit::KitError;
 use moulinette_compile::rustc::BuildError;
@@ -49,7 +49,7 @@ pub enum RunError {
         /// The mistake.
         reason: String,
     },
-    /// The toolchain did not pass its trial, although the host can run programs.
+    /// The toolchain did not pass its self-test, although the host can run programs.
     #[error(
         "cannot grade with {toolchain}, so no mark is given: {reason}\nset RUSTC to the compiler of another Rust release, or install a newer moulinette"
     )]
@@ -57,7 +57,7 @@ pub enum RunError {
         /// The release and the path of the compiler.
         toolchain: String,
         /// The step or the test that went wrong.
-        reason: Box<TrialError>,
+        reason: Box<VerdictTestError>,
     },
     /// The files that tests read could not be observed.
     #[error(

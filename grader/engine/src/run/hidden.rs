@@ -3,7 +3,7 @@
 use judge::Hangs;
 use judge::wire::{Event, Request};
 
-use super::attempt::{Attempt, Conditions};
+use super::check_run::{CheckRun, Conditions};
 use super::checks::{Checking, record, timeouts};
 use super::error::JudgeError;
 use super::judging::{self, Judged};
@@ -21,7 +21,7 @@ impl Checking<'_> {
     /// # Errors
     ///
     /// Fails if the judge cannot run or does not report every check.
-    pub fn hidden(&self, names: &[&str], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
+    pub fn hidden(&self, names: &[&str], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
         if names.is_empty() {
             return Ok(Vec::new());
         }
@@ -44,18 +44,18 @@ impl Checking<'_> {
             &request,
             &self.limits,
         ) {
-            Ok(judged) => self.hidden_attempts(names, judged),
+            Ok(judged) => self.hidden_runs(names, judged),
             // If the submission may have killed the judge, the checks count as crashed.
             Err(error) => judging::blame_submission(error, self.sandbox, self.children, ids(names)),
         }
     }
 
     /// Converts a judge's events to the results of the checks `names`.
-    pub(super) fn hidden_attempts(
+    pub(super) fn hidden_runs(
         &self,
         names: &[&str],
         judged: Judged,
-    ) -> Result<Vec<Attempt>, JudgeError> {
+    ) -> Result<Vec<CheckRun>, JudgeError> {
         let records: Vec<_> = judged
             .events
             .into_iter()
@@ -66,8 +66,8 @@ impl Checking<'_> {
             return Err(JudgeError::Incomplete(self.kit.judge().to_owned()));
         }
 
-        let attempt = |record| Attempt::new(record, &judged.outcome, self.conditions());
-        Ok(records.into_iter().map(attempt).collect())
+        let check_run = |record| CheckRun::new(record, &judged.outcome, self.conditions());
+        Ok(records.into_iter().map(check_run).collect())
     }
 }
 

@@ -5,7 +5,7 @@ use std::cell::Cell;
 
 use judge::Hangs;
 
-use super::attempt::Attempt;
+use super::check_run::CheckRun;
 use super::checks::Checking;
 use super::public::Testing;
 use super::{RunError, RunOptions, repeat};
@@ -61,9 +61,9 @@ impl CheckJob<'_> {
     pub(crate) fn settle_public(
         &self,
         ids: &[CheckId],
-        mut run: impl FnMut(&Testing<'_>, &CheckId) -> Result<Attempt, RunError>,
+        mut run: impl FnMut(&Testing<'_>, &CheckId) -> Result<CheckRun, RunError>,
     ) -> Result<Vec<CheckRecord>, RunError> {
-        let mut is_first_attempt = true;
+        let mut is_first_run = true;
         repeat::settle(self.context, ids, |ids| {
             let tests = self
                 .programs
@@ -78,10 +78,10 @@ impl CheckJob<'_> {
                 // The reference's tests are built on demand, to derive time limits after a hang.
                 // That build may have to wait for another job. A repetition must not start it,
                 // because all other jobs may be paused while the repetition runs.
-                may_build: is_first_attempt,
+                may_build: is_first_run,
                 suspected: Cell::default(),
             };
-            is_first_attempt = false;
+            is_first_run = false;
 
             ids.iter().map(|id| run(&testing, id)).collect()
         })
@@ -91,8 +91,8 @@ impl CheckJob<'_> {
     pub fn hidden(&self, ids: &[CheckId], hangs: Hangs) -> Result<Vec<CheckRecord>, RunError> {
         self.settle(ids, |checking, ids| {
             let names: Vec<_> = ids.iter().map(CheckId::name).collect();
-            let attempts = checking.hidden(&names, hangs);
-            attempts.map_err(|error| RunError::of_judge(error, self.context))
+            let check_runs = checking.hidden(&names, hangs);
+            check_runs.map_err(|error| RunError::of_judge(error, self.context))
         })
     }
 
@@ -103,7 +103,7 @@ impl CheckJob<'_> {
     pub(crate) fn settle(
         &self,
         ids: &[CheckId],
-        mut run: impl FnMut(&Checking<'_>, &[CheckId]) -> Result<Vec<Attempt>, RunError>,
+        mut run: impl FnMut(&Checking<'_>, &[CheckId]) -> Result<Vec<CheckRun>, RunError>,
     ) -> Result<Vec<CheckRecord>, RunError> {
         let Self {
             context,

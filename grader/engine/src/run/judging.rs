@@ -6,7 +6,7 @@ use judge::disk::DiskLimit;
 use judge::wire::{self, Event, Request};
 use nix::libc::{SIGHUP, SIGINT, SIGKILL, SIGTERM};
 
-use super::attempt::Attempt;
+use super::check_run::CheckRun;
 use super::checks::record;
 use super::error::JudgeError;
 use moulinette_host::isolation;
@@ -56,7 +56,7 @@ pub(super) struct Judged {
 }
 
 /// Handles the `error` of a judge. If the submission could have killed or stopped the judge,
-/// returns a `Crashed` attempt for each of the checks `ids`. Otherwise returns `error`.
+/// returns a `Crashed` run for each of the checks `ids`. Otherwise returns `error`.
 ///
 /// A submission can do that only if the sandbox lets it send signals. These are harder to confine
 /// if the submission `may_start_programs`.
@@ -65,7 +65,7 @@ pub(super) fn blame_submission(
     sandbox: &dyn Sandbox,
     may_start_programs: bool,
     ids: impl Iterator<Item = CheckId>,
-) -> Result<Vec<Attempt>, JudgeError> {
+) -> Result<Vec<CheckRun>, JudgeError> {
     let JudgeError::Interrupted { termination, .. } = error else {
         return Err(error);
     };
@@ -82,7 +82,7 @@ pub(super) fn blame_submission(
 
     let detail = format!("the process that ran this check {termination}");
     // The signal may still have come from the host, so the checks are repeated.
-    let crash = |id| Attempt {
+    let crash = |id| CheckRun {
         record: record(id, Verdict::Crashed, &detail),
         doubt: Some(RepetitionCause::Unknown),
     };

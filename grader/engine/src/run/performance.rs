@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use judge::Hangs;
 use judge::wire::{self, Bound, Event, Request};
 
-use crate::run::attempt::{Attempt, Conditions};
+use crate::run::check_run::{CheckRun, Conditions};
 use crate::run::checks::{record, runner_limits, timeouts};
 use crate::run::judging::{self, Judged};
 use crate::run::{JudgeError, RunError, repeat};
@@ -58,12 +58,12 @@ pub(super) fn measure(
             judge_scratch: workdir.scratch("measure-judge")?,
             env,
         };
-        let attempts = measuring.measure(&budgets, hangs);
-        attempts.map_err(|error| RunError::of_judge(error, context))
+        let check_runs = measuring.measure(&budgets, hangs);
+        check_runs.map_err(|error| RunError::of_judge(error, context))
     })
 }
 
-/// The programs and directories of one attempt at measuring budgets.
+/// The programs and directories of one measurement of budgets.
 struct Measuring<'a> {
     context: &'a Context,
     /// The submission's bench.
@@ -78,20 +78,20 @@ struct Measuring<'a> {
 }
 
 impl Measuring<'_> {
-    /// Returns an attempt for each of the `budgets`, in order. Those whose workload does not
+    /// Returns a run for each of the `budgets`, in order. Those whose workload does not
     /// compile with the submission are not measured.
-    fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
+    fn measure(&self, budgets: &[Budget], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
         let measurable: Vec<&Budget> = budgets
             .iter()
             .filter(|budget| self.compile_error(budget).is_none())
             .collect();
         let mut measured = self.run_judge(&measurable, hangs)?.into_iter();
 
-        let mut attempts = Vec::new();
+        let mut check_runs = Vec::new();
         for budget in budgets {
             let id = check_id(budget);
             if let Some(error) = self.compile_error(budget) {
-                attempts.push(Attempt::settled(record(
+                check_runs.push(CheckRun::settled(record(
                     id,
                     Verdict::NotCompiled,
                     &error.message,
@@ -101,14 +101,14 @@ impl Measuring<'_> {
 
             // The judge answers in the order of the request.
             match measured.next() {
-                Some(mut attempt) if attempt.record.id == id => {
-                    add_limit(&mut attempt.record, budget);
-                    attempts.push(attempt);
+                Some(mut check_run) if check_run.record.id == id => {
+                    add_limit(&mut check_run.record, budget);
+                    check_runs.push(check_run);
                 }
                 _ => return Err(JudgeError::Incomplete(self.context.kit.judge().to_owned())),
             }
         }
-        Ok(attempts)
+        Ok(check_runs)
     }
 
     /// Returns the error for which the budget's workload was removed from the submission's bench.
@@ -116,8 +116,8 @@ impl Measuring<'_> {
         self.candidate.lost.get("workload.rs", &budget.workload)
     }
 
-    /// Lets one judge measure the `budgets`, and returns the attempts that it reports.
-    fn run_judge(&self, budgets: &[&Budget], hangs: Hangs) -> Result<Vec<Attempt>, JudgeError> {
+    /// Lets one judge measure the `budgets`, and returns the runs that it reports.
+    fn run_judge(&self, budgets: &[&Budget], hangs: Hangs) -> Result<Vec<CheckRun>, JudgeError> {
         if budgets.is_empty() {
             return Ok(Vec::new());
         }
@@ -142,7 +142,7 @@ impl Measuring<'_> {
             Ok(Judged { events, outcome }) => Ok(events
                 .into_iter()
                 .filter_map(to_record)
-                .map(|record| Attempt::new(record, &outcome, Conditions::of(exercise, sandbox)))
+                .map(|record| CheckRun::new(record, &outcome, Conditions::of(exercise, sandbox)))
                 .collect()),
             Err(error) => {
                 // If the submission may have killed the judge, the budgets count as crashed.

@@ -16,7 +16,7 @@ use judge::monitor::{Monitor, POLL_INTERVAL};
 use judge::{Cost, Hang, Hangs, Timeouts};
 use sandbox::{Job, Profile, Watchdog};
 
-use super::attempt::{Attempt, Conditions};
+use super::check_run::{CheckRun, Conditions};
 use super::checks::{record, timeouts};
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
@@ -70,7 +70,7 @@ enum Lookup<'a> {
     /// The test can be run.
     Runnable(&'a Test, Runnable<'a>),
     /// The verdict is known without running anything.
-    Settled(Box<Attempt>),
+    Settled(Box<CheckRun>),
 }
 
 /// The program that a test runs.
@@ -91,10 +91,10 @@ impl Testing<'_> {
     /// # Errors
     ///
     /// Fails if the sandbox cannot run the process.
-    pub fn run(&self, id: &CheckId, hangs: &mut Hangs) -> Result<Attempt, RunError> {
+    pub fn run(&self, id: &CheckId, hangs: &mut Hangs) -> Result<CheckRun, RunError> {
         let (test, program) = match self.find(id) {
             Lookup::Runnable(test, program) => (test, program),
-            Lookup::Settled(attempt) => return Ok(*attempt),
+            Lookup::Settled(check_run) => return Ok(*check_run),
         };
 
         // After a hang, the limits depend on the time that the reference needs for this test.
@@ -109,22 +109,22 @@ impl Testing<'_> {
             None => full_limits,
         };
 
-        let (execution, mut attempt) = self.run_once(test, program, limits)?;
+        let (execution, mut check_run) = self.run_once(test, program, limits)?;
 
         // A deadlock is found without waiting, so it is no reason to shorten later limits.
         let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang else {
-            return Ok(attempt);
+            return Ok(check_run);
         };
         // A timeout is no more certain than the hang that shortened its limits.
         if assumed != *hangs {
-            attempt.doubt.get_or_insert(RepetitionCause::Unknown);
+            check_run.doubt.get_or_insert(RepetitionCause::Unknown);
         }
 
         // The reference's time is needed to tell an endless loop from a test that is just slow.
         if reference_time.is_none() {
             reference_time = self.reference_cost(test, full_limits)?;
         }
-        match (reference_time, attempt.doubt) {
+        match (reference_time, check_run.doubt) {
             (Some(time), None) => hangs.record(hang, full_limits, time),
             (Some(time), Some(RepetitionCause::Unknown)) => {
                 let mut suspected = self.suspected.get();
@@ -133,23 +133,23 @@ impl Testing<'_> {
             }
             _ => {}
         }
-        Ok(attempt)
+        Ok(check_run)
     }
 
     /// Runs one public check with the full limits, and also returns what it printed.
-    pub(crate) fn run_with_output(&self, id: &CheckId) -> Result<(Attempt, String), RunError> {
+    pub(crate) fn run_with_output(&self, id: &CheckId) -> Result<(CheckRun, String), RunError> {
         let (test, program) = match self.find(id) {
             Lookup::Runnable(test, program) => (test, program),
-            Lookup::Settled(attempt) => return Ok((*attempt, String::new())),
+            Lookup::Settled(check_run) => return Ok((*check_run, String::new())),
         };
 
-        let (execution, attempt) = self.run_once(test, program, self.full_timeouts())?;
+        let (execution, check_run) = self.run_once(test, program, self.full_timeouts())?;
         let output = match program {
             _ if test.is_secret => String::new(),
             Runnable::Libtest(_) => execution.printed(),
             Runnable::Case(..) => case::printed(&execution.outcome),
         };
-        Ok((attempt, output))
+        Ok((check_run, output))
     }
 
     fn run_once(
@@ -157,7 +157,7 @@ impl Testing<'_> {
         test: &Test,
         runnable: Runnable<'_>,
         limits: Timeouts,
-    ) -> Result<(Execution, Attempt), RunError> {
+    ) -> Result<(Execution, CheckRun), RunError> {
         let (execution, record) = match runnable {
             Runnable::Libtest(program) => {
                 let execution = self.execute(test, program, limits)?;
@@ -171,8 +171,8 @@ impl Testing<'_> {
             }
         };
 
-        let attempt = self.attempt(test, record, &execution);
-        Ok((execution, attempt))
+        let check_run = self.classify(test, record, &execution);
+        Ok((execution, check_run))
     }
 
     /// Returns the copies of the package that a test can read: the one that it runs in, and the one
@@ -216,7 +216,7 @@ impl Testing<'_> {
     fn settled(&self, test: &Test, verdict: Verdict, detail: &str) -> Lookup<'_> {
         let cleaned = units::clean(detail, &harness::alias(self.tests.admitted.sources()));
         let shown = if test.is_secret { WITHHELD } else { &cleaned };
-        Lookup::Settled(Box::new(Attempt::settled(record(
+        Lookup::Settled(Box::new(CheckRun::settled(record(
             test.id.clone(),
             verdict,
             shown,
@@ -243,8 +243,8 @@ impl Testing<'_> {
 
     /// Completes the `record` of a finished process, and withholds the details of a secret test.
     ///
-    /// The attempt is in doubt if the host may have caused its failure, so that it is repeated.
-    fn attempt(&self, test: &Test, mut record: CheckRecord, execution: &Execution) -> Attempt {
+    /// The run is in doubt if the host may have caused its failure, so that it is repeated.
+    fn classify(&self, test: &Test, mut record: CheckRecord, execution: &Execution) -> CheckRun {
         let limits = &self.context.package.exercise.limits;
 
         // Explain the exercise's limits, because the system's error does not mention them and the
@@ -261,37 +261,37 @@ impl Testing<'_> {
         }
 
         let conditions = Conditions::of(&self.context.package.exercise, self.context.sandbox());
-        let mut attempt = Attempt::new(record, &execution.outcome, conditions);
+        let mut check_run = CheckRun::new(record, &execution.outcome, conditions);
         match execution.disk {
             DiskUse::Within => {}
             // The grader has counted these files itself.
-            DiskUse::Exceeded(_) => attempt.doubt = None,
-            DiskUse::HostFull if attempt.has_failed() => {
-                attempt.doubt = Some(RepetitionCause::FullDisk);
+            DiskUse::Exceeded(_) => check_run.doubt = None,
+            DiskUse::HostFull if check_run.has_failed() => {
+                check_run.doubt = Some(RepetitionCause::FullDisk);
             }
             DiskUse::HostFull => {}
         }
         // The test's own `#[timeout]` may have expired only because the host is busy. A thread
         // may have been refused by the host, and not for the exercise's limit.
-        let has_lacked_thread = attempt.has_failed() && execution.was_refused_a_thread();
+        let has_lacked_thread = check_run.has_failed() && execution.was_refused_a_thread();
         if execution.is_overdue() || has_lacked_thread {
-            attempt.doubt.get_or_insert(RepetitionCause::Unknown);
+            check_run.doubt.get_or_insert(RepetitionCause::Unknown);
         }
 
         // A secret test's message could quote its source. It is replaced last, because
-        // `Attempt::new` needs the real message to decide whether the attempt is in doubt.
-        if test.is_secret && attempt.record.verdict != Verdict::Passed {
-            attempt.record.printed.clear();
-            attempt.record.transcript = None;
+        // `CheckRun::new` needs the real message to decide whether the run is in doubt.
+        if test.is_secret && check_run.record.verdict != Verdict::Passed {
+            check_run.record.printed.clear();
+            check_run.record.transcript = None;
 
             // Cargo cannot tell the instructor why the reference fails a case.
             let is_case_of_reference = test.id.kind() == CheckKind::Case
                 && reference::is_reference(self.context, &self.tests.admitted);
             if !is_case_of_reference {
-                attempt.record.detail = WITHHELD.to_owned();
+                check_run.record.detail = WITHHELD.to_owned();
             }
         }
-        attempt
+        check_run
     }
 
     /// Removes the names of the harness and the working directories, which change with every

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 use inotify::{EventMask, Inotify, WatchDescriptor, WatchMask};
 
-use super::attempt::Attempt;
+use super::check_run::CheckRun;
 use super::job::{CheckJob, check_job};
 use super::{RunError, RunOptions};
 use moulinette_compile::context::Context;
@@ -63,9 +63,9 @@ fn answer(job: &CheckJob<'_>, question: &Question) -> Result<Reads, RunError> {
                 .watch(&folder, &question.files)
                 .map_err(RunError::Observe)?;
         }
-        let (attempt, _) = testing.run_with_output(id)?;
+        let (check_run, _) = testing.run_with_output(id)?;
         watcher.collect().map_err(RunError::Observe)?;
-        Ok(attempt)
+        Ok(check_run)
     })?;
 
     let failed = failures(records);
@@ -131,8 +131,8 @@ fn passes_without(
             }
         }
         // A failure is expected, so it is not repeated.
-        let (attempt, _) = testing.run_with_output(id)?;
-        Ok(Attempt::settled(attempt.record))
+        let (check_run, _) = testing.run_with_output(id)?;
+        Ok(CheckRun::settled(check_run.record))
     })?;
 
     // The folders that the tests ran in are gone. Those that they were compiled in are used again.

@@ -1,8 +1,8 @@
-//! Repeats the checks whose attempt is in doubt, and gives each one verdict.
+//! Repeats the checks whose run is in doubt, and gives each one verdict.
 //!
-//! See [`moulinette_host::retry`] for the order of attempts and controls.
+//! See [`moulinette_host::retry`] for the order of runs and controls.
 
-use super::attempt::Attempt;
+use super::check_run::CheckRun;
 use super::{RunError, control};
 use moulinette_compile::context::Context;
 use moulinette_host::retry::{self, Settled};
@@ -13,7 +13,7 @@ use moulinette_model::repetition::{Repetition, RepetitionCause as Cause};
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::{Resource, Verdict};
 
-/// Calls `run` for `ids`, and again for the checks whose attempt is in doubt. Returns the record of
+/// Calls `run` for `ids`, and again for the checks whose run is in doubt. Returns the record of
 /// each check, in order.
 ///
 /// `run` must remove its scratch files before it returns, so that they cannot pass for a full disk.
@@ -24,23 +24,27 @@ use moulinette_model::verdict::{Resource, Verdict};
 pub(super) fn settle(
     context: &Context,
     ids: &[CheckId],
-    mut run: impl FnMut(&[CheckId]) -> Result<Vec<Attempt>, RunError>,
+    mut run: impl FnMut(&[CheckId]) -> Result<Vec<CheckRun>, RunError>,
 ) -> Result<Vec<CheckRecord>, RunError> {
     let run_pending = |positions: &[usize]| -> Result<_, RunError> {
         let pending: Vec<_> = positions.iter().map(|&at| ids[at].clone()).collect();
-        let mut attempts = run(&pending)?;
-        attempts.sort_by_key(|attempt| pending.iter().position(|id| *id == attempt.record.id));
+        let mut check_runs = run(&pending)?;
+        check_runs
+            .sort_by_key(|check_run| pending.iter().position(|id| *id == check_run.record.id));
 
         // A program can hide a failed write behind any wrong answer. One that has reached its own
         // limit would have done so on any disk.
         if advice::is_full(&context.env.scratch) {
-            for attempt in attempts.iter_mut().filter(|attempt| attempt.has_failed()) {
-                if attempt.record.resource != Some(Resource::Disk) {
-                    attempt.doubt = Some(Cause::FullDisk);
+            for check_run in check_runs
+                .iter_mut()
+                .filter(|check_run| check_run.has_failed())
+            {
+                if check_run.record.resource != Some(Resource::Disk) {
+                    check_run.doubt = Some(Cause::FullDisk);
                 }
             }
         }
-        Ok(attempts)
+        Ok(check_runs)
     };
 
     let run_control = || control::run(context);
@@ -59,12 +63,12 @@ fn is_crowded(context: &Context) -> bool {
 
 /// Returns the last record of a check with all of its repetitions. A pass counts only if the host
 /// caused every failure before it.
-fn conclude(check: Settled<Attempt>) -> CheckRecord {
+fn conclude(check: Settled<CheckRun>) -> CheckRecord {
     let mut record = check.last.record;
 
     let mut repetitions = Vec::new();
     for discarded in check.earlier {
-        let earlier = discarded.attempt.map(|attempt| attempt.record);
+        let earlier = discarded.run.map(|check_run| check_run.record);
         repetitions.push(Repetition {
             cause: discarded.cause,
             verdict: earlier.as_ref().map(|earlier| earlier.verdict),
@@ -76,7 +80,7 @@ fn conclude(check: Settled<Attempt>) -> CheckRecord {
         }
     }
 
-    // A judge may have repeated scripts within the last attempt.
+    // A judge may have repeated scripts within the last run.
     repetitions.append(&mut record.repetitions);
     record.repetitions = repetitions;
     record

@@ -6,7 +6,7 @@ use judge::ReplayedCall;
 use judge::wire::{Event, Request};
 use runner::wire::DEBUG_VARIABLE;
 
-use super::attempt::Attempt;
+use super::check_run::CheckRun;
 use super::checks::{Checking, timeouts};
 use super::error::JudgeError;
 use super::job::{CheckJob, check_job};
@@ -39,8 +39,8 @@ pub async fn counterexamples(
         job.settle(&ids, |checking, pending_ids| {
             let mut pending = cases.clone();
             pending.retain(|(id, _)| pending_ids.contains(id));
-            let (attempts, _calls) = checking.replay(&pending, None)?;
-            Ok(attempts)
+            let (check_runs, _calls) = checking.replay(&pending, None)?;
+            Ok(check_runs)
         })
     };
     check_job(context, programs, options, work).await
@@ -91,7 +91,7 @@ fn replay_script(
     };
     let cases = [(id.clone(), script)];
 
-    // If the check is repeated, the calls of the last attempt are kept.
+    // If the check is repeated, the calls of the last run are kept.
     let mut calls = Vec::new();
     let mut records = job.settle(&[id], |checking, _| {
         let workdir = context.workdir()?;
@@ -104,9 +104,9 @@ fn replay_script(
             env: &[],
             ..*checking
         };
-        let (attempts, replayed_calls) = checking.replay(&cases, Some(&reference))?;
+        let (check_runs, replayed_calls) = checking.replay(&cases, Some(&reference))?;
         calls = replayed_calls;
-        Ok(attempts)
+        Ok(check_runs)
     })?;
 
     Ok(Replayed {
@@ -119,9 +119,9 @@ fn replay_script(
 fn replay_public_test(job: &CheckJob<'_>, id: &CheckId) -> Result<Replayed, RunError> {
     let mut output = String::new();
     let mut records = job.settle_public(slice::from_ref(id), |testing, id| {
-        let (attempt, printed) = testing.run_with_output(id)?;
+        let (check_run, printed) = testing.run_with_output(id)?;
         output = printed;
-        Ok(attempt)
+        Ok(check_run)
     })?;
 
     let call = ReplayedCall {
@@ -152,7 +152,7 @@ pub async fn whole_check(
 }
 
 impl Checking<'_> {
-    /// Runs the scripts of `cases` in one judge, and returns an attempt for each.
+    /// Runs the scripts of `cases` in one judge, and returns a run for each.
     ///
     /// The judge normally calls a copy of the reference solution in its own process. With a
     /// `reference`, it starts that sandboxed program instead, and reports every call of the
@@ -161,7 +161,7 @@ impl Checking<'_> {
         &self,
         cases: &[(CheckId, StoredScript)],
         reference: Option<&Checking<'_>>,
-    ) -> Result<(Vec<Attempt>, Vec<ReplayedCall>), JudgeError> {
+    ) -> Result<(Vec<CheckRun>, Vec<ReplayedCall>), JudgeError> {
         let launcher = self.script_launcher()?;
         let reference_launcher = reference.map(Checking::script_launcher).transpose()?;
         let confined_reference = match reference.zip(reference_launcher.as_ref()) {
@@ -196,7 +196,7 @@ impl Checking<'_> {
         }
 
         let names: Vec<&str> = cases.iter().map(|(id, _)| id.name()).collect();
-        Ok((self.hidden_attempts(&names, judged)?, calls))
+        Ok((self.hidden_runs(&names, judged)?, calls))
     }
 }
 

@@ -1,107 +1,137 @@
-//! The attempts that were made at some steps, and the rule for when a step is settled.
+//! The runs of a list of steps, and the rule for when a step is settled.
+//!
+//! A step is one check or one compiler call. A step is settled when it needs no further run.
 
 use moulinette_model::repetition::RepetitionCause as Cause;
 
 /// The result of running a step once.
-pub trait Attempt {
-    /// Returns why the result may be the host's doing, or `None` if it stands.
+pub trait Run {
+    /// Returns why the host may have caused the result, or `None` if the result is beyond doubt.
     fn doubt(&self) -> Option<Cause>;
 
-    /// Returns whether both attempts failed in the same way.
+    /// Returns whether this run and `other` failed in the same way.
     fn agrees_with(&self, other: &Self) -> bool;
 }
 
-/// An attempt after which its step was repeated.
-pub struct Discarded<A> {
-    /// The result, unless the attempt was interrupted.
-    pub attempt: Option<A>,
+/// A run that was in doubt, so that its step was repeated.
+pub struct Discarded<R> {
+    /// The result of the run, or `None` if the run was interrupted.
+    pub run: Option<R>,
     /// The reason for the repetition.
     pub cause: Cause,
 }
 
-/// The attempts at a step that needs no more.
-pub struct Settled<A> {
-    /// The last attempt.
-    pub last: A,
-    /// Those before it, in order.
-    pub earlier: Vec<Discarded<A>>,
+/// All runs of a step that will not be repeated again.
+pub struct Settled<R> {
+    /// The last run.
+    pub last: R,
+    /// The runs before the last run, oldest first.
+    pub earlier: Vec<Discarded<R>>,
 }
 
-/// The attempts at one step so far.
-struct Step<A> {
-    standing: Option<A>,
-    doubtful: Vec<Discarded<A>>,
+/// The runs of one step so far.
+struct Step<R> {
+    /// The run that settled the step.
+    accepted: Option<R>,
+    /// The runs that were in doubt, oldest first.
+    doubtful: Vec<Discarded<R>>,
 }
 
-impl<A: Attempt> Step<A> {
-    fn add(&mut self, attempt: A) {
-        match attempt.doubt() {
-            None => self.standing = Some(attempt),
-            Some(Cause::Unknown) if self.has_just_failed_like(&attempt) => {
-                self.standing = Some(attempt);
-            }
+impl<R: Run> Step<R> {
+    fn is_settled(&self) -> bool {
+        self.accepted.is_some()
+    }
+
+    /// Records a run. The run settles the step if it is beyond doubt, or if it repeats a failure of
+    /// unknown cause.
+    fn add(&mut self, run: R) {
+        match run.doubt() {
+            None => self.accepted = Some(run),
+            Some(Cause::Unknown) if self.has_just_failed_like(&run) => self.accepted = Some(run),
             Some(cause) => self.doubtful.push(Discarded {
-                attempt: Some(attempt),
+                run: Some(run),
                 cause,
             }),
         }
     }
 
-    /// Returns whether the last attempt agrees with `attempt`, and the control passed after it.
-    fn has_just_failed_like(&self, attempt: &A) -> bool {
-        matches!(
-            self.doubtful.last(),
-            Some(Discarded { attempt: Some(last), cause: Cause::Unknown }) if last.agrees_with(attempt)
-        )
+    /// Returns whether the previous run failed in the same way as `run`, for an unknown cause.
+    fn has_just_failed_like(&self, run: &R) -> bool {
+        // The cause is still unknown only if the control passed after the previous run.
+        let Some(Discarded {
+            run: Some(previous),
+            cause: Cause::Unknown,
+        }) = self.doubtful.last()
+        else {
+            return false;
+        };
+        previous.agrees_with(run)
     }
 }
 
-/// The attempts at all steps so far.
-pub(super) struct History<A>(Vec<Step<A>>);
+/// The runs of all steps so far.
+pub(super) struct History<R> {
+    steps: Vec<Step<R>>,
+}
 
-impl<A: Attempt> History<A> {
+impl<R: Run> History<R> {
+    /// Creates the history of `count` steps that have not been run.
     pub fn new(count: usize) -> Self {
-        let untried = |_| Step {
-            standing: None,
+        let mut steps = Vec::new();
+        steps.resize_with(count, || Step {
+            accepted: None,
             doubtful: Vec::new(),
-        };
-        Self((0..count).map(untried).collect())
+        });
+        Self { steps }
     }
 
-    /// Calls `run` for the steps that are not settled, and notes the results.
-    pub fn attempt<E>(&mut self, run: impl FnOnce(&[usize]) -> Result<Vec<A>, E>) -> Result<(), E> {
-        let pending: Vec<usize> = (0..self.0.len())
-            .filter(|&position| self.0[position].standing.is_none())
+    /// Calls `run_steps` with the positions of the unsettled steps, and records the results.
+    ///
+    /// If `run_steps` fails, records an interrupted run for each of these steps, and returns the
+    /// error.
+    pub fn run_pending<E>(
+        &mut self,
+        run_steps: impl FnOnce(&[usize]) -> Result<Vec<R>, E>,
+    ) -> Result<(), E> {
+        let pending: Vec<usize> = (0..self.steps.len())
+            .filter(|&position| !self.steps[position].is_settled())
             .collect();
 
-        let attempts = run(&pending).inspect_err(|_| {
-            for &position in &pending {
-                self.0[position].doubtful.push(Discarded {
-                    attempt: None,
-                    cause: Cause::Interrupted,
-                });
+        match run_steps(&pending) {
+            Ok(runs) => {
+                for (position, run) in pending.into_iter().zip(runs) {
+                    self.steps[position].add(run);
+                }
+                Ok(())
             }
-        })?;
-        for (position, attempt) in pending.into_iter().zip(attempts) {
-            self.0[position].add(attempt);
+            Err(error) => {
+                for position in pending {
+                    self.steps[position].doubtful.push(Discarded {
+                        run: None,
+                        cause: Cause::Interrupted,
+                    });
+                }
+                Err(error)
+            }
         }
-        Ok(())
     }
 
+    /// Returns whether every step is settled.
     pub fn is_settled(&self) -> bool {
-        self.0.iter().all(|step| step.standing.is_some())
+        self.steps.iter().all(Step::is_settled)
     }
 
-    /// Returns whether the grader observed trouble at a step that is not settled.
+    /// Returns whether the grader observed trouble on the host during a run of an unsettled step.
     pub fn has_seen_trouble(&self) -> bool {
-        let pending = self.0.iter().filter(|step| step.standing.is_none());
+        let pending = self.steps.iter().filter(|step| !step.is_settled());
         let mut doubtful = pending.flat_map(|step| &step.doubtful);
         doubtful.any(|discarded| discarded.cause != Cause::Unknown)
     }
 
-    /// Voids the latest failures of unknown cause, because the control failed after them.
+    /// Records that the control has failed. For each unsettled step whose latest run failed for an
+    /// unknown cause, the host then counts as the cause.
     pub fn blame_host(&mut self) {
-        for step in self.0.iter_mut().filter(|step| step.standing.is_none()) {
+        for step in self.steps.iter_mut().filter(|step| !step.is_settled()) {
             if let Some(last) = step.doubtful.last_mut()
                 && last.cause == Cause::Unknown
             {
@@ -110,15 +140,20 @@ impl<A: Attempt> History<A> {
         }
     }
 
-    /// Settles every step with its last attempt, which must not have been interrupted.
-    pub fn finish(self) -> Vec<Settled<A>> {
-        let settle = |mut step: Step<A>| {
-            let last = step.standing.or_else(|| step.doubtful.pop()?.attempt);
-            Settled {
-                last: last.expect("`run` answers every step"),
+    /// Returns the runs of each step. A step that is still in doubt is settled with its last run.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the last run of a step was interrupted.
+    pub fn finish(self) -> Vec<Settled<R>> {
+        let mut settled = Vec::new();
+        for mut step in self.steps {
+            let last = step.accepted.or_else(|| step.doubtful.pop()?.run);
+            settled.push(Settled {
+                last: last.expect("the last run of every step has a result"),
                 earlier: step.doubtful,
-            }
-        };
-        self.0.into_iter().map(settle).collect()
+            });
+        }
+        settled
     }
 }

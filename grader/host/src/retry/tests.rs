@@ -1,13 +1,13 @@
-//! Tests of the order of attempts and controls.
+//! Tests of the order of runs and controls.
 
 use std::cell::Cell;
 
 use super::*;
 
-/// An attempt that passed, or that failed with this doubt.
-struct Trial(Option<Cause>);
+/// A run that passed, or that failed with this doubt.
+struct FakeRun(Option<Cause>);
 
-impl Attempt for Trial {
+impl Run for FakeRun {
     fn doubt(&self) -> Option<Cause> {
         self.0
     }
@@ -20,14 +20,14 @@ impl Attempt for Trial {
 /// The course of one step.
 #[derive(Debug, PartialEq)]
 struct Summary {
-    /// Whether the last attempt passed, or `None` without a result.
+    /// Whether the last run passed, or `None` without a result.
     passed: Option<bool>,
     causes: Vec<Cause>,
-    /// The number of attempts and controls, and of those that ran alone.
+    /// The number of runs and controls, and of those that ran alone.
     runs: (usize, usize),
 }
 
-/// Runs attempts and controls in turn, each failing if `fails` accepts its position.
+/// Runs runs and controls in turn, each failing if `fails` accepts its position.
 fn run(cause: Cause, is_crowded: bool, fails: impl Fn(usize) -> bool) -> Summary {
     let runs = Cell::new(0);
     let alone = Cell::new(0);
@@ -36,9 +36,9 @@ fn run(cause: Cause, is_crowded: bool, fails: impl Fn(usize) -> bool) -> Summary
         fails(runs.replace(runs.get() + 1))
     };
 
-    let attempt = |_: &[usize]| Ok(vec![Trial(next_fails().then_some(cause))]);
+    let run_steps = |_: &[usize]| Ok(vec![FakeRun(next_fails().then_some(cause))]);
     let control = || if next_fails() { Err(()) } else { Ok(()) };
-    let settled = settle(1, attempt, control, || is_crowded).unwrap_or_default();
+    let settled = settle(1, run_steps, control, || is_crowded).unwrap_or_default();
 
     let earlier = settled.iter().flat_map(|step| &step.earlier);
     Summary {
@@ -110,20 +110,20 @@ fn observed_trouble_is_repeated_alone() {
 #[test]
 fn only_the_steps_in_doubt_are_repeated() {
     let mut calls = Vec::new();
-    let attempt = |positions: &[usize]| {
+    let run_steps = |positions: &[usize]| {
         calls.push(positions.to_vec());
-        let trial = |position: &usize| Trial((*position == 1).then_some(Cause::Unknown));
-        Ok::<_, ()>(positions.iter().map(trial).collect())
+        let fake_run = |position: &usize| FakeRun((*position == 1).then_some(Cause::Unknown));
+        Ok::<_, ()>(positions.iter().map(fake_run).collect())
     };
 
-    assert!(settle(3, attempt, || Ok(()), || false).is_ok());
+    assert!(settle(3, run_steps, || Ok(()), || false).is_ok());
     assert_eq!(calls, [vec![0, 1, 2], vec![1]]);
 }
 
 #[test]
 fn a_control_may_itself_retry_and_start_processes() {
     let killed =
-        |_: &[usize]| exclusion::run_shared(|| Ok::<_, ()>(vec![Trial(Some(Cause::Signal))]));
+        |_: &[usize]| exclusion::run_shared(|| Ok::<_, ()>(vec![FakeRun(Some(Cause::Signal))]));
     let control = || settle(1, killed, || Ok(()), || false).map(drop);
     assert!(settle(1, killed, control, || false).is_ok());
 }

@@ -1,5 +1,5 @@
 //! Caches the output of `rustc --print sysroot` and `rustc -vV`, to shorten start-up, and the
-//! trials that a toolchain has passed.
+//! self-tests that a toolchain has passed.
 //!
 //! The key covers everything that selects the compiler. When that is unknown, as with a wrapper
 //! script, nothing is cached.

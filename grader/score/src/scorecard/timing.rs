@@ -48,7 +48,7 @@ pub struct CheckTiming {
     /// The figures of a budget.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measurement: Option<Measurement>,
-    /// The earlier attempts, in order, if the check was repeated.
+    /// The earlier runs, in order, if the check was repeated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repetitions: Vec<Repetition>,
 }

@@ -20,7 +20,7 @@ use crate::partial::token_text::{first_segment, last_segment, one_line};
 use moulinette_course::source_edit::bytes;
 
 /// Appears in a case that was disabled.
-pub(in crate::partial) const MARKER: &str = "not_compiled_case";
+pub(in crate::partial) const DISABLED_CASE: &str = "not_compiled_case";
 
 /// One case of a parameterized test.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,13 +59,13 @@ impl Case {
         let number = self.number;
         let arguments = &intact.arguments;
         match self.syntax {
-            Syntax::Rstest => format!("case::{MARKER}({arguments})"),
+            Syntax::Rstest => format!("case::{DISABLED_CASE}({arguments})"),
             Syntax::TestCase => {
                 let attribute_path = text.split('(').next().unwrap_or_default().trim();
-                format!("{attribute_path}({arguments}; \"{MARKER} {number}\")")
+                format!("{attribute_path}({arguments}; \"{DISABLED_CASE} {number}\")")
             }
             // A value cannot be named. The name of its test is made from its text.
-            Syntax::Value => format!("{{ {stub}(\"{MARKER} {number}\"); {arguments} }}"),
+            Syntax::Value => format!("{{ {stub}(\"{DISABLED_CASE} {number}\"); {arguments} }}"),
         }
     }
 }

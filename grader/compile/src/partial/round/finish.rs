@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::{Action, Division, Edit, Round};
-use crate::partial::outline::{Case, Kind, MARKER, Part};
+use crate::partial::outline::{Case, DISABLED_CASE, Kind, Part};
 use crate::partial::scopes::Removed;
 use crate::partial::{Disabled, Loss};
 use moulinette_course::source_edit::{Patch, blank, instead, patch};
@@ -176,7 +176,7 @@ impl Round<'_> {
     /// Returns whether the case `index` was already replaced in an earlier round.
     fn is_replacement(&self, index: usize) -> bool {
         self.source(&self.outline.parts[index].whole)
-            .contains(MARKER)
+            .contains(DISABLED_CASE)
     }
 
     /// Returns the cases in the same list as the case `index` that no earlier round replaced, each

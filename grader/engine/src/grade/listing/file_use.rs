@@ -1,8 +1,9 @@
-//! Decides which files of a reference belong to its tests, from a trial. See `docs/publishing.md`.
+//! Observes which files of a reference its tests use. See `docs/publishing.md`.
 //!
-//! In the trial, the tests have all files that await a decision. The compiler reports those that it
-//! includes, and the kernel those that are read. A test and the solution share a process, though,
-//! so [`Paths`] tells whose path it was.
+//! During the observation, the tests get all *undecided* files: the files that are published only
+//! if a test uses them. The compiler reports which files it includes, and the kernel reports which
+//! files are read. A test and the solution share a process, so the string literals in their code
+//! ([`Paths`]) decide which of the two opened a file.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -25,30 +26,32 @@ use moulinette_model::ids::CheckId;
 /// `unlisted` has no tests yet.
 pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<FileUse, RunError> {
     let suite = &unlisted.package.suite;
-    if !suite.needs_trial() {
+    if !suite.needs_observation() {
         return Ok(FileUse::default());
     }
 
-    let package = unlisted.package.for_trial(&unlisted.env.course, listing);
+    let package = unlisted
+        .package
+        .for_observation(&unlisted.env.course, listing);
     let context = Context {
         package: Arc::new(package),
         ..unlisted.clone()
     };
     let built = context.job(Stage::Build, includes::of_reference).await?;
 
-    let trial = Trial::new(&context, &built);
+    let observation = Observation::new(&context, &built);
     let mut used = FileUse::default();
-    trial.add_files(&mut used, false).await?;
-    trial.add_files(&mut used, true).await?;
+    observation.add_files(&mut used, false).await?;
+    observation.add_files(&mut used, true).await?;
     used.compiled = &used.of_tests() & &built.solution.files;
     if suite.has_build_script {
-        trial.add_script_outputs(&mut used).await?;
+        observation.add_script_outputs(&mut used).await?;
     }
     Ok(used)
 }
 
 /// The compiled tests of a reference.
-struct Trial<'a> {
+struct Observation<'a> {
     context: &'a Context,
     suite: &'a Suite,
     built: &'a Built,
@@ -57,7 +60,7 @@ struct Trial<'a> {
     solution_paths: Paths,
 }
 
-impl<'a> Trial<'a> {
+impl<'a> Observation<'a> {
     fn new(context: &'a Context, built: &'a Built) -> Self {
         let suite = &context.package.suite;
         let folder = format!("reference/{}", context.package.exercise.id);

@@ -12,7 +12,7 @@ use sandbox::{Job, Outcome, Profile, Resource, Termination};
 use super::comparison::{self, PANIC_STATUS};
 use super::{Execution, Lookup, Runnable, Testing, printed};
 use crate::run::RunError;
-use crate::run::attempt::Attempt;
+use crate::run::check_run::CheckRun;
 use moulinette_compile::rustc::test_files;
 use moulinette_compile::{child_limits, prebuilt};
 use moulinette_course::cases::{Answer, Case};
@@ -137,15 +137,15 @@ impl Testing<'_> {
     pub(in crate::run) fn answer(
         &self,
         id: &CheckId,
-    ) -> Result<(Attempt, Option<Answer>), RunError> {
+    ) -> Result<(CheckRun, Option<Answer>), RunError> {
         let (test, runnable) = match self.find(id) {
             Lookup::Runnable(test, runnable) => (test, runnable),
-            Lookup::Settled(attempt) => return Ok((*attempt, None)),
+            Lookup::Settled(check_run) => return Ok((*check_run, None)),
         };
 
-        let (execution, attempt) = self.run_once(test, runnable, self.full_timeouts())?;
+        let (execution, check_run) = self.run_once(test, runnable, self.full_timeouts())?;
         let case = &self.context.package.suite.cases[id];
-        Ok((attempt, to_answer(case, execution.outcome)))
+        Ok((check_run, to_answer(case, execution.outcome)))
     }
 }
 

@@ -9,7 +9,7 @@ use sandbox::{Clock, Outcome, Resource, Termination};
 
 use crate::run::checks::record;
 use moulinette_compile::child_limits;
-use moulinette_compile::harness::{Reply, THREAD_MARKER, TestResult};
+use moulinette_compile::harness::{Reply, THREAD_SENTINEL, TestResult};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
@@ -130,12 +130,12 @@ impl Execution {
             }
             printed += &String::from_utf8_lossy(&self.outcome.stderr);
         }
-        printed.replace(THREAD_MARKER, "")
+        printed.replace(THREAD_SENTINEL, "")
     }
 
     /// Returns whether the harness has noted that a thread could not be started.
     pub(super) fn was_refused_a_thread(&self) -> bool {
-        String::from_utf8_lossy(&self.outcome.stderr).contains(THREAD_MARKER)
+        String::from_utf8_lossy(&self.outcome.stderr).contains(THREAD_SENTINEL)
     }
 
     /// Returns the verdict and the message that explains it.

@@ -1,4 +1,4 @@
-//! One attempt at a check, and whether the host may have caused its verdict.
+//! One run of a check, and whether the host may have caused its verdict.
 //!
 //! A failed assertion, a counterexample, a proven deadlock and a limit that the job itself reached
 //! all stand. Other failures are [repeated](super::repeat). The submission's own text can only put
@@ -20,7 +20,7 @@ const STACK_BYTES: u64 = 8 << 20;
 
 /// The result of running a check once.
 #[derive(Debug, Clone)]
-pub struct Attempt {
+pub struct CheckRun {
     /// The verdict and its details.
     pub record: CheckRecord,
     /// Why the host may have caused the verdict, or `None` if it stands.
@@ -58,7 +58,7 @@ impl Conditions {
     }
 }
 
-impl Attempt {
+impl CheckRun {
     /// Wraps a record that the host cannot have affected.
     pub(super) fn settled(record: CheckRecord) -> Self {
         Self {
@@ -80,7 +80,7 @@ impl Attempt {
     }
 }
 
-impl retry::Attempt for Attempt {
+impl retry::Run for CheckRun {
     fn doubt(&self) -> Option<Cause> {
         self.doubt
     }

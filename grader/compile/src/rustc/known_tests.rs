@@ -1,7 +1,7 @@
-//! Builds tests whose verdicts are known, with which a toolchain is tried before it grades.
+//! Builds the tests for the self-test of a toolchain. The right verdict of each test is known.
 //!
-//! The harness, the verdicts and the doctests rely on behaviour of libtest and rustdoc that Rust does
-//! not promise to keep.
+//! The harness, the verdicts and the doctests rely on behaviour of libtest and rustdoc that Rust
+//! does not promise to keep.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -25,87 +25,87 @@ const ALIAS: &str = "harness";
 
 /// A test, and the result that it must get.
 #[derive(Debug)]
-pub struct TrialTest {
-    /// Its description for messages, such as `a failing test`.
+pub struct KnownTest {
+    /// The description of the test in messages, such as `a failing test`.
     pub description: &'static str,
     /// The right verdict.
     pub verdict: Verdict,
-    /// A text that the message of that verdict must contain. May be empty.
+    /// A text that the detail of the verdict must contain. The text may be empty.
     pub message: &'static str,
     source: Source,
 }
 
-/// The code of a [`TrialTest`].
+/// The code of a [`KnownTest`].
 #[derive(Debug)]
 enum Source {
-    /// A function named `trial`, without its `#[test]`.
+    /// A function named `known`, without its `#[test]`.
     Function(&'static str),
     /// The statements of an example in documentation.
     Example(Expectation, &'static str),
 }
 
-const TESTS: [TrialTest; 11] = [
-    TrialTest {
+const TESTS: [KnownTest; 11] = [
+    KnownTest {
         description: "a passing test",
         verdict: Verdict::Passed,
         message: "",
-        source: Source::Function("fn trial() {}"),
+        source: Source::Function("fn known() {}"),
     },
-    TrialTest {
+    KnownTest {
         description: "a failing test",
         verdict: Verdict::Failed,
         message: "on purpose",
-        source: Source::Function(r#"fn trial() { assert_eq!(1, 2, "on purpose") }"#),
+        source: Source::Function(r#"fn known() { assert_eq!(1, 2, "on purpose") }"#),
     },
-    TrialTest {
+    KnownTest {
         description: "a test that returns an error",
         verdict: Verdict::Failed,
         message: "",
-        source: Source::Function("fn trial() -> Result<(), u8> { Err(1) }"),
+        source: Source::Function("fn known() -> Result<(), u8> { Err(1) }"),
     },
-    TrialTest {
+    KnownTest {
         description: "a test that exits early",
         verdict: Verdict::Crashed,
         message: "",
-        source: Source::Function("fn trial() { std::process::exit(0) }"),
+        source: Source::Function("fn known() { std::process::exit(0) }"),
     },
-    TrialTest {
+    KnownTest {
         description: "a `should_panic` test that panics",
         verdict: Verdict::Passed,
         message: "",
-        source: Source::Function(r#"#[should_panic = "red"] fn trial() { panic!("red") }"#),
+        source: Source::Function(r#"#[should_panic = "red"] fn known() { panic!("red") }"#),
     },
-    TrialTest {
+    KnownTest {
         description: "a `should_panic` test with the wrong message",
         verdict: Verdict::Failed,
         message: "",
-        source: Source::Function(r#"#[should_panic = "red"] fn trial() { panic!("blue") }"#),
+        source: Source::Function(r#"#[should_panic = "red"] fn known() { panic!("blue") }"#),
     },
-    TrialTest {
+    KnownTest {
         description: "a `should_panic` test that does not panic",
         verdict: Verdict::Failed,
         message: "",
-        source: Source::Function("#[should_panic] fn trial() {}"),
+        source: Source::Function("#[should_panic] fn known() {}"),
     },
-    TrialTest {
+    KnownTest {
         description: "a `should_panic` test that reaches `todo!()`",
         verdict: Verdict::Failed,
         message: "",
-        source: Source::Function("#[should_panic] fn trial() { todo!() }"),
+        source: Source::Function("#[should_panic] fn known() { todo!() }"),
     },
-    TrialTest {
+    KnownTest {
         description: "a passing doctest",
         verdict: Verdict::Passed,
         message: "",
         source: Source::Example(Expectation::Success, "assert_eq!(1, 1);"),
     },
-    TrialTest {
+    KnownTest {
         description: "a failing doctest",
         verdict: Verdict::Failed,
         message: "on purpose",
         source: Source::Example(Expectation::Success, r#"assert_eq!(1, 2, "on purpose");"#),
     },
-    TrialTest {
+    KnownTest {
         description: "a `should_panic` doctest that does not panic",
         verdict: Verdict::Failed,
         message: "",
@@ -113,25 +113,26 @@ const TESTS: [TrialTest; 11] = [
     },
 ];
 
-/// Returns the tests of the trial, each with its path in the program.
-pub fn trial_tests() -> impl Iterator<Item = (String, TrialTest)> {
+/// Returns the known tests, each with its path in the test program, such as `case_0::known`.
+pub fn known_tests() -> impl Iterator<Item = (String, KnownTest)> {
     TESTS.into_iter().enumerate().map(|(index, test)| {
         let function = match test.source {
-            Source::Function(_) => "trial",
+            Source::Function(_) => "known",
             Source::Example(..) => doctests::TEST,
         };
         (format!("{}::{function}", module(index)), test)
     })
 }
 
-/// Returns a digest of the tests and the harness, under which a success can be remembered.
-pub fn trial_digest() -> String {
+/// Returns a digest of the known tests and the harness. The cache records a passed self-test under
+/// this digest.
+pub fn known_tests_digest() -> String {
     let sources = format!("{TESTS:?} {} {}", harness::LINKER_FLAG, harness::SOURCE);
     blake3::hash(sources.as_bytes()).to_string()
 }
 
-/// Compiles the [`trial_tests`] with the harness in `workdir`, and returns the executable.
-pub fn build_trial(
+/// Compiles the [`known_tests`] with the harness in `workdir`, and returns the executable.
+pub fn build_known_tests(
     toolchain: &Toolchain,
     sandbox: &dyn Sandbox,
     workdir: &Workdir,
@@ -157,10 +158,11 @@ fn build_harness(toolchain: &Toolchain, workdir: &Workdir) -> Result<PathBuf, Re
     Ok(readable)
 }
 
-/// Lets rustdoc extract the examples from documentation.
+/// Lets rustdoc extract the known doctests from a generated library.
 ///
-/// Returns `None` if it is missing, fails or has an unknown format. That does not refuse the
-/// toolchain: grading needs no rustdoc, and listing a course's examples reports it.
+/// Returns `None` if rustdoc is missing, fails or prints an unknown format. The toolchain is not
+/// refused for that, because grading needs no rustdoc. The problem is reported when a course's
+/// doctests are listed.
 fn list_examples(toolchain: &Toolchain, workdir: &Workdir) -> Result<Option<Vec<Example>>, Reason> {
     let library = Target {
         kind: TargetKind::Lib,
@@ -204,8 +206,10 @@ fn documented_library() -> String {
     text
 }
 
-/// Returns the source of the test program, with one module for each test. `listed` are the examples
-/// as rustdoc gave them, if it did.
+/// Returns the source of the test program, with one module for each known test.
+///
+/// `listed` holds the doctests as rustdoc extracted them. If `listed` is `None`, the doctests are
+/// generated here.
 fn program(listed: Option<&[Example]>) -> String {
     let mut text = format!("extern crate {ALIAS};\n");
     for (index, test) in TESTS.iter().enumerate() {

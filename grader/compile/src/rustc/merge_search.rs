@@ -1,7 +1,7 @@
 //! Finds the way of merging the course's unit tests into a submission that loses the fewest.
 //!
-//! Most submissions need one attempt, with the tests where the reference has them and none of the
-//! student's test code. If a part of the tests does not compile, further attempts keep the
+//! Most submissions need one merge, with the tests where the reference has them and none of the
+//! student's test code. If a part of the tests does not compile, further merges keep the
 //! student's test helpers, and put the tests where the student has moved their own copy.
 
 use std::collections::BTreeSet;
@@ -15,10 +15,10 @@ use moulinette_course::suite::Target;
 use moulinette_submission::modules;
 use moulinette_submission::policy::Admitted;
 
-/// The attempts to build one program of unit tests.
-struct Attempts<'a> {
+/// The merges to build one program of unit tests.
+struct MergeSearch<'a> {
     builder: &'a Builder<'a>,
-    /// The root file and the sources of each attempt so far.
+    /// The root file and the sources of each merge so far.
     tried: Vec<(String, Merged)>,
     /// The program that has lost the least, or else the latest error.
     best: Result<TestProgram, BuildError>,
@@ -54,7 +54,7 @@ impl Builder<'_> {
         };
 
         let missing = format!("the file `{}` is missing", target.path);
-        let mut attempts = Attempts {
+        let mut search = MergeSearch {
             builder: self,
             tried: Vec::new(),
             best: Err(self.checks_error(&missing, Vec::new())),
@@ -62,25 +62,25 @@ impl Builder<'_> {
 
         let unchanged = Placement::unchanged(&listed.unit_tests, &listed.tests);
         if let Some(entry) = own_root {
-            attempts.try_placement(subject(entry), &unchanged)?;
+            search.try_placement(subject(entry), &unchanged)?;
         }
 
         let cfg = self.unit_cfg(admitted);
         for entry in own_root.into_iter().chain(added_library) {
-            if attempts.is_complete() {
+            if search.is_complete() {
                 break;
             }
             let modules = modules::read(&admitted.sources().files, entry, &cfg);
             if let Some(moved) = unchanged.follow(&modules) {
-                attempts.try_placement(subject(entry), &moved)?;
+                search.try_placement(subject(entry), &moved)?;
             }
         }
-        attempts.best
+        search.best
     }
 }
 
-impl Attempts<'_> {
-    /// Returns whether an attempt has compiled all the tests.
+impl MergeSearch<'_> {
+    /// Returns whether a merge has compiled all the tests.
     fn is_complete(&self) -> bool {
         let best = self.best.as_ref();
         best.is_ok_and(|program| count_losses(program) == 0)
@@ -125,18 +125,18 @@ impl Attempts<'_> {
                 tests: &placement.tests,
                 ..original
             };
-            let attempt = (entry.to_owned(), merge.apply(keep_helpers));
-            if self.tried.contains(&attempt) {
+            let candidate = (entry.to_owned(), merge.apply(keep_helpers));
+            if self.tried.contains(&candidate) {
                 continue;
             }
 
             let output = builder.out().join(format!("{name}-{}", self.tried.len()));
-            let built = match builder.compile_merged(subject, &merge, &attempt.1, &output) {
+            let built = match builder.compile_merged(subject, &merge, &candidate.1, &output) {
                 Ok(program) => Ok(restore_paths(program, &placement, merge.alias)),
                 Err(error) => Err(self.explain(error, &merge)),
             };
             self.record(built)?;
-            self.tried.push(attempt);
+            self.tried.push(candidate);
         }
         Ok(())
     }
@@ -155,11 +155,11 @@ impl Attempts<'_> {
         self.builder.checks_error(&text, Vec::new())
     }
 
-    /// Keeps the result of an attempt if it is the best so far.
+    /// Keeps the result of a merge if it is the best so far.
     ///
     /// # Errors
     ///
-    /// Passes on a fault of the host, and a refusal unless an attempt without the refused code has
+    /// Passes on a fault of the host, and a refusal unless a merge without the refused code has
     /// produced a program.
     fn record(&mut self, built: Result<TestProgram, BuildError>) -> Result<(), BuildError> {
         match (built, &self.best) {

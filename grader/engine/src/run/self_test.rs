@@ -1,4 +1,5 @@
-//! Tries a toolchain on tests whose verdicts are known, and refuses it if one of them is wrong.
+//! The self-test of a toolchain: runs tests whose verdicts are known, and refuses the toolchain if
+//! a verdict is wrong.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -10,15 +11,18 @@ use super::public::Execution;
 use super::{RunError, control};
 use moulinette_compile::context::Context;
 use moulinette_compile::harness;
-use moulinette_compile::rustc::{SelfTestError, TrialTest, build_trial, trial_digest, trial_tests};
+use moulinette_compile::rustc::{
+    KnownTest, SelfTestError, build_known_tests, known_tests, known_tests_digest,
+};
 use moulinette_host::scheduler::Stage;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_host::workdir::{Workdir, WorkdirError};
 use moulinette_model::exercise::ProcessLimits;
 use moulinette_model::verdict::Verdict;
 
-/// The number of failed trials after which a toolchain is refused. The host may disturb one.
-const ATTEMPTS: usize = 3;
+/// The number of failed self-tests after which a toolchain is refused. A single failure may be the
+/// host's fault.
+const MAX_FAILURES: usize = 3;
 
 /// The CPU time of each test, in milliseconds. It leaves room for a busy or emulated host.
 const CPU_MS: u64 = 30_000;
@@ -26,9 +30,9 @@ const CPU_MS: u64 = 30_000;
 /// The tests are trusted, so their token need not be secret.
 const TOKEN: u64 = 1;
 
-/// The reason why a toolchain did not pass its trial.
+/// The reason why a toolchain did not pass its self-test.
 #[derive(Debug, thiserror::Error)]
-pub enum TrialError {
+pub enum VerdictTestError {
     /// A working directory could not be created.
     #[error(transparent)]
     Workdir(#[from] WorkdirError),
@@ -48,7 +52,7 @@ pub enum TrialError {
         test: &'static str,
         /// The right verdict.
         expected: Verdict,
-        /// The one that it got.
+        /// The verdict that the test got.
         actual: Verdict,
     },
     /// The test with this description failed, but its message was lost.
@@ -56,15 +60,15 @@ pub enum TrialError {
     Message(&'static str),
 }
 
-/// Fails unless the toolchain of `context` passes its trial. A success is remembered in the cache.
+/// Fails unless the toolchain of `context` passes its self-test. A success is remembered in the cache.
 pub(crate) async fn require_pass(context: &Context) -> Result<(), RunError> {
-    // A process has one toolchain, so all its gradings wait for the same trial.
+    // A process has one toolchain, so all its gradings wait for the same self-test.
     static PASSED: OnceCell<()> = OnceCell::const_new();
 
     let owned = context.clone();
     let job = move || {
         let toolchain = &owned.env.toolchain;
-        toolchain.try_once(&trial_digest(), || try_with_control(&owned))
+        toolchain.self_test_once(&known_tests_digest(), || test_with_control(&owned))
     };
     PASSED
         .get_or_try_init(|| context.queue.run(Stage::Kit, job))
@@ -72,15 +76,15 @@ pub(crate) async fn require_pass(context: &Context) -> Result<(), RunError> {
     Ok(())
 }
 
-/// Repeats a failed trial, and blames the toolchain only if the host can run other programs.
-fn try_with_control(context: &Context) -> Result<(), RunError> {
+/// Repeats a failed self-test, and blames the toolchain only if the host can run other programs.
+fn test_with_control(context: &Context) -> Result<(), RunError> {
     let env = &context.env;
     let mut failures = 0;
-    while let Err(reason) = try_toolchain(&env.toolchain, context.sandbox(), &env.scratch) {
+    while let Err(reason) = test_verdicts(&env.toolchain, context.sandbox(), &env.scratch) {
         control::run(context)?;
 
         failures += 1;
-        if failures == ATTEMPTS {
+        if failures == MAX_FAILURES {
             return Err(RunError::Toolchain {
                 toolchain: env.toolchain.describe(),
                 reason: Box::new(reason),
@@ -90,14 +94,15 @@ fn try_with_control(context: &Context) -> Result<(), RunError> {
     Ok(())
 }
 
-/// Compiles and runs the tests of the trial below `scratch`, and compares their verdicts.
-pub fn try_toolchain(
+/// Compiles and runs the known tests in a new folder below `scratch`, and fails if a test does not
+/// get its known verdict.
+pub fn test_verdicts(
     toolchain: &Toolchain,
     sandbox: &dyn Sandbox,
     scratch: &Path,
-) -> Result<(), TrialError> {
+) -> Result<(), VerdictTestError> {
     let workdir = Workdir::create(scratch)?;
-    let program = build_trial(toolchain, sandbox, &workdir)?;
+    let program = build_known_tests(toolchain, sandbox, &workdir)?;
     let folder = workdir.scratch("run")?;
     let limits = ProcessLimits {
         cpu_ms: CPU_MS,
@@ -108,9 +113,9 @@ pub fn try_toolchain(
     job.args = harness::LIST_ARGUMENTS.map(OsString::from).into();
     let listed = harness::listed_tests(&sandbox.run(&job)?.stdout);
 
-    for (name, test) in trial_tests() {
+    for (name, test) in known_tests() {
         if !listed.contains(&name) {
-            return Err(TrialError::Unlisted(test.description));
+            return Err(VerdictTestError::Unlisted(test.description));
         }
 
         job.args = harness::arguments(&name).map(OsString::from).into();
@@ -124,17 +129,17 @@ pub fn try_toolchain(
 }
 
 /// Fails unless `execution` has the result that is known for `test`.
-fn compare(test: &TrialTest, execution: &Execution) -> Result<(), TrialError> {
+fn compare(test: &KnownTest, execution: &Execution) -> Result<(), VerdictTestError> {
     let (verdict, detail) = execution.verdict();
     if verdict != test.verdict {
-        return Err(TrialError::Verdict {
+        return Err(VerdictTestError::Verdict {
             test: test.description,
             expected: test.verdict,
             actual: verdict,
         });
     }
     if !detail.contains(test.message) {
-        return Err(TrialError::Message(test.description));
+        return Err(VerdictTestError::Message(test.description));
     }
     Ok(())
 }
