@@ -21,15 +21,16 @@ pub mod prelude {
 
 /// Describes the scripts of a check.
 pub struct Calls<L: Protocol> {
-    /// Generates the first step: the only call, or that of the constructor.
+    /// Generates the first step of a script: the only call, or the call of the constructor.
     pub first: BoxedStrategy<L::Step>,
-    /// Generate the steps that may follow it.
+    /// One generator for each operation that may follow the constructor.
     pub operations: Vec<BoxedStrategy<L::Step>>,
-    /// The most steps that follow it.
+    /// The maximum number of operations after the constructor.
     pub length: usize,
-    /// Returns whether a response says that the constructor made no object.
+    /// Returns whether a response shows that the constructor made no object, such as an `Err`.
     pub is_refusal: fn(&L::Response) -> bool,
-    /// Whether calls on which the reference panics are left out. Otherwise they are an error.
+    /// Whether calls on which the reference panics are left out of the scripts. If not, such a
+    /// panic is an error of the course.
     pub skips_panics: bool,
 }
 
@@ -56,9 +57,10 @@ pub fn integer<T: TryFrom<S>, S: Copy + Display>(value: &S) -> T {
     }
 }
 
-/// The return type of an acceptance function.
+/// A type that a check's `accept` function may return: `bool` or `Result<(), E>`.
 pub trait Acceptance {
-    /// Returns a description of the right answers, unless the answer is one of them.
+    /// Returns `None` if the submission's answer was accepted. Otherwise returns a description of
+    /// the answers that would have been accepted.
     fn objection(self) -> Option<String>;
 }
 
@@ -74,7 +76,8 @@ impl<E: Display> Acceptance for Result<(), E> {
     }
 }
 
-/// Returns the violation for the `response` to a script's only step, unless it was accepted.
+/// Turns the result of an `accept` function into the result of a property. `response` is the
+/// submission's answer to the script's only step, which the violation quotes.
 pub fn require_accepted<L: Protocol>(
     acceptance: impl Acceptance,
     response: &L::Response,

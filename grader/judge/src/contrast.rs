@@ -3,15 +3,16 @@
 /// Stands for text that was left out.
 const OMISSION: [char; 3] = ['.'; 3];
 
-/// Text that two outcomes have in common.
+/// A passage that the expected and the actual text have in common.
 struct Shared {
-    /// The index of its first character in each outcome.
+    /// The index of the passage's first character in each of the two texts.
     starts: [usize; 2],
     length: usize,
 }
 
-/// Shortens two texts to `width` characters each, which must be at least 32. Each keeps its start,
-/// its end, and the first place where the two differ. If both fit, they are unchanged.
+/// Shortens two texts to `width` characters each, which must be at least 32. Each text keeps its
+/// start, its end, and the first place where the two texts differ. Texts that both fit are returned
+/// unchanged.
 ///
 /// The texts may introduce their values in different words, as `only [1, 2]` and `Ok([1, 3])` do,
 /// within the first quarter of `width`.
@@ -34,17 +35,23 @@ pub fn contrast(texts: [&str; 2], width: usize) -> [String; 2] {
     texts.map(|text| shorten(text, width))
 }
 
-/// Finds the earliest shared text of at least `limit` characters that starts within the first
-/// `limit` characters of both texts.
+/// Finds the earliest passage that both texts share. The passage must be at least `limit`
+/// characters long, and start within the first `limit` characters of each text.
 fn find_shared([left, right]: &[Vec<char>; 2], limit: usize) -> Option<Shared> {
+    let mut matches = Vec::new();
+    for (left_start, left_window) in left.windows(limit).take(limit).enumerate() {
+        for (right_start, right_window) in right.windows(limit).take(limit).enumerate() {
+            if left_window == right_window {
+                matches.push([left_start, right_start]);
+            }
+        }
+    }
+
     // A value that repeats itself also matches at later offsets, which would hide a missing
-    // element.
-    let pairs = (0..limit).flat_map(|first| (0..limit).map(move |second| [first, second]));
-    let matching = pairs.filter(|&[first, second]| {
-        let probe = left.get(first..first + limit);
-        probe.is_some() && probe == right.get(second..second + limit)
-    });
-    let starts = matching.min_by_key(|[first, second]| first + second)?;
+    // element. So the earliest match is used.
+    let starts = matches
+        .into_iter()
+        .min_by_key(|[left_start, right_start]| left_start + right_start)?;
 
     let aligned = left[starts[0]..].iter().zip(&right[starts[1]..]);
     let length = aligned.take_while(|(left, right)| left == right).count();

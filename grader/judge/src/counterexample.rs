@@ -55,7 +55,8 @@ impl Line {
         }
     }
 
-    /// Shows both responses, escaped, and cut around their first difference if they are long.
+    /// Sets the line's expected and actual response. Both are escaped, and long responses are cut
+    /// around their first difference.
     fn compare(&mut self, expected: &str, actual: &str) {
         let [expected, actual] = contrast([expected, actual], MAX_CHARS);
         self.expected = Some(sanitize(&expected));

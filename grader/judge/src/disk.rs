@@ -24,10 +24,11 @@ use usage::{BLOCK_BYTES, Locked, MAX_DEPTH, Tally};
 
 /// The shortest time between two samples.
 const MIN_INTERVAL: Duration = Duration::from_millis(4);
-/// While the disk keeps its free space, the pause after a sample is this many times its duration.
+/// The pause after a sample is this many times the sample's duration, unless the disk's free space
+/// falls quickly.
 const PAUSE_FACTOR: u32 = 10;
 
-/// The folder that a program may write to, and how much it may add there.
+/// The folder that a program may write to, and the number of bytes that the program may add there.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskLimit {
     /// The folder.
@@ -58,14 +59,16 @@ impl fmt::Display for OutOfDisk {
 #[derive(Debug)]
 pub struct Meter {
     limit: DiskLimit,
-    /// The usage at which the limit is reached, given the files that were there before.
+    /// The usage in bytes at which the program reaches its limit: the limit plus the size of the
+    /// files that were in the folder before the program started.
     ceiling: u64,
-    /// The usage at the last measurement. It is not measured again once it has reached `ceiling`.
+    /// The usage in bytes at the last measurement. Measuring stops once the usage has reached
+    /// `ceiling`.
     used: u64,
     /// The disk's free space before the program started.
-    initial_room: u64,
+    initial_free_space: u64,
     /// The disk's free space at the last sample.
-    sampled_room: u64,
+    sampled_free_space: u64,
     /// The last time that a sample was considered.
     polled: Instant,
     /// The time of the next sample, unless the disk fills up sooner.
@@ -76,23 +79,24 @@ impl Meter {
     /// Measures the folder before the program starts. The files that are there do not count.
     pub fn start(limit: DiskLimit) -> Self {
         let used = usage(&limit.folder);
-        let room = room(&limit);
+        let free_space = read_free_space(&limit);
         Self {
             ceiling: used.saturating_add(limit.bytes),
             used,
-            initial_room: room,
-            sampled_room: room,
+            initial_free_space: free_space,
+            sampled_free_space: free_space,
             polled: Instant::now(),
             next_sample: Instant::now(),
             limit,
         }
     }
 
-    /// Takes a sample of the running processes `pids`, if one is due.
+    /// Measures the folder of a running program, unless the last measurement is recent enough.
+    /// `pids` are the program's processes, whose deleted but open files count too.
     ///
     /// # Errors
     ///
-    /// Fails if they have reached the limit, now or earlier.
+    /// Fails if the program has reached the disk limit, now or earlier.
     pub fn poll(&mut self, pids: &[u32]) -> Result<(), OutOfDisk> {
         self.result()?;
         if self.polled.elapsed() < MIN_INTERVAL {
@@ -100,29 +104,33 @@ impl Meter {
         }
         self.polled = Instant::now();
 
-        // Adding up many files is slow. The free space is quick to read, but other programs change
-        // it too, so it only decides when to look.
-        let room = room(&self.limit);
-        let may_be_reached = self.sampled_room.saturating_sub(room) >= self.ceiling - self.used;
+        // Adding up many files is slow. The disk's free space is quick to read, but other programs
+        // change it too, so the free space only decides when to add up the files.
+        let free_space = read_free_space(&self.limit);
+        let may_be_reached =
+            self.sampled_free_space.saturating_sub(free_space) >= self.ceiling - self.used;
         if !may_be_reached && self.polled < self.next_sample {
             return Ok(());
         }
 
-        // A test may lock a folder to provoke an error, so it is opened only if it could matter.
-        let has_lost_room = self.initial_room.saturating_sub(room) >= self.limit.bytes;
-        let locked = if has_lost_room {
+        // A test may remove a folder's permissions to provoke an error. Reading that folder would
+        // restore them for a moment, so it is read only if the disk has lost enough space.
+        let has_filled_disk =
+            self.initial_free_space.saturating_sub(free_space) >= self.limit.bytes;
+        let locked = if has_filled_disk {
             Locked::Open
         } else {
             Locked::Skip
         };
 
         self.used = self.measure(pids, locked);
-        // The files change while they are counted, so some may never have existed together.
+        // The files change while they are counted, so the sum may include files that never existed
+        // at the same time. A second measurement must confirm an excess.
         if self.used >= self.ceiling {
             self.used = self.measure(pids, locked);
         }
 
-        self.sampled_room = room;
+        self.sampled_free_space = free_space;
         self.next_sample = Instant::now() + self.polled.elapsed() * PAUSE_FACTOR;
         self.result()
     }
@@ -131,21 +139,23 @@ impl Meter {
     ///
     /// # Errors
     ///
-    /// Fails if it has reached the limit, now or earlier.
+    /// Fails if the program has reached the disk limit, now or earlier.
     pub fn check(&mut self) -> Result<(), OutOfDisk> {
         self.result()?;
         self.used = self.measure(&[], Locked::Open);
         self.result()
     }
 
-    /// Returns whether the program has added to a folder that now holds half of the limit or more.
+    /// Returns whether the program has added files, and the folder now holds at least half of the
+    /// limit.
     pub fn has_left_much(&self) -> bool {
         let before = self.ceiling - self.limit.bytes;
         self.used > before && self.used >= self.limit.bytes / 2
     }
 
-    /// Returns the excess for a program that the kernel has ended for the size of one file, unless
-    /// the host has a lower limit of its own.
+    /// Returns the error for a program that the kernel ended because one file grew too large.
+    /// Returns `None` if the host's own limit on file sizes is lower than ours, because the program
+    /// is then not at fault.
     pub(crate) fn oversized_file(&self) -> Option<OutOfDisk> {
         let (_, host_limit) = getrlimit(Resource::RLIMIT_FSIZE).ok()?;
         let limit = self.limit.bytes;
@@ -171,9 +181,9 @@ impl Meter {
     }
 }
 
-/// Returns the free space of the folder's disk in bytes, plus a block for each free inode. It falls
-/// at least as fast as a program's real usage grows.
-fn room(limit: &DiskLimit) -> u64 {
+/// Returns the free space of the folder's disk in bytes, plus one block for each free inode. This
+/// number falls at least as fast as a program's real usage grows.
+fn read_free_space(limit: &DiskLimit) -> u64 {
     let Ok(disk) = statvfs(&limit.folder) else {
         return 0;
     };

@@ -10,7 +10,7 @@ use runner::{Driver, Protocol};
 use crate::in_process::InProcess;
 use crate::process::launcher::Launcher;
 use crate::process::remote::Remote;
-use crate::property::{PropertyRunner, UNCONTROLLED, Verdict};
+use crate::property::{PropertyRunner, Verdict};
 use crate::replay::StoredScript;
 use crate::subject::Subject;
 use crate::timeouts::{Hangs, Timeouts};
@@ -20,7 +20,6 @@ use crate::wire::{Budget, Event, Request, Status};
 mod check_result;
 mod error;
 mod pending;
-mod sampling;
 mod streams;
 
 use check_result::CheckResult;
@@ -51,7 +50,8 @@ pub fn main<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> ExitCode 
     }
 }
 
-/// Answers one request. The grader also learns of a faulty check, so that it can name its file.
+/// Answers one request of the grader. If a check has a bug, also sends the check's name, so that
+/// the grader's error can name the file.
 fn serve<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) -> Result<(), JudgeError> {
     let mut judge = Judge {
         checks,
@@ -105,11 +105,6 @@ fn answer_request<L: Protocol>(judge: &mut Judge<'_, L>) -> Result<(), JudgeErro
             detailed,
         } => {
             judge.replay(launcher, reference_launcher, cases, timeouts, detailed)?;
-        }
-        Request::Sample { check, seed } => {
-            for calls in sampling::sample(judge.find(&check)?, reference, seed)? {
-                judge.events.emit(&Event::Calls(calls))?;
-            }
         }
         Request::Measure {
             candidate,
@@ -215,7 +210,8 @@ impl<'a, L: Protocol> Judge<'a, L> {
         self.emit_results(&mut submission)
     }
 
-    /// Confirms the tests that the checks have derived, and emits the results of all checks.
+    /// Emits the results of all checks. First reruns the counterexamples from which tests were
+    /// derived, and drops each test that does not fail reliably.
     fn emit_results(&mut self, submission: &mut Remote<L>) -> Result<(), JudgeError> {
         let events = self.pending.confirm(submission);
         if let Some(error) = submission.fault() {
@@ -254,6 +250,7 @@ impl<'a, L: Protocol> Judge<'a, L> {
         let (verdict, calls) = runner.finish_replay(raw_verdict);
         let runs = runner.runs();
 
+        // A test that was derived from the counterexample is confirmed after the last check.
         let result = CheckResult::new(name, verdict);
         let test = result.as_ref().ok().and_then(CheckResult::test);
         let confirmation = test.and_then(|test| runner.take_confirmation(test));
@@ -322,12 +319,13 @@ pub fn test<L: Protocol>(checks: &[Check<L>], reference: Driver<L>) {
     for check in checks {
         let mut subject = InProcess::<L>::new(reference);
         let mut oracle = InProcess::<L>::new(reference);
-        let verdict =
-            PropertyRunner::new(&mut subject, &mut oracle, 0, check.name).run_check(check.run);
+        let mut runner = PropertyRunner::new(&mut subject, &mut oracle, 0, check.name);
+        let verdict = runner.run_check(check.run);
 
         let result =
             CheckResult::new(check.name, verdict).unwrap_or_else(|error| panic!("{error}"));
-        if result.status == Status::Passed || result.detail == UNCONTROLLED {
+        let is_skipped_race = result.status == Status::Inconclusive && runner.has_skipped_race();
+        if result.status == Status::Passed || is_skipped_race {
             continue;
         }
 

@@ -38,7 +38,6 @@ pub use explore::{Search, State};
 pub use generated::{Generated, with_suffix};
 pub use listed::Listed;
 pub use progress::Progress;
-pub(crate) use races::UNCONTROLLED;
 pub use races::pairs;
 pub use tolerance::BURST;
 pub use verdict::Verdict;
@@ -69,6 +68,8 @@ pub struct PropertyRunner<'a, L: Protocol> {
     parts: u32,
     /// The reason for the first script on which a property was undecided.
     undecided: Option<String>,
+    /// Whether a race could not be checked, because the runner is not instrumented.
+    has_skipped_race: bool,
     /// The faults for which a script is skipped.
     tolerance: tolerance::Tolerance,
     replaying: Option<replaying::Replaying>,
@@ -95,6 +96,7 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             shrinks: true,
             parts: 0,
             undecided: None,
+            has_skipped_race: false,
             tolerance: tolerance::Tolerance::Nothing,
             replaying: None,
             confirmations: HashMap::new(),
@@ -148,6 +150,11 @@ impl<'a, L: Protocol> PropertyRunner<'a, L> {
             ..Config::default()
         };
         TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &self.seed))
+    }
+
+    /// Returns whether a race could not be checked, because the runner is not instrumented.
+    pub(crate) fn has_skipped_race(&self) -> bool {
+        self.has_skipped_race
     }
 
     /// Makes the check inconclusive unless a script fails. Only the first reason is kept.

@@ -1,7 +1,7 @@
 //! Stored scripts, and the record of running one again.
 
 use runner::Protocol;
-use runner::wire::STEP_MARKER;
+use runner::wire::STEP_DELIMITER;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -67,37 +67,33 @@ pub struct ReplayedCall {
 /// Adds to each of the `calls` the text that the submission printed during it. `output` is the end
 /// of all that its process printed; the beginning may have been cut off.
 ///
-/// Before each step, the runner prints a line with [`STEP_MARKER`] and the step's index.
+/// Before each step, the runner prints a line with [`STEP_DELIMITER`] and the step's index.
 pub(crate) fn attach_output(calls: &mut [ReplayedCall], output: &[u8]) {
     let output = String::from_utf8_lossy(output);
     // After a crash, the script is run a second time to locate the step. Only the last run is used,
-    // which starts at the last marker of step 0.
-    let last_run_start = output.rfind(&format!("{STEP_MARKER}0\n")).unwrap_or(0);
+    // which starts at the last delimiter of step 0.
+    let last_run_start = output.rfind(&format!("{STEP_DELIMITER}0\n")).unwrap_or(0);
 
-    let mut sections = output[last_run_start..].split(STEP_MARKER);
-    let unmarked = sections.next().unwrap_or_default();
-    let marked: Vec<(usize, &str)> = sections.filter_map(parse_section).collect();
+    let mut sections = output[last_run_start..].split(STEP_DELIMITER);
+    let leading = sections.next().unwrap_or_default();
+    let delimited: Vec<(usize, &str)> = sections.filter_map(parse_section).collect();
 
-    // Text before the first marker belongs to a step whose own marker was cut off: the step before
-    // that first marker, or the last step if no marker is left.
-    if !unmarked.is_empty() {
-        let step = match marked.first() {
+    // Text before the first delimiter belongs to a step whose own delimiter was cut off: the step before
+    // that first delimiter, or the last step if no delimiter is left.
+    if !leading.is_empty() {
+        let step = match delimited.first() {
             Some((next_step, _)) => next_step.saturating_sub(1),
             None => calls.len().saturating_sub(1),
         };
-        append_output(
-            calls,
-            step,
-            &format!("(earlier output omitted)\n{unmarked}"),
-        );
+        append_output(calls, step, &format!("(earlier output omitted)\n{leading}"));
     }
 
-    for (step, text) in marked {
+    for (step, text) in delimited {
         append_output(calls, step, text);
     }
 }
 
-/// Splits the text after a marker into the step's index and its output.
+/// Splits the text after a delimiter into the step's index and its output.
 fn parse_section(section: &str) -> Option<(usize, &str)> {
     let (index, text) = section.split_once('\n')?;
     Some((index.parse().ok()?, text))
@@ -117,7 +113,7 @@ mod tests {
 
     fn outputs(text: &str) -> [String; 2] {
         let mut calls = <[ReplayedCall; 2]>::default();
-        attach_output(&mut calls, text.replace('@', STEP_MARKER).as_bytes());
+        attach_output(&mut calls, text.replace('@', STEP_DELIMITER).as_bytes());
         calls.map(|call| call.output)
     }
 

@@ -79,9 +79,9 @@ impl Violation {
         }
     }
 
-    /// Names the violated rule, for a property that checks several. If `rule` starts with one of
-    /// the check's requirements, as in `R2: keys are sorted.`, reports file the failure under that
-    /// one.
+    /// Names the violated rule, for a property that checks several rules. If `rule` starts with one
+    /// of the check's requirements, as in `R2: keys are sorted.`, reports list the failure under
+    /// that requirement.
     #[must_use]
     pub fn rule(mut self, rule: impl Into<String>) -> Self {
         self.rule = Some(rule.into());

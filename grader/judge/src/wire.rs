@@ -8,9 +8,6 @@ use crate::process::launcher::Launcher;
 use crate::replay::{ReplayedCall, StoredScript};
 use crate::timeouts::{Hangs, Timeouts};
 
-/// During a [`Request::Sample`], each script is announced on standard error after this text.
-pub const SAMPLE_MARKER: &str = "script: ";
-
 /// The request that a judge reads from standard input.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -43,13 +40,6 @@ pub enum Request {
         timeouts: Timeouts,
         /// Whether to send [`Event::Calls`], repeat passing scripts and derive tests.
         detailed: bool,
-    },
-    /// Run a check on the reference alone. Each script is answered by an [`Event::Calls`].
-    Sample {
-        /// The name of the check.
-        check: String,
-        /// The seed of generated scripts.
-        seed: u64,
     },
     /// Measure budgets.
     Measure {
@@ -160,7 +150,7 @@ pub enum Event {
     Done,
     /// Ends the output instead of `Done` if a check or a budget has a bug. The judge then fails.
     Faulty {
-        /// Its name.
+        /// The name of the check, or the ID of the budget.
         name: String,
         /// A one-line explanation.
         reason: String,

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
 use crate::channel;
-use crate::wire::{DEBUG_VARIABLE, STEP_MARKER};
+use crate::wire::{DEBUG_VARIABLE, STEP_DELIMITER};
 
 static ON: AtomicBool = AtomicBool::new(false);
 
@@ -31,7 +31,7 @@ pub(crate) fn flush() {
 pub(crate) fn mark_step(index: usize) {
     if is_on() {
         flush();
-        // A single write, so that other threads cannot split the marker.
-        let _ = io::stderr().write_all(format!("{STEP_MARKER}{index}\n").as_bytes());
+        // A single write, so that other threads cannot split the delimiter.
+        let _ = io::stderr().write_all(format!("{STEP_DELIMITER}{index}\n").as_bytes());
     }
 }

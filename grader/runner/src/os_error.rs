@@ -1,15 +1,16 @@
 //! Recognises errors that a host under strain gives, such as a refused thread or a full disk.
 //!
 //! If a background thread panics for that reason, the check only sees a wrong answer or a deadlock.
-//! A line on standard error therefore marks the run, and the grader repeats its failed checks. A
-//! submission can print the same text, so such a repetition never turns a failure into a pass.
+//! The runner therefore prints a notice on standard error, and the grader repeats the failed
+//! checks. A submission can print the same text, so such a repetition never turns a failure into a
+//! pass.
 
 use std::io::{self, Write};
 use std::panic::PanicHookInfo;
 use std::sync::Once;
 
 /// The line that marks a run.
-pub const MARKER: &str = "note: the operating system refused a request\n";
+pub const NOTICE: &str = "note: the operating system refused a request\n";
 
 /// The errors of a host under strain, as `Display` and `Debug` of an [`io::Error`] show them.
 pub const SHORTAGES: [[&str; 2]; 10] = [
@@ -47,12 +48,12 @@ pub fn report_panic(info: &PanicHookInfo<'_>) {
 /// Marks this process's standard error, once.
 pub fn report() {
     static REPORTED: Once = Once::new();
-    REPORTED.call_once(|| drop(io::stderr().write_all(MARKER.as_bytes())));
+    REPORTED.call_once(|| drop(io::stderr().write_all(NOTICE.as_bytes())));
 }
 
 /// Returns whether `stderr` comes from a process that called [`report`].
 pub fn is_reported(stderr: &[u8]) -> bool {
-    String::from_utf8_lossy(stderr).contains(MARKER)
+    String::from_utf8_lossy(stderr).contains(NOTICE)
 }
 
 #[cfg(test)]

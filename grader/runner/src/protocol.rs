@@ -10,7 +10,7 @@
 /// a counterexample shows first: objects and settings that the driver provides by default. See
 /// [`default_setup`](crate::default_setup).
 ///
-/// Generates the trait, the enums `Step` and `Response`, constructors in `steps`, the marker type
+/// Generates the trait, the enums `Step` and `Response`, constructors in `steps`, the unit type
 /// `Script`, the step names in `STEPS`, and the entry point `serve`.
 #[macro_export]
 macro_rules! protocol {
@@ -52,7 +52,7 @@ macro_rules! protocol {
             }
         }
 
-        /// The marker type of this protocol.
+        /// The unit type that stands for this protocol.
         #[derive(Debug, Clone, Copy)]
         pub struct Script;
 

@@ -13,7 +13,7 @@ pub const MAX_FRAME_BYTES: u32 = 16 << 20;
 pub const DEBUG_VARIABLE: &str = "MOULINETTE_REPLAY";
 
 /// With [`DEBUG_VARIABLE`], this text, a step's index and a newline precede the step's output.
-pub const STEP_MARKER: &str = "\u{1e}step ";
+pub const STEP_DELIMITER: &str = "\u{1e}step ";
 
 /// The handshake. In `scripts` and `work` mode the runner echoes it before calling the submission,
 /// which distinguishes startup failures from crashes.
@@ -77,7 +77,7 @@ pub enum WorkRequest {
     },
     /// Make the inputs of the next `Run`, for a workload that [takes any](WorkOutcome::TakesInputs).
     MakeInputs {
-        /// Their number.
+        /// The number of inputs to make.
         count: u64,
     },
 }
@@ -115,7 +115,7 @@ pub enum WorkOutcome {
     TakesInputs,
     /// The inputs are ready.
     InputsMade {
-        /// Bytes allocated for them.
+        /// The number of bytes that were allocated for the inputs.
         bytes: u64,
     },
 }

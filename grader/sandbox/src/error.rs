@@ -56,7 +56,7 @@ pub enum SandboxError {
     /// A system call failed.
     #[error("cannot {action}: {source}")]
     System {
-        /// The attempted action, as a verb phrase.
+        /// The action that failed, as a verb phrase.
         action: String,
         /// The underlying error.
         source: io::Error,

@@ -117,7 +117,7 @@ fn move_up(
     moved: &mut u64,
 ) -> nix::Result<()> {
     // Moving a directory changes its `..` entry, which requires write permission.
-    reopen(from, name)?;
+    restore_permissions(from, name)?;
 
     loop {
         *moved += 1;
@@ -157,7 +157,7 @@ fn open_directory(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<OwnedFd> {
     let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
     let directory = match openat(parent, name, flags, Mode::empty()) {
         Err(Errno::EACCES) => {
-            reopen(parent, name)?;
+            restore_permissions(parent, name)?;
             openat(parent, name, flags, Mode::empty())?
         }
         other => other?,
@@ -167,7 +167,7 @@ fn open_directory(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<OwnedFd> {
 }
 
 /// Restores the owner's permissions on a directory, without following a symlink.
-fn reopen(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<()> {
+fn restore_permissions(parent: BorrowedFd<'_>, name: &CStr) -> nix::Result<()> {
     let directory = Folder::open(parent, name)?;
     fs::set_permissions(directory.path(), Permissions::from_mode(0o700))
         .map_err(|error| Errno::try_from(error).unwrap_or(Errno::EIO))

@@ -1,7 +1,7 @@
 //! Adds up the files of an untrusted program, which may be changing them meanwhile.
 //!
-//! A file counts with its length, not with the blocks that it occupies. Those differ between file
-//! systems, and a sparse file can be filled at any time.
+//! A file counts with its length, not with the blocks that it occupies. The blocks differ between
+//! file systems, and a sparse file can be filled at any time.
 
 use std::collections::HashSet;
 use std::fs::{self, File, Metadata, Permissions};
@@ -15,33 +15,37 @@ use nix::fcntl::{AT_FDCWD, OFlag, openat};
 use nix::sys::stat::Mode;
 use nix::unistd::{Gid, Uid, geteuid, setfsgid, setfsuid};
 
-/// Each file, folder and link counts as a whole number of such blocks, and at least as one.
+/// The size of a block in bytes. Each file, folder and link counts as a whole number of blocks, and
+/// as at least one block.
 pub(super) const BLOCK_BYTES: u64 = 4096;
-/// A deeper tree counts as endless, because each level takes a descriptor to read.
+/// The deepest nesting of folders that is read. Each level takes a file descriptor, so a deeper
+/// tree counts as infinitely large.
 pub(super) const MAX_DEPTH: usize = 128;
 /// The permissions that the owner of a folder needs to read it.
 const READ_AND_SEARCH: u32 = 0o500;
 
-/// Returns the bytes that the contents of `folder` count as: the length of each file, rounded up to
-/// 4 KiB, and 4 KiB for each folder, link or empty file. Symlinks are not followed.
+/// Returns the size of the contents of `folder` in bytes: the length of each file, rounded up to 4
+/// KiB, plus 4 KiB for each folder, link or empty file. Symlinks are not followed.
 pub fn usage(folder: &Path) -> u64 {
     let mut tally = Tally::new(u64::MAX, Locked::Open);
     tally.add_folder(folder);
     tally.bytes()
 }
 
-/// The treatment of a folder whose owner may not read it. Root reads it in any case.
+/// The treatment of a folder whose permissions forbid its owner to read it. Root can read the
+/// folder in any case.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Locked {
+    /// Leaves the folder's contents out.
     Skip,
-    /// Changes its permissions for as long as it is read.
+    /// Makes the folder readable, reads it, and restores its permissions.
     Open,
 }
 
-/// A running total of files. One that vanishes or cannot be read is left out.
+/// A running total of the sizes of files. A file that vanishes or cannot be read is left out.
 pub(super) struct Tally {
     bytes: u64,
-    /// Counting stops at this total, so that a program cannot prolong it.
+    /// Counting stops at this total, so that a program cannot prolong the count by adding files.
     ceiling: u64,
     locked: Locked,
     /// The device and inode of each file whose length is counted.
@@ -69,7 +73,8 @@ impl Tally {
         }
     }
 
-    /// Adds the files that process `pid` keeps open although they have no name.
+    /// Adds the files that the process `pid` has deleted but keeps open. Such files still take
+    /// space.
     pub fn add_deleted_files(&mut self, pid: u32) {
         let Ok(descriptors) = fs::read_dir(format!("/proc/{pid}/fd")) else {
             return;
@@ -110,7 +115,7 @@ impl Tally {
         }
     }
 
-    /// Adds the entries of `folder` itself, and returns the names of those that are folders.
+    /// Adds the direct entries of `folder`, and returns the names of its subfolders.
     fn add_entries(&mut self, folder: &Folder) -> Vec<PathBuf> {
         let Ok(entries) = fs::read_dir(folder.path()) else {
             return Vec::new();
@@ -133,7 +138,8 @@ impl Tally {
         folders
     }
 
-    /// Adds one name of a file. Further names of the same file count as one block each.
+    /// Adds one directory entry. If a file has several hard links, its length is counted once, and
+    /// each further link counts as one block.
     fn add(&mut self, file: &Metadata) {
         let is_large = file.is_file() && file.len() > BLOCK_BYTES;
         let blocks = if is_large && self.counted.insert((file.dev(), file.ino())) {
@@ -145,7 +151,8 @@ impl Tally {
     }
 }
 
-/// A handle to a folder, which stays the same folder if a program replaces it with a symlink.
+/// A handle to a folder. The handle keeps referring to that folder if a program replaces the folder
+/// with a symlink.
 pub(super) struct Folder(File);
 
 impl Folder {
@@ -155,7 +162,8 @@ impl Folder {
         Ok(Self(openat(parent, name, flags, Mode::empty())?.into()))
     }
 
-    /// Returns a short path to the folder, for calls that do not accept such a handle.
+    /// Returns a path in `/proc` that leads to the folder, for functions that take a path and no
+    /// handle.
     pub fn path(&self) -> PathBuf {
         format!("/proc/self/fd/{}", self.0.as_raw_fd()).into()
     }
@@ -172,7 +180,7 @@ impl Folder {
     }
 }
 
-/// Describes the file behind `link`, an entry of `/proc/PID/fd`.
+/// Returns the metadata of the file behind `link`, which is an entry of `/proc/PID/fd`.
 fn describe_open_file(link: &Path) -> io::Result<Metadata> {
     match fs::metadata(link) {
         Err(error) if error.kind() == ErrorKind::PermissionDenied && geteuid().is_root() => {}

@@ -41,7 +41,7 @@ pub(crate) struct Process {
     started: bool,
     /// See [`Self::waited`].
     waited: Duration,
-    /// Absent if the runner has no disk limit.
+    /// Measures the runner's files. `None` if the runner has no disk limit.
     folder: Option<FolderUse>,
 }
 
@@ -117,7 +117,8 @@ impl Process {
         self.pipes.frames.decoded_bytes()
     }
 
-    /// Fails if the runner has reached its disk limit. It should be waiting, or have ended.
+    /// Fails if the runner has reached its disk limit. Call this while the runner waits for a
+    /// request, or after the runner has ended.
     pub(crate) fn check_disk(&mut self) -> Result<(), OutOfDisk> {
         match &mut self.folder {
             Some(folder) => folder.meter.check(),

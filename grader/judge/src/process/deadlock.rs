@@ -50,7 +50,7 @@ impl Snapshot {
             for entry in fs::read_dir(process.join("task")).ok()? {
                 let task = entry.ok()?.path();
                 if has_children && has_exited(&task) {
-                    // An exit wakes a parent that waits for it. The marker makes this snapshot
+                    // An exit wakes a parent that waits for it. The sentinel makes this snapshot
                     // differ from any that was taken before the exit.
                     threads.push((task, EXITED));
                     continue;

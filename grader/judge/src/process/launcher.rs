@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::disk::{self, DiskLimit, Meter};
 
-/// The means to start a runner. Clones share their folder.
+/// The command that starts a runner, with the runner's disk limit. All clones of a launcher use the
+/// same folder.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Launcher {
     /// The command line. The runner's channel is its standard input and output.
@@ -19,7 +20,8 @@ pub struct Launcher {
 }
 
 impl Launcher {
-    /// Wraps the command line `argv`. The folder of `disk` is emptied whenever no runner is left.
+    /// Creates a launcher for the command line `argv`. If there is a `disk` limit, its folder is
+    /// emptied whenever the last runner has ended.
     pub fn new(argv: Vec<String>, disk: Option<DiskLimit>) -> Self {
         Self {
             argv,
@@ -28,7 +30,8 @@ impl Launcher {
         }
     }
 
-    /// Registers a runner that is about to start, if it has a disk limit.
+    /// Registers a runner that is about to start as a user of the folder. Returns `None` if there
+    /// is no disk limit.
     pub(super) fn use_folder(&self) -> Option<FolderUse> {
         let limit = self.disk.clone()?;
         self.runners.fetch_add(1, Ordering::Relaxed);
@@ -40,7 +43,8 @@ impl Launcher {
     }
 }
 
-/// One runner's use of the folder. Drop it after the runner has ended.
+/// Measures the files of one runner. Drop this value after the runner has ended: dropping the last
+/// one empties the folder.
 pub(super) struct FolderUse {
     pub meter: Meter,
     limit: DiskLimit,

@@ -38,20 +38,22 @@ pub struct Remote<L: Protocol> {
     ended_usage: Usage,
     /// The time that had been used at the start of the current check or shrink.
     initial_usage: Usage,
-    /// The sequence number of its first script.
+    /// The sequence number of the first script of the current check or shrink.
     initial_script: u64,
     /// The sequence number of the next script.
     next_script: u64,
     starts: u32,
     /// The number of terminations that did not recur when their script was repeated.
     tolerated: u32,
-    /// Those of them that the judge cannot explain, until the grader is told.
+    /// The terminations that did not recur and have no known cause. They are kept until the grader
+    /// is told of them.
     unreproduced: Vec<Termination>,
     /// Number of scripts that may run before leaked threads are counted again.
     batch_limit: usize,
     /// Whether the last script ended its process.
     terminated: bool,
-    /// Whether running out of memory has counted against a script. It takes long to repeat.
+    /// Whether a script has already failed by running out of memory. Repeating such a script takes
+    /// long, so later scripts are run step by step from the start.
     has_exhausted_memory: bool,
     fault: Option<StartError>,
     /// The output of the last process that ended, if output is captured.

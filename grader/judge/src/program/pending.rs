@@ -1,4 +1,5 @@
-//! Holds the results of checks until their derived tests are confirmed.
+//! Holds back the results of checks until the tests that were derived from their counterexamples
+//! are confirmed to fail reliably.
 
 use runner::Protocol;
 
@@ -6,11 +7,12 @@ use crate::property::Confirmation;
 use crate::subject::Subject;
 use crate::wire::Event;
 
-/// The events that wait for the last check of a request.
+/// The events that are sent only after the last check of a request has run.
 pub(super) struct Pending<L: Protocol> {
     /// Each event, with the index of its confirmation if it needs one.
     events: Vec<(Event, Option<usize>)>,
-    /// Distinct confirmations. Many checks shrink the same bug to the same script.
+    /// The confirmations without duplicates, because many checks shrink the same bug to the same
+    /// script.
     confirmations: Vec<Confirmation<L>>,
 }
 
@@ -25,13 +27,14 @@ impl<L: Protocol> Default for Pending<L> {
 }
 
 impl<L: Protocol> Pending<L> {
-    /// Adds an event, whose test is kept only if `confirmation` succeeds.
+    /// Adds an event. If the event has a derived test, `confirmation` decides later whether the
+    /// test is kept.
     pub(super) fn push(&mut self, event: Event, confirmation: Option<Confirmation<L>>) {
         let index = confirmation.map(|confirmation| self.index_of(confirmation));
         self.events.push((event, index));
     }
 
-    /// Returns the index of `confirmation`, which is added if it is new.
+    /// Returns the index of `confirmation` in the list, after adding it if it is new.
     fn index_of(&mut self, confirmation: Confirmation<L>) -> usize {
         if let Some(index) = self.confirmations.iter().position(|it| *it == confirmation) {
             return index;
@@ -40,7 +43,8 @@ impl<L: Protocol> Pending<L> {
         self.confirmations.len() - 1
     }
 
-    /// Runs the confirmations on `subject`, and takes the events without their unreliable tests.
+    /// Runs the confirmations on `subject`, and takes all events. Each derived test that did not
+    /// fail reliably is removed from its event.
     pub(super) fn confirm(&mut self, subject: &mut dyn Subject<L>) -> Vec<Event> {
         let mut is_reliable = Vec::new();
         for confirmation in self.confirmations.drain(..) {
@@ -49,7 +53,8 @@ impl<L: Protocol> Pending<L> {
 
         let mut events = Vec::new();
         for (mut event, index) in self.events.drain(..) {
-            if index.is_some_and(|index| !is_reliable[index])
+            let has_unreliable_test = index.is_some_and(|index| !is_reliable[index]);
+            if has_unreliable_test
                 && let Event::Check { counterexample, .. } = &mut event
                 && let Some(counterexample) = counterexample
             {

@@ -1,6 +1,6 @@
 //! Checks a property on a generated call, or on a constructor followed by random operations.
 //!
-//! Unlike `forall`, this keeps the value tree of each step. Shrinking therefore gives only
+//! Unlike `forall`, this module keeps the value tree of each step. Shrinking therefore gives only
 //! arguments that the generators could have given, such as lists that are still sorted.
 
 use proptest::strategy::{BoxedStrategy, Strategy, ValueTree};
@@ -18,12 +18,13 @@ use crate::calls::Calls;
 /// The number of scripts in a row that may be skipped because the reference panics.
 const MAX_SKIPPED: usize = 1000;
 
-/// The number of runs in which the reference must pass a script that the submission fails. If its
-/// answer varies, as the order of a `HashSet` does, it may pass one by chance.
+/// The number of times that the reference must pass a script before that script counts against the
+/// submission. If the reference's answer varies, as the order of a `HashSet` does, a single run may
+/// pass by chance.
 const CONFIRMATIONS: usize = 16;
 
-/// Each script draws the weight of each operation from these. State builds up in a script that
-/// seldom or never calls the operations that remove it.
+/// The weights from which each script draws one for every operation. Uneven weights let state build
+/// up, in scripts that seldom or never call the operations that remove state.
 const WEIGHTS: [usize; 4] = [0, 1, 1, 4];
 
 /// A mistake of the check's author, for which there is no verdict.
@@ -44,8 +45,8 @@ enum AuthorError {
 }
 
 impl<L: Protocol> PropertyRunner<'_, L> {
-    /// Runs the scripts that `calls` describes until one violates the property, and shrinks that
-    /// one. [`Self::cases`] sets their number.
+    /// Runs the scripts that `calls` describes until a script violates the property, and shrinks
+    /// that script. [`Self::cases`] sets the number of scripts.
     ///
     /// A script counts against the submission only if the reference passes it.
     pub fn calls(
@@ -72,6 +73,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         let mut random = self.random();
         let cases = self.cases as usize;
 
+        // Scripts are sent to the runner in batches, which saves round trips.
         for passed in (0..cases).step_by(BATCH) {
             let mut trees = Vec::new();
             for _ in 0..BATCH.min(cases - passed) {
@@ -92,7 +94,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Ok(Verdict::Passed)
     }
 
-    /// Draws a script that the reference completes.
+    /// Draws a script on which the reference does not panic, and returns the value trees of its
+    /// steps.
     fn draw_valid(
         &mut self,
         calls: &Calls<L>,
@@ -109,8 +112,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Err(AuthorError::AlwaysPanics)
     }
 
-    /// Returns how many steps of `script` the reference completes. None can follow a constructor
-    /// that makes no object.
+    /// Returns the number of leading steps of `script` that the reference completes. If the
+    /// constructor makes no object, only the constructor's step counts.
     fn count_valid_steps(
         &mut self,
         calls: &Calls<L>,
@@ -131,7 +134,9 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         Ok(script.len())
     }
 
-    /// Returns the verdict for a failure of the script that was drawn as `steps`.
+    /// Shrinks a failing script and returns its verdict. `steps` has the value trees from which the
+    /// script was drawn, and `found_after` is the number of scripts that were run up to the
+    /// failure.
     fn conclude_calls(
         &mut self,
         mut failure: Failure<L>,
@@ -145,18 +150,19 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         if is_shrunk {
             let cases = self.cases;
             self.subject.begin();
-            let mut attempt_if_valid = |script: &[L::Step]| {
+            let mut run_if_valid = |script: &[L::Step]| {
                 if self.reference_fails(script, property) {
                     return None;
                 }
-                self.attempt(script, property)
+                self.run_until_failure(script, property)
             };
-            failure = shrinker::shrink_trees(&mut attempt_if_valid, failure, steps, cases);
+            failure = shrinker::shrink_trees(&mut run_if_valid, failure, steps, cases);
         }
         Ok(self.report(&failure, is_shrunk, found_after, property))
     }
 
-    /// Fails unless the reference always passes `script`.
+    /// Runs `script` on the reference several times. If the reference ever violates the property,
+    /// the check is at fault, and the error says why.
     fn confirm_with_reference(
         &mut self,
         script: &[L::Step],
@@ -179,13 +185,14 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     }
 }
 
-/// Draws the first step, and then operations.
+/// Draws a script: the first step, followed by a random number of operations.
 fn draw<L: Protocol>(calls: &Calls<L>, random: &mut TestRunner) -> Vec<StepTree<L::Step>> {
     let mut steps = vec![draw_step(&calls.first, random)];
     if calls.operations.is_empty() {
         return steps;
     }
 
+    // Each operation is listed as often as its weight. All weights may be 0, so this may repeat.
     let mut weighted = Vec::new();
     while weighted.is_empty() {
         for operation in &calls.operations {

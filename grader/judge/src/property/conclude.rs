@@ -77,7 +77,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
     ///
     /// Shrinking may lead to a script on which the reference solution violates the property too,
     /// and which therefore proves nothing. In that case it starts over and rejects such scripts.
-    /// In both rounds, each attempt evaluates the property as usual, which may run the reference.
+    /// In both rounds, each candidate evaluates the property as usual, which may run the reference.
     fn shrink_failure(
         &mut self,
         original: Failure<L>,
@@ -91,8 +91,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         // `begin` gives the submission a new allowance of time for each round of shrinking.
         self.subject.begin();
-        let mut attempt = |script: &[L::Step]| self.attempt(script, property);
-        let shrunk = shrinker::shrink(&mut attempt, original.clone(), origin);
+        let mut run_script = |script: &[L::Step]| self.run_until_failure(script, property);
+        let shrunk = shrinker::shrink(&mut run_script, original.clone(), origin);
 
         let became_invalid = self.fails_reference_too(&shrunk, property)
             && !self.fails_reference_too(&original, property);
@@ -101,14 +101,14 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         }
 
         self.subject.begin();
-        let mut attempt_if_valid = |script: &[L::Step]| {
-            let failure = self.attempt(script, property)?;
+        let mut run_if_valid = |script: &[L::Step]| {
+            let failure = self.run_until_failure(script, property)?;
             if self.fails_reference_too(&failure, property) {
                 return None;
             }
             Some(failure)
         };
-        shrinker::shrink(&mut attempt_if_valid, original, origin)
+        shrinker::shrink(&mut run_if_valid, original, origin)
     }
 
     /// Returns whether `failure` is a violation on whose script the reference fails as well. A

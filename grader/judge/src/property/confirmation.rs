@@ -1,4 +1,5 @@
-//! Confirms that a derived test fails reliably, by running its script again.
+//! Confirms that a test that was derived from a counterexample fails reliably, by running the
+//! test's script again.
 //!
 //! The number of runs depends on the host's load. Confirmations therefore run after the last check,
 //! where the state that they leave in the runner cannot affect a verdict.
@@ -19,10 +20,10 @@ const MIN_RUNS: usize = 3;
 /// of a `HashMap`. For a deterministic submission the number of runs makes no difference.
 const MAX_RUNS: usize = 100;
 const MAX_TIME: Duration = Duration::from_millis(30);
-/// Scripts per request, after the first [`MIN_RUNS`].
+/// The number of runs in one request to the runner, after the first [`MIN_RUNS`].
 const BATCH: usize = 8;
 
-/// The property of a run that makes a derived test fail.
+/// The wrong behaviour that makes a derived test fail.
 #[derive(PartialEq)]
 pub(super) enum Symptom<R> {
     /// The step with this index panics.
@@ -33,7 +34,8 @@ pub(super) enum Symptom<R> {
     Gives(Vec<String>),
 }
 
-/// A failing script that must fail again before its test is offered.
+/// A failing script that must fail again in the same way before its derived test is offered to the
+/// student.
 pub(crate) struct Confirmation<L: Protocol> {
     script: Vec<L::Step>,
     symptom: Symptom<L::Response>,

@@ -27,7 +27,7 @@ enum Outcome {
 
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Runs one script on the subject up to `tries` times, and returns the first failure.
-    pub(super) fn attempt(
+    pub(super) fn run_until_failure(
         &mut self,
         script: &[L::Step],
         property: Property<'_, L>,

@@ -139,7 +139,7 @@ impl<S: Clone + PartialEq> Frontier<S> {
         let case_steps = case.steps().map(|(_, step, _)| step);
         let is_next_script = has_next_started && case_steps.eq(&self.level[next_index]);
 
-        // Any other script is a repeated run, or an attempt to shorten a failing script.
+        // Any other script is a repeated run, or a shorter candidate for a failing script.
         if !is_next_script {
             return;
         }

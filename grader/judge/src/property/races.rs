@@ -17,7 +17,6 @@ use super::{Case, PropertyRunner, Verdict, Violation};
 use race::Oracle;
 
 pub(super) use race::schedule_of;
-pub(crate) use search::UNCONTROLLED;
 
 /// Returns each unordered pair of `operations`, including each operation with itself.
 pub fn pairs<T: Clone>(operations: &[T]) -> Vec<(T, T)> {

@@ -50,20 +50,20 @@ pub(super) struct Origin<'a, S> {
 }
 
 /// Runs a script and returns its failure, if any.
-type Attempt<'a, L> = &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Option<Failure<L>>;
+type RunScript<'a, L> = &'a mut dyn FnMut(&[<L as Protocol>::Step]) -> Option<Failure<L>>;
 
 /// Returns the smallest script found that fails in the same way as `failure`.
 ///
-/// `attempt` runs a script and returns its failure, if any. `origin` describes the scripts among
+/// `run_script` runs a script and returns its failure, if any. `origin` describes the scripts among
 /// which the failure was found, including the suffix of steps that every script must keep.
 pub(super) fn shrink<L: Protocol>(
-    attempt: Attempt<'_, L>,
+    run_script: RunScript<'_, L>,
     failure: Failure<L>,
     origin: &Origin<'_, L::Step>,
 ) -> Failure<L> {
     let original = failure.script.clone();
     let mut shrinker = Shrinker {
-        attempt,
+        run_script,
         runs_left: allowed_runs(&failure, origin.cases),
         best: failure,
         prefix_len: 0,
@@ -103,7 +103,7 @@ fn allowed_runs<L: Protocol>(failure: &Failure<L>, cases: u32) -> u32 {
 
 /// The state of shrinking one failure.
 struct Shrinker<'s, L: Protocol> {
-    attempt: Attempt<'s, L>,
+    run_script: RunScript<'s, L>,
     /// The smallest failure so far.
     best: Failure<L>,
     /// The number of first steps that are never removed.
@@ -134,7 +134,7 @@ impl<L: Protocol> Shrinker<'_, L> {
         }
 
         self.runs_left = self.runs_left.saturating_sub(cost);
-        let Some(failure) = (self.attempt)(candidate) else {
+        let Some(failure) = (self.run_script)(candidate) else {
             return false;
         };
         if !failure.fault.is_same_kind(&self.best.fault) {

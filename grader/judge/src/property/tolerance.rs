@@ -1,8 +1,9 @@
 //! Lets a critical check skip scripts that end in a fault which breaks no invariant.
 //!
-//! Normally every step must return. But a critical check caps the mark, which neither slowness on a
-//! huge input nor a panic on a call that must be refused deserves. Ordinary checks and budgets
-//! report those. A skipped script is not judged or shrunk, and the search goes on with the next.
+//! Normally every step must return. But a critical check caps the mark, and the cap is too harsh
+//! for slowness on a huge input, or for a panic on a call that must be refused. Ordinary checks and
+//! budgets report these faults. A skipped script is not judged or shrunk, and the search goes on
+//! with the next script.
 
 use runner::Protocol;
 
@@ -59,8 +60,8 @@ impl Tolerance {
 impl<L: Protocol> PropertyRunner<'_, L> {
     /// Checks a script that is far larger than usual, to find a buffer that loses data when full.
     ///
-    /// A submission that is too slow for the script passes. One that deadlocks or keeps waiting
-    /// fails. The script is not shrunk.
+    /// A submission that is too slow for the script passes. A submission that deadlocks or keeps
+    /// waiting fails. The script is not shrunk.
     ///
     /// ```ignore
     /// property.burst(&[push_many(BURST), pop_all()], loses_no_value)
@@ -126,8 +127,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         })
     }
 
-    /// Returns whether every step of `script` compiles and returns. A check can then leave out the
-    /// calls that do not, and still judge the rest of each script.
+    /// Returns whether every step of `script` compiles and returns on the submission. A check can
+    /// use the answer to leave unusable calls out of its scripts, and still judge the other calls.
     pub fn returns(&mut self, script: &[L::Step]) -> bool {
         self.probe(script).is_none()
     }
@@ -142,8 +143,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         find_unfinished_step(&transcript, script.len())
     }
 
-    /// Runs a burst with an allowance of time of its own, so that a slow one does not make the rest
-    /// of the check exceed the total time limit.
+    /// Runs a burst. The burst gets its own allowance of time, so that a slow burst does not make
+    /// the rest of the check exceed the total time limit.
     fn run_burst(
         &mut self,
         tolerance: Tolerance,
@@ -158,7 +159,8 @@ impl<L: Protocol> PropertyRunner<'_, L> {
         verdict
     }
 
-    /// Runs `check` with `tolerance` in place of the current one.
+    /// Runs `check` while skipping the scripts whose faults `tolerance` covers, then restores the
+    /// previous tolerance.
     fn with_tolerance(
         &mut self,
         tolerance: Tolerance,

@@ -153,7 +153,8 @@ impl BenchProcess {
         })
     }
 
-    /// Has the inputs of the next `count` iterations made, if the workload takes any.
+    /// Asks the bench to make the inputs of the next `count` iterations, and returns their cost.
+    /// The cost is zero for a workload that takes no inputs.
     fn make_inputs(&mut self, count: u64) -> Result<InputCost, BenchError> {
         if !self.takes_inputs {
             return Ok(InputCost::default());

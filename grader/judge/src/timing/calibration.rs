@@ -8,8 +8,8 @@ use super::bench_process::{BenchProcess, InputCost};
 use super::{Bench, BenchError, Order};
 use crate::wire::Status;
 
-/// The most that the inputs of one batch may cost. An operation that reads all of its input needs
-/// far less.
+/// The maximum CPU time and memory for making the inputs of one batch. An operation that reads all
+/// of its input stays far below these limits.
 const MAX_INPUT_COST: InputCost = InputCost {
     cpu: Duration::from_millis(400),
     bytes: 64 << 20,
@@ -30,8 +30,9 @@ impl Bench {
         }
     }
 
-    /// Returns the length of a batch of `iterations`, from the fastest run of each process, and
-    /// the cost of the inputs in each.
+    /// Times batches of `iterations` calls in the baseline and in the submission. Returns the
+    /// duration of a batch, from the fastest run of each process, and the cost of making the inputs
+    /// in each process.
     fn time_shortest_pair(
         &mut self,
         iterations: u64,
@@ -79,8 +80,9 @@ impl Bench {
 /// Extrapolates the iterations that take a little longer than `target`, given that `iterations`
 /// took `cost`. The growth is capped, since cost may be superlinear.
 ///
-/// Fails if the `inputs` of a process would then cost too much. In a shorter batch, the request
-/// itself would take much of the time, and slow code could pass.
+/// Fails with an inconclusive verdict if making the `inputs` of the larger batch would cost too
+/// much. A shorter batch is no remedy: the request itself would take much of the time, and slow
+/// code could pass.
 fn scale_iterations(
     iterations: u64,
     cost: Duration,

@@ -20,13 +20,13 @@ const COLD_FACTOR: u64 = 3;
 /// Batches grow by this factor if they were shorter than calibrated.
 const SHORT_FACTOR: u64 = 2;
 
-/// Sampling with one size of batch.
-struct Attempt {
+/// The samples that were taken with one batch size.
+struct Measurement {
     /// The iterations per batch.
     iterations: u64,
-    /// The number of earlier attempts that were abandoned because of cold caches.
+    /// The number of earlier measurements that were abandoned because of cold caches.
     cold_retries: u32,
-    /// Whether this attempt was abandoned for that reason.
+    /// Whether this measurement was abandoned because of cold caches.
     is_cold: bool,
     pairs: Vec<Pair<Batch>>,
 }
@@ -74,55 +74,59 @@ impl Bench {
         let mut min_iterations = 1;
         let mut cold_retries = 0;
         loop {
-            let mut attempt = Attempt {
+            let mut measurement = Measurement {
                 iterations: self.calibrate_pair(min_iterations)?,
                 cold_retries,
                 is_cold: false,
                 pairs: Vec::new(),
             };
-            self.take_samples(workload, size, &mut attempt, &mut sampling)?;
+            self.take_samples(workload, size, &mut measurement, &mut sampling)?;
 
-            let is_reliable = !attempt.is_cold && !self.has_short_batches(&attempt);
+            let is_reliable = !measurement.is_cold && !self.has_short_batches(&measurement);
             if is_reliable || sampling.is_spent() {
-                return Ok(with_points(sampling.outcome(), attempt.median_point(size)));
+                return Ok(with_points(
+                    sampling.outcome(),
+                    measurement.median_point(size),
+                ));
             }
 
-            if attempt.is_cold {
+            if measurement.is_cold {
                 cold_retries += 1;
-                min_iterations = attempt.iterations * COLD_FACTOR;
+                min_iterations = measurement.iterations * COLD_FACTOR;
             } else {
-                min_iterations = attempt.iterations * SHORT_FACTOR;
+                min_iterations = measurement.iterations * SHORT_FACTOR;
             }
             sampling.restart();
         }
     }
 
     /// Times pairs of batches, one of the reference (the baseline) and one of the submission (the
-    /// candidate), which take turns going first. Adds each pair to `attempt`, and the ratio of its
+    /// candidate), which take turns going first. Adds each pair to `measurement`, and the ratio of its
     /// times to `sampling`.
     ///
-    /// Stops when no more samples are needed, or sets `attempt.is_cold` and stops if cold CPU
+    /// Stops when no more samples are needed, or sets `measurement.is_cold` and stops if cold CPU
     /// caches call for a retry with larger batches.
     fn take_samples(
         &mut self,
         workload: &str,
         size: u64,
-        attempt: &mut Attempt,
+        measurement: &mut Measurement,
         sampling: &mut Sampling,
     ) -> Result<(), BenchError> {
-        let iterations = attempt.iterations;
+        let iterations = measurement.iterations;
         // New inputs fill the caches alike, whichever process ran before.
         let may_retry =
-            attempt.cold_retries < self.settings.cold_retries && !self.baseline.takes_inputs;
+            measurement.cold_retries < self.settings.cold_retries && !self.baseline.takes_inputs;
 
         // A workload's age is the number of iterations since its set-up. State builds up and may
         // slow it down, so it is set up again at `max_age`. Each retry for cold caches has
         // multiplied the batch size by `COLD_FACTOR`, which is divided out so that the maximum age
         // stays the same.
-        let max_age = self.settings.max_age * iterations / COLD_FACTOR.pow(attempt.cold_retries);
+        let max_age =
+            self.settings.max_age * iterations / COLD_FACTOR.pow(measurement.cold_retries);
 
         let mut caches = ColdCacheDetector::default();
-        while sampling.needs_samples() && !attempt.is_cold {
+        while sampling.needs_samples() && !measurement.is_cold {
             // In one round, each process runs two batches: one going first and one going second.
             let round_iterations = self.settings.with_warm_up(2 * iterations);
             let age_after_round = self.candidate.age + round_iterations;
@@ -142,11 +146,11 @@ impl Bench {
                 sampling.add(ratio, effort);
                 sampling.spend(pair.baseline.inputs.cpu + pair.candidate.inputs.cpu);
                 caches.add(order, baseline, candidate);
-                attempt.pairs.push(pair);
+                measurement.pairs.push(pair);
             }
 
-            let has_enough_samples = attempt.pairs.len() >= self.settings.min_samples;
-            attempt.is_cold = may_retry && has_enough_samples && caches.is_cold();
+            let has_enough_samples = measurement.pairs.len() >= self.settings.min_samples;
+            measurement.is_cold = may_retry && has_enough_samples && caches.is_cold();
         }
         Ok(())
     }
@@ -160,9 +164,9 @@ impl Bench {
     }
 
     /// Returns whether the median batch took less than half the time that it was calibrated for.
-    fn has_short_batches(&self, attempt: &Attempt) -> bool {
+    fn has_short_batches(&self, measurement: &Measurement) -> bool {
         let mut lengths = Vec::new();
-        for pair in &attempt.pairs {
+        for pair in &measurement.pairs {
             lengths.push(self.settings.length(pair.baseline.cpu, pair.candidate.cpu));
         }
         lengths.sort_unstable();
@@ -172,7 +176,7 @@ impl Bench {
     }
 }
 
-impl Attempt {
+impl Measurement {
     /// Returns the costs per iteration in the pair with the median ratio, for the plot.
     fn median_point(&self, size: u64) -> Option<Point> {
         let mut points = Vec::new();

@@ -1,28 +1,29 @@
 //! Gives each call of an operation an input of its own.
 //!
-//! The judge reads this process's CPU clock before and after a batch. So it asks for the inputs of
-//! the batch first, in a request that it does not time.
+//! The judge reads this process's CPU clock before and after a batch of calls. Making inputs must
+//! not be timed, so the judge asks for the inputs of the batch in a separate, earlier request.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use super::{Work, work};
 
-/// Replaces the inputs of an operation with this number of new ones.
+/// A function that discards an operation's inputs and makes the given number of new inputs.
 pub(super) type MakeInputs = Box<dyn Fn(u64)>;
 
 thread_local! {
-    /// That of the latest operation. A [`Work`] is a plain closure, and has no room for it.
+    /// The input function of the operation that [`work_on`] boxed last. A [`Work`] is a plain
+    /// closure, so it cannot carry a second function.
     static LATEST: RefCell<Option<MakeInputs>> = const { RefCell::new(None) };
 }
 
-/// The inputs of one batch. Used ones are kept, so that freeing them is not measured.
+/// The inputs of one batch. Used inputs are kept, so that freeing them is not measured.
 struct Inputs<I> {
     values: Vec<I>,
     used: usize,
 }
 
-/// Boxes an operation that changes or consumes its input. Each call gets a new one from `make`,
+/// Boxes an operation that changes or consumes its input. Each call gets a new input from `make`,
 /// whose time and allocations are not measured.
 pub fn work_on<I: 'static>(
     make: impl Fn() -> I + 'static,
@@ -53,7 +54,8 @@ pub fn work_on<I: 'static>(
     })
 }
 
-/// Returns the function that makes the inputs of the latest operation, if that takes any.
+/// Takes the function that makes the inputs of the operation that was boxed last. Returns `None` if
+/// that operation takes no inputs.
 pub(super) fn take_latest() -> Option<MakeInputs> {
     LATEST.take()
 }

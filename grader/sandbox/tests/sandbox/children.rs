@@ -7,7 +7,7 @@ use std::time::Duration;
 use sandbox::LayerName::{Cgroup, Landlock, Namespaces, User};
 use sandbox::{Clock, Job, ProcessSandbox, Resource, Sandbox, Termination};
 
-use crate::layers::attempt;
+use crate::layers::stand_in_job;
 use crate::support::{full, has, scratch, shell, sleepers, text, unique_duration, without};
 
 fn sandboxes() -> [ProcessSandbox; 4] {
@@ -29,7 +29,7 @@ fn parent(dir: &Path, script: &str) -> Job {
 /// Asserts that a program finds its own file, starts it, kills it and sees how it ended.
 pub fn assert_programs_can_be_controlled(sandbox: &ProcessSandbox) {
     let dir = scratch();
-    let mut job = attempt(dir.path(), "family", "");
+    let mut job = stand_in_job(dir.path(), "family", "");
     job.children = true;
 
     let outcome = sandbox.run(&job).unwrap();
@@ -80,7 +80,7 @@ fn children_share_the_cpu_and_memory_limits() {
         assert!(outcome.cpu >= job.limits.cpu);
 
         // Each child stays within the limit. The first that is killed ends the job.
-        let holder = attempt(dir.path(), "", "").program;
+        let holder = stand_in_job(dir.path(), "", "").program;
         let script = format!(
             "for _ in 1 2 3 4; do ({} hold 50; kill $$) & done; wait",
             holder.display()

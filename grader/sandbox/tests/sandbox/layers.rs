@@ -35,7 +35,7 @@ fn stand_in() -> PathBuf {
     path.clone()
 }
 
-pub fn attempt(dir: &Path, what: &str, with: &str) -> Job {
+pub fn stand_in_job(dir: &Path, what: &str, with: &str) -> Job {
     let mut job = Job::new(stand_in(), dir, limits(), Profile::Run);
     job.args = vec![what.into(), with.into()];
     job
@@ -43,7 +43,7 @@ pub fn attempt(dir: &Path, what: &str, with: &str) -> Job {
 
 pub fn try_in(sandbox: &ProcessSandbox, what: &str, with: &str) -> Outcome {
     let dir = scratch();
-    sandbox.run(&attempt(dir.path(), what, with)).unwrap()
+    sandbox.run(&stand_in_job(dir.path(), what, with)).unwrap()
 }
 
 /// Returns a sandbox with only these optional layers.
@@ -237,7 +237,7 @@ fn termination_is_the_same_with_any_layers() {
         );
 
         let dir = scratch();
-        let mut job = attempt(dir.path(), "loop", "");
+        let mut job = stand_in_job(dir.path(), "loop", "");
         job.limits.cpu = Duration::from_millis(200);
 
         let outcome = sandbox.run(&job).unwrap();
@@ -248,7 +248,7 @@ fn termination_is_the_same_with_any_layers() {
             outcome.cpu
         );
 
-        let mut job = attempt(dir.path(), "sleep", "");
+        let mut job = stand_in_job(dir.path(), "sleep", "");
         job.limits.wall = Duration::from_millis(200);
 
         assert_eq!(
@@ -282,7 +282,7 @@ fn a_control_group_limits_the_total_memory() {
     }
 
     let dir = scratch();
-    let mut job = attempt(dir.path(), "allocate-thrice", "200");
+    let mut job = stand_in_job(dir.path(), "allocate-thrice", "200");
     job.profile = Profile::Compile;
 
     assert_eq!(
@@ -298,7 +298,7 @@ fn a_control_group_limits_the_total_memory() {
         Termination::Exited(0)
     );
 
-    let mut alone = attempt(dir.path(), "allocate-thrice", "200");
+    let mut alone = stand_in_job(dir.path(), "allocate-thrice", "200");
     alone.profile = Profile::Compile;
 
     assert_eq!(
@@ -318,7 +318,7 @@ fn a_daemon_of_a_compiler_is_gone_with_it() {
     ] {
         let duration = unique_duration(41);
         let dir = scratch();
-        let mut job = attempt(dir.path(), "leave", &duration);
+        let mut job = stand_in_job(dir.path(), "leave", &duration);
         job.profile = Profile::Compile;
 
         assert_eq!(
@@ -338,7 +338,7 @@ fn a_private_loopback_cannot_reach_the_host() {
 
     let targets = Targets::new();
     let dir = scratch();
-    let mut job = attempt(dir.path(), "talk", "");
+    let mut job = stand_in_job(dir.path(), "talk", "");
     job.network = Network::Loopback;
 
     assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
@@ -369,7 +369,7 @@ fn a_job_writes_its_directory_and_reads_what_it_was_given() {
         without(&[User]),
     ] {
         let dir = scratch();
-        let mut job = attempt(dir.path(), "write", "file");
+        let mut job = stand_in_job(dir.path(), "write", "file");
         job.reads = vec![given.path().to_owned()];
 
         assert_eq!(text(&sandbox.run(&job).unwrap().stdout), "done\n");
@@ -436,7 +436,7 @@ fn the_number_of_cpus_does_not_depend_on_the_host() {
 fn reserved_stacks_allow_many_threads_but_no_more_memory() {
     for sandbox in [full(), without(&[Cgroup])] {
         let dir = scratch();
-        let mut job = attempt(dir.path(), "meet", "1000");
+        let mut job = stand_in_job(dir.path(), "meet", "1000");
         job.limits.cpu *= 10;
         job.limits.tasks = 1004;
 
@@ -459,7 +459,7 @@ fn reserved_stacks_allow_many_threads_but_no_more_memory() {
 fn the_host_loopback_is_opt_in_and_only_for_jobs_that_need_a_network() {
     let mut sandbox = without(&[Namespaces]);
     let dir = scratch();
-    let mut job = attempt(dir.path(), "talk", "");
+    let mut job = stand_in_job(dir.path(), "talk", "");
     job.network = Network::Loopback;
 
     assert!(!sandbox.has_loopback());

@@ -23,9 +23,9 @@ unsafe extern "C" {
     fn setsid() -> c_int;
 }
 
-type Attempt = Result<(), Error>;
+type ActionResult = Result<(), Error>;
 
-fn check(returned: impl Into<i64>) -> Attempt {
+fn check(returned: impl Into<i64>) -> ActionResult {
     if returned.into() < 0 { Err(Error::last_os_error()) } else { Ok(()) }
 }
 
@@ -35,7 +35,7 @@ fn touch(memory: &mut [u8]) {
     }
 }
 
-fn attempt(what: &str, with: &str) -> Attempt {
+fn perform(what: &str, with: &str) -> ActionResult {
     let number = || with.parse::<usize>().expect("a number");
     let pid = || with.parse::<c_int>().expect("a number");
     let text = || CString::new(with).expect("no zero");
@@ -141,7 +141,7 @@ fn attempt(what: &str, with: &str) -> Attempt {
         "hold" => {
             let mut memory = vec![0; number() << 20];
             touch(std::hint::black_box(&mut memory));
-            attempt("sleep", "")
+            perform("sleep", "")
         }
         "files" => {
             fs::create_dir_all("a/b")?;
@@ -158,7 +158,7 @@ fn attempt(what: &str, with: &str) -> Attempt {
             fs::File::open("a")?.sync_all()?;
             fs::remove_dir_all(env::temp_dir().join("a"))
         }
-        "protect" => fs::write("file", "").and_then(|()| attempt("chmod", "file")),
+        "protect" => fs::write("file", "").and_then(|()| perform("chmod", "file")),
         "cpus" => thread::available_parallelism().map(|count| println!("{count}")),
         "family" => {
             let start = |what| process::Command::new(env::current_exe()?).arg(what).spawn();
@@ -183,7 +183,7 @@ fn attempt(what: &str, with: &str) -> Attempt {
 
 fn main() {
     let arguments: Vec<String> = env::args().skip(1).collect();
-    match attempt(&arguments[0], arguments.get(1).map_or("", String::as_str)) {
+    match perform(&arguments[0], arguments.get(1).map_or("", String::as_str)) {
         Ok(()) => println!("done"),
         Err(error) => println!("denied: {error}"),
     }

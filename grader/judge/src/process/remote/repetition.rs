@@ -1,7 +1,8 @@
-//! Repeats the scripts among which a runner ended, to find the script and the step at fault.
+//! Finds the script and the step at fault after a runner has crashed or hung during a batch.
 //!
-//! If they then all run to their end, the search goes on. The grader is told of the termination,
-//! because a check that passes only in this way has not shown that the submission is right.
+//! The batch is repeated step by step. If every script then finishes, the search goes on. The
+//! grader is still told of the crash or hang, because a check that passes only in this way has not
+//! shown that the submission is right.
 
 use std::time::Duration;
 
@@ -13,26 +14,27 @@ use super::{Remote, Usage};
 use crate::subject::{Termination, Transcript};
 use crate::timeouts::Hang;
 
-/// The number of terminations that may fail to recur.
+/// The number of crashes and hangs that are forgiven because they did not recur in a repetition.
 const MAX_TOLERATED: u32 = 3;
 
-/// The resident size from which a runner may have leaked its memory, in KiB.
+/// A runner with at least this resident size, in KiB, may have run out of memory through leaks.
 const MIN_LEAKED_KIB: i64 = 32 << 10;
 
 impl<L: Protocol> Remote<L> {
-    /// Takes the terminations that did not recur, and that have no known reason.
+    /// Takes the crashes and hangs that did not recur in a repetition and have no known cause.
     pub(crate) fn take_unreproduced(&mut self) -> Vec<Termination> {
         std::mem::take(&mut self.unreproduced)
     }
 
-    /// Returns whether so many terminations have not recurred that the next one must count. Every
-    /// step is then reported at once, so that it counts against the right script.
+    /// Returns whether so many crashes and hangs have been forgiven that the next one must count.
+    /// The runner then replies after every step, so that the judge blames the right script.
     pub(super) fn is_erratic(&self) -> bool {
         self.tolerated >= MAX_TOLERATED
     }
 
-    /// Repeats `scripts` in a new process that reports each step. One of them has just ended a
-    /// process with `termination`. It may be any, since a runner holds back replies to whole scripts.
+    /// Repeats `scripts` in a new runner that replies after each step. One of the scripts has just
+    /// ended a runner with `termination`. The judge cannot tell which one, because a runner holds
+    /// back its replies to whole scripts.
     ///
     /// Returns the new transcripts, up to the first script that ends the process again.
     pub(super) fn repeat_stepwise(
@@ -63,8 +65,8 @@ impl<L: Protocol> Remote<L> {
         transcripts
     }
 
-    /// Returns whether it is known why `termination` did not recur in a repetition, at whose start
-    /// the runners had used the time `before`.
+    /// Returns whether there is a known reason why `termination` did not recur when its scripts
+    /// were repeated. `before` is the time that the runners had used before the repetition.
     fn is_explained(&self, termination: Termination, before: Usage) -> bool {
         let half = |limit_ms| Duration::from_millis(limit_ms) / 2;
         let now = self.usage();
@@ -72,7 +74,7 @@ impl<L: Protocol> Remote<L> {
         match termination {
             // No submitted code had run.
             Termination::Unstartable => true,
-            // The limit applies to one script, but the leaks of all earlier ones add up.
+            // The memory limit applies to one script, but the leaks of all earlier scripts add up.
             Termination::OutOfMemory => getrusage(UsageWho::RUSAGE_CHILDREN)
                 .is_ok_and(|usage| usage.max_rss() >= MIN_LEAKED_KIB),
             // The script is slow each time, though none of its steps hangs.

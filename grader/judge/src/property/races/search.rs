@@ -22,7 +22,7 @@ const ORDER_RUNS: usize = 64;
 const CONFIRMATION_RUNS: usize = 8;
 
 /// The reason why race checks are undecided in a program that is not instrumented.
-pub(crate) const UNCONTROLLED: &str = "races cannot be checked, because this Rust toolchain failed to find a known \
+const UNCONTROLLED: &str = "races cannot be checked, because this Rust toolchain failed to find a known \
     race when the kit was built; run `moulinette kit clean`, then grade again with a toolchain that docs/races.md lists";
 
 const STALLED: &str = "the order of the threads cannot be controlled, because an operation keeps blocking in a \
@@ -117,6 +117,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         // A program that is not instrumented ignores preemptions, so races cannot be checked.
         if sequential_logs.iter().any(|log| !log.is_controlled) {
+            self.has_skipped_race = true;
             self.record_undecided(UNCONTROLLED);
             return Ok(Vec::new());
         }
@@ -268,7 +269,7 @@ impl<L: Protocol> PropertyRunner<'_, L> {
 
         let mut recurrences = 0;
         for _ in 0..CONFIRMATION_RUNS {
-            if self.attempt(&failure.script, property).is_some() {
+            if self.run_until_failure(&failure.script, property).is_some() {
                 recurrences += 1;
             }
         }

@@ -5,24 +5,28 @@ use std::collections::HashSet;
 use proptest::strategy::ValueTree;
 use runner::Protocol;
 
-use super::{ArgumentDomain, Attempt, Failure, Shrinker, allowed_runs};
+use super::{ArgumentDomain, Failure, RunScript, Shrinker, allowed_runs};
 
-/// Bounds the candidates for one step. Those that were tried before cost time but no run.
+/// The maximum number of simpler candidates for one step. A candidate that was tried before costs
+/// time but no run, so the limit on runs would not end the search.
 const MAX_CANDIDATES: usize = 4096;
 
 /// A generated step, which can be simplified within the domain of its strategy.
 pub(in crate::property) type StepTree<S> = Box<dyn ValueTree<Value = S>>;
 
-/// Returns the smallest script found that fails in the same way as `failure`, whose script was
-/// drawn as `trees` among `cases` others. The first step is never removed.
+/// Returns the smallest script found that fails in the same way as `failure`. The first step is
+/// never removed.
+///
+/// `trees` has the proptest value tree of each step of the failing script, from which simpler
+/// arguments are drawn. `cases` is the check's number of scripts, which limits the number of runs.
 pub(in crate::property) fn shrink_trees<L: Protocol>(
-    attempt: Attempt<'_, L>,
+    run_script: RunScript<'_, L>,
     failure: Failure<L>,
     mut trees: Vec<StepTree<L::Step>>,
     cases: u32,
 ) -> Failure<L> {
     let mut shrinker = Shrinker {
-        attempt,
+        run_script,
         runs_left: allowed_runs(&failure, cases),
         best: failure,
         prefix_len: 1,
@@ -34,6 +38,7 @@ pub(in crate::property) fn shrink_trees<L: Protocol>(
     shrinker.truncate_after_fault();
     shrinker.remove_chunks();
 
+    // Steps have been removed, so each remaining step is matched to its tree by its value.
     let mut index = 0;
     while let Some(step) = shrinker.best.script.get(index) {
         if let Some(position) = trees.iter().position(|tree| tree.current() == *step) {

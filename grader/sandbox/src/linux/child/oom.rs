@@ -1,4 +1,7 @@
-//! Reads from the kernel's counters whether it killed a process for lack of memory, and whose lack.
+//! Reads the kernel's counters of processes that were killed for lack of memory.
+//!
+//! The counters tell a job that reached its own memory limit, which is a verdict, from a host that
+//! ran out of memory, which is an error.
 
 use std::fs;
 
@@ -6,14 +9,16 @@ use crate::Profile;
 use crate::linux::group::counter;
 use crate::linux::protocol::Policy;
 
-/// The counters at one moment. Those of a control group include earlier jobs in the same slot.
+/// The kernel's out-of-memory counters at one moment. The counters of a control group include the
+/// earlier jobs of the same job slot, so only differences are meaningful.
 #[derive(Clone, Copy, Default)]
 pub(super) struct OomCounters {
-    /// The kills in the job's control group.
+    /// The number of processes killed in the job's control group.
     kills_in_group: u64,
-    /// How often that group has reached its own limit.
+    /// The number of times that the job's control group has reached its own memory limit.
     limit_hits: u64,
-    /// The kills on the whole host. They are read only for a job without a group.
+    /// The number of processes killed on the whole host. It is read only for a job without a
+    /// control group.
     kills_on_host: u64,
 }
 
@@ -42,10 +47,12 @@ impl OomCounters {
         self.kills_in_group > before.kills_in_group
     }
 
-    /// Returns whether a process was killed since `before`, though not for the job's own limit.
+    /// Returns whether the host ran out of memory since the counters `before` were read: the kernel
+    /// killed a process, although the job stayed within its own memory limit.
     ///
     /// The host's counter includes the kills in other jobs' groups, which a submission can provoke.
-    /// It therefore counts only if this job `may_have_lost_process`.
+    /// The host's counter is therefore used only if `may_have_lost_process` says that one of this
+    /// job's processes may have been killed.
     pub fn has_host_run_out(self, before: Self, may_have_lost_process: bool) -> bool {
         let is_within_limit = self.limit_hits == before.limit_hits;
         let has_killed_on_host = self.kills_on_host > before.kills_on_host;

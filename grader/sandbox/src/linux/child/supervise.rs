@@ -223,8 +223,8 @@ impl Supervisor {
         let may_fork = self.policy.children || self.policy.profile == Profile::Compile;
         let host_out_of_memory = oom.has_host_run_out(self.oom_before, was_killed || may_fork);
 
-        // Processes that outlive the attempt to kill them count as exceeding the process limit. A
-        // program that ended by itself may have done so because one of its children reached a limit.
+        // Processes that cannot be killed count as exceeding the process limit. A program that
+        // ended by itself may have done so because one of its children reached a limit.
         let ended_by_itself = matches!(observed_end, End::Exited(_) | End::Signalled(_));
         let end = if !all_killed {
             End::Processes
