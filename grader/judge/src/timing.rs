@@ -83,10 +83,9 @@ impl Bench {
         timeouts: Timeouts,
         settings: Settings,
     ) -> Self {
-        if settings.one_core {
-            // Child processes inherit the affinity.
-            affinity::stay_on_one_core();
-        }
+        // Child processes inherit the affinity.
+        affinity::stay_on_one_core();
+
         Self {
             candidate: BenchProcess::new(candidate, timeouts),
             baseline: BenchProcess::new(baseline, timeouts),

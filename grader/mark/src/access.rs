@@ -59,7 +59,7 @@ pub(crate) fn require_same_origin(method: &Method, headers: &HeaderMap) -> Resul
     let host = headers.get(HOST).and_then(|host| host.to_str().ok());
     let host = host.filter(|host| is_loopback(host)).ok_or(Refusal::Host)?;
 
-    // Browsers leave out the origin only when they read.
+    // Browsers leave out the `Origin` header only from requests that read.
     let is_allowed = match headers.get(ORIGIN) {
         Some(origin) => *origin == format!("http://{host}"),
         None => method == Method::GET,
@@ -71,7 +71,8 @@ pub(crate) fn require_same_origin(method: &Method, headers: &HeaderMap) -> Resul
     }
 }
 
-/// Accepts any port, since an SSH tunnel may listen on another than the server's.
+/// Returns whether the `Host` header `host` names the loopback interface. Any port is accepted,
+/// because an SSH tunnel may listen on a different port than the server.
 fn is_loopback(host: &str) -> bool {
     let name = match host.rsplit_once(':') {
         Some((name, port)) if port.parse::<u16>().is_ok() => name,

@@ -1,4 +1,5 @@
-//! The HTTP server: it admits requests, serves the files of the page, and passes on calls.
+//! The HTTP server. It checks each request, serves the files of the page, and passes the page's
+//! calls to a handler.
 //!
 //! No part of a request ever becomes a path on disk. The page's files are compiled in, and everything
 //! about the class is a call: `POST /api` with a JSON body.
@@ -26,7 +27,8 @@ const MAX_BODY_BYTES: usize = 1 << 20;
 /// The time to wait after a connection could not be accepted, as when no file descriptor is free.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
-/// Lets the page use only its own files, even if some text were not escaped.
+/// The content security policy. It lets the page load only its own files, even if some text were
+/// not escaped.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
     connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -40,7 +42,8 @@ const HEADERS: [(&str, &str); 6] = [
     ("x-content-type-options", "nosniff"),
 ];
 
-/// Answers the body of an admitted call with a status and JSON. It may block.
+/// A function that takes the body of an authorised call, and returns the status and the JSON of the
+/// response. The function may block.
 pub(crate) type Handler = dyn Fn(&[u8]) -> (StatusCode, String) + Send + Sync;
 
 type Reply = Response<Full<Bytes>>;
@@ -76,7 +79,8 @@ impl Server {
         self.address.port()
     }
 
-    /// Returns the address to open. The token is in its fragment, which browsers send to nobody.
+    /// Returns the address that the marker opens. The token is in the address's fragment, which
+    /// browsers never send to a server.
     pub fn url(&self) -> String {
         format!("http://{}/#token={}", self.address, self.token.to_hex())
     }
@@ -89,15 +93,16 @@ impl Server {
 
         loop {
             match listener.accept().await {
-                Ok((stream, _)) => drop(tokio::spawn(converse(stream, Arc::clone(&site)))),
+                Ok((stream, _)) => drop(tokio::spawn(serve_connection(stream, Arc::clone(&site)))),
                 Err(_) => tokio::time::sleep(ACCEPT_PAUSE).await,
             }
         }
     }
 }
 
-/// Answers the requests of one connection. Its failures concern only the client, and are ignored.
-async fn converse(stream: TcpStream, site: Arc<Site>) {
+/// Answers the requests of one connection. A broken connection concerns only the client, so its
+/// error is ignored.
+async fn serve_connection(stream: TcpStream, site: Arc<Site>) {
     let _ = stream.set_nodelay(true);
     let service = service_fn(|request| respond(request, Arc::clone(&site)));
 
@@ -153,7 +158,7 @@ async fn call(body: Incoming, site: Arc<Site>) -> Reply {
     }
 }
 
-/// Returns the body of a failed call.
+/// Returns the JSON body of the response to a failed call: `{"error": REASON}`.
 pub(crate) fn describe_failure(reason: impl ToString) -> String {
     serde_json::json!({ "error": reason.to_string() }).to_string()
 }

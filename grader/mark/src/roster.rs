@@ -1,4 +1,7 @@
-//! The students as the page knows them: by a key that shows no name, and with one entry per team.
+//! The list of students on the marking page.
+//!
+//! The page identifies a student by a *key*, a digest that does not reveal the name. The members of
+//! a team share one key and one entry in the list.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -8,9 +11,9 @@ use moulinette_cohort::CohortError;
 use moulinette_cohort::marking::{Progress, Stage};
 use moulinette_report::escape;
 
-/// The hexadecimal digits of a key.
+/// The number of hexadecimal digits in a key.
 const KEY_DIGITS: usize = 16;
-/// The digits of its key that are shown in place of a name.
+/// The number of leading digits of a key that the page shows in place of a hidden name.
 const ALIAS_DIGITS: usize = 6;
 
 /// Translates between student IDs and keys. Every marker's server gives a student the same key.
@@ -19,7 +22,7 @@ pub(crate) struct Keys {
     members_by_key: HashMap<String, Vec<Member>>,
 }
 
-/// A student on their own, or one of a team.
+/// A student who works alone, or one member of a team.
 pub(crate) struct Member {
     pub id: String,
     /// Absent if names are hidden.
@@ -57,18 +60,20 @@ impl Keys {
         }
     }
 
-    /// Returns the students who have this key. There is at least one.
+    /// Returns the students who have `key`: one student, or the members of a team.
     pub(crate) fn members(&self, key: &str) -> Result<&[Member], CohortError> {
         let members = self.members_by_key.get(key).map(Vec::as_slice);
         members.ok_or_else(|| CohortError::Input("the class has no such student".to_owned()))
     }
 
-    /// The members of a team share their work and the markers' entries, so the first stands for all.
+    /// Returns the ID of the student who has `key`. For a team, returns the ID of the first member,
+    /// who stands for all members because they share their work and their hand marks.
     pub(crate) fn id(&self, key: &str) -> Result<&str, CohortError> {
         Ok(&self.members(key)?[0].id)
     }
 
-    /// Returns the key of a student, unless another member stands for their team.
+    /// Returns the key of the student `id`. Returns `None` for each member of a team but the first,
+    /// so that a team is listed once.
     pub(crate) fn key(&self, id: &str) -> Option<&str> {
         let key = self.keys_by_id.get(id)?;
         (self.members_by_key[key][0].id == id).then_some(key.as_str())

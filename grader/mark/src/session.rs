@@ -23,10 +23,12 @@ pub struct Options {
 
 type Open = dyn Fn() -> Result<Marking, CohortError> + Send + Sync;
 
-/// One marker's view of a class. It follows the class when that is graded or scored again.
+/// One marker's view of a class. The session reads the class again whenever it has been graded or
+/// scored again.
 pub struct Session {
     options: Options,
-    /// Names the class and the marker. A tab that outlived another server must not write here.
+    /// A digest of the class's path and the marker's name. The page sends it with each edit, so
+    /// that a tab that was opened for another class or marker cannot write here.
     owner: String,
     open: Box<Open>,
     current: Mutex<Arc<OpenClass>>,
@@ -36,11 +38,13 @@ pub struct Session {
 struct OpenClass {
     marking: Marking,
     keys: Keys,
-    /// Counts the readings, so that the page can tell when to load everything again.
+    /// The number of times that the class has been read again. When this number changes, the page
+    /// reloads all its data.
     version: u64,
 }
 
-/// The body of a request. `student` is a key, and `id` makes a repeated edit harmless.
+/// The body of a request from the page. `student` is a student's key. `id` identifies an edit, so
+/// that an edit that is sent twice is saved once.
 #[derive(Deserialize)]
 #[serde(tag = "call", rename_all = "snake_case")]
 enum Call {
@@ -69,7 +73,8 @@ enum Call {
     },
 }
 
-/// A failed call. The page gives up an edit only if it is invalid, and otherwise tries again.
+/// The reason why a call failed. The page drops an edit only if the edit is invalid, and otherwise
+/// sends it again.
 #[derive(Debug, thiserror::Error)]
 enum CallError {
     #[error("the request is invalid: {0}")]
@@ -93,7 +98,8 @@ impl CallError {
 }
 
 impl Session {
-    /// Starts with `marking`, and calls `open` for a new one whenever the class has changed.
+    /// Creates a session for the class that `marking` has opened. The session calls `open` to read
+    /// the class again whenever the class has changed.
     pub fn new(
         marking: Marking,
         open: impl Fn() -> Result<Marking, CohortError> + Send + Sync + 'static,
@@ -119,6 +125,7 @@ impl Session {
         server.accept(Box::new(handler)).await
     }
 
+    /// Carries out the call in the request's `body`, and returns the JSON of the reply.
     fn answer(&self, body: &[u8]) -> Result<Value, CallError> {
         let call = serde_json::from_slice(body)?;
         if let Call::Save { owner, .. } | Call::SaveDeduction { owner, .. } = &call
@@ -169,6 +176,7 @@ impl Session {
         Ok(Arc::clone(&current))
     }
 
+    /// Returns the data that the page loads first: the assignment, the criteria and the students.
     fn describe(&self, class: &OpenClass) -> Result<Value, CohortError> {
         let marking = &class.marking;
         let exercises = Vec::from_iter(marking.class().exercises().iter().map(ToString::to_string));
@@ -197,6 +205,7 @@ impl OpenClass {
         })
     }
 
+    /// Returns the current hand marks and comments of the student or team with `key`.
     fn review(&self, key: &str) -> Result<Value, CohortError> {
         let mut marks = Vec::new();
         for member in self.keys.members(key)? {
@@ -206,6 +215,7 @@ impl OpenClass {
         Ok(views::review(key, self.version, &marks, &deductions))
     }
 
+    /// Returns each student's points before and after `edit`, without saving the edit.
     fn preview(&self, edit: &DeductionEdit) -> Result<Value, CohortError> {
         let mut effects = Vec::new();
         for effect in self.marking.preview_deduction(edit)? {

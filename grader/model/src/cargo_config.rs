@@ -24,7 +24,7 @@ pub struct CargoConfig {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(untagged, expecting = "expected a string, or a table with a `path`")]
 pub enum Variable {
-    /// This text.
+    /// A literal value.
     Text(String),
     /// The absolute path of a file or folder of the package.
     Path {

@@ -11,7 +11,8 @@ use std::sync::{LazyLock, PoisonError, RwLock};
 
 use serde::{Deserialize, Serialize};
 
-/// The commands that work on a class, which remembers its course and its rubrics.
+/// The commands that work on a class. A class stores its course and its rubrics, so these commands
+/// may not need `--course` and `--rubrics`.
 const ON_A_CLASS: [&str; 4] = ["cohort", "rescore", "history", "similarity"];
 /// The commands that read no course, or take it as an argument.
 const WITHOUT_COURSE: [&str; 6] = [
@@ -22,7 +23,7 @@ const WITHOUT_COURSE: [&str; 6] = [
     "kit clean",
     "new course",
 ];
-/// The commands to which the rubrics matter.
+/// The commands that take `--rubrics`.
 const WITH_RUBRICS: [&str; 8] = [
     "grade",
     "watch",
@@ -44,8 +45,8 @@ thread_local! {
     static IS_FOR_OTHER_MACHINE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Returns the [`CommandLine`] for a template without the program's name, such as
-/// `advise!("rescore {} --apply", dir.display())`. Each `{}` is one word, whatever its value holds.
+/// Builds a [`CommandLine`] from a template without the program's name, such as `advise!("rescore
+/// {} --apply", dir.display())`. Each `{}` becomes one shell word, even if its value has spaces.
 #[macro_export]
 macro_rules! advise {
     ($template:literal $(, $value:expr)* $(,)?) => {
@@ -116,13 +117,15 @@ impl CommandLine {
         self.value(value)
     }
 
-    /// Returns the arguments, without quotes, followed by the options of `context` that they need.
+    /// Returns the command's arguments without shell quotes. The options of the current run in
+    /// `context` are appended if the command needs them and does not have them yet.
     pub fn arguments(&self, context: &Context) -> Vec<String> {
         let is_stored = context.is_stored_in_class && self.is_one_of(&ON_A_CLASS);
         let needs_course = !is_stored && !self.is_one_of(&WITHOUT_COURSE);
         let needs_rubrics = !is_stored && self.is_one_of(&WITH_RUBRICS);
         let runs_submissions = self.is_one_of(&WITH_SANDBOX);
 
+        // Each entry has an option, its value in the current run, and whether this command needs it.
         let text = |path: &Option<PathBuf>| path.as_ref().map(|path| path.display().to_string());
         let options = [
             (
@@ -195,7 +198,8 @@ pub fn update_context(change: impl FnOnce(&mut Context)) {
     change(&mut CONTEXT.write().unwrap_or_else(PoisonError::into_inner));
 }
 
-/// Calls `render` for text that is read elsewhere, where the paths of this run mean nothing.
+/// Calls `render` with an empty context, so that advised commands have no paths of the current run.
+/// Use this for text that is read on another machine, such as a student's report.
 pub fn for_other_machine<T>(render: impl FnOnce() -> T) -> T {
     let outer = IS_FOR_OTHER_MACHINE.replace(true);
     let result = render();
@@ -203,7 +207,8 @@ pub fn for_other_machine<T>(render: impl FnOnce() -> T) -> T {
     result
 }
 
-/// Returns the command that grades the current submission, or else the current directory.
+/// Returns the command that grades the current submission. If no submission is being graded, the
+/// command grades the current directory.
 pub fn grade_again() -> CommandLine {
     let submission = context().submission.unwrap_or_else(|| ".".into());
     advise!("grade {}", submission.display())

@@ -16,9 +16,9 @@ pub const LOOP_KEYWORDS: [&str; 3] = ["for", "while", "loop"];
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 pub struct Lint {
-    /// Its name. A lint of an exercise replaces the one of this name in course.toml.
+    /// The lint's name. A lint in exercise.toml replaces the lint of the same name in course.toml.
     pub id: String,
-    /// The requirement that it belongs to, if any. Only in exercise.toml.
+    /// The ID of the requirement that the lint belongs to, if any. Only allowed in exercise.toml.
     #[serde(default)]
     pub requirement: Option<String>,
     /// The lints and groups of clippy that must find nothing, such as `all` or `unwrap_used`.
@@ -30,13 +30,15 @@ pub struct Lint {
     /// Whether the code must be formatted as rustfmt does.
     #[serde(default)]
     pub rustfmt: bool,
-    /// The full paths of functions, methods, types and macros, or `for`, `while` and `loop`.
+    /// The items that students must not use: the full paths of functions, methods, types and
+    /// macros, or the keywords `for`, `while` and `loop`.
     #[serde(default)]
     pub forbid: Vec<String>,
-    /// Limits it to these functions, as `function` or `Type::method`, and to their helpers.
+    /// Limits the lint to these functions and the helpers that they call. Each is written as
+    /// `function` or `Type::method`.
     #[serde(default)]
     pub functions: Vec<String>,
-    /// Whether students may switch it off, as with `#[allow]` or `#[rustfmt::skip]`.
+    /// Whether students may switch the lint off, as with `#[allow]` or `#[rustfmt::skip]`.
     #[serde(default)]
     pub may_suppress: bool,
 }
@@ -47,9 +49,9 @@ pub struct Lint {
 )]
 #[serde(rename_all = "lowercase")]
 pub enum Tool {
-    /// Runs its own lints, and resolves forbidden paths.
+    /// Clippy, which runs its lints and finds the uses of forbidden paths.
     Clippy,
-    /// Checks the formatting.
+    /// Rustfmt, which checks the formatting.
     Rustfmt,
 }
 
@@ -66,7 +68,8 @@ pub struct LintFinding {
     pub end_line: u32,
     /// The column after the last character.
     pub end_column: u32,
-    /// Clippy's name for it, such as `clippy::len_zero`, or else `rustfmt`, `forbid` or `untouched`.
+    /// The name of the broken rule: a lint of clippy such as `clippy::len_zero`, or `rustfmt`,
+    /// `forbid` or `untouched`.
     pub rule: String,
     /// The problem.
     pub message: Message,
@@ -80,7 +83,7 @@ pub struct LintFinding {
 }
 
 impl Lint {
-    /// Returns the ID of its check.
+    /// Returns the ID of the lint's check, `lint/NAME`.
     pub fn check_id(&self) -> CheckId {
         CheckId::new(CheckKind::Lint, &self.id)
     }
@@ -91,7 +94,7 @@ impl Lint {
         entries.filter(|entry| !LOOP_KEYWORDS.contains(entry))
     }
 
-    /// Returns the tool that it needs. A lint that forbids only keywords needs none.
+    /// Returns the tool that the lint needs. A lint that forbids only keywords needs no tool.
     pub fn tool(&self) -> Option<Tool> {
         if self.rustfmt {
             return Some(Tool::Rustfmt);
@@ -101,7 +104,7 @@ impl Lint {
         needs_clippy.then_some(Tool::Clippy)
     }
 
-    /// States its rule in the current language, as Markdown.
+    /// Describes the lint's rule in the current language, as Markdown.
     pub fn describe(&self) -> String {
         let mut sentences = Vec::new();
         if self.rustfmt {
@@ -131,7 +134,7 @@ impl Tool {
         lints.into_iter().filter_map(Lint::tool).collect()
     }
 
-    /// Returns its name, which is also that of its component in rustup.
+    /// Returns the tool's name, which is also the name of its rustup component.
     pub fn name(self) -> &'static str {
         match self {
             Self::Clippy => "clippy",
@@ -139,7 +142,7 @@ impl Tool {
         }
     }
 
-    /// Returns the name of its settings file.
+    /// Returns the name of the tool's settings file.
     pub fn settings_file(self) -> &'static str {
         match self {
             Self::Clippy => "clippy.toml",

@@ -1,4 +1,4 @@
-//! The marks of one student over a term, with every step from them to the total.
+//! The rules of a term, and one student's marks over the term.
 
 use std::collections::BTreeMap;
 
@@ -21,10 +21,12 @@ pub struct TermRules {
     /// The days by which each student may be late over the term without a deduction.
     #[schemars(range(max = 365))]
     pub free_late_days: u32,
-    /// The most of those days that a student can spend on one assignment. By default, all of them.
+    /// The maximum number of free late days that a student can spend on one assignment. By default,
+    /// there is no such limit.
     #[schemars(range(max = 365))]
     pub max_free_late_days: Option<u32>,
-    /// Groups of marks, such as labs and exams. The total is the weighted mean of their means.
+    /// Groups of marks, such as labs and exams. The term's total is the weighted mean of the
+    /// categories' means.
     #[serde(rename = "category")]
     pub categories: Vec<Category>,
     /// Marks that come from a CSV file, such as those of an exam.
@@ -37,9 +39,9 @@ pub struct TermRules {
 pub struct Category {
     /// The name that assignments give as their `category`.
     pub name: String,
-    /// The weight of its mean in the total, such as a percentage.
+    /// The weight of the category's mean in the term's total, such as a percentage.
     pub weight: Weight,
-    /// The number of its lowest marks that do not count. Defaults to 0.
+    /// The number of lowest marks in the category that do not count. Defaults to 0.
     #[serde(default)]
     #[schemars(range(max = 100))]
     pub drop_lowest: u32,
@@ -49,19 +51,20 @@ pub struct Category {
 #[derive(Debug, Clone, PartialEq, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 pub struct External {
-    /// Its name in statements, and the heading of its column in the CSV file.
+    /// The mark's name in students' statements, which is also the heading of its column in the CSV
+    /// file.
     pub name: String,
-    /// The full mark in that file, such as 60.
+    /// The full mark in the CSV file, such as 60.
     pub out_of: Scale,
     /// The weight in the total, or in its category. Defaults to 1.
     #[serde(default)]
     pub weight: Weight,
-    /// The name of the `[[term.category]]` in which it counts.
+    /// The name of the `[[term.category]]` in which the mark counts.
     pub category: Option<String>,
 }
 
 impl Category {
-    /// Names the setting by which it drops marks, for a message.
+    /// Returns a phrase for messages that names the category's `drop_lowest` setting.
     pub fn drop_setting(&self) -> String {
         match self.name.as_str() {
             "" => "`drop_lowest` in `[term]`".to_owned(),
@@ -69,7 +72,8 @@ impl Category {
         }
     }
 
-    /// Returns a warning if it drops marks although their `weights` differ.
+    /// Returns a warning if the category drops its lowest marks although its assignments have
+    /// different `weights`.
     pub fn warn_of_unequal_weights(&self, weights: &[Weight]) -> Option<String> {
         let are_equal = weights.windows(2).all(|pair| pair[0] == pair[1]);
         if self.drop_lowest == 0 || are_equal {
@@ -84,7 +88,8 @@ impl Category {
 }
 
 impl TermRules {
-    /// Returns the categories. A term without any has a single one with an empty name.
+    /// Returns the term's categories. If the term declares none, returns one category with an empty
+    /// name, which holds all marks.
     pub fn groups(&self) -> Vec<Category> {
         if !self.categories.is_empty() {
             return self.categories.clone();
@@ -113,9 +118,9 @@ pub struct Statement {
 pub struct TermEntry {
     /// The name of the assignment.
     pub assignment: String,
-    /// The name of its category; empty if the term has none.
+    /// The name of the entry's category; empty if the term has no categories.
     pub category: String,
-    /// Its weight in the category.
+    /// The entry's weight in its category.
     pub weight: Weight,
     /// The student's own due date: the latest among the exercises.
     pub due: Option<Timestamp>,
@@ -128,7 +133,7 @@ pub struct TermEntry {
 /// The state of a student's work on one assignment.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Work {
-    /// It has a final mark.
+    /// The work has a final mark.
     Marked {
         /// The mark in the class, with the whole late deduction.
         before: Points,
@@ -136,27 +141,29 @@ pub enum Work {
         mark: Points,
         /// The days by which the attempt that counts was late.
         days_late: u32,
-        /// The number of free late days that it used.
+        /// The number of free late days that were spent on the assignment.
         free_days: u32,
-        /// The percentage of its mark that the latest exercise keeps after the other days.
+        /// The percentage of the mark that is kept after the deduction for the late days that were
+        /// not free. If exercises have different due dates, this is for the exercise that was late
+        /// by the most days.
         kept_percent: Points,
-        /// The instructor's adjustments that apply to it.
+        /// The instructor's adjustments that apply to the work.
         adjustments: Vec<Adjustment>,
     },
-    /// It was marked outside moulinette.
+    /// The work was marked outside moulinette.
     External {
         /// The number in the instructor's file.
         given: Points,
-        /// The full mark in that file.
+        /// The full mark in the instructor's file.
         out_of: Scale,
         /// The mark on the course's scale.
         mark: Points,
     },
     /// Nothing was submitted, which counts as 0.
     Missing,
-    /// It does not count, for this reason.
+    /// The work does not count, for the given reason.
     Excused(String),
-    /// Its mark is not known yet.
+    /// The work's mark is not known yet.
     Pending,
 }
 
@@ -170,7 +177,7 @@ impl Work {
         }
     }
 
-    /// Returns the number of free late days that it used.
+    /// Returns the number of free late days that were spent on the assignment.
     pub fn free_days(&self) -> u32 {
         match self {
             Self::Marked { free_days, .. } => *free_days,
@@ -195,7 +202,8 @@ impl Statement {
 }
 
 impl TermEntry {
-    /// Returns the mark and its weight, if they enter the total.
+    /// Returns the entry's mark and weight. Returns `None` if the mark is dropped, excused or
+    /// pending.
     pub fn counted(&self) -> Option<(Points, Weight)> {
         if self.is_dropped {
             return None;

@@ -1,4 +1,4 @@
-//! The quoted text below a failure: what a test printed, or the input and the output of a case.
+//! The quoted text below a failure: the output of a test, or the input and the output of a case.
 
 use crate::escape;
 use moulinette_model::locale::tr;
@@ -10,11 +10,11 @@ const OMISSION: &str = "[...]";
 
 /// A block of quoted text.
 pub(crate) struct Excerpt {
-    /// The line above it, in the current language.
+    /// The heading of the block, in the current language.
     pub heading: String,
-    /// Its escaped lines; never empty.
+    /// The escaped lines of the block; never empty.
     pub lines: Vec<String>,
-    /// Whether its last lines matter more than its first.
+    /// Whether the block is a log, whose last lines matter more than its first lines.
     is_log: bool,
 }
 
@@ -27,7 +27,8 @@ impl Excerpt {
         }
     }
 
-    /// Returns the `count` lines that matter most, and a mark in place of the others.
+    /// Returns at most `count` lines: the last lines of a log, or the first lines of any other
+    /// block. A line `[...]` stands for the lines that were left out.
     pub(crate) fn shorten(&self, count: usize) -> Vec<&str> {
         let lines: Vec<&str> = self.lines.iter().map(String::as_str).collect();
         if lines.len() <= count {
@@ -55,7 +56,8 @@ pub(crate) fn of(check: &CheckScore) -> Vec<Excerpt> {
     excerpts
 }
 
-/// Returns a unified diff of the outputs. It has no line numbers, since they are only excerpts.
+/// Returns a unified diff of a case's expected and actual output. The diff has no line numbers,
+/// because the transcript holds only excerpts of the outputs.
 fn diff(transcript: &Transcript) -> String {
     let Transcript {
         expected, actual, ..

@@ -1,4 +1,4 @@
-//! Criteria that are marked by hand, and comments, in the formats other than HTML.
+//! Renders hand marks and markers' comments for the terminal, Markdown and plain text.
 
 use moulinette_model::comment::{Comment, Place};
 use moulinette_model::ids::ExerciseId;
@@ -8,15 +8,15 @@ use moulinette_score::scorecard::{CriterionScore, ExerciseScore, Scorecard};
 use super::page::{BOLD, PLAIN, Page};
 use super::{escape, markup, view};
 
-/// The points of a criterion or the place of a comment, with the marker's words.
+/// One hand mark or one comment, ready to be rendered.
 struct Item<'a> {
-    /// One line, not escaped.
+    /// One line with the points of the criterion, or with the place of the comment. Not escaped.
     heading: String,
-    /// Markdown, which may be empty.
+    /// The marker's text in Markdown, which may be empty.
     text: &'a str,
 }
 
-/// Lists each such criterion, and then each comment.
+/// Returns an item for each manual criterion of `exercise`, followed by an item for each comment.
 fn items(exercise: &ExerciseScore) -> Vec<Item<'_>> {
     let mut items = Vec::new();
     for criterion in exercise.criteria.iter().filter(|it| it.manual) {
@@ -74,7 +74,8 @@ pub(super) fn markdown(card: &Scorecard) -> String {
     text
 }
 
-/// Gives the points of one criterion of the exercise `id`, or says that they are awaited.
+/// Returns a line with the points of a manual criterion of the exercise `id`, or a line that says
+/// that the points are awaited.
 fn describe(id: &ExerciseId, criterion: &CriterionScore) -> String {
     let title = &criterion.title;
     let total = view::points(criterion.points.possible);
@@ -86,7 +87,8 @@ fn describe(id: &ExerciseId, criterion: &CriterionScore) -> String {
     tr!("hand-marked", exercise = id, title = title, points = points)
 }
 
-/// Gives the place of a comment, and its cost if it has one.
+/// Returns a line with the place of a comment. For a deduction, the line also has the points that
+/// were lost.
 fn describe_comment(exercise: &ExerciseScore, comment: &Comment) -> String {
     let place = match &comment.place {
         Some(place) => location(&exercise.id, place),
@@ -97,7 +99,8 @@ fn describe_comment(exercise: &ExerciseScore, comment: &Comment) -> String {
     heading.trim_end().to_owned()
 }
 
-/// Names the criterion and the points of a deduction.
+/// Returns a phrase with the criterion and the points that a comment deducts. Returns `None` if the
+/// comment is no deduction.
 pub(super) fn cost(exercise: &ExerciseScore, comment: &Comment) -> Option<String> {
     let points = view::points(comment.deducted?);
     let id = comment.criterion.as_ref()?;
@@ -115,7 +118,9 @@ pub(super) fn location(id: &ExerciseId, place: &Place) -> String {
     }
 }
 
-/// Returns `path` with the exercise before it, unless the file belongs to none.
+/// Returns the name under which reports show the file `path` of the exercise `id`, such as
+/// `ex00/src/lib.rs`. A path that starts with `../` is outside the exercise, and is shown without
+/// the exercise's ID.
 pub(super) fn file_name(id: &ExerciseId, path: &str) -> String {
     match path.strip_prefix("../") {
         Some(outside) => outside.to_owned(),

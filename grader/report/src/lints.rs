@@ -11,7 +11,7 @@ pub(crate) fn location(finding: &LintFinding) -> String {
     format!("{}:{}:{}", finding.file, finding.line, finding.column)
 }
 
-/// Returns the problem, with clippy's name for it if it has one.
+/// Returns the finding's message. A finding of clippy also gets the name of the lint, in brackets.
 pub(crate) fn problem(finding: &LintFinding) -> String {
     let message = translate_stored(&finding.message);
     if finding.rule.starts_with("clippy::") {
@@ -42,7 +42,8 @@ pub(crate) fn lines(findings: &[LintFinding]) -> Vec<String> {
     lines.iter().map(|line| escape::line(line)).collect()
 }
 
-/// Writes the first `limit` of `findings`, and counts the others.
+/// Writes the first `limit` findings to a terminal page, followed by the number of findings that
+/// were left out.
 pub(crate) fn write(page: &mut Page, indent: usize, findings: &[LintFinding], limit: usize) {
     for finding in findings.iter().take(limit) {
         page.text(indent, PLAIN, &heading(finding));

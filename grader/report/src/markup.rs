@@ -15,13 +15,14 @@ const KEYWORDS: &str = "as async await break const continue crate dyn else enum 
     if impl in let loop match mod move mut pub ref return self static struct super trait true type \
     unsafe use where while";
 
-/// Renders a comment in Markdown. A line break stays one, and HTML is shown as text. Images, and
-/// links to anything but the web or an email address, are replaced by their text.
+/// Renders a marker's Markdown comment as HTML. Line breaks are kept, and HTML in the comment is
+/// shown as text. Images, and links to anything but the web or an email address, are replaced by
+/// their text.
 pub fn comment(markdown: &str) -> Markup {
     let markdown = Vec::from_iter(escape::lines(markdown)).join("\n");
 
     let mut events = Vec::new();
-    // For each link that is open, whether it is kept.
+    // One entry for each link that has started and not ended: whether the link is kept.
     let mut open_links = Vec::new();
     for event in Parser::new_ext(&markdown, OPTIONS) {
         match event {
@@ -48,12 +49,13 @@ pub fn comment(markdown: &str) -> Markup {
     PreEscaped(rendered)
 }
 
-/// Returns a comment as a block of a Markdown document. If it has HTML, an image, or a link that
-/// [`comment`] would drop, it becomes a block of code.
+/// Returns a marker's comment as a block quotation for a Markdown report. A comment with HTML, an
+/// image or an unsafe link is returned as a code block instead.
 pub(crate) fn quote(markdown: &str) -> String {
     let lines = Vec::from_iter(escape::lines(markdown));
 
-    // A quotation ends whatever the comment leaves open. Two spaces keep a line break.
+    // The end of a quotation closes any code block or list that the comment leaves open. Two
+    // trailing spaces keep a line break.
     let quoted: String = lines
         .iter()
         .map(|line| ["> ", line, "  \n"].concat())

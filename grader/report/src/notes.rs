@@ -1,12 +1,11 @@
 //! Finds the compiler errors, findings and panics at the lines of a student's file.
 //!
-//! They come from the scorecard, so they show nothing that redaction has removed.
+//! The notes come from the scorecard, so they show nothing that was removed from it as secret.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use moulinette_model::ids::CheckId;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::Verdict;
@@ -19,7 +18,7 @@ use super::{escape, lints};
 pub struct Note {
     /// The line, from 1.
     pub line: u32,
-    /// Its origin.
+    /// The origin of the note.
     pub kind: NoteKind,
     /// One line of unescaped text, in which backticks mark code.
     pub text: String,
@@ -41,68 +40,73 @@ pub enum NoteKind {
     Warning,
 }
 
-/// Returns the notes on the graded file `path` of `exercise`, by line and in the current language.
+/// Returns the notes on the graded file `path` of `exercise`, sorted by line. Their text is in the
+/// current language.
 pub fn find(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
     let mut notes = Vec::new();
-    let mut add = |kind: NoteKind, file: &str, line: u32, text: String, excerpt: String| {
-        if file == path && line > 0 {
-            notes.push(Note {
-                line,
-                kind,
-                text,
-                excerpt,
-            });
-        }
-    };
-
     for error in &exercise.errors {
-        let text = error.message.clone();
-        add(
-            NoteKind::Error,
-            &error.file,
-            error.line,
-            text,
-            excerpt(error),
-        );
+        if error.file == path {
+            let mut note = Note::new(NoteKind::Error, error.line, error.message.clone());
+            note.excerpt = excerpt(error);
+            notes.push(note);
+        }
     }
+
     for finding in &exercise.findings {
-        let text = translate_stored(&finding.message);
-        add(
-            NoteKind::Warning,
-            &finding.file,
-            finding.line,
-            text,
-            String::new(),
-        );
+        if finding.file == path {
+            let text = translate_stored(&finding.message);
+            notes.push(Note::new(NoteKind::Warning, finding.line, text));
+        }
     }
 
-    // A `todo!()` makes many checks panic at the same line, which needs only one note.
-    let mut panics: BTreeMap<u32, (&CheckId, &str, usize)> = BTreeMap::new();
-    for check in exercise.open() {
-        for finding in &check.findings {
+    for finding in exercise.open().flat_map(|check| &check.findings) {
+        if finding.file == path {
             let text = lints::problem(finding);
-            add(
-                NoteKind::Lint,
-                &finding.file,
-                finding.line,
-                text,
-                String::new(),
-            );
-        }
-        if let Some(line) = find_panic(check, path) {
-            panics
-                .entry(line)
-                .and_modify(|(_, _, others)| *others += 1)
-                .or_insert((&check.id, &check.detail, 0));
+            notes.push(Note::new(NoteKind::Lint, finding.line, text));
         }
     }
-    for (line, (id, detail, others)) in panics {
-        let text = tr!("note-panic", check = id, count = others, text = detail);
-        add(NoteKind::Panic, path, line, text, String::new());
-    }
+    notes.extend(find_panics(exercise, path));
 
+    // Line 0 stands for the whole file.
+    notes.retain(|note| note.line > 0);
     notes.sort();
     notes.dedup();
+    notes
+}
+
+impl Note {
+    fn new(kind: NoteKind, line: u32, text: String) -> Self {
+        Self {
+            line,
+            kind,
+            text,
+            excerpt: String::new(),
+        }
+    }
+}
+
+/// Returns one note for each line of the file `path` at which a check panicked.
+fn find_panics(exercise: &ExerciseScore, path: &str) -> Vec<Note> {
+    // A `todo!()` makes many checks panic at the same line, which needs only one note.
+    let mut checks_by_line: BTreeMap<u32, Vec<&CheckScore>> = BTreeMap::new();
+    for check in exercise.open() {
+        if let Some(line) = find_panic(check, path) {
+            checks_by_line.entry(line).or_default().push(check);
+        }
+    }
+
+    let mut notes = Vec::new();
+    for (line, checks) in checks_by_line {
+        let first = checks[0];
+        let others = checks.len() - 1;
+        let text = tr!(
+            "note-panic",
+            check = first.id,
+            count = others,
+            text = first.detail
+        );
+        notes.push(Note::new(NoteKind::Panic, line, text));
+    }
     notes
 }
 

@@ -7,8 +7,10 @@ use super::markup::prose;
 use super::{escape, view};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
 
-/// Renders the outcome, the lost points and each failure. It uses no inline style. A button with
-/// `data-file` and `data-line` stands for a link to that line.
+/// Renders the exercise's outcome, its lost points and each failure.
+///
+/// The HTML has no inline style, which the marking page forbids. A link to a line of code is a
+/// button with the attributes `data-file` and `data-line`.
 pub fn render(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
     let class = if view::is_solved(exercise) {
         "good"

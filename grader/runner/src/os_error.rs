@@ -9,7 +9,7 @@ use std::io::{self, Write};
 use std::panic::PanicHookInfo;
 use std::sync::Once;
 
-/// The line that marks a run.
+/// The line that a runner prints on standard error after the operating system refused a request.
 pub const NOTICE: &str = "note: the operating system refused a request\n";
 
 /// The errors of a host under strain, as `Display` and `Debug` of an [`io::Error`] show them.

@@ -1,5 +1,5 @@
-//! Counts the passed checks of each requirement and of each concept, and lists the invariants in
-//! doubt. No mark depends on these.
+//! Counts the passed checks of each requirement and of each concept, and lists the invariants whose
+//! critical checks did not pass. Reports show these figures, but no mark depends on them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,8 +12,11 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::language::Text;
 use moulinette_model::verdict::Verdict;
 
-/// Counts the passed `checks` of each requirement of `exercise`. A requirement without checks is
-/// left out, and only one that is not met gets its hint. `declared` describes the `checks`.
+/// Counts the passed `checks` of each requirement of `exercise`. `declared` has the course's
+/// description of the same checks.
+///
+/// A requirement without checks is left out. A requirement's hint is included only if the
+/// requirement is not met.
 pub(crate) fn count_by_requirement(
     exercise: &Exercise,
     declared: &[CheckInfo],
@@ -35,6 +38,7 @@ pub(crate) fn count_by_requirement(
             continue;
         }
 
+        // A requirement that only lists items of the API is met as soon as its checks compile.
         let only_lists_api = declared
             .iter()
             .any(|check| check.api_requirements.contains(&requirement.id));

@@ -1,8 +1,8 @@
-//! Charges code that no test runs, and that does not compile, to the test that costs least.
+//! Chooses the test that fails for a compile error in code that no test runs.
 //!
-//! Such code costs one test, unless a test has failed anyway. If that test were worth more than
-//! another, breaking the other would lift the charge and raise the mark. The cheapest test is never
-//! worth more than a real failure, under any rubric.
+//! Such an error costs one test, the *stand-in*, unless a test has failed anyway. If the stand-in
+//! were worth more than another test, a student could raise the mark by breaking that other test.
+//! The cheapest test is never worth more than a real failure, under any rubric.
 
 use std::mem;
 
@@ -14,8 +14,8 @@ use moulinette_model::result::ExerciseResult;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::verdict::Verdict;
 
-/// Moves the verdict of the stand-in among `checks`, if there is one, to the cheapest public test.
-/// Among equals, the stand-in keeps it.
+/// Moves the failure of the stand-in test, if `checks` has one, to the public test whose failure
+/// costs the fewest points. If several tests cost the same, the stand-in keeps the failure.
 pub(crate) fn move_to_cheapest(
     result: &ExerciseResult<'_>,
     hand: Hand<'_>,
@@ -25,6 +25,7 @@ pub(crate) fn move_to_cheapest(
         return;
     };
 
+    // The other failed checks stay failed, whichever test is charged.
     let mut failed = Vec::new();
     for (index, check) in checks.iter().enumerate() {
         if index != stand_in && !check.verdict.earns() {
@@ -32,7 +33,7 @@ pub(crate) fn move_to_cheapest(
         }
     }
     let findings = criteria::count_findings(checks);
-    let points_without = |charged: &CheckId| {
+    let points_if_failed = |charged: &CheckId| {
         let verdict_of = |id: &CheckId| {
             if id == charged || failed.contains(&id) {
                 Verdict::Failed
@@ -43,13 +44,14 @@ pub(crate) fn move_to_cheapest(
         points_before_penalties(result.rubric, hand, verdict_of, &findings)
     };
 
+    // The cheapest test is the test whose failure leaves the most points.
     let mut cheapest = stand_in;
-    let mut most_points = points_without(&checks[stand_in].id);
+    let mut most_points = points_if_failed(&checks[stand_in].id);
     for (index, check) in checks.iter().enumerate() {
         if !check.id.kind().is_test() {
             continue;
         }
-        let points = points_without(&check.id);
+        let points = points_if_failed(&check.id);
         if points > most_points {
             cheapest = index;
             most_points = points;

@@ -32,8 +32,6 @@ pub struct Settings {
     pub max_effort: Duration,
     /// Whether the CPU clock is too coarse to time a batch.
     pub coarse_clock: bool,
-    /// Whether both processes run on one core.
-    pub one_core: bool,
 }
 
 impl Default for Settings {
@@ -51,7 +49,6 @@ impl Default for Settings {
             effort: Duration::from_millis(1000),
             max_effort: Duration::from_millis(4000),
             coarse_clock: clock::is_coarse(),
-            one_core: true,
         }
     }
 }

@@ -32,17 +32,17 @@ pub(super) struct ExerciseStats {
 pub(super) struct CheckStats {
     pub id: CheckId,
     pub summary: String,
-    attempts: Vec<Attempt>,
+    results: Vec<StudentResult>,
 }
 
 /// One student's result in a check.
 #[derive(Debug, Clone, Copy)]
-struct Attempt {
+struct StudentResult {
     row: usize,
     passed: bool,
 }
 
-impl Attempt {
+impl StudentResult {
     /// Returns the share of their other checks that the student passes. This check is left out, or
     /// the strong students would be those who pass it.
     fn strength(self, rows: &[Row]) -> f64 {
@@ -116,15 +116,15 @@ impl ExerciseStats {
                 failed.push(position);
             }
 
-            // Attempts are used to find unfair checks, and unwritten code says nothing about that.
+            // Results are used to find unfair checks, and unwritten code says nothing about that.
             // A failure therefore counts only if the student has begun, the check ran, and it did
             // not end in a `todo!()`.
-            let is_attempt = passed
+            let is_written = passed
                 || (is_started
                     && check.verdict != Verdict::NotRun
                     && !Failure::of(check).is_todo());
-            if is_attempt {
-                self.checks[position].attempts.push(Attempt { row, passed });
+            if is_written {
+                self.checks[position].results.push(StudentResult { row, passed });
             }
         }
 
@@ -143,7 +143,7 @@ impl ExerciseStats {
         self.checks.push(CheckStats {
             id: check.id.clone(),
             summary: check.summary.clone(),
-            attempts: Vec::new(),
+            results: Vec::new(),
         });
         position
     }
@@ -158,12 +158,12 @@ impl ExerciseStats {
             .collect();
 
         let failures: usize = all.iter().map(|check| check.strong.count).sum();
-        let attempts: usize = all.iter().map(|check| check.strong.total).sum();
+        let results: usize = all.iter().map(|check| check.strong.total).sum();
         all.retain(|Suspect { strong, .. }| {
             // The failure rate of strong students in all the other checks.
             let usual = Ratio {
                 count: failures - strong.count,
-                total: attempts - strong.total,
+                total: results - strong.total,
             };
             strong.count >= MIN_FAILURES
                 && strong.value() >= MIN_FAILURE_RATE.max(2.0 * usual.value())
@@ -174,16 +174,16 @@ impl ExerciseStats {
 
 impl CheckStats {
     /// Returns how often this check is failed by strong students and by the others, or `None` if
-    /// nobody attempted it. The result also lists the strong students who fail it, as indices into
+    /// nobody has a result. The result also lists the strong students who fail it, as indices into
     /// `rows`, the table of the class. The caller decides whether the check is really suspect.
     ///
     /// A student's strength is the fraction of their other checks that they pass. They are strong
     /// if it is in the top quarter, or at least `STRONG_PASS_RATE`.
     fn failure_rates(&self, rows: &[Row]) -> Option<Suspect<'_>> {
         let mut strengths: Vec<f64> = self
-            .attempts
+            .results
             .iter()
-            .map(|attempt| attempt.strength(rows))
+            .map(|result| result.strength(rows))
             .collect();
         strengths.sort_by(f64::total_cmp);
         let upper_quartile = strengths.get(strengths.len() * 3 / 4)?;
@@ -195,12 +195,12 @@ impl CheckStats {
             others: Ratio::default(),
             rows: Vec::new(),
         };
-        for attempt in &self.attempts {
-            let failed = !attempt.passed;
-            if attempt.strength(rows) >= threshold {
+        for result in &self.results {
+            let failed = !result.passed;
+            if result.strength(rows) >= threshold {
                 rates.strong.record(failed);
                 if failed {
-                    rates.rows.push(attempt.row);
+                    rates.rows.push(result.row);
                 }
             } else {
                 rates.others.record(failed);

@@ -12,22 +12,22 @@ use crate::{count, escape};
 /// The number of groups of students that are shown with their input.
 const SHOWN_GROUPS: usize = 3;
 
-/// A draft, and how the class compares with the reference on it.
+/// A draft check, with the results of running it on the class.
 #[derive(Debug, Clone, Default)]
 pub struct Draft {
-    /// The ID of its exercise.
+    /// The ID of the draft's exercise.
     pub exercise: String,
-    /// The name of its function.
+    /// The name of the draft's function.
     pub name: String,
-    /// The path of the file that has it.
+    /// The path of the file that defines the draft.
     pub file: String,
-    /// The reason why it was not run on the class, if it was not.
+    /// The reason why the draft could not be run on the class. `None` if the draft was run.
     pub problem: Option<String>,
-    /// The number of students who pass it.
+    /// The number of students who pass the draft.
     pub agreeing: usize,
-    /// The number of students whose work it could not be run on.
+    /// The number of students on whose work the draft could not be run.
     pub uncompared: usize,
-    /// The students who fail it.
+    /// The students who fail the draft.
     pub dissenters: Vec<Dissenter>,
 }
 
@@ -45,15 +45,16 @@ pub struct Dissenter {
 /// A shrunk input on which a submission differs from the reference.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Difference {
-    /// The calls, as lines of Rust. The answers are those of the last one.
+    /// The calls, as lines of Rust. `expected` and `actual` are the answers to the last call.
     pub calls: Vec<String>,
-    /// The reference's answer. Empty if the check does not compare with it.
+    /// The reference's answer. Empty if the check does not compare answers with the reference.
     pub expected: String,
-    /// The submission's answer, or else the way in which it failed.
+    /// The submission's answer. If the submission gave none, a description of its failure, such as
+    /// a panic.
     pub actual: String,
 }
 
-/// Renders the section, with the drafts on which most students differ first.
+/// Renders the section. The drafts that the most students fail come first.
 pub(super) fn render(drafts: &[Draft]) -> Markup {
     let mut drafts: Vec<&Draft> = drafts.iter().collect();
     drafts.sort_by_key(|draft| Reverse(draft.dissenters.len()));

@@ -1,4 +1,4 @@
-//! Orders the failures of an exercise, so that a report leads with the one that says the most.
+//! Orders the failures of an exercise, so that a report starts with the most informative failure.
 
 use std::cmp::Reverse;
 
@@ -9,15 +9,17 @@ use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
 use super::requirements::is_called_by;
 use super::{Failure, candidates, group};
 
-/// Failures about the same thing.
+/// A group of failures that are about the same requirement or invariant.
 pub struct Section<'c> {
-    /// Their requirement. `None` if they have none, or if it is not known which of several it is.
+    /// The requirement that the failures are about. `None` if their checks test no requirement, or
+    /// test several and the broken one is not known.
     pub requirement: Option<&'c RequirementScore>,
-    /// Never empty.
+    /// The failures; never empty.
     pub failures: Vec<Failure<'c>>,
 }
 
-/// The reasons to show a failure later, the strongest first. `false` sorts before `true`.
+/// The sort key of a failure. Each field is a reason to show the failure later, and the strongest
+/// reason comes first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
     is_inconclusive: bool,
@@ -27,17 +29,20 @@ struct Rank {
     is_minor_lint: bool,
     /// When checks of unrelated requirements hang, a wrong answer says more about the cause.
     is_one_of_many_hangs: bool,
-    /// It is neither critical, nor about something that a failed critical check tests or calls.
+    /// The failed check is not critical, and its requirement is not one that a failed critical
+    /// check tests or calls.
     is_unrelated_to_cap: bool,
     has_several_requirements: bool,
 }
 
-/// The facts about a whole exercise on which a [`Rank`] depends.
+/// The facts about a whole exercise that are needed to compute the [`Rank`] of each failure.
 struct Ranking<'c> {
     exercise: &'c ExerciseScore,
+    /// Whether failures that may explain the cap are shown before the other failures.
     favours_critical: bool,
     /// The requirements that the failed critical checks test, or whose operations they call.
     critical_requirements: Vec<&'c RequirementScore>,
+    /// Whether some requirement is tested by every check that hangs.
     hangs_share_a_requirement: bool,
 }
 
@@ -46,10 +51,14 @@ impl<'c> Ranking<'c> {
         let mut critical_requirements = Vec::new();
         for check in exercise.open().filter(|check| check.critical) {
             critical_requirements.extend(candidates(exercise, check));
-            let all = exercise.requirements.iter();
-            critical_requirements.extend(all.filter(|it| is_called_by(it, check)));
+            for requirement in &exercise.requirements {
+                if is_called_by(requirement, check) {
+                    critical_requirements.push(requirement);
+                }
+            }
         }
 
+        // Keep the requirements that every hanging check tests.
         let mut shared = Vec::from_iter(&exercise.requirements);
         for check in exercise.open().filter(|check| hangs(check)) {
             let tested = candidates(exercise, check);
@@ -85,14 +94,15 @@ impl<'c> Ranking<'c> {
     }
 }
 
-/// Returns whether `check` ran out of time or of another resource, and so got no answer.
+/// Returns whether the submission gave no answer in `check`, because it ran out of time or of
+/// another resource. Budgets do not count.
 fn hangs(check: &CheckScore) -> bool {
     let is_budget = check.id.kind() == CheckKind::Budget;
     !is_budget && matches!(check.verdict, Verdict::TimedOut | Verdict::Exhausted)
 }
 
-/// Returns the failures in the order in which to fix them: by their [`Rank`], then those that
-/// affect the most checks, then those with the shortest counterexample.
+/// Returns the failures in the order in which to fix them. They are sorted by [`Rank`], then by the
+/// number of affected checks, most first, then by the length of the counterexample, shortest first.
 pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     let ranking = Ranking::new(exercise, exercise.cap.is_some());
     let mut failures = group(exercise);
@@ -107,8 +117,8 @@ pub(crate) fn by_priority(exercise: &ExerciseScore) -> Vec<Failure<'_>> {
     failures
 }
 
-/// Returns the number of steps and the length of their text, for sorting. A check without a
-/// counterexample sorts last.
+/// Returns a sort key for the counterexample of `check`: its number of steps, and the length of
+/// their text. A check without a counterexample sorts last.
 fn counterexample_length(check: &CheckScore) -> (usize, usize) {
     let Some(example) = &check.counterexample else {
         return (usize::MAX, 0);
@@ -119,8 +129,8 @@ fn counterexample_length(check: &CheckScore) -> (usize, usize) {
     (example.steps.len(), text_length)
 }
 
-/// Returns the failures in sections, by the [`Rank`] of their first failure and then in the order
-/// of the statement.
+/// Groups the failures into sections. The sections are sorted by the [`Rank`] of their first
+/// failure, and then by the position of their requirement in the statement.
 pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
     let ranking = Ranking::new(exercise, exercise.failed_critical());
     let mut failures = group(exercise);
@@ -151,7 +161,8 @@ pub fn sections(exercise: &ExerciseScore) -> Vec<Section<'_>> {
     sections
 }
 
-/// Returns whether two failures belong under one heading: a requirement, or else an invariant.
+/// Returns whether two failures belong in one section. They must be about the same requirements. If
+/// these are several, the failures must also break the same invariant.
 fn have_same_subject<'c>(
     exercise: &'c ExerciseScore,
     left: &Failure<'c>,

@@ -1,5 +1,5 @@
-//! Finds the requirement that a failure is about. A check may test several, and the order in which
-//! it names them says nothing about the mistake.
+//! Finds the requirement that a failure is about. A check may test several requirements, and the
+//! order in which the check names them says nothing about the mistake.
 
 use moulinette_model::verdict::Verdict;
 use moulinette_score::scorecard::{CheckScore, ExerciseScore, RequirementScore};
@@ -17,7 +17,7 @@ pub(crate) fn candidates<'c>(
         .filter(|requirement| check.requirements.contains(&requirement.id))
         .collect();
 
-    // Code that compiles has the items that such a requirement lists.
+    // Some requirements only list items of the API. Code that compiles has met them.
     if check.verdict != Verdict::NotCompiled {
         tested.retain(|requirement| !requirement.only_lists_api);
     }
@@ -42,7 +42,8 @@ pub(crate) fn only_candidate<'c>(
     }
 }
 
-/// Narrows the [`candidates`] to those that other checks show to be broken, if there are any.
+/// Returns the [`candidates`] of `check` that another failed check shows to be broken. If no other
+/// check does, returns all candidates.
 ///
 /// This is only a likelihood, since a submission can have several mistakes.
 pub(crate) fn suspects<'c>(
@@ -54,6 +55,7 @@ pub(crate) fn suspects<'c>(
         return all;
     }
 
+    // A failed check with a single candidate proves that this requirement is broken.
     let mut broken = Vec::new();
     for other in exercise.open() {
         // A missing item does not explain a wrong answer, nor the reverse.
@@ -70,8 +72,8 @@ pub(crate) fn suspects<'c>(
     if likely.is_empty() { all } else { likely }
 }
 
-/// Returns whether the counterexample of `check` calls the first item that `requirement` quotes,
-/// which is usually its subject.
+/// Returns whether the counterexample of `check` calls the function that `requirement` is about.
+/// That function is taken to be the first name in backticks in the requirement's text.
 pub(super) fn is_called_by(requirement: &RequirementScore, check: &CheckScore) -> bool {
     let Some(name) = quoted_names(&requirement.text).next() else {
         return false;
@@ -84,7 +86,8 @@ pub(super) fn is_called_by(requirement: &RequirementScore, check: &CheckScore) -
     example.steps.iter().any(|step| step.call.contains(&call))
 }
 
-/// Returns whether the judge's message starts like `rule: R2: keys are sorted`.
+/// Returns whether the judge named `requirement` as the violated rule, as in `rule: R2: keys are
+/// sorted`.
 fn is_named_by_rule(requirement: &RequirementScore, check: &CheckScore) -> bool {
     let Some(rule) = reason(check).strip_prefix("rule:") else {
         return false;

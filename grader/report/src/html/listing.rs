@@ -13,10 +13,10 @@ use super::prose;
 use crate::notes::{self, NoteKind};
 use crate::{Options, escape, hand_marks, markup};
 
-/// The lines of a file that are listed, which bounds the size of the page.
+/// The maximum number of lines that are listed of one file, which bounds the size of the page.
 const MAX_LINES: u32 = 5000;
 
-/// Renders the files in `options`, if it has any.
+/// Renders a listing of each source file in `options`. Renders nothing if `options` has no sources.
 pub(super) fn render(card: &Scorecard, options: &Options) -> Markup {
     let no_files = BTreeMap::new();
     html! {
@@ -34,7 +34,8 @@ pub(super) fn anchor(exercise: &ExerciseId, path: &str, line: u32) -> String {
     format!("{exercise}/{path}:{line}")
 }
 
-/// Renders one file, which is unfolded if anything is said about its lines.
+/// Renders the listing of one file, with each note and comment below its line. The listing starts
+/// unfolded if the file has a note or a comment.
 fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
     let lines = markup::highlight(path, source);
     let notes = notes::find(exercise, path);
@@ -68,6 +69,7 @@ fn file(exercise: &ExerciseScore, path: &str, source: &str) -> Markup {
     }
 }
 
+/// Renders a comment for display between the lines of a listing.
 fn inline(exercise: &ExerciseScore, comment: &Comment) -> Markup {
     html! {
         aside.comment {

@@ -9,37 +9,22 @@ use moulinette_score::scorecard::{CriterionScore, ExerciseScore, Scorecard};
 use super::{listing, prose};
 use crate::{Options, escape, hand_marks, markup, view};
 
-/// Renders each criterion that is marked by hand, and then each exercise's other comments.
+/// Renders a section for each manual criterion, and a section for each exercise's comments that
+/// belong to no criterion.
 pub(super) fn render(card: &Scorecard, options: &Options) -> Markup {
     let mut sections = Vec::new();
     for exercise in &card.exercises {
-        let comments_on = |criterion: Option<&CriterionScore>| {
-            let id = criterion.map(|criterion| &criterion.id);
-            let comments = exercise.comments.iter();
-            Vec::from_iter(comments.filter(|comment| comment.criterion.as_ref() == id))
-        };
-
-        for criterion in exercise.criteria.iter().filter(|it| it.manual) {
-            let total = view::points(criterion.points.possible);
-            sections.push(html! {
-                header {
-                    span { (exercise.id) " " (prose(&criterion.title)) }
-                    @if criterion.awaiting {
-                        span.faint { (tr!("html-hand-awaited", points = total)) }
-                    } @else {
-                        span { (tr!("part-of", part = criterion.points.earned, total = total)) }
-                    }
-                }
-                div.markdown { (markup::comment(&criterion.comment)) }
-                @for comment in comments_on(Some(criterion)) { (row(exercise, comment, options)) }
-            });
+        for criterion in &exercise.criteria {
+            if criterion.manual {
+                sections.push(render_criterion(exercise, criterion, options));
+            }
         }
 
-        let others = comments_on(None);
-        if !others.is_empty() {
+        let general_comments = comments_on(exercise, None);
+        if !general_comments.is_empty() {
             sections.push(html! {
                 header { (tr!("html-comments", exercise = exercise.id)) }
-                @for comment in others { (row(exercise, comment, options)) }
+                @for comment in general_comments { (row(exercise, comment, options)) }
             });
         }
     }
@@ -50,7 +35,41 @@ pub(super) fn render(card: &Scorecard, options: &Options) -> Markup {
     }
 }
 
-/// Renders a comment with its place, which links to the listing if there is one, and its points.
+/// Renders the points of a manual criterion, followed by the comments on the criterion.
+fn render_criterion(
+    exercise: &ExerciseScore,
+    criterion: &CriterionScore,
+    options: &Options,
+) -> Markup {
+    let total = view::points(criterion.points.possible);
+    html! {
+        header {
+            span { (exercise.id) " " (prose(&criterion.title)) }
+            @if criterion.awaiting {
+                span.faint { (tr!("html-hand-awaited", points = total)) }
+            } @else {
+                span { (tr!("part-of", part = criterion.points.earned, total = total)) }
+            }
+        }
+        div.markdown { (markup::comment(&criterion.comment)) }
+        @for comment in comments_on(exercise, Some(criterion)) { (row(exercise, comment, options)) }
+    }
+}
+
+/// Returns the comments on `criterion`. For `None`, returns the comments without a criterion.
+fn comments_on<'a>(
+    exercise: &'a ExerciseScore,
+    criterion: Option<&CriterionScore>,
+) -> Vec<&'a Comment> {
+    let id = criterion.map(|criterion| &criterion.id);
+    let comments = exercise.comments.iter();
+    comments
+        .filter(|comment| comment.criterion.as_ref() == id)
+        .collect()
+}
+
+/// Renders a comment with its file and line, and the points that it deducts. The file and line link
+/// to the listing, if the report has one.
 fn row(exercise: &ExerciseScore, comment: &Comment, options: &Options) -> Markup {
     let id = &exercise.id;
     html! {

@@ -23,7 +23,8 @@ const WRAPPED_INDENT: usize = 4;
 /// Findings shown of each lint.
 const MAX_LINT_FINDINGS: usize = 3;
 
-/// Names the first thing to fix: a compiler error, a failure, or else the penalties.
+/// Returns a heading that names the first thing to fix: the first compiler error, or else the first
+/// failure, or else the penalties.
 pub fn heading(exercise: &ExerciseScore, failures: &[Failure<'_>]) -> String {
     if let Some(error) = exercise.errors.first() {
         let label = tr!("state-build-failed");
@@ -94,7 +95,8 @@ pub(crate) fn write_first_fix(
     }
 }
 
-/// Returns whether a failure is shown even if it is not the first.
+/// Returns whether a failure is a lint with findings, which is shown even if it is not the first
+/// failure.
 fn has_own_section(failure: &Failure<'_>) -> bool {
     let check = failure.first();
     !check.findings.is_empty() && check.verdict != Verdict::NotRun

@@ -10,7 +10,8 @@ use super::{MAX_INLINE_CHARS, concept, on_one_line};
 use crate::failures::{Failure, Section, candidates, suspects};
 use crate::{escape, lints};
 
-/// A failure that may be about more requirements than this gets no hint, since most would mislead.
+/// A failure that may be about more requirements than this number gets no hint, because most of the
+/// hints would mislead.
 const MAX_HINTS: usize = 2;
 
 /// Describes a failure in plain text: verdict, reason, requirements and counterexample.
@@ -31,8 +32,8 @@ pub fn failure(card: &Scorecard, exercise: &ExerciseScore, failure: &Failure<'_>
     lines
 }
 
-/// States what a failure is about: its requirement and its invariant. If it may be about several
-/// requirements, these are only named, after the invariant.
+/// Returns lines that state the requirement and the invariant that a failure is about. If the
+/// failure may be about several requirements, a last line lists their IDs in place of their text.
 pub fn subject(exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
     let mut lines = Vec::from_iter(failure.requirement(exercise).map(requirement));
     lines.extend(invariant(exercise, failure));
@@ -50,8 +51,8 @@ pub fn subject(exercise: &ExerciseScore, failure: &Failure<'_>) -> Vec<String> {
     lines
 }
 
-/// Returns the lines above the failures of a section. Those of one requirement may break different
-/// invariants, so it is the only line then.
+/// Returns the heading of a section of failures. A section about one requirement is headed by that
+/// requirement alone, because its failures may break different invariants.
 pub fn section_heading(exercise: &ExerciseScore, section: &Section<'_>) -> Vec<String> {
     let first = &section.failures[0];
     match candidates(exercise, first.first()).as_slice() {
@@ -73,8 +74,9 @@ pub fn invariant(exercise: &ExerciseScore, failure: &Failure<'_>) -> Option<Stri
     Some(tr!("invariant", id = invariant.id, text = text))
 }
 
-/// Returns the hints for a failure whose requirement is not known, if few requirements are likely.
-/// The hints of those in `shown` are left out.
+/// Returns the hints of the requirements that a failure is likely to be about. Returns none if more
+/// than [`MAX_HINTS`] requirements are likely. `shown` lists the requirements whose hints the
+/// report already has; these hints are left out.
 pub fn likely_hints(
     exercise: &ExerciseScore,
     failure: &Failure<'_>,
