@@ -121,13 +121,13 @@ pub struct Operation {
     pub client: usize,
     /// The operation with its arguments.
     pub call: String,
-    /// Its result.
+    /// The operation's result.
     pub result: String,
     /// The logical time of the call.
     pub called_at: u64,
     /// The logical time of the return, or `None` if the outcome is unknown.
     pub returned_at: Option<u64>,
-    /// Its place in the longest valid order.
+    /// The operation's place in the longest valid order.
     pub placement: Placement,
 }
 
@@ -136,15 +136,15 @@ pub struct Operation {
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Placement {
-    /// It is part of the order.
+    /// The operation is part of the order.
     Ordered {
-        /// Its position, from 1.
+        /// The operation's position, from 1.
         position: usize,
-        /// The state of the specification after it.
+        /// The state of the specification after the operation.
         state: String,
     },
-    /// It could come next, but its result is impossible there.
+    /// The operation could come next, but its result is impossible there.
     Impossible,
-    /// The order ends before it could take effect.
+    /// The order ends before the operation could take effect.
     Unreached,
 }

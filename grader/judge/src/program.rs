@@ -29,7 +29,7 @@ use streams::{Events, read_request};
 
 /// One hidden check, as [`main!`](crate::main!) finds it.
 pub struct Check<L: Protocol> {
-    /// The name of its function.
+    /// The name of the check's function.
     pub name: &'static str,
     /// The check.
     pub run: fn(&mut PropertyRunner<'_, L>) -> Verdict,

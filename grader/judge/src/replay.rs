@@ -19,7 +19,8 @@ pub struct StoredScript {
 }
 
 impl StoredScript {
-    /// Returns `None` if the script is too large or JSON cannot represent it.
+    /// Encodes a script for storage. Returns `None` if the script is too large or JSON cannot
+    /// represent it.
     pub(crate) fn encode<L: Protocol>(part: u32, script: &[L::Step]) -> Option<Self> {
         // The shrinker goes through `Value` too, so this adds little code to a judge.
         let mut steps = Vec::new();
@@ -35,7 +36,7 @@ impl StoredScript {
         is_lossless.then_some(stored)
     }
 
-    /// Returns `None` if the steps are not those of this protocol.
+    /// Decodes the stored steps. Returns `None` if they are not steps of the protocol `L`.
     pub(crate) fn decode<L: Protocol>(&self) -> Option<Vec<L::Step>> {
         let mut script = Vec::new();
         for step in self.values()? {

@@ -28,7 +28,7 @@ pub type HandMarks = BTreeMap<ExerciseId, BTreeMap<CriterionId, HandMark>>;
 /// The instructor's judgement of one criterion.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandMark {
-    /// The points earned, up to those of the criterion.
+    /// The points earned, at most the criterion's maximum.
     pub points: Points,
     /// A remark that the student sees; may be empty.
     pub comment: String,
@@ -39,7 +39,7 @@ pub struct HandMark {
 pub enum Choice {
     /// The one with this number, from 1.
     Attempt(usize),
-    /// The one that a rule selects.
+    /// The attempt that this rule selects.
     Rule(AttemptRule),
 }
 
@@ -99,7 +99,7 @@ pub struct AppliedAdjustment {
     pub exercise: Option<ExerciseId>,
     /// The mark before the adjustment.
     pub before: Points,
-    /// The mark after it.
+    /// The mark after the adjustment.
     pub after: Points,
     /// The instructor's explanation.
     pub reason: String,

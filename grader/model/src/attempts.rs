@@ -10,7 +10,7 @@ use serde::Deserialize;
 #[serde(rename_all = "lowercase")]
 #[display(rename_all = "lowercase")]
 pub enum AttemptRule {
-    /// The one that was handed in last.
+    /// The attempt that was handed in last.
     #[default]
     Latest,
     /// The one with the highest mark, after the late policy and adjustments.

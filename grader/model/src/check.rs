@@ -9,17 +9,17 @@ use super::ids::{CheckId, CheckKind};
 pub struct CheckInfo {
     /// The check ID.
     pub id: CheckId,
-    /// The requirements it checks.
+    /// The requirements the check checks.
     pub requirements: Vec<String>,
     /// Those of `requirements` that it does not test, since they only list items that it calls.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub api_requirements: Vec<String>,
-    /// The invariants that list it.
+    /// The invariants that list this check as a critical check.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub invariants: Vec<String>,
     /// A one-sentence description; may be empty.
     pub summary: String,
-    /// Whether it is a test that students do not get.
+    /// Whether the check is a test that students do not get.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_secret: bool,
     /// The cargo command that runs it in the student's crate, if there is one.
@@ -41,7 +41,7 @@ impl CheckInfo {
         }
     }
 
-    /// Returns whether it is a hidden check or a secret test.
+    /// Returns whether the check is a hidden check or a secret test.
     pub fn is_hidden(&self) -> bool {
         self.is_secret || self.id.kind() == CheckKind::Hidden
     }

@@ -9,15 +9,16 @@ use super::points::Points;
 /// A marker's comment on an exercise, or on some of its lines.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Comment {
-    /// The criterion that it is about, if any. Students see it only if they see that criterion.
+    /// The criterion that the comment is about, if any. Students see it only if they see that
+    /// criterion.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub criterion: Option<CriterionId>,
-    /// The lines that it is about. Absent for a general comment.
+    /// The lines that the comment is about. Absent for a general comment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<Place>,
     /// The text, in Markdown.
     pub text: String,
-    /// The points that it takes from the criterion, if it is a deduction.
+    /// The points that the comment takes from the criterion, if it is a deduction.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deducted: Option<Points>,
 }

@@ -12,8 +12,9 @@ pub type Concepts = BTreeMap<String, Concept>;
 pub struct Concept {
     /// The name shown to students.
     pub title: Text,
-    /// The title of its topic.
+    /// The title of the concept's topic.
     pub topic: Text,
-    /// The reason why no check covers it, if none can.
+    /// The reason why no check can cover the concept. `None` for a concept that checks should
+    /// cover.
     pub unchecked: Option<String>,
 }

@@ -9,7 +9,7 @@ use super::rules::{Assignment, CourseRules, HiddenResults};
 /// The effective dates of an exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Dates {
-    /// The time from which it is graded by default.
+    /// The time from which the exercise is graded by default.
     pub release: Option<Dated>,
     /// The due date.
     pub due: Option<Dated>,
@@ -51,7 +51,7 @@ pub enum Origin {
 pub struct AmbiguousDueDate {
     /// The exercise.
     pub exercise: ExerciseId,
-    /// The names of its assignments that have dates.
+    /// The names of the exercise's assignments that have dates.
     pub assignments: Vec<String>,
 }
 

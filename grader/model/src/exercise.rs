@@ -34,7 +34,7 @@ pub struct Exercise {
     /// of the reference and of the starter.
     #[serde(default)]
     pub crates: Vec<String>,
-    /// Whether its processes may talk to each other over loopback.
+    /// Whether the exercise's processes may talk to each other over loopback.
     #[serde(default)]
     pub network: Network,
     /// Whether the exercise uses generated code. The reference's build script runs when the kit is
@@ -93,9 +93,9 @@ pub struct Exercise {
 /// A binary target of the reference.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Program {
-    /// Its name, which may contain `-`.
+    /// The program's name, which may contain `-`.
     pub name: String,
-    /// Its root file, such as `src/main.rs`.
+    /// The program's root file, such as `src/main.rs`.
     pub path: String,
 }
 
@@ -209,7 +209,7 @@ impl Module {
 }
 
 impl Exercise {
-    /// Whether its tests and submissions may start programs.
+    /// Whether the exercise's tests and submissions may start programs.
     pub fn starts_programs(&self) -> bool {
         self.may_use(Module::StdProcess) || self.may_use(Module::TokioProcess)
     }
@@ -316,11 +316,11 @@ pub struct Requirement {
     pub text: Text,
     /// The usual mistakes behind a failure, in a sentence or two. Never the solution.
     pub hint: Option<Text>,
-    /// Codes of the concepts that it covers, such as `5.4.4.k`.
+    /// The codes of the concepts that the requirement covers, such as `5.4.4.k`.
     #[serde(default)]
     pub concepts: Vec<String>,
-    /// Whether it needs API that the course text lacks. `extensions = false` in course.toml drops
-    /// every check that names such a requirement.
+    /// Whether the requirement needs API that the course text lacks. `extensions = false` in
+    /// course.toml drops every check that names such a requirement.
     #[serde(default)]
     pub extension: bool,
 }
@@ -364,7 +364,7 @@ pub struct Invariant {
     pub id: String,
     /// The wording: one paragraph of Markdown. Line breaks count as spaces.
     pub text: Text,
-    /// The checks that fail only if it is broken.
+    /// The checks that fail only if the invariant is broken.
     pub checks: Vec<CheckId>,
 }
 
@@ -372,9 +372,9 @@ pub struct Invariant {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 pub struct Budget {
-    /// Its name.
+    /// The budget's name.
     pub id: String,
-    /// The requirement that it belongs to.
+    /// The requirement that the budget belongs to.
     pub requirement: String,
     /// The function of workload.rs.
     pub workload: String,

@@ -46,7 +46,7 @@ pub enum GateOutcome {
 pub struct GateResult {
     /// The condition.
     pub gate: Gate,
-    /// Whether it holds.
+    /// Whether the gate holds.
     pub outcome: GateOutcome,
     /// The exercises that failed the gate or, if it is undecided, that left it open.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -23,10 +23,11 @@ use serde::{Deserialize, Serialize};
 pub struct Message {
     /// The whole text, in English.
     pub text: String,
-    /// The ID by which reports translate it. Absent for literal text, such as the compiler's.
+    /// The ID by which reports translate the message. Absent for literal text, such as the
+    /// compiler's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
-    /// The values of its variables, by name.
+    /// The values of the message's variables, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub args: BTreeMap<String, Message>,
 }

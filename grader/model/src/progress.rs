@@ -58,7 +58,7 @@ pub enum Event {
     Graded {
         /// The exercise.
         exercise: ExerciseId,
-        /// Whether its results came from the cache.
+        /// Whether the exercise's results came from the cache.
         cached: bool,
     },
 }

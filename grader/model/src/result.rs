@@ -21,11 +21,11 @@ use super::run_results::RunResults;
 pub struct ExerciseResult<'a> {
     /// The exercise.
     pub exercise: &'a Exercise,
-    /// Its rubric.
+    /// The exercise's rubric.
     pub rubric: &'a Rubric,
-    /// All of its checks, in the order in which they are shown.
+    /// All of the exercise's checks, in the order in which they are shown.
     pub checks: &'a [CheckInfo],
-    /// The name of its folder in the submission, if it has one of its own.
+    /// The name of the exercise's folder in the submission, if it has one of its own.
     pub folder: String,
     /// The run results.
     pub results: RunResults,
@@ -86,11 +86,11 @@ pub struct Digests {
 /// Digests that identify the inputs for one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ExerciseDigests {
-    /// Digest of its submitted files; empty if there are none.
+    /// The digest of the exercise's submitted files; empty if there are none.
     pub submission: String,
-    /// Digest of its checks and reference.
+    /// The digest of the exercise's checks and reference.
     pub checks: String,
-    /// Digest of its rubric file.
+    /// The digest of the exercise's rubric file.
     pub rubric: String,
 }
 
@@ -115,7 +115,7 @@ pub struct SandboxReport {
 /// A layer of confinement that was not in force.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct InactiveLayer {
-    /// Its name.
+    /// The layer's name.
     pub name: String,
     /// `off`, or what the host lacks.
     pub reason: String,

@@ -45,15 +45,16 @@ pub struct Criterion {
     pub id: CriterionId,
     /// The heading in statements and reports.
     pub title: Text,
-    /// The points of all its checks together, as the file has them. Hand marks are out of these.
+    /// The points of all the criterion's checks together, as the file has them. Hand marks are out
+    /// of these.
     pub points: Points,
     /// The most that counts, if less than `points`: a few checks may then fail without loss.
     pub cap: Option<Points>,
     /// Multiplies `points`, `cap` and `per_finding`. It scales the rubric's points to 100.
     pub factor: Exact,
-    /// Whether its points come on top of the 100.
+    /// Whether the criterion's points come on top of the 100.
     pub bonus: bool,
-    /// Whether it is marked by hand. It then has no checks.
+    /// Whether the criterion is marked by hand. It then has no checks.
     pub manual: bool,
     /// Whether students see the criterion.
     pub visibility: Visibility,
@@ -61,7 +62,7 @@ pub struct Criterion {
     pub rule: Rule,
     /// The points that each finding costs. Without it, a lint with any finding earns nothing.
     pub per_finding: Option<Points>,
-    /// Its checks and their weights.
+    /// The criterion's checks and their weights.
     pub checks: Vec<(CheckId, Weight)>,
 }
 
@@ -143,7 +144,7 @@ pub enum RubricError {
         criterion: usize,
         /// The cap.
         cap: Points,
-        /// Its points.
+        /// The criterion's points.
         points: Points,
     },
     /// A check is assigned twice.
@@ -310,12 +311,12 @@ impl Rubric {
         &self.voided
     }
 
-    /// The exercise it marks.
+    /// The exercise the rubric marks.
     pub fn exercise(&self) -> &ExerciseId {
         &self.exercise
     }
 
-    /// Its criteria, in the order of the file.
+    /// The rubric's criteria, in the order of the file.
     pub fn criteria(&self) -> &[Criterion] {
         &self.criteria
     }

@@ -38,7 +38,8 @@ pub struct CourseRules {
     pub weights: BTreeMap<ExerciseId, Weight>,
     /// All exercises of the course, selected or not.
     pub exercises: Vec<ExerciseId>,
-    /// Those that the handout lacks. Empty if the course is not read from a handout.
+    /// The exercises of the course that the handout lacks. Empty if the course is not read from a
+    /// handout.
     pub unpublished: Vec<ExerciseId>,
     /// The concepts by code.
     pub concepts: Concepts,
@@ -81,7 +82,7 @@ pub enum BonusLimit {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum HiddenResults {
-    /// As soon as their work is graded.
+    /// Students see the results as soon as their work is graded.
     #[default]
     Immediate,
     /// After the exercise's due date and the grace period.
@@ -93,19 +94,19 @@ pub enum HiddenResults {
 pub struct Assignment {
     /// The name to pass to `--assignment`.
     pub name: String,
-    /// Its exercises; never empty.
+    /// The assignment's exercises; never empty.
     pub exercises: Vec<ExerciseId>,
     /// The files, modules or selectors that count, for those exercises that do not count whole.
     pub tests: BTreeMap<ExerciseId, Vec<String>>,
-    /// The time from which its exercises are graded by default.
+    /// The time from which the assignment's exercises are graded by default.
     pub release: Option<Timestamp>,
     /// The due date.
     pub due: Option<Timestamp>,
     /// The dates that replace `due`, by the name of a roster's section.
     pub sections: BTreeMap<String, Timestamp>,
-    /// Its weight in the total of a term.
+    /// The assignment's weight in the total of a term.
     pub weight: Weight,
-    /// The category of the term in which it counts.
+    /// The category of the term in which the assignment counts.
     pub category: Option<String>,
     /// The most free late days that it takes, if that differs from the term's limit.
     pub max_free_late_days: Option<u32>,
@@ -121,7 +122,7 @@ pub struct Letters(Vec<Letter>);
 pub struct Letter {
     /// The letter, such as `A`.
     pub letter: String,
-    /// The lowest percentage that has it, whatever the scale.
+    /// The lowest percentage that gets this letter, whatever the course's scale.
     #[schemars(extend("maximum" = 100))]
     pub from: Points,
 }

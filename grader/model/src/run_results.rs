@@ -75,7 +75,7 @@ pub struct CompileError {
 pub struct CheckRecord {
     /// The check ID.
     pub id: CheckId,
-    /// Its outcome.
+    /// The check's outcome.
     pub verdict: Verdict,
     /// One line for the student: the panic message, the violation, the compiler's message.
     pub detail: String,
@@ -172,7 +172,7 @@ pub struct Measurement {
     pub unit: String,
     /// The estimate.
     pub value: f64,
-    /// The lower end of its confidence interval.
+    /// The lower end of the measurement's confidence interval.
     pub low: f64,
     /// The upper end.
     pub high: f64,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 /// The starter of an exercise. It completes an upload that has only the student's own files.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Starter {
-    /// Its files, by path in the crate. Empty if the exercise has no starter.
+    /// The starter's files, by path in the crate. Empty if the exercise has no starter.
     pub files: Arc<BTreeMap<String, Vec<u8>>>,
     /// The text of the course's Cargo.toml, if the starter's manifest may inherit from it.
     pub workspace: Option<String>,

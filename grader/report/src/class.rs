@@ -60,7 +60,8 @@ pub struct Attention {
     pub kind: String,
     /// The problem and its remedy.
     pub text: String,
-    /// The IDs of the students that it concerns; none if it concerns the class.
+    /// The IDs of the students whom the problem concerns. Empty if the problem concerns the whole
+    /// class.
     pub students: Vec<String>,
 }
 

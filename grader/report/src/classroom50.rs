@@ -155,7 +155,7 @@ fn whole_score(card: &Scorecard, mark: Points, maximum: u32) -> u32 {
 /// One exercise's claim on a whole number of points.
 struct Share {
     ideal_hundredths: i64,
-    /// The most points that it may get.
+    /// The most points that the exercise may get.
     limit: u32,
 }
 

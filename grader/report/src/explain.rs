@@ -13,7 +13,7 @@ use super::{Options, gates, hand_marks, lints, overall, replay, view};
 
 /// Lines shown of each counterexample when a whole exercise is explained.
 const MAX_STEP_LINES: usize = 20;
-/// Those of them that are taken from its start.
+/// The number of lines that are kept from the start of a shortened counterexample.
 const SETUP_LINES: usize = 5;
 /// The number of undocumented items that are listed.
 const MAX_UNDOCUMENTED: usize = 3;

@@ -27,7 +27,7 @@ struct Location<'a> {
     file: &'a str,
     line: u32,
     column: u32,
-    /// The last line and the column after the range, if it is one.
+    /// The last line of the range and the column after its end. `None` for a single position.
     end: Option<(u32, u32)>,
 }
 

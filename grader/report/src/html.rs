@@ -29,7 +29,7 @@ const STYLE: &str = concat!(include_str!("page.css"), include_str!("html/report.
 const SCRIPT: &str = include_str!("html/report.js");
 /// The space-time diagrams of a page share this many rows, which bounds its size.
 const PAGE_ROWS: usize = 1200;
-/// The rows that a diagram may have however many others there are.
+/// The number of rows that each diagram may have, however many diagrams the report has.
 const MIN_ROWS: usize = 20;
 
 /// A submitted exercise with its failures, by priority.

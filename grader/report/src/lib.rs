@@ -91,7 +91,7 @@ pub struct Options {
     pub submission: classroom50::Submission,
     /// The scorecard file to name in suggested `explain` commands; `None` for the last grading.
     pub card_file: Option<String>,
-    /// The subject of an HTML report, if it is one of a class.
+    /// The student and the assignment of an HTML report, if the report is written for a class.
     pub heading: Option<Heading>,
     /// The student's files that an HTML report lists: text by path, for each exercise.
     pub sources: BTreeMap<ExerciseId, BTreeMap<String, String>>,

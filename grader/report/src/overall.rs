@@ -201,7 +201,8 @@ pub fn adjustments(card: &Scorecard) -> Vec<String> {
     lines
 }
 
-/// Totals the points by who measured them. Only scorecards for instructors have this data.
+/// Returns a line with two totals: the points that were measured inside the submission's process,
+/// and the points that were measured outside it. Only scorecards for instructors have this data.
 pub(crate) fn trust(card: &Scorecard) -> Option<String> {
     let mut inside = Vec::new();
     let mut outside = Vec::new();

@@ -234,13 +234,13 @@ pub type Operation<T> = Box<dyn FnOnce() -> BoxedSend<T> + Send>;
 /// An operation recorded by [`Runtime::together`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Call<T> {
-    /// The number of its program.
+    /// The number of the operation's program.
     pub program: usize,
     /// The operation's result.
     pub value: T,
-    /// When it was called.
+    /// When the operation was called.
     pub called: u64,
-    /// When it returned.
+    /// When the operation returned.
     pub returned: u64,
 }
 

@@ -65,9 +65,9 @@ pub enum Answer<V> {
 pub enum WorkRequest {
     /// Set a workload up, dropping the last one.
     Prepare {
-        /// Its name.
+        /// The workload's name.
         workload: String,
-        /// Its size.
+        /// The workload's size.
         size: u64,
     },
     /// Run the prepared operation repeatedly.

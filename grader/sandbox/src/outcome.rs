@@ -16,7 +16,7 @@ pub struct Outcome {
     pub stderr: Vec<u8>,
     /// Whether any output was dropped.
     pub truncated: bool,
-    /// The cpu time of all its processes.
+    /// The cpu time of all the job's processes.
     pub cpu: Duration,
     /// The wall-clock time.
     pub wall: Duration,
@@ -36,17 +36,17 @@ pub struct Outcome {
 /// How a job ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Termination {
-    /// It exited with this status.
+    /// The program exited with this status.
     Exited(i32),
-    /// It was killed by this signal.
+    /// The program was killed by this signal.
     Signalled(i32),
-    /// It exceeded a time limit.
+    /// The program exceeded a time limit.
     TimedOut(Clock),
-    /// It exceeded another limit.
+    /// The program exceeded another limit.
     Exhausted(Resource),
-    /// The job's watchdog found that it could make no more progress.
+    /// The job's watchdog found that the program could make no more progress.
     Stalled,
-    /// One of its processes was stopped by a signal, and not continued for ten seconds.
+    /// One of the program's processes was stopped by a signal, and not continued for ten seconds.
     Suspended,
 }
 
@@ -79,7 +79,7 @@ impl fmt::Display for Termination {
 /// A clock that a job can run out of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Clock {
-    /// The cpu time of its processes.
+    /// The cpu time of the job's processes.
     Cpu,
     /// Elapsed time; see [`Limits::wall`](crate::Limits::wall).
     Wall,

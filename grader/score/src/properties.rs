@@ -31,7 +31,7 @@ struct Shape {
     is_all_or_nothing: bool,
     /// The points above the cap. With none, there is no cap.
     spare_points: u64,
-    /// The points that it gets if enough of the 100 are left.
+    /// The points that the criterion gets if enough of the 100 are left.
     wanted_points: u64,
 }
 

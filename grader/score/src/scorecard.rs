@@ -62,7 +62,8 @@ pub struct Scorecard {
     pub letter: Option<String>,
     /// The mark from which a submission passes.
     pub pass_mark: Points,
-    /// Whether `mark` reaches it. If only `mark_at_most` does, the outcome is still open.
+    /// Whether `mark` reaches the pass mark. If only `mark_at_most` reaches the pass mark, the
+    /// outcome is still open.
     pub passed: bool,
     /// Whether a check was inconclusive. The mark is then a range, and is not final.
     pub provisional: bool,
@@ -143,18 +144,18 @@ pub struct Score {
 pub struct ExerciseScore {
     /// The exercise ID.
     pub id: ExerciseId,
-    /// Its name.
+    /// The exercise's name.
     pub title: String,
     /// The `title` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub title_translations: Translations,
-    /// Its folder in the submission. Empty if it is missing or is the submission's root.
+    /// The exercise's folder in the submission. Empty if it is missing or is the submission's root.
     pub folder: String,
     /// The root file of the library.
     pub entry: String,
     /// The stage that grading reached.
     pub state: State,
-    /// Why it was not graded, and the remedy. Present in the state `unfinished`.
+    /// Why the exercise was not graded, and the remedy. Present in the state `unfinished`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Message>,
     /// Criterion points up to `cap`, minus penalties and lateness: 0 to 100, plus any bonus.
@@ -168,7 +169,7 @@ pub struct ExerciseScore {
     /// `percentage_at_most` before rounding.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exact_at_most: Option<Exact>,
-    /// How much it counts in the mean.
+    /// How much the exercise counts in the mean.
     pub weight: Weight,
     /// Whether some check could not be decided.
     pub provisional: bool,
@@ -235,7 +236,7 @@ pub enum State {
     Unfinished,
     /// Not gradable: the findings say why.
     Refused,
-    /// It does not compile: the errors say why.
+    /// The submission does not compile: the errors say why.
     BuildFailed,
     /// Built, at least in part, and checked.
     Graded,
@@ -244,7 +245,7 @@ pub enum State {
 /// One criterion.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct CriterionScore {
-    /// Its name.
+    /// The criterion's name.
     pub id: CriterionId,
     /// The heading.
     pub title: String,
@@ -256,14 +257,14 @@ pub struct CriterionScore {
     /// The points that each finding of its lints costs, if it deducts per finding.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_finding: Option<Points>,
-    /// Whether its points come on top of the 100.
+    /// Whether the criterion's points come on top of the 100.
     pub bonus: bool,
     /// Whether students see the criterion.
     pub visibility: Visibility,
-    /// Whether it is marked by hand.
+    /// Whether the criterion is marked by hand.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub manual: bool,
-    /// Whether its hand mark is awaited, so that it does not count yet.
+    /// Whether the criterion's hand mark is awaited, so that it does not count yet.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub awaiting: bool,
     /// The instructor's comment on a hand mark.
@@ -305,7 +306,7 @@ pub struct TrustScore {
 pub struct CheckScore {
     /// The check ID.
     pub id: CheckId,
-    /// The requirements it checks.
+    /// The requirements the check checks.
     pub requirements: Vec<String>,
     /// A one-sentence description; may be empty.
     pub summary: String,
@@ -315,7 +316,7 @@ pub struct CheckScore {
     /// The process that decided the verdict.
     #[serde(default)]
     pub trust: Trust,
-    /// Its outcome.
+    /// The check's outcome.
     pub verdict: Verdict,
     /// One line for the student.
     pub detail: String,
@@ -337,7 +338,7 @@ pub struct CheckScore {
     /// The exhausted resource, when the verdict is `exhausted`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Resource>,
-    /// Its criterion, unless redacted.
+    /// The check's criterion, unless redacted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub criterion: Option<CriterionId>,
     /// Points earned and available, unless redacted.
@@ -362,13 +363,13 @@ pub struct VoidedCheck {
 pub struct RequirementScore {
     /// The requirement ID, such as `R1`.
     pub id: String,
-    /// Its title and first sentences. The statement has the full wording.
+    /// The requirement's title and first sentences. The statement has the full wording.
     pub text: String,
     /// The `text` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub text_translations: Translations,
-    /// Whether it only lists items that the checks of other requirements call. It is then at fault
-    /// only if a check does not compile.
+    /// Whether the requirement only lists items that the checks of other requirements call. It is
+    /// then at fault only if a check does not compile.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_lists_api: bool,
     /// The concept and reading to review. Absent if no check puts the requirement in doubt.
@@ -377,7 +378,7 @@ pub struct RequirementScore {
     /// The `hint` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub hint_translations: Translations,
-    /// The concepts of the course that it is about.
+    /// The concepts of the course that the requirement is about.
     pub concepts: Vec<String>,
     /// The number of passed checks.
     pub passed: u32,
@@ -390,12 +391,12 @@ pub struct RequirementScore {
 pub struct InvariantScore {
     /// The invariant ID, such as `I1`.
     pub id: String,
-    /// Its wording.
+    /// The invariant's wording.
     pub text: String,
     /// The `text` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub text_translations: Translations,
-    /// Its critical checks that did not pass.
+    /// The invariant's critical checks that did not pass.
     pub checks: Vec<CheckId>,
 }
 
@@ -407,9 +408,9 @@ pub struct ConceptScore {
     /// The `title` in other languages, where it differs.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub title_translations: Translations,
-    /// The number of passed checks that cover it.
+    /// The number of passed checks that cover the concept.
     pub passed: u32,
-    /// The number of checks that cover it.
+    /// The number of checks that cover the concept.
     pub total: u32,
 }
 
@@ -429,7 +430,7 @@ pub struct PenaltyScore {
 /// The deduction for a late exercise.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Lateness {
-    /// When it was due, RFC 3339.
+    /// When the exercise was due, RFC 3339.
     pub due: String,
     /// Days late, rounded up.
     pub days: u32,

@@ -38,9 +38,9 @@ pub struct Recorded<O, R> {
     pub operation: O,
     /// The operation's result.
     pub returned: R,
-    /// When it was called.
+    /// When the operation was called.
     pub called_at: u64,
-    /// When it returned, or [`UNKNOWN`].
+    /// When the operation returned, or [`UNKNOWN`].
     pub returned_at: u64,
 }
 

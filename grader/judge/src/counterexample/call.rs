@@ -9,7 +9,7 @@ pub(super) struct Call<'a> {
 
 /// A string literal that mentions the loop variable, and so must become a call of `format!`.
 struct FormatString {
-    /// The position of its opening quote.
+    /// The position of the format string's opening quote.
     start: usize,
     /// The arguments so far, each preceded by a comma.
     arguments: String,

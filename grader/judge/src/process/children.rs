@@ -16,9 +16,10 @@ const SEARCH_INTERVAL: Duration = Duration::from_millis(100);
 #[derive(Debug)]
 pub(super) struct Children {
     leader: u32,
-    /// Their process IDs, in ascending order.
+    /// The process IDs of the runner's children, in ascending order.
     pub pids: Vec<u32>,
-    /// Their CPU time, and that of the children that any member has waited for.
+    /// The CPU time of the children, plus the CPU time of the ended processes that any member of
+    /// the process group has waited for.
     pub cpu: Duration,
     /// The time of the last search, if it found no sign of children.
     absent_at: Option<Instant>,
@@ -90,7 +91,7 @@ fn list_other_members(leader: u32) -> Vec<u32> {
 /// The CPU time of a process, in clock ticks.
 struct Ticks {
     own: u64,
-    /// The time of the children that it has waited for.
+    /// The CPU time of the ended children that the process has waited for.
     reaped: u64,
 }
 

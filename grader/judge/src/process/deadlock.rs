@@ -31,7 +31,7 @@ const EXITED: u64 = u64::MAX;
 struct Snapshot {
     /// The `/proc` directory and context switch count of each thread.
     threads: Vec<(PathBuf, u64)>,
-    /// Whether I/O can wake any of them.
+    /// Whether I/O can wake any of the threads.
     waits_for_io: bool,
 }
 

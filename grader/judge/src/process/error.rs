@@ -26,9 +26,9 @@ pub enum StartError {
     /// The process did not complete the handshake.
     #[error("the runner failed to start: {termination}: {stderr}")]
     Handshake {
-        /// The way in which it ended.
+        /// The way in which the process ended.
         termination: Termination,
-        /// The end of its standard error, escaped.
+        /// The end of the process's standard error, escaped.
         stderr: String,
     },
 }

@@ -65,7 +65,7 @@ pub struct Remote<L: Protocol> {
 #[derive(Clone, Copy, Default)]
 struct Usage {
     cpu: Duration,
-    /// The time spent waiting for their replies.
+    /// The time spent waiting for the runners' replies.
     waited: Duration,
 }
 

@@ -23,7 +23,7 @@ pub(crate) struct Batch {
     pub last: u64,
     /// Allocations, as reported by the process itself.
     pub allocations: u64,
-    /// The cost of its inputs, which is not part of the other fields.
+    /// The cost of the batch's inputs, which is not part of the other fields.
     pub inputs: InputCost,
 }
 

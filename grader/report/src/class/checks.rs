@@ -43,8 +43,8 @@ struct StudentResult {
 }
 
 impl StudentResult {
-    /// Returns the share of their other checks that the student passes. This check is left out, or
-    /// the strong students would be those who pass it.
+    /// Returns the student's strength: the share of the other checks that the student passes. This
+    /// check is left out, or the strong students would simply be the students who pass it.
     fn strength(self, rows: &[Row]) -> f64 {
         let all = rows[self.row].checks;
         let others = Ratio {
@@ -59,7 +59,8 @@ impl StudentResult {
 #[derive(Debug, Default)]
 pub(super) struct Group {
     pub rows: Vec<usize>,
-    /// A member's row and one of their failures. Groups of one have none, which bounds the page.
+    /// The row of one member of the group, with one of that member's failures as an example. `None`
+    /// for a group of one student, which bounds the size of the page.
     pub example: Option<(usize, String)>,
 }
 
@@ -68,7 +69,7 @@ pub(super) struct Suspect<'a> {
     pub check: &'a CheckStats,
     pub strong: Ratio,
     pub others: Ratio,
-    /// The strong students who fail it.
+    /// The rows of the strong students who fail the check.
     pub rows: Vec<usize>,
 }
 

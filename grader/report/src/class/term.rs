@@ -29,13 +29,13 @@ pub struct TermPage<'a> {
 /// An assignment or an external mark, as listed on the page.
 #[derive(Debug, Clone)]
 pub struct TermAssignment {
-    /// Its name.
+    /// The assignment's name.
     pub name: String,
     /// The due date of students who have none of their own.
     pub due: Option<Timestamp>,
-    /// The name of its category; empty if the term has none.
+    /// The name of the assignment's category; empty if the term has none.
     pub category: String,
-    /// Its weight in the category.
+    /// The assignment's weight in the category.
     pub weight: Weight,
     /// The path of the class directory, or of the file with external marks.
     pub source: String,

@@ -16,7 +16,7 @@ pub struct Message<'d> {
     pub from: usize,
     pub to: usize,
     pub label: &'d str,
-    /// Whether it is neither delivered nor lost by the end of the run.
+    /// Whether the message is neither delivered nor lost by the end of the run.
     pub in_flight: bool,
 }
 

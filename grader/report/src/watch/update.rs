@@ -38,13 +38,13 @@ pub enum Update<'a> {
 /// How a check's result compares with its previous one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
-    /// It failed and now passes.
+    /// The check failed and now passes.
     Fixed,
-    /// It passed and now fails.
+    /// The check passed and now fails.
     Broke,
-    /// It fails again, or on its first run.
+    /// The check fails again, or on its first run.
     Failing,
-    /// It passes again or on its first run, or is inconclusive.
+    /// The check passes again or on its first run, or is inconclusive.
     None,
 }
 

@@ -30,9 +30,9 @@ pub struct Plan {
 pub enum Stop {
     /// The plan preempted it.
     Preempted,
-    /// It blocked or was spinning.
+    /// The thread blocked or was spinning.
     Waited,
-    /// Its operation ended.
+    /// The thread's operation ended.
     Returned,
 }
 
@@ -41,7 +41,7 @@ pub enum Stop {
 pub struct Switch {
     /// The thread that stopped.
     pub thread: usize,
-    /// The reason why it stopped.
+    /// The reason why the thread stopped.
     pub stop: Stop,
     /// The place where it stopped, if the plan asks for it.
     pub backtrace: Option<Backtrace>,
@@ -61,17 +61,17 @@ pub struct Record {
 /// Whether a thread can run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Status {
-    /// It runs, or waits for its turn.
+    /// The thread runs, or waits for its turn.
     Ready,
-    /// It starts when the other operation has returned.
+    /// The thread starts when the other operation has returned.
     Held,
-    /// It waits for a wake of the futex at this address.
+    /// The thread waits for a wake of the futex at this address.
     Futex(usize),
-    /// It is in another blocking call.
+    /// The thread is in another blocking call.
     Outside,
     /// The helper waits until it is needed.
     Standby,
-    /// It has ended, or does not exist.
+    /// The thread has ended, or does not exist.
     Done,
 }
 

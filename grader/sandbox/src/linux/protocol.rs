@@ -145,23 +145,23 @@ impl Report {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum End {
-    /// It exited with this status.
+    /// The program exited with this status.
     Exited(i32),
     /// By a signal that the supervisor did not send.
     Signalled(i32),
-    /// It exceeded the CPU time limit.
+    /// The program exceeded the CPU time limit.
     Cpu,
-    /// It exceeded the wall-clock limit.
+    /// The program exceeded the wall-clock limit.
     Wall,
-    /// It exceeded the task limit, or its processes could not be killed in time.
+    /// The program exceeded the task limit, or its processes could not be killed in time.
     Processes,
-    /// Its processes together exceeded the memory limit.
+    /// The program's processes together exceeded the memory limit.
     Memory,
-    /// One of its processes stayed stopped for [`STOP_TIMEOUT`].
+    /// One of the program's processes stayed stopped for [`STOP_TIMEOUT`].
     Suspended,
     /// The grader stopped it.
     Stopped,
-    /// It could not be started, for the given reason.
+    /// The program could not be started, for the given reason.
     Failed(String),
 }
 

@@ -14,7 +14,7 @@ use moulinette_model::run_results::Measurement;
 pub struct Timing {
     /// When grading started, RFC 3339.
     pub started_at: String,
-    /// How long it took, milliseconds.
+    /// How long the grading took, milliseconds.
     pub wall_ms: f64,
     /// The number of parallel jobs.
     pub jobs: u32,
@@ -31,7 +31,7 @@ pub struct ExerciseTiming {
     pub wall_ms: f64,
     /// Whether the results were cached. Check timings are then those of the original run.
     pub cached: bool,
-    /// Its checks.
+    /// The exercise's checks.
     pub checks: BTreeMap<CheckId, CheckTiming>,
     /// The compiler calls of this grading that had to be repeated.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -30,7 +30,7 @@ pub(super) struct Exchange<V> {
 /// A script that has been sent, and whose replies are awaited.
 struct Awaited<'a, S> {
     steps: &'a [S],
-    /// The sequence number that its replies must carry.
+    /// The sequence number that the script's replies must carry.
     number: u64,
     /// The number of bytes received from the process before this batch.
     bytes_before_batch: u64,

@@ -22,7 +22,7 @@ pub(super) struct Process {
     pub ticks: u64,
     /// The number of threads.
     pub threads: u64,
-    /// The state of its main thread, as in `proc_pid_stat(5)`.
+    /// The state of the process's main thread, as in `proc_pid_stat(5)`.
     pub state: char,
 }
 

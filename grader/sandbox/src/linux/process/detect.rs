@@ -12,7 +12,7 @@ use crate::{Job, LayerName, LayerState, Limits, Network, Profile, SandboxError, 
 /// The result of one run of the probe process.
 struct Probed {
     support: Support,
-    /// Whether it ran with the host's `/proc` instead of a new one.
+    /// Whether the probe ran with the host's `/proc` instead of a new one.
     shared_proc: bool,
 }
 
