@@ -26,7 +26,7 @@ pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit,--wrap=pth
 
 /// The line that the harness adds to standard error when a thread cannot be started. A submission
 /// can print it too, so it only puts a failure in doubt, like an abort.
-pub const THREAD_SENTINEL: &str = "\u{1e}a thread was refused\n";
+pub const THREAD_NOTICE: &str = "\u{1e}a thread was refused\n";
 
 /// The environment variable with the name of the test to report on.
 pub const TEST_VARIABLE: &str = "MOULINETTE_TEST";
@@ -71,8 +71,8 @@ pub(super) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
         ])
         // The harness's source reads these constants with `env!`.
         .env("DEBUG_VARIABLE", wire::DEBUG_VARIABLE)
-        .env("OS_ERROR_MARKER", runner::os_error::MARKER)
-        .env("THREAD_MARKER", THREAD_SENTINEL)
+        .env("OS_ERROR_NOTICE", runner::os_error::NOTICE)
+        .env("THREAD_NOTICE", THREAD_NOTICE)
         .env(
             "OS_SHORTAGES",
             runner::os_error::SHORTAGES.concat().join("|"),

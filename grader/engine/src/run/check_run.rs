@@ -217,7 +217,7 @@ mod tests {
     fn text_and_aborts_are_no_observation() {
         let aborted = Outcome::silent(Termination::Signalled(SIGABRT));
         let marked = Outcome {
-            stderr: os_error::MARKER.into(),
+            stderr: os_error::NOTICE.into(),
             ..exited()
         };
         let killed = judge::Termination::Killed(SIGKILL).to_string();

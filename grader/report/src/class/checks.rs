@@ -125,7 +125,9 @@ impl ExerciseStats {
                     && check.verdict != Verdict::NotRun
                     && !Failure::of(check).is_todo());
             if is_written {
-                self.checks[position].results.push(StudentResult { row, passed });
+                self.checks[position]
+                    .results
+                    .push(StudentResult { row, passed });
             }
         }
 

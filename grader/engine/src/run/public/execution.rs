@@ -9,7 +9,7 @@ use sandbox::{Clock, Outcome, Resource, Termination};
 
 use crate::run::checks::record;
 use moulinette_compile::child_limits;
-use moulinette_compile::harness::{Reply, THREAD_SENTINEL, TestResult};
+use moulinette_compile::harness::{Reply, THREAD_NOTICE, TestResult};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
@@ -130,12 +130,12 @@ impl Execution {
             }
             printed += &String::from_utf8_lossy(&self.outcome.stderr);
         }
-        printed.replace(THREAD_SENTINEL, "")
+        printed.replace(THREAD_NOTICE, "")
     }
 
     /// Returns whether the harness has noted that a thread could not be started.
     pub(super) fn was_refused_a_thread(&self) -> bool {
-        String::from_utf8_lossy(&self.outcome.stderr).contains(THREAD_SENTINEL)
+        String::from_utf8_lossy(&self.outcome.stderr).contains(THREAD_NOTICE)
     }
 
     /// Returns the verdict and the message that explains it.

@@ -11,7 +11,7 @@ pub(super) const OMISSION: &str = "[...]";
 
 /// Returns the end of `output`, without colours and without blank lines around it.
 pub(super) fn excerpt(output: &str) -> String {
-    let plain = without_colours(output).replace(runner::os_error::MARKER, "");
+    let plain = without_colours(output).replace(runner::os_error::NOTICE, "");
     let lines: Vec<&str> = plain.trim_end().trim_start_matches('\n').lines().collect();
     let first_kept = lines.len().saturating_sub(MAX_LINES);
 
