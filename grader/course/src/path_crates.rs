@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 use super::Tree;
+use super::file_path::join;
 
 /// The tables of a manifest that list dependencies.
 pub(crate) const DEPENDENCY_TABLES: [&str; 3] =
@@ -97,26 +98,6 @@ fn subtables<'a>(manifest: &'a Table, key: &str) -> Vec<&'a Table> {
         Some(Value::Table(table)) => table.values().filter_map(Value::as_table).collect(),
         _ => Vec::new(),
     }
-}
-
-/// Joins two paths, and resolves `.` and `..` as far as possible.
-pub fn join(folder: &str, path: &str) -> String {
-    if path.starts_with('/') {
-        return path.to_owned();
-    }
-
-    let mut parts = Vec::new();
-    for part in folder.split('/').chain(path.split('/')) {
-        let can_go_up = parts.last().is_some_and(|last| *last != "..");
-        match part {
-            "" | "." => {}
-            ".." if can_go_up => {
-                parts.pop();
-            }
-            _ => parts.push(part),
-        }
-    }
-    parts.join("/")
 }
 
 #[cfg(test)]

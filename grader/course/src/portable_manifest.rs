@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use toml::{Table, Value};
 
 use super::Course;
+use super::file_path::join;
 use super::listing::TargetKind;
-use super::path_crates::join;
 use super::suite::Suite;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;

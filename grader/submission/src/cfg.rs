@@ -153,12 +153,56 @@ impl Cfg {
     fn is_disabling(&self, tokens: &Tokens, name: usize, depth: usize) -> bool {
         match tokens.word(name) {
             Some("cfg") => !self.is_condition_true(tokens, name),
-            Some("cfg_attr") if depth < MAX_DEPTH && self.is_condition_true(tokens, name) => {
-                let mut applied = tokens.list_items(name + 1).skip(1);
-                applied.any(|inner| self.is_disabling(tokens, inner, depth + 1))
-            }
+            Some("cfg_attr") => self
+                .applied_attributes(tokens, name, depth)
+                .into_iter()
+                .any(|applied| self.is_disabling(tokens, applied, depth + 1)),
             _ => !self.0.contains("test") && is_test_attribute(tokens, name),
         }
+    }
+
+    /// Returns the value of the first `#[path = ".."]` among `attributes`. A path inside a
+    /// `cfg_attr` counts if the condition holds.
+    pub(super) fn path_attribute(
+        &self,
+        tokens: &Tokens,
+        attributes: &Attributes,
+    ) -> Option<String> {
+        attributes
+            .list
+            .iter()
+            .find_map(|attribute| self.path_value(tokens, attribute.name, 0))
+    }
+
+    /// Returns the path that the attribute whose name is at `name` gives its module, if any.
+    /// `depth` is the number of `cfg_attr` around the attribute.
+    fn path_value(&self, tokens: &Tokens, name: usize, depth: usize) -> Option<String> {
+        if tokens.word(name) == Some("path") {
+            let literal = tokens.assigned_literal(name)?;
+            return string_value(literal);
+        }
+
+        self.applied_attributes(tokens, name, depth)
+            .into_iter()
+            .find_map(|applied| self.path_value(tokens, applied, depth + 1))
+    }
+
+    /// Returns the index of the name of each attribute that the `cfg_attr` at `name` applies.
+    /// `depth` is the number of `cfg_attr` around it.
+    ///
+    /// The result is empty for any other attribute, for a false condition, and for a `cfg_attr`
+    /// that is nested too deeply.
+    fn applied_attributes(&self, tokens: &Tokens, name: usize, depth: usize) -> Vec<usize> {
+        let is_applied = tokens.word(name) == Some("cfg_attr")
+            && depth < MAX_DEPTH
+            && self.is_condition_true(tokens, name);
+        if !is_applied {
+            return Vec::new();
+        }
+
+        // The first item in the parentheses is the condition.
+        let parenthesis = name + 1;
+        tokens.list_items(parenthesis).skip(1).collect()
     }
 
     /// Removes tests and code that is configured out: items with a false `cfg`, each `cfg_attr`
@@ -255,6 +299,17 @@ pub(super) fn is_test_attribute(tokens: &Tokens, at: usize) -> bool {
     tokens
         .word(last_segment)
         .is_some_and(|name| TEST_ATTRIBUTES.contains(&name))
+}
+
+/// Returns the text that a string literal stands for, or `None` for any other `literal`.
+fn string_value(literal: &str) -> Option<String> {
+    let is_string = literal.starts_with(['"', 'r']);
+    if !is_string {
+        return None;
+    }
+
+    let parsed: syn::LitStr = syn::parse_str(literal).ok()?;
+    Some(parsed.value())
 }
 
 /// Returns the index of the end of the group or file that `start` is in.

@@ -3,6 +3,7 @@
 use super::modules::parent;
 use super::sources::Sources;
 use super::student_manifest;
+use moulinette_course::module_tree::other_module_file;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -99,12 +100,4 @@ impl Sources {
 /// Returns whether `path` is a test, an example or another file that no graded crate consists of.
 pub(crate) fn is_outside_build(path: &str) -> bool {
     OUTSIDE_BUILD.contains(&path.split('/').next().unwrap_or(path))
-}
-
-/// Returns `list/mod.rs` for `list.rs`, and the reverse. A crate with both does not compile.
-pub(crate) fn other_module_file(path: &str) -> Option<String> {
-    match path.strip_suffix("/mod.rs") {
-        Some(stem) => Some(format!("{stem}.rs")),
-        None => Some(format!("{}/mod.rs", path.strip_suffix(".rs")?)),
-    }
 }

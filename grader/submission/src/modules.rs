@@ -1,4 +1,6 @@
 //! The module tree of a crate, read from tokens and without recursion. Macros are not expanded.
+//!
+//! The rules that lead from a `mod` item to its file are those of [`ModuleFolders`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -8,8 +10,11 @@ use super::cfg::{Cfg, is_test_attribute};
 use super::sources::normalize;
 use super::tokens::{AttributeStyle, Attributes, Tokens, with_lexer};
 use moulinette_course::item_path::join;
+use moulinette_course::module_tree::{ModuleFile, ModuleFolders};
 
 mod syntax;
+#[cfg(test)]
+mod tests;
 
 use syntax::ItemSyntax;
 
@@ -50,6 +55,8 @@ pub struct Item {
     pub defines_macros: bool,
     /// The file of a `mod name;`.
     pub file: Option<String>,
+    /// For a `mod name;` whose file does not exist, the paths at which the compiler looks for it.
+    pub missing_files: Vec<String>,
 }
 
 /// A module whose items are not read yet.
@@ -59,8 +66,7 @@ struct Pending {
     tokens: Rc<Tokens>,
     /// The index of the opening brace, for an inline module.
     opening_brace: Option<usize>,
-    /// The folder of its submodules' files.
-    folder: String,
+    folders: ModuleFolders,
     is_test: bool,
 }
 
@@ -147,9 +153,12 @@ impl<'a> Reader<'a> {
 
     /// Reads the crate root `entry`, and every module that it leads to.
     fn read_tree(&mut self, entry: &str) -> Vec<Module> {
-        if let Some(root) = self.open(String::new(), entry.to_owned(), parent(entry).to_owned()) {
-            self.pending.push(root);
-        }
+        let root_file = ModuleFile {
+            path: entry.to_owned(),
+            folders: ModuleFolders::beside(entry),
+        };
+        let root = self.open(String::new(), root_file);
+        self.pending.extend(root);
 
         let mut modules = Vec::new();
         while let Some(module) = self.pending.pop() {
@@ -159,19 +168,19 @@ impl<'a> Reader<'a> {
     }
 
     /// Opens `file` as the module `path`, unless it is missing or was opened before.
-    fn open(&mut self, path: String, file: String, folder: String) -> Option<Pending> {
-        let text = self.files.get(&file)?;
-        let is_new = self.seen.insert(file.clone());
+    fn open(&mut self, path: String, file: ModuleFile) -> Option<Pending> {
+        let text = self.files.get(&file.path)?;
+        let is_new = self.seen.insert(file.path.clone());
         if !is_new {
             return None;
         }
 
         Some(Pending {
             path,
-            file,
+            file: file.path,
             tokens: Rc::new(Tokens::read(text)),
             opening_brace: None,
-            folder,
+            folders: file.folders,
             is_test: false,
         })
     }
@@ -255,84 +264,93 @@ impl<'a> Reader<'a> {
                 .any(|attribute| is_test_attribute(tokens, attribute.name)),
             defines_macros: syntax.keyword() == "macro_rules" || syntax.has_attribute("macro_use"),
             file: None,
+            missing_files: Vec::new(),
         };
 
-        if item.keyword == "mod"
-            && let Some(mut child) = self.find_submodule(module, syntax)
-        {
-            // A module can also limit itself to tests with an inner `#![cfg(test)]`.
-            let disables_itself = self.cfg.disables(&child.tokens, &child.inner_attributes());
-            // A private module named `test` or `tests` is test code. One with a qualifier such as
-            // `pub` may have that name for another reason.
-            let is_private_test_module =
-                !syntax.has_qualifiers() && self.test_names.contains(syntax.name());
-            item.is_test |= disables_itself || is_private_test_module;
-
-            let has_own_file = child.opening_brace.is_none();
-            if has_own_file {
-                item.file = Some(child.file.clone());
-            }
-
-            child.is_test = module.is_test || item.is_test;
-            self.pending.push(child);
+        if item.keyword == "mod" {
+            self.queue_submodule(module, syntax, &mut item);
         }
         item
     }
 
-    /// Finds the submodule that a `mod` item of `module` declares, by the rules of the Rust
-    /// Reference, "Module source filenames".
-    ///
-    /// Returns `None` if its file is missing or was already read, or if its path is too long.
-    fn find_submodule(
+    /// Queues the submodule that `declaration` declares in `parent`. Records in `item`, which
+    /// describes the declaration, where the submodule's file is and whether it is test code.
+    fn queue_submodule(&mut self, parent: &Pending, declaration: &ItemSyntax<'_>, item: &mut Item) {
+        let submodule = match declaration.module_brace() {
+            Some(brace) => Some(self.open_inline(parent, declaration, brace)),
+            None => self.open_file(parent, declaration, item),
+        };
+        let Some(mut submodule) = submodule else {
+            return;
+        };
+        if submodule.path.len().max(submodule.folders.path_bytes()) > MAX_PATH_BYTES {
+            return;
+        }
+
+        // A module can also limit itself to tests with an inner `#![cfg(test)]`.
+        let inner_attributes = submodule.inner_attributes();
+        let disables_itself = self.cfg.disables(&submodule.tokens, &inner_attributes);
+        // A private module named `test` or `tests` is test code. A module with a qualifier such as
+        // `pub` may have that name for another reason.
+        let is_private_test_module =
+            !declaration.has_qualifiers() && self.test_names.contains(declaration.name());
+        item.is_test |= disables_itself || is_private_test_module;
+
+        let has_own_file = submodule.opening_brace.is_none();
+        if has_own_file {
+            item.file = Some(submodule.file.clone());
+        }
+
+        submodule.is_test = parent.is_test || item.is_test;
+        self.pending.push(submodule);
+    }
+
+    /// Returns the submodule `mod name { .. }` of `parent`, whose opening brace is at `brace`.
+    fn open_inline(&self, parent: &Pending, declaration: &ItemSyntax<'_>, brace: usize) -> Pending {
+        let tokens = &parent.tokens;
+        let name = declaration.name();
+
+        // The attribute may also be written inside the braces, as `#![path = ".."]`.
+        let inner_attributes = tokens.attributes(brace + 1, AttributeStyle::Inner);
+        let path_attribute = [&declaration.attributes, &inner_attributes]
+            .into_iter()
+            .find_map(|attributes| self.test_cfg.path_attribute(tokens, attributes));
+
+        Pending {
+            path: join(&parent.path, name),
+            file: parent.file.clone(),
+            tokens: Rc::clone(tokens),
+            opening_brace: Some(brace),
+            folders: parent
+                .folders
+                .of_inline_module(name, path_attribute.as_deref()),
+            is_test: false,
+        }
+    }
+
+    /// Opens the file of the submodule `mod name;` of `parent`, unless the file was opened before.
+    /// If the file does not exist, records its possible paths in `item`.
+    fn open_file(
         &mut self,
-        module: &Pending,
+        parent: &Pending,
         declaration: &ItemSyntax<'_>,
+        item: &mut Item,
     ) -> Option<Pending> {
         let name = declaration.name();
-        let module_path = join(&module.path, name);
+        let path_attribute = self
+            .test_cfg
+            .path_attribute(&parent.tokens, &declaration.attributes);
 
-        // `folder` is the submodule's place on disk, followed by `/`. For `mod clock;` in
-        // `src/lib.rs`, it is `src/clock/`. With `#[path = "time.rs"]`, it is `src/time.rs/`.
-        // Outside inline modules, `#[path]` is relative to the file that has the attribute.
-        let is_parent_inline = module.opening_brace.is_some();
-        let explicit_path = declaration.path_attribute();
-        let folder = match explicit_path {
-            Some(explicit) if !is_parent_inline => {
-                format!("{}{explicit}/", parent(&module.file))
+        let mut missing_files = Vec::new();
+        for candidate in parent.folders.files_of(name, path_attribute.as_deref()) {
+            if self.files.contains_key(&candidate.path) {
+                return self.open(join(&parent.path, name), candidate);
             }
-            Some(explicit) => format!("{}{explicit}/", module.folder),
-            None => format!("{}{name}/", module.folder),
-        };
-        if module_path.len() > MAX_PATH_BYTES || folder.len() > MAX_PATH_BYTES {
-            return None;
+            // A path that leaves the package is left out, because no uploaded file may go there.
+            missing_files.extend(normalize(&candidate.path));
         }
 
-        // An inline module, `mod name { .. }`, has braces two tokens after its keyword.
-        let after_name = declaration.keyword_at + 2;
-        let is_inline = module.tokens.group(after_name).is_some();
-        if is_inline {
-            return Some(Pending {
-                path: module_path,
-                file: module.file.clone(),
-                tokens: Rc::clone(&module.tokens),
-                opening_brace: Some(after_name),
-                folder,
-                is_test: false,
-            });
-        }
-
-        // Normalizing also removes the final `/`.
-        let location = normalize(&folder)?;
-        if explicit_path.is_some() {
-            // The attribute names the file itself, and its submodules are next to it.
-            let own_folder = parent(&location).to_owned();
-            return self.open(module_path, location, own_folder);
-        }
-
-        let candidates = [format!("{location}.rs"), format!("{location}/mod.rs")];
-        let file = candidates
-            .into_iter()
-            .find(|file| self.files.contains_key(file))?;
-        self.open(module_path, file, folder)
+        item.missing_files = missing_files;
+        None
     }
 }

@@ -237,6 +237,15 @@ impl Tokens {
         matches!(self.kind(at), Some(Kind::Punct(':', true))) && self.punct(at + 1, ':')
     }
 
+    /// Returns the literal as it is written, if the token at `key` starts a `key = literal`.
+    pub(crate) fn assigned_literal(&self, key: usize) -> Option<&str> {
+        let has_equals_sign = self.punct(key + 1, '=');
+        match self.kind(key + 2)? {
+            Kind::Literal(text) if has_equals_sign => Some(text),
+            _ => None,
+        }
+    }
+
     /// Returns the delimiter and closing index of the group that opens at `at`.
     pub fn group(&self, at: usize) -> Option<(Delimiter, usize)> {
         match self.kind(at)? {

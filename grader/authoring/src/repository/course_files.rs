@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::Writer;
 use super::starter::Files;
 use crate::written::{self, digest};
+use moulinette_course::module_tree::other_module_file;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::tr;
 
@@ -276,12 +277,12 @@ impl Writer<'_> {
         }
     }
 
-    /// Returns whether `path` is a `name.rs` that the student has turned into `name/mod.rs`.
+    /// Returns whether the student has moved the module in `path` from `name.rs` to `name/mod.rs`,
+    /// or the reverse.
     fn has_moved_module(&self, path: &str, course: &CourseFiles) -> bool {
-        let Some(stem) = path.strip_suffix(".rs") else {
+        let Some(moved) = other_module_file(path) else {
             return false;
         };
-        let moved = format!("{stem}/mod.rs");
         !course.files.contains_key(&moved) && self.root.join(course.locate(&moved)).exists()
     }
 

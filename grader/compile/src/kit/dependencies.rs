@@ -4,7 +4,7 @@
 
 use toml::{Table, Value};
 
-use moulinette_course::{Course, path_crates};
+use moulinette_course::{Course, file_path};
 use moulinette_model::exercise::Exercise;
 use moulinette_submission::sources::words;
 
@@ -140,7 +140,7 @@ fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
 /// Parses the manifest in `folder`. Treats an invalid one as empty: the catalog or `verify` reports
 /// it.
 pub(super) fn read(course: &Course, folder: &str) -> Table {
-    let bytes = course.bytes(&path_crates::join(folder, "Cargo.toml"));
+    let bytes = course.bytes(&file_path::join(folder, "Cargo.toml"));
     toml::from_slice(bytes.unwrap_or_default()).unwrap_or_default()
 }
 
@@ -180,7 +180,7 @@ fn add(
 fn moved(entry: &Value, folder: &str) -> Value {
     let mut entry = entry.clone();
     if let Some(Value::String(path)) = entry.get_mut("path") {
-        *path = path_crates::join(folder, path);
+        *path = file_path::join(folder, path);
     }
     entry
 }

@@ -1,15 +1,16 @@
 //! Edits all source files of one program together.
 //!
-//! The program consists of the course's checks. The edits disable those parts of it, such as
-//! functions and types, that do not compile with a submission.
+//! The program consists of the course's checks. The edits disable the functions, types and other
+//! parts of the program that do not compile with a submission.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use super::macros::Definition;
 use super::outline::Outline;
 use super::scopes::Scopes;
 use super::{Editor, Losses, Module, Progress, Role};
 use crate::diagnostics::Message;
+use moulinette_course::module_tree;
 
 /// The sources of a program that may be edited.
 #[derive(Debug, Clone, Copy)]
@@ -20,12 +21,21 @@ pub struct Editable<'a> {
     pub folder: &'a str,
     /// The path below `folder` and the text of each file.
     pub files: &'a [(String, String)],
-    /// The file that is the crate's root. With one, `files` may also hold those of other crates.
+    /// The file that is the crate's root, if it is known. `files` may then also hold the files of
+    /// other crates.
     pub entry: Option<&'a str>,
-    /// The path of a function that takes a message and does not return.
+    /// The path of the function that disabled code calls. It takes a message and does not return.
     pub stub: &'a str,
-    /// The kind of code.
+    /// Whether the files hold tests or a driver.
     pub role: Role,
+}
+
+impl Editable<'_> {
+    /// Returns the text of the file with this `path` below [`Self::folder`].
+    fn text_of(&self, path: &str) -> Option<&str> {
+        let (_, text) = self.files.iter().find(|(other, _)| other == path)?;
+        Some(text)
+    }
 }
 
 /// The editors of a program's files.
@@ -36,16 +46,6 @@ pub struct Editors<'a> {
     scopes: Scopes,
     /// The macros that the open files define.
     macros: Vec<Definition>,
-}
-
-/// A file that may hold a module of the program.
-struct ModuleFile {
-    /// The path below [`Editable::folder`].
-    path: String,
-    module: Module,
-    /// Whether the files of its submodules are beside it, as for a crate's root and `mod.rs`. Those
-    /// of `name.rs` are in `name/`.
-    owns_folder: bool,
 }
 
 impl<'a> Editors<'a> {
@@ -59,8 +59,10 @@ impl<'a> Editors<'a> {
         }
     }
 
-    /// Disables the parts that the errors of one compilation point to, or with `everything` all
-    /// parts of their files. Returns the path and the text of each file that changed.
+    /// Disables the parts that the errors among `messages` point to. With `everything`, disables
+    /// all parts of the files that have errors.
+    ///
+    /// Returns the path and the new text of each file that changed.
     pub fn apply(&mut self, messages: &[Message], everything: bool) -> Vec<(&str, &str)> {
         self.open_files(messages);
         let old_texts: Vec<String> = self
@@ -110,16 +112,10 @@ impl<'a> Editors<'a> {
     }
 
     /// Creates an editor for each module of the program, and for any other file that has an error.
-    /// If the crate's root file (`entry`) is unknown, creates one for every file.
-    ///
-    /// A file with `owns_folder` has its submodules next to it, as `lib.rs` and `mod.rs` do.
+    /// If the crate's root file (`entry`) is unknown, creates an editor for every file.
     fn open_files(&mut self, messages: &[Message]) {
         if let Some(entry) = self.sources.entry {
-            self.open_with_submodules(ModuleFile {
-                path: entry.to_owned(),
-                module: Module::new(),
-                owns_folder: true,
-            });
+            self.open_with_submodules(entry, &Module::new());
         }
 
         for (path, text) in self.sources.files {
@@ -129,11 +125,7 @@ impl<'a> Editors<'a> {
             if self.sources.entry.is_none() || self.has_error(path, text, messages) {
                 // No known `mod` item leads to this file, which may be the target of an `include!`.
                 // Its path stands in for the unknown name of its module.
-                self.open_with_submodules(ModuleFile {
-                    path: path.clone(),
-                    module: vec![path.clone()],
-                    owns_folder: true,
-                });
+                self.open_with_submodules(path, &vec![path.clone()]);
             }
         }
 
@@ -144,35 +136,44 @@ impl<'a> Editors<'a> {
         }
     }
 
-    /// Creates editors for `root` and for the files that its `mod name;` items lead to, at any
-    /// depth. Skips files that do not exist, already have an editor or have a syntax error.
-    fn open_with_submodules(&mut self, root: ModuleFile) {
-        let mut pending = vec![root];
-        while let Some(file) = pending.pop() {
-            let source = self
-                .sources
-                .files
-                .iter()
-                .find(|(path, _)| *path == file.path);
-            let Some((_, text)) = source else {
-                continue;
-            };
-            if self.is_open(&file.path) {
-                continue;
+    /// Creates editors for `root_file`, which holds the module `root_module`, and for the files of
+    /// its submodules at any depth. Skips a file that is missing, already has an editor or has a
+    /// syntax error.
+    fn open_with_submodules(&mut self, root_file: &str, root_module: &Module) {
+        let sources = self.sources;
+        let parse_file = |path: &str| {
+            let file: syn::File = syn::parse_str(sources.text_of(path)?).ok()?;
+            Some(file.items)
+        };
+
+        let mut pending = Vec::from_iter(module_tree::Module::root(root_file, &parse_file));
+        while let Some(module) = pending.pop() {
+            // An inline module is edited as a part of the file around it.
+            if !module.is_inline {
+                if self.is_open(&module.file) {
+                    continue;
+                }
+
+                let names = module.path.split_terminator("::").map(str::to_owned);
+                let full_path = root_module.iter().cloned().chain(names).collect();
+                self.open(&module.file, full_path);
             }
-            let editor = Editor::new(&self.sources, &file.path, text, file.module.clone());
-
-            // The outline lists the file's items. There is none if the file has a syntax error.
-            let Some(outline) = editor.outline() else {
-                continue;
-            };
-            pending.extend(file.submodules(&outline));
-
-            // Record how the file uses each name now, because later edits may remove those uses.
-            self.scopes.update([&outline]);
-            self.macros.extend(outline.macros);
-            self.editors.push(editor);
+            pending.extend(module.submodules(&parse_file));
         }
+    }
+
+    /// Creates the editor for the file at `path`, which holds `module`.
+    fn open(&mut self, path: &str, module: Module) {
+        let text = self.sources.text_of(path).unwrap_or_default();
+        let editor = Editor::new(&self.sources, path, text, module);
+        let Some(outline) = editor.outline() else {
+            return;
+        };
+
+        // Record how the file uses each name now, because later edits may remove those uses.
+        self.scopes.update([&outline]);
+        self.macros.extend(outline.macros);
+        self.editors.push(editor);
     }
 
     fn is_open(&self, path: &str) -> bool {
@@ -188,7 +189,7 @@ impl<'a> Editors<'a> {
     }
 
     /// Disables, in all files, the code that would compile with another meaning without the names
-    /// that were removed so far. Returns whether there was any.
+    /// that were removed so far. Returns whether any code was disabled.
     fn follow_removals(&mut self) -> bool {
         let mut removed = Vec::new();
         for editor in &self.editors {
@@ -210,8 +211,9 @@ impl<'a> Editors<'a> {
         has_changed
     }
 
-    /// Tells each editor why the others removed names. An item removed from one file causes errors
-    /// in others in the next round, which must name the original error.
+    /// Tells each editor why the other editors removed names. An item that is removed from one file
+    /// causes errors in other files in the next round, and their reports must name the original
+    /// error.
     fn share_causes(&mut self) {
         let causes_by_file: Vec<_> = self
             .editors
@@ -223,52 +225,5 @@ impl<'a> Editors<'a> {
                 editor.learn(causes);
             }
         }
-    }
-}
-
-impl ModuleFile {
-    fn new(path: &Path, module: &Module, owns_folder: bool) -> Self {
-        Self {
-            path: path.to_string_lossy().into_owned(),
-            module: module.clone(),
-            owns_folder,
-        }
-    }
-
-    /// Returns the files that the `mod name;` items of this file, whose outline is given, may refer
-    /// to. For `mod trees;` in `common.rs`, they are `common/trees.rs` and `common/trees/mod.rs`.
-    fn submodules(&self, outline: &Outline) -> Vec<Self> {
-        let own_path = Path::new(&self.path);
-        let own_folder = own_path.parent().unwrap_or(own_path);
-
-        // The submodules of a crate's root, a `mod.rs` or a `#[path]` file are next to it: such a
-        // file owns its folder. Those of `name.rs` are in `name/`.
-        let submodule_folder: PathBuf = if self.owns_folder {
-            own_folder.to_owned()
-        } else {
-            own_path.with_extension("")
-        };
-
-        let mut candidates = Vec::new();
-        for declared in &outline.file_modules {
-            let module = &declared.module;
-            if let Some(path) = &declared.path_attribute {
-                let owns_folder = true;
-                candidates.push(Self::new(&own_folder.join(path), module, owns_folder));
-                continue;
-            }
-
-            // The declaration may be inside inline modules, each of which adds a folder.
-            let relative_module = &module[self.module.len()..];
-            let stem = submodule_folder.join(relative_module.join("/"));
-            let files = [
-                (stem.with_extension("rs"), false),
-                (stem.join("mod.rs"), true),
-            ];
-            for (path, owns_folder) in files {
-                candidates.push(Self::new(&path, module, owns_folder));
-            }
-        }
-        candidates
     }
 }

@@ -46,16 +46,8 @@ pub(super) struct Outline {
     pub initializers: Vec<Initializer>,
     /// The `macro_rules!` items.
     pub macros: Vec<Definition>,
-    /// The `mod name;` items.
-    pub file_modules: Vec<FileModule>,
-}
-
-/// A module whose contents are in another file.
-#[derive(Debug)]
-pub(super) struct FileModule {
-    pub module: Module,
-    /// The value of its `#[path = ".."]`.
-    pub path_attribute: Option<String>,
+    /// The name in each `mod name;` item.
+    pub file_modules: Vec<String>,
 }
 
 /// An item, method or field.
@@ -181,8 +173,6 @@ impl Outline {
 
     /// Returns whether the file has the item `mod name;`.
     pub(crate) fn declares_file_module(&self, name: &str) -> bool {
-        self.file_modules
-            .iter()
-            .any(|declared| declared.module.last().is_some_and(|last| last == name))
+        self.file_modules.iter().any(|declared| declared == name)
     }
 }

@@ -6,6 +6,7 @@ use syn::{Item, Visibility};
 use toml::Table;
 
 use crate::Tree;
+use crate::module_tree::Module;
 use moulinette_model::ids::ExerciseId;
 
 /// The declarations of `checks.rs` itself, of the starter and of the reference.
@@ -36,13 +37,13 @@ impl Declarations {
 
         let read_crate = |folder: &str| {
             let root = format!("{folder}/{id}/{}", entry.unwrap_or("src/lib.rs"));
-            let (source_folder, _) = root.rsplit_once('/').unwrap_or_default();
             let mut reader = Reader {
                 files,
                 found: ByName::new(),
             };
-            let items = reader.parse(&root).unwrap_or_default();
-            reader.read_module(items, source_folder, &format!("{library}::"));
+            if let Some(module) = Module::root(&root, &|path| reader.parse(path)) {
+                reader.read_module(&module, &format!("{library}::"));
+            }
             reader.found
         };
 
@@ -82,25 +83,21 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Reads a module whose submodules are in `folder`, and whose items' paths start with `prefix`.
-    fn read_module(&mut self, items: Vec<Item>, folder: &str, prefix: &str) {
-        for item in items {
-            if let Item::Mod(module) = item {
-                let folder = format!("{folder}/{}", module.ident);
-                let items = match module.content {
-                    Some((_, items)) => Some(items),
-                    None => self.parse(&format!("{folder}.rs")),
-                };
-                let items = items.or_else(|| self.parse(&format!("{folder}/mod.rs")));
-
+    /// Collects the public types of `module` and of its submodules. Other crates reach the items of
+    /// `module` by paths that start with `prefix`.
+    fn read_module(&mut self, module: &Module, prefix: &str) {
+        for item in &module.items {
+            if let Item::Mod(declaration) = item {
                 // The types of a private module are reachable only if its parent exports them.
-                let prefix = match module.vis {
-                    Visibility::Public(_) => format!("{prefix}{}::", module.ident),
+                let inner_prefix = match declaration.vis {
+                    Visibility::Public(_) => format!("{prefix}{}::", declaration.ident),
                     _ => prefix.to_owned(),
                 };
-                self.read_module(items.unwrap_or_default(), &folder, &prefix);
-            } else if let Some((name, Visibility::Public(_))) = declared_type(&item) {
-                add(&mut self.found, name, prefix, item);
+                for submodule in module.open(declaration, &|path| self.parse(path)) {
+                    self.read_module(&submodule, &inner_prefix);
+                }
+            } else if let Some((name, Visibility::Public(_))) = declared_type(item) {
+                add(&mut self.found, name, prefix, item.clone());
             }
         }
     }

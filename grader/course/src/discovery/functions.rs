@@ -2,94 +2,45 @@
 
 use std::collections::BTreeMap;
 
-use syn::{Attribute, Item, ItemFn, ItemMod};
+use syn::{Attribute, Item, ItemFn};
 
 use super::{Header, line_of, parse};
+use crate::item_path::join;
+use crate::module_tree::Module;
 
-/// A function and the start of its doc comment.
+/// The facts about one function that its source gives.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Documented {
-    /// The 1-based line of its name.
+    /// The 1-based line of the function's name.
     pub line: u32,
-    /// Its requirements and summary. Either may be empty.
+    /// The requirements and the summary in the function's doc comment. Either may be empty.
     pub header: Header,
-    /// Whether it has an attribute such as `#[test]`, `#[tokio::test]` or `#[rstest]`.
+    /// Whether the function has an attribute such as `#[test]`, `#[tokio::test]` or `#[rstest]`.
     pub looks_like_test: bool,
 }
 
 /// A function that returns the text of a file by its path in the crate.
 type ReadFile<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// A module whose items are not visited yet.
-struct Module {
-    /// The start of the paths of its items, such as `list::iter::`. Empty for the root.
-    prefix: String,
-    /// The folder of its submodules' files.
-    folder: String,
-    items: Vec<Item>,
-}
-
-/// Returns the functions of the crate whose root file is `root`, by path.
+/// Returns the functions of the crate whose root file is `root`, by their path in the crate, such
+/// as `list::tests::pops`.
 ///
-/// Functions that macros generate, and modules with a `path` attribute, are left out.
+/// Functions that macros generate are left out. A file that is missing or invalid counts as empty.
 pub fn functions(root: &str, read_file: ReadFile<'_>) -> BTreeMap<String, Documented> {
-    let root_folder = root.rsplit_once('/').map_or(".", |(folder, _)| folder);
-    let mut pending = vec![Module {
-        prefix: String::new(),
-        folder: root_folder.to_owned(),
-        items: read_items(root, read_file).unwrap_or_default(),
-    }];
+    let parse_file = |file: &str| Some(parse(file, &read_file(file)?).ok()?.items);
 
     let mut functions = BTreeMap::new();
-    while let Some(Module {
-        prefix,
-        folder,
-        items,
-    }) = pending.pop()
-    {
-        for item in items {
-            match item {
-                Item::Fn(function) => {
-                    let path = format!("{prefix}{}", function.sig.ident);
-                    functions.insert(path, describe(&function));
-                }
-                Item::Mod(declaration) => {
-                    pending.push(open_submodule(declaration, &prefix, &folder, read_file));
-                }
-                _ => {}
+    let mut pending = Vec::from_iter(Module::root(root, &parse_file));
+    while let Some(module) = pending.pop() {
+        for item in &module.items {
+            if let Item::Fn(function) = item {
+                let path = join(&module.path, &function.sig.ident.to_string());
+                functions.insert(path, describe(function));
             }
         }
+        pending.extend(module.submodules(&parse_file));
     }
     functions
-}
-
-/// Returns the items of a file, unless it is missing or invalid.
-fn read_items(file: &str, read_file: ReadFile<'_>) -> Option<Vec<Item>> {
-    let text = read_file(file)?;
-    Some(parse(file, &text).ok()?.items)
-}
-
-/// Returns the module that a `mod` item declares. It is empty if its file is missing or invalid.
-fn open_submodule(
-    declaration: ItemMod,
-    parent_prefix: &str,
-    parent_folder: &str,
-    read_file: ReadFile<'_>,
-) -> Module {
-    let name = declaration.ident;
-    let folder = format!("{parent_folder}/{name}");
-    let items = match declaration.content {
-        Some((_, inline)) => inline,
-        None => read_items(&format!("{folder}.rs"), read_file)
-            .or_else(|| read_items(&format!("{folder}/mod.rs"), read_file))
-            .unwrap_or_default(),
-    };
-
-    Module {
-        prefix: format!("{parent_prefix}{name}::"),
-        folder,
-        items,
-    }
 }
 
 fn describe(function: &ItemFn) -> Documented {
@@ -114,9 +65,10 @@ mod tests {
         let text = |path: &str| {
             Some(String::from(match path {
                 "tests/a.rs" => {
-                    "/// R1, R3: every tick\n/// counts.\nfn tick() {}\nmod inner { mod file; fn plain() {} }"
+                    "/// R1, R3: every tick\n/// counts.\nfn tick() {}\nmod inner { mod file; #[path = \"x.rs\"] mod moved; fn plain() {} }"
                 }
                 "tests/inner/file/mod.rs" => "\n/// Note: no requirement.\nfn deep() {}",
+                "tests/inner/x.rs" => "/// R2: found.\nfn far() {}",
                 _ => return None,
             }))
         };
@@ -126,6 +78,7 @@ mod tests {
         });
         let expected = [
             "inner::file::deep:3 [] Note: no requirement.",
+            "inner::moved::far:2 [\"R2\"] found.",
             "inner::plain:4 [] ",
             "tick:3 [\"R1\", \"R3\"] every tick counts.",
         ];

@@ -11,6 +11,7 @@ use syn::{FnArg, Item, ItemFn, ReturnType, Signature, Type};
 use super::header::{HeaderError, first_paragraph, starts_with_requirement};
 use super::listed::invocation;
 use super::{Header, Problem, line_of, parse};
+use crate::module_tree::ModuleFolders;
 
 /// Starts the doc comment of a function that has the signature of a check, but is not one.
 const HELPER: &str = "Helper:";
@@ -136,10 +137,11 @@ impl Collector {
             }
 
             let name = module.ident.to_string();
-            let stem = name.trim_start_matches("r#");
-            let file_name = format!("{stem}.rs");
-            let exists =
-                modules.contains_key(&file_name) || modules.contains_key(&format!("{stem}/mod.rs"));
+            let candidates = ModuleFolders::beside("").files_of(&name, None);
+            let file_name = candidates[0].path.clone();
+            let exists = candidates
+                .iter()
+                .any(|candidate| modules.contains_key(&candidate.path));
             if !exists {
                 let folder = file.trim_end_matches(".rs");
                 let message = format!(

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::outline::{Outline, folder_of, is_below};
+use super::outline::{Outline, is_below};
 use super::{Suite, Test};
+use crate::file_path::folder_of;
 use crate::listing::{Listed, TargetKind};
 use moulinette_model::ids::CheckId;
 

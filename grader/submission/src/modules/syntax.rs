@@ -58,23 +58,17 @@ impl<'t> ItemSyntax<'t> {
         self.attributes.end < self.keyword_at
     }
 
+    /// Returns the index of the opening brace, if the item is an inline module `mod name { .. }`.
+    pub(super) fn module_brace(&self) -> Option<usize> {
+        let after_name = self.keyword_at + 2;
+        self.tokens.group(after_name).map(|_| after_name)
+    }
+
     pub(super) fn has_attribute(&self, name: &str) -> bool {
         self.attributes
             .list
             .iter()
             .any(|attribute| self.tokens.word(attribute.name) == Some(name))
-    }
-
-    /// Returns the value of its attribute `#[path = ".."]`.
-    pub(super) fn path_attribute(&self) -> Option<&'t str> {
-        for attribute in &self.attributes.list {
-            if self.tokens.word(attribute.name) == Some("path")
-                && let Some(Kind::Literal(text)) = self.tokens.kind(attribute.name + 2)
-            {
-                return Some(text.trim_matches('"'));
-            }
-        }
-        None
     }
 }
 

@@ -15,7 +15,7 @@ use syn::{
 use super::blocks::Block;
 use super::cases::cases;
 use super::driver_parts::{initializers, is_driver_type};
-use super::{FileModule, Kind, Outline, Part, Stub};
+use super::{Kind, Outline, Part, Stub};
 use crate::partial::imports::Import;
 use crate::partial::macros::Definition;
 use crate::partial::token_text::{first_segment, last_segment};
@@ -224,10 +224,7 @@ impl Reader<'_> {
         self.module.push(item.ident.to_string());
         match &item.content {
             Some((_, items)) => self.read_items(items),
-            None => self.outline.file_modules.push(FileModule {
-                module: self.module.clone(),
-                path_attribute: path_attribute(&item.attrs, self.text),
-            }),
+            None => self.outline.file_modules.push(item.ident.to_string()),
         }
         self.module.pop();
     }
@@ -352,14 +349,4 @@ impl Reader<'_> {
 fn is_test_attribute(attribute: &Attribute) -> bool {
     let name = last_segment(attribute.path());
     name.contains("test") || name == "quickcheck"
-}
-
-/// Returns the value of `#[path = ".."]` among `attributes`, which were parsed from `text`.
-fn path_attribute(attributes: &[Attribute], text: &str) -> Option<String> {
-    let attribute = attributes
-        .iter()
-        .find(|attribute| attribute.path().is_ident("path"))?;
-    let value = &attribute.meta.require_name_value().ok()?.value;
-    let literal: syn::LitStr = syn::parse_str(&text[bytes(value)]).ok()?;
-    Some(literal.value())
 }

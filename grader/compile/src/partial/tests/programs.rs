@@ -175,6 +175,19 @@ fn modules_lose_only_the_tests_that_use_a_missing_item() {
     );
 }
 
+/// The file of `cases` has no error of its own: without the import, `drop` would silently become the
+/// function of the prelude. So the test is only disabled if its file is found through the modules.
+#[test]
+fn path_attribute_in_an_inline_module_is_relative_to_its_folder() {
+    let root = r#"pub use demo::drop; mod group { #[path = "moved.rs"] mod cases; }"#;
+    let cases = "use crate::*; #[test] fn lost() { drop(1); } #[test] fn kept() {}";
+    check(
+        "2021",
+        &[("it.rs", root), ("group/moved.rs", cases)],
+        "group::cases::lost group::cases::kept",
+    );
+}
+
 #[test]
 fn macro_use_lists_lose_only_the_missing_macro() {
     let root = "

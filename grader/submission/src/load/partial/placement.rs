@@ -7,9 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::files::{File, moved_program};
 use crate::cfg::Cfg;
-use crate::completion::{is_outside_build, other_module_file};
+use crate::completion::is_outside_build;
 use crate::modules::{self, parent};
 use crate::sources::{file_name, normalize};
+use moulinette_course::module_tree::other_module_file;
 use moulinette_model::exercise::Exercise;
 
 /// The most times that files are placed, each time with the modules that the last have declared.
@@ -182,29 +183,24 @@ fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec
     let programs = programs.chain(moved_programs(files, exercise));
     for root in programs.chain([&exercise.entry]) {
         for module in modules::read(&code, root, &cfg) {
-            let folder = format!("{}{}", parent(root), module.path.replace("::", "/"));
             for item in &module.items {
-                let has_no_body = code[&module.file][item.bytes.clone()].ends_with(';');
-                if item.keyword == "mod" && has_no_body && item.file.is_none() {
-                    missing.extend(normalize(&format!(
-                        "{folder}/{}",
-                        module_file(&item.name, files)
-                    )));
-                }
+                missing.extend(choose_module_file(&item.missing_files, files).cloned());
             }
         }
     }
     missing
 }
 
-/// Returns the form in which `files` may have the module `name`.
-fn module_file(name: &str, files: &[File]) -> String {
-    let plain = format!("{name}.rs");
-    if files.iter().any(|file| file_name(&file.path) == plain) {
-        plain
-    } else {
-        format!("{name}/mod.rs")
+/// Chooses the file of a module among its `candidates`: `name.rs` if one of the uploaded `files`
+/// has that name, and otherwise `name/mod.rs`.
+fn choose_module_file<'c>(candidates: &'c [String], files: &[File]) -> Option<&'c String> {
+    for candidate in candidates {
+        let name = file_name(candidate);
+        if files.iter().any(|file| file_name(&file.path) == name) {
+            return Some(candidate);
+        }
     }
+    candidates.last()
 }
 
 /// Returns the paths of the files without a place that a placed file quotes, as in `include_str!`.
