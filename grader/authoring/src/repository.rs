@@ -21,7 +21,7 @@ use fs_err as fs;
 use crate::leaks::{self, Leaks};
 use moulinette_course::Course;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::portable_manifest::SolutionCrate;
 use moulinette_course::translation::TranslationError;
 use moulinette_model::ids::ExerciseId;
@@ -185,12 +185,11 @@ impl Writer<'_> {
             }
             files.set_assignments(id, package.parts.keys().cloned().collect());
 
-            let mut manifest = Manifest::starter(course, id, &package.suite);
+            let mut manifest = PortableManifest::starter(course, id, &package.suite);
             // Cargo reads a crate's `.cargo/config.toml` only if it is started in that folder. In
             // the shared workspace, `cargo test -p` would silently do without it.
             if !package.exercise.cargo.is_empty() {
-                let workspace = manifest.table.entry("workspace");
-                workspace.or_insert(toml::Table::new().into());
+                manifest.contents.make_workspace();
             }
             manifests.insert(id, manifest);
         }

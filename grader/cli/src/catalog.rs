@@ -149,7 +149,7 @@ fn describe_assignments(course: &Course, catalog: &Catalog) -> String {
 /// Describes the allowed crates and modules in one line.
 fn permissions(course: &Course, exercise: &Exercise) -> String {
     let allowed_crates = portable_manifest::allowed(course, exercise);
-    let crates: Vec<&str> = allowed_crates.keys().map(String::as_str).collect();
+    let crates: Vec<&str> = allowed_crates.iter().map(String::as_str).collect();
 
     let mut modules = Vec::new();
     for &(name, module) in Module::NAMED.iter() {

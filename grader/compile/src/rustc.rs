@@ -19,7 +19,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::limits::Limits;
 use moulinette_model::repetition::Repetition;
 use moulinette_submission::cfg::Cfg;
-use moulinette_submission::student_manifest::Manifest;
+use moulinette_submission::student_manifest::StudentManifest;
 
 pub(crate) mod artifact;
 mod causes;
@@ -172,7 +172,7 @@ impl Builder<'_> {
     }
 
     /// Returns the options for `cfg` of a submission's build with these `features`.
-    fn cfg(&self, manifest: &Manifest, features: &[&str]) -> Cfg {
+    fn cfg(&self, manifest: &StudentManifest, features: &[&str]) -> Cfg {
         let debug_assertions = manifest_settings::has_debug_assertions(manifest);
         Cfg::new(self.toolchain.host(), features, debug_assertions)
             .with_options(&self.suite.cargo.cfg)

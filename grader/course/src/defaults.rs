@@ -5,6 +5,7 @@
 use toml::{Table, Value};
 
 use super::embedded::Blob;
+use super::manifest::{Manifest, table_at};
 use super::skeleton::fill;
 use super::{Tree, checks};
 use moulinette_model::ids::ExerciseId;
@@ -71,21 +72,12 @@ pub(super) fn add_runtimes(files: &mut Tree, runtimes: Blob) {
 /// Returns the `built_in` manifest with the `[workspace.dependencies]` of `own` added. Returns
 /// `None` if `own` is not TOML, which the catalog reports.
 fn merge_dependencies(built_in: &[u8], own: &[u8]) -> Option<String> {
-    let mut merged: Table = toml::from_slice(built_in).ok()?;
-    let mut own: Table = toml::from_slice(own).ok()?;
+    let own = Manifest::parse(str::from_utf8(own).ok()?).ok()?;
+    let added = own.copy_table(&["workspace", "dependencies"]);
 
-    let added = workspace_dependencies(&mut own)
-        .cloned()
-        .unwrap_or_default();
-    workspace_dependencies(&mut merged)?.extend(added);
+    let mut merged = Manifest::parse_or_empty(built_in).into_table();
+    table_at(&mut merged, &["workspace", "dependencies"]).extend(added.unwrap_or_default());
     Some(merged.to_string())
-}
-
-fn workspace_dependencies(manifest: &mut Table) -> Option<&mut Table> {
-    manifest
-        .get_mut("workspace")?
-        .get_mut("dependencies")?
-        .as_table_mut()
 }
 
 /// Adds the files that cargo needs to build each exercise.
@@ -189,15 +181,11 @@ fn reference_manifest(id: &ExerciseId, settings: &Table) -> String {
 
 /// Returns the manifest of the crate that builds the judge. `reference` is that of the reference.
 fn checks_manifest(id: &ExerciseId, settings: &Table, reference: &[u8]) -> String {
-    let reference: Table = toml::from_slice(reference).unwrap_or_default();
-    let package = package_name(&reference).unwrap_or(id.as_str());
+    let reference = Manifest::parse_or_empty(reference);
+    let package = reference.package_name().unwrap_or(id.as_str());
 
     let mut manifest = fill(CHECKS_MANIFEST, id);
     manifest += &format!("{package} = {{ path = \"../../reference/{id}\" }}\n");
     manifest += &dependencies(settings, &["judge", "proptest", "runner", "serde"]);
     manifest
-}
-
-fn package_name(manifest: &Table) -> Option<&str> {
-    manifest.get("package")?.get("name")?.as_str()
 }

@@ -10,7 +10,9 @@ use walkdir::WalkDir;
 
 use super::drafts::{self, Drafts};
 use super::embedded::{Blob, Embedded};
+use super::file_path::join;
 use super::handout::{Damaged, Handout};
+use super::manifest::{self, CargoManifest, Manifest};
 use super::parts::{PARTS, is_ignored};
 use super::{Tree, defaults, lints, path_crates};
 use moulinette_model::ids::ExerciseId;
@@ -34,7 +36,7 @@ pub struct Course {
     /// The files of `rubrics/` that were replaced, by path.
     replaced: BTreeMap<String, Replacement>,
     path_crates: BTreeSet<String>,
-    manifest: Arc<OnceLock<Option<cargo_toml::Manifest>>>,
+    manifest: Arc<OnceLock<Option<CargoManifest>>>,
 }
 
 /// The record of a replaced rubric.
@@ -207,10 +209,17 @@ impl Course {
         self.path_crates.iter().map(String::as_str)
     }
 
-    /// Returns the course's Cargo.toml, unless it is invalid.
-    pub fn manifest(&self) -> Option<&cargo_toml::Manifest> {
-        let parse = || cargo_toml::Manifest::from_slice(self.bytes("Cargo.toml")?).ok();
+    /// Returns the Cargo.toml at the root of the course, unless it is missing or invalid.
+    pub fn manifest(&self) -> Option<&CargoManifest> {
+        let parse = || CargoManifest::parse(&self.text(manifest::FILE)?).ok();
         self.manifest.get_or_init(parse).as_ref()
+    }
+
+    /// Returns the Cargo.toml in `folder`, which is empty for the root of the course. A manifest
+    /// that is missing or is not valid TOML counts as empty.
+    pub fn manifest_in(&self, folder: &str) -> Manifest {
+        let bytes = self.bytes(&join(folder, manifest::FILE));
+        Manifest::parse_or_empty(bytes.unwrap_or_default())
     }
 
     /// Adds or replaces a generated file, in memory.

@@ -15,6 +15,9 @@
 //! public checks from a [`listing`] and the [`cases`], and [`discovery`], which finds the hidden ones.
 //! [`checks`] expands an exercise's `checks.rs` into the files of a judge.
 //!
+//! All crates of the grader read a `Cargo.toml` through [`manifest`], and find the files of modules
+//! through [`module_tree`].
+//!
 //! The other modules produce text from a course: [`translation`] and [`portable_manifest`] for
 //! students, and [`skeleton`] for its authors.
 
@@ -39,9 +42,10 @@ pub mod handout;
 pub mod item_path;
 pub mod lints;
 pub mod listing;
+pub mod manifest;
 pub mod module_tree;
 mod parts;
-pub mod path_crates;
+mod path_crates;
 pub mod portable_manifest;
 pub mod skeleton;
 pub mod source_edit;

@@ -2,17 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use toml::{Table, Value};
-
 use super::Tree;
 use super::file_path::join;
+use super::manifest::{self, Manifest};
 
-/// The tables of a manifest that list dependencies.
-pub(crate) const DEPENDENCY_TABLES: [&str; 3] =
-    ["dependencies", "dev-dependencies", "build-dependencies"];
-
-/// Returns the folders of the path crates that the manifests in `files` lead to, relative to the
-/// course. One that is outside the course starts with `..` or `/`.
+/// Returns the folder of each crate that the manifests among the course's `files` depend on by
+/// path, directly or indirectly.
+///
+/// The folders are relative to the course. A folder outside the course starts with `..` or `/`.
 pub(super) fn find(files: &Tree) -> BTreeSet<String> {
     // The search starts at the root, the references and the starters.
     let mut pending = vec![String::new()];
@@ -26,13 +23,7 @@ pub(super) fn find(files: &Tree) -> BTreeSet<String> {
 
     let mut crates = BTreeSet::new();
     while let Some(folder) = pending.pop() {
-        let Some(manifest) = read_manifest_with_paths(files, &folder) else {
-            continue;
-        };
-
-        for relative in dependency_paths(&manifest) {
-            let path = join(&folder, relative);
-
+        for path in dependency_folders(files, &folder) {
             // The grader's crates are not part of the course.
             let is_grader = path == "grader" || path.starts_with("grader/");
             if !is_grader && crates.insert(path.clone()) {
@@ -51,53 +42,26 @@ fn is_exercise_crate(folder: &str) -> bool {
     }
 }
 
-/// Parses the manifest in `folder`, unless it is missing, invalid or cannot have a path. The
-/// catalog or cargo reports an invalid one.
-fn read_manifest_with_paths(files: &Tree, folder: &str) -> Option<Table> {
-    let bytes = files.get(&join(folder, "Cargo.toml"))?;
-    let text = str::from_utf8(bytes).ok()?;
-    if !text.contains("path") {
-        return None;
-    }
-    text.parse().ok()
-}
+/// Returns the folder of each dependency by path in the manifest in `folder`. That includes patches
+/// and the dependencies of a workspace. A missing or invalid manifest has none.
+fn dependency_folders(files: &Tree, folder: &str) -> Vec<String> {
+    let Some(bytes) = files.get(&join(folder, manifest::FILE)) else {
+        return Vec::new();
+    };
 
-/// Returns the `path` of every dependency and patch, including those of platforms and of the
-/// workspace.
-fn dependency_paths(manifest: &Table) -> Vec<&str> {
-    // `[dependencies]`, `[dev-dependencies]` and the like can be in each `[target.*]`, in
-    // `[workspace]`, and at the top level.
-    let mut parent_tables = subtables(manifest, "target");
-    if let Some(Value::Table(workspace)) = manifest.get("workspace") {
-        parent_tables.push(workspace);
+    // Every command reads the course, so avoid parsing the manifests that cannot have a path.
+    if !String::from_utf8_lossy(bytes).contains("path") {
+        return Vec::new();
     }
-    parent_tables.push(manifest);
 
-    // Each `[patch.*]` is itself a table of dependencies.
-    let mut dependency_tables = subtables(manifest, "patch");
-    for parent in parent_tables {
-        for key in DEPENDENCY_TABLES {
-            if let Some(Value::Table(dependencies)) = parent.get(key) {
-                dependency_tables.push(dependencies);
-            }
+    let manifest = Manifest::parse_or_empty(bytes);
+    let mut folders = Vec::new();
+    for dependency in [manifest.dependencies(), manifest.workspace_dependencies()].concat() {
+        if let Some(path) = dependency.path() {
+            folders.push(join(folder, path));
         }
     }
-
-    let mut paths = Vec::new();
-    for dependency in dependency_tables.into_iter().flat_map(Table::values) {
-        if let Some(Value::String(path)) = dependency.get("path") {
-            paths.push(path.as_str());
-        }
-    }
-    paths
-}
-
-/// Returns the tables `[KEY.*]`.
-fn subtables<'a>(manifest: &'a Table, key: &str) -> Vec<&'a Table> {
-    match manifest.get(key) {
-        Some(Value::Table(table)) => table.values().filter_map(Value::as_table).collect(),
-        _ => Vec::new(),
-    }
+    folders
 }
 
 #[cfg(test)]

@@ -1,38 +1,27 @@
 //! Rewrites the manifests of starters and path crates, so that they build outside the course.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use toml::{Table, Value};
+use toml::Value;
 
 use super::Course;
 use super::file_path::join;
 use super::listing::TargetKind;
+use super::manifest::{self, DeclaredTarget, DependencyKind, Manifest, TargetList};
 use super::suite::Suite;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 
-mod tables;
-
-pub use tables::{dependencies, inherit, move_path, to_text};
-
-/// The build script that cargo runs without being told.
-pub const BUILD_SCRIPT: &str = "build.rs";
-
-/// The keys that only the root of a workspace may have.
-const ROOT_KEYS: [&str; 3] = ["workspace", "profile", "patch"];
-
-/// The manifest of a crate of the course.
+/// The manifest of a crate of the course, in a form that does not depend on the crate's place.
 #[derive(Debug, Clone)]
-pub struct Manifest {
+pub struct PortableManifest {
     /// The crate's folder in the course.
     folder: String,
-    /// The file as it was written.
-    text: String,
-    /// The contents. They inherit nothing, and paths are relative to the root of the course.
-    pub table: Table,
+    /// The manifest. It inherits nothing, and its paths are relative to the root of the course.
+    pub contents: Manifest,
 }
 
-/// A path crate that students would get is part of a solution.
+/// The error for a path crate that students would get, although it is part of a solution.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "a manifest depends on `{folder}`, which is part of a solution; move the code that students may have to `crates/`"
@@ -41,34 +30,19 @@ pub struct SolutionCrate {
     folder: String,
 }
 
-impl Manifest {
-    /// Reads the Cargo.toml in `folder`. An invalid one counts as empty.
+impl PortableManifest {
+    /// Reads the Cargo.toml in `folder`, and fills in the values that it inherits from the course.
+    /// An invalid manifest counts as empty.
     pub fn read(course: &Course, folder: &str) -> Self {
-        let text = course.text(&format!("{folder}/Cargo.toml"));
-        Self::parse(course, folder, &text.unwrap_or_default())
-    }
+        let mut contents = course.manifest_in(folder);
 
-    /// Parses the manifest of the crate in `folder`, and fills in what it inherits from the
-    /// course's.
-    fn parse(course: &Course, folder: &str, text: &str) -> Self {
-        let may_inherit = text.contains("workspace");
-        let root = match course.bytes("Cargo.toml") {
-            Some(bytes) if may_inherit => toml::from_slice(bytes).unwrap_or_default(),
-            _ => Table::new(),
-        };
-
-        let mut table = text.parse().unwrap_or_default();
-        inherit(
-            &mut table,
-            &root,
-            |path| join(folder, path),
-            |path| join("", path),
-        );
+        let from_crate = |path: &str| join(folder, path);
+        let from_course = |path: &str| join("", path);
+        contents.inherit(&course.manifest_in(""), from_crate, from_course);
 
         Self {
             folder: folder.to_owned(),
-            text: text.to_owned(),
-            table,
+            contents,
         }
     }
 
@@ -79,27 +53,29 @@ impl Manifest {
         let reference = Self::read(course, &format!("reference/{id}"));
 
         starter.add_missing_package(suite);
-        starter.add_crates_of_tests(&reference, suite);
+        starter.add_crates_of_tests(&reference.contents, suite);
         starter.declare_public_tests(suite);
         starter
     }
 
     /// Gives a manifest without `[package]` the name and the edition of the reference.
     fn add_missing_package(&mut self, suite: &Suite) {
-        if self.table.contains_key("package") {
+        if self.contents.has_package() {
             return;
         }
 
         let name = suite.package.as_str();
         let edition = suite.targets[0].edition.as_str();
-        self.table.extend(
-            toml::toml! { package = { name = name, version = "0.1.0", edition = edition } },
-        );
+        *self.contents.section("package") = toml::toml! {
+            name = name
+            version = "0.1.0"
+            edition = edition
+        };
     }
 
     /// Adds to `[dev-dependencies]` each crate that the public tests use, and that only the
     /// `reference` declares.
-    fn add_crates_of_tests(&mut self, reference: &Self, suite: &Suite) {
+    fn add_crates_of_tests(&mut self, reference: &Manifest, suite: &Suite) {
         let mut public_code = String::new();
         let with_secrets = false;
         for (path, bytes) in suite.files_for(with_secrets) {
@@ -108,50 +84,30 @@ impl Manifest {
             }
         }
 
-        let declared = self.crates_for_tests();
-        for (name, mut entry) in reference.crates_for_tests() {
-            if declared.contains_key(&name) || !mentions_crate(&public_code, &name) {
-                continue;
-            }
+        let declared = self.contents.dependencies_for_tests();
+        let mut missing = reference.dependencies_for_tests();
+        missing.retain(|dependency| {
+            let is_declared = declared.iter().any(|own| own.name == dependency.name);
+            !is_declared && mentions_crate(&public_code, dependency.name)
+        });
 
+        for dependency in missing {
             // Cargo does not allow optional dev-dependencies.
+            let mut entry = dependency.entry.clone();
             if let Value::Table(settings) = &mut entry {
                 settings.remove("optional");
             }
-            let list = self
-                .table
-                .entry("dev-dependencies")
-                .or_insert(Table::new().into());
-            if let Value::Table(list) = list {
-                list.insert(name, entry);
-            }
+
+            let dev_dependencies = self.contents.section("dev-dependencies");
+            dev_dependencies.insert(dependency.name.to_owned(), entry);
         }
     }
 
-    /// Returns the crates that tests can use on every platform.
-    fn crates_for_tests(&self) -> Table {
-        let mut crates = self.subtable("dependencies");
-        crates.extend(self.subtable("dev-dependencies"));
-        crates
-    }
-
-    /// Returns a copy of a top-level table, or an empty one.
-    fn subtable(&self, key: &str) -> Table {
-        match self.table.get(key) {
-            Some(Value::Table(table)) => table.clone(),
-            _ => Table::new(),
-        }
-    }
-
-    /// Adds a `[[test]]` for each public integration test that cargo would not find by itself, and
-    /// removes those of secret tests and of other assignments.
+    /// Adds a `[[test]]` for each public integration test that cargo would not find by itself.
+    /// Removes the `[[test]]` tables of secret tests and of other assignments.
     fn declare_public_tests(&mut self, suite: &Suite) {
-        let mut entries = match self.table.remove("test") {
-            Some(Value::Array(entries)) => entries,
-            _ => Vec::new(),
-        };
-        entries.retain(|entry| !is_cut_out(entry, suite));
-        let has_autotests = self.table["package"].get("autotests") != Some(&false.into());
+        let manifest = &mut self.contents;
+        manifest.retain_targets(TargetList::Tests, |test| !is_cut_out(test, suite));
 
         for target in &suite.targets {
             if target.kind != TargetKind::Test {
@@ -163,74 +119,66 @@ impl Manifest {
             // Students do not get the file of a secret test, and cargo rejects a target without a
             // file.
             if suite.secret.contains(path) {
-                entries.retain(|entry| !has_name(entry, name));
+                manifest.retain_targets(TargetList::Tests, |test| test.name != Some(name));
                 continue;
             }
-            // Nor do they get the reference's tests that are not graded.
+            // Nor do students get the reference's tests that are not graded.
             if !suite.files.contains_key(path) {
                 continue;
             }
 
-            let has_default_path =
-                path == format!("tests/{name}.rs") || path == format!("tests/{name}/main.rs");
-            let is_discovered = has_autotests && has_default_path;
-            let is_declared = entries.iter().any(|entry| has_name(entry, name));
+            let has_default_path = default_test_paths(name).contains(&target.path);
+            let is_discovered = manifest.discovers_tests() && has_default_path;
+            let declared = manifest.targets(TargetList::Tests);
+            let is_declared = declared.iter().any(|test| test.name == Some(name));
             if !is_discovered && !is_declared {
-                entries.push(toml::toml! { name = name path = path }.into());
+                manifest.add_target(TargetList::Tests, toml::toml! { name = name path = path });
             }
         }
-
-        if !entries.is_empty() {
-            self.table.insert("test".to_owned(), entries.into());
-        }
     }
 
-    /// Returns the name of the package.
+    /// Returns the name of the package, which is empty if the manifest has no package.
     pub fn name(&self) -> &str {
-        let name = self
-            .table
-            .get("package")
-            .and_then(|package| package.get("name"));
-        name.and_then(Value::as_str).unwrap_or_default()
+        self.contents.package_name().unwrap_or_default()
     }
 
-    /// Returns whether it has settings that a member of a workspace cannot have.
-    pub fn is_root(&self) -> bool {
-        ROOT_KEYS.iter().any(|key| self.table.contains_key(*key))
-    }
-
-    /// Returns the path crates that a build of this crate or its tests needs, by folder.
+    /// Returns the manifests of the path crates that a build of this crate or of its tests needs,
+    /// by their folders in the course.
     pub fn path_crates(&self, course: &Course) -> BTreeMap<String, Self> {
         let mut crates = BTreeMap::new();
-        let mut pending = vec![self.table.clone()];
-        while let Some(mut table) = pending.pop() {
-            for (_, entry) in dependencies(&mut table) {
-                let Some(folder) = entry.get("path").and_then(Value::as_str) else {
-                    continue;
-                };
-                if folder == self.folder || crates.contains_key(folder) {
-                    continue;
-                }
-
-                let dependency = Self::read_as_dependency(course, folder);
-                pending.push(dependency.table.clone());
-                crates.insert(folder.to_owned(), dependency);
+        let mut pending = self.dependency_folders();
+        while let Some(folder) = pending.pop() {
+            if folder == self.folder || crates.contains_key(&folder) {
+                continue;
             }
+
+            let dependency = Self::read_as_dependency(course, &folder);
+            pending.extend(dependency.dependency_folders());
+            crates.insert(folder, dependency);
         }
         crates
     }
 
-    /// Reads the manifest of a path crate, which is no root, and whose own tests are never built.
+    /// Returns the folders of the crates that the manifest depends on directly by path.
+    fn dependency_folders(&self) -> Vec<String> {
+        let mut folders = Vec::new();
+        for dependency in self.contents.dependencies() {
+            folders.extend(dependency.path().map(str::to_owned));
+        }
+        folders
+    }
+
+    /// Reads the manifest of a path crate. Such a crate is never the root of a workspace, and its
+    /// own tests are never built.
     fn read_as_dependency(course: &Course, folder: &str) -> Self {
         let mut manifest = Self::read(course, folder);
-        manifest
-            .table
-            .retain(|key, _| !ROOT_KEYS.contains(&key) && key != "dev-dependencies");
+        manifest.contents.remove_root_tables();
+        manifest.contents.remove("dev-dependencies");
         manifest
     }
 
-    /// Returns this manifest and the files of its path crates. `locate` gives the new place of a
-    /// folder of the course.
+    /// Returns the bytes of this manifest and of the files of its path crates, by their new paths.
+    /// `locate` returns the new place of a folder of the course.
     ///
     /// # Errors
     ///
@@ -251,9 +199,9 @@ impl Manifest {
             }
         }
 
-        // The rewritten manifests replace those that were just copied.
+        // The rewritten manifests replace the original ones that were just copied.
         for manifest in path_crates.into_values().chain([self]) {
-            let path = locate(&manifest.folder) + "/Cargo.toml";
+            let path = format!("{}/{}", locate(&manifest.folder), manifest::FILE);
             files.insert(path, manifest.render(locate).into_bytes());
         }
         Ok(files)
@@ -262,18 +210,10 @@ impl Manifest {
     /// Returns the text of the manifest, with the paths that hold once `locate` has moved each
     /// folder.
     fn render(mut self, locate: &dyn Fn(&str) -> String) -> String {
-        for (_, entry) in dependencies(&mut self.table) {
-            move_path(entry, |path| relative(&locate(&self.folder), &locate(path)));
-        }
-
-        // A manifest that needs no change, or only an empty `[workspace]`, keeps its comments.
-        let as_workspace = format!("{}\n[workspace]\n", self.text);
-        for text in [self.text, as_workspace] {
-            if text.parse().is_ok_and(|table: Table| table == self.table) {
-                return text;
-            }
-        }
-        to_text(self.table)
+        let own_folder = locate(&self.folder);
+        self.contents
+            .move_dependencies(|folder| relative(&own_folder, &locate(folder)));
+        self.contents.into_text()
     }
 }
 
@@ -284,41 +224,35 @@ fn mentions_crate(code: &str, name: &str) -> bool {
 }
 
 /// Returns whether the file of a `[[test]]` has only tests of other assignments.
-fn is_cut_out(entry: &Value, suite: &Suite) -> bool {
-    let text = |key: &str| entry.get(key).and_then(Value::as_str);
-    let name = text("name").unwrap_or_default();
-    let paths = match text("path") {
-        Some(path) => vec![path.trim_start_matches("./").to_owned()],
-        None => vec![format!("tests/{name}.rs"), format!("tests/{name}/main.rs")],
+fn is_cut_out(test: DeclaredTarget<'_>, suite: &Suite) -> bool {
+    let possible_paths = match test.path {
+        Some(path) => vec![join("", path)],
+        None => default_test_paths(test.name.unwrap_or_default()).into(),
     };
-    paths
+    possible_paths
         .iter()
         .any(|path| suite.cut.contains(path) && !suite.files.contains_key(path))
 }
 
-fn has_name(target: &Value, name: &str) -> bool {
-    target.get("name").and_then(Value::as_str) == Some(name)
+/// Returns the files in which cargo looks for the integration test `name`.
+fn default_test_paths(name: &str) -> [String; 2] {
+    [format!("tests/{name}.rs"), format!("tests/{name}/main.rs")]
 }
 
-/// Returns the crates that a submission may use on every platform. A handout knows only those of
-/// the starter and of exercise.toml.
-pub fn allowed(course: &Course, exercise: &Exercise) -> Table {
-    let starter = Manifest::read(course, &format!("templates/{}", exercise.id));
-    let reference = Manifest::read(course, &format!("reference/{}", exercise.id));
-
-    // exercise.toml has only names. A manifest that inherits them gets the course's versions.
-    let mut listed_text = String::new();
-    for name in &exercise.crates {
-        listed_text += &format!("dependencies.{name:?}.workspace = true\n");
+/// Returns the names of the crates that a submission may use on every platform: the `crates` of
+/// exercise.toml, and the dependencies of the starter and of the reference. A handout has no
+/// reference.
+pub fn allowed(course: &Course, exercise: &Exercise) -> BTreeSet<String> {
+    let mut names = BTreeSet::from_iter(exercise.crates.iter().cloned());
+    for part in ["templates", "reference"] {
+        let manifest = course.manifest_in(&format!("{part}/{}", exercise.id));
+        for dependency in manifest.dependencies_of(DependencyKind::Normal) {
+            if dependency.platform().is_none() {
+                names.insert(dependency.name.to_owned());
+            }
+        }
     }
-    let listed = Manifest::parse(course, "", &listed_text);
-
-    // A later entry for the same crate wins.
-    let mut crates = Table::new();
-    for manifest in [starter, listed, reference] {
-        crates.extend(manifest.subtable("dependencies"));
-    }
-    crates
+    names
 }
 
 /// Fails if students must not get the path crate in `folder`, as source or compiled.
@@ -355,8 +289,9 @@ mod tests {
     fn complete_starters_are_not_rewritten() {
         let course = crate::testing::built_in_course();
         for (id, package) in Catalog::read(&course, &[]).unwrap().packages {
-            let manifest = Manifest::starter(&course, &id, &package.suite);
-            assert_eq!(manifest.text.clone(), manifest.render(&str::to_owned));
+            let manifest = PortableManifest::starter(&course, &id, &package.suite);
+            let written = course.text(&format!("templates/{id}/Cargo.toml")).unwrap();
+            assert_eq!(written, manifest.render(&str::to_owned));
         }
     }
 

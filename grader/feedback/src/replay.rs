@@ -10,13 +10,14 @@ use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{Build, BuildMode, BuildStage, Grader};
 pub use moulinette_engine::run::replay::Replayed;
 use moulinette_engine::run::{self, RunError};
+use moulinette_course::manifest::Manifest;
 use moulinette_model::check::CheckInfo;
 use moulinette_model::ids::CheckKind;
 use moulinette_model::run_results::StoredScript;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::sources::Sources;
-use moulinette_submission::student_manifest::Manifest;
+use moulinette_submission::student_manifest::StudentManifest;
 
 mod backtrace;
 mod rewrite;
@@ -153,7 +154,7 @@ impl Replay {
             return Ok(Err(NoTest::Dependencies(missing.join("\n"))));
         }
 
-        let edition = Manifest::read(&self.sources).edition().to_string();
+        let edition = StudentManifest::read(&self.sources).edition().to_string();
         let program = match tests.clone().compile(context, runner, edition).await? {
             Ok(program) => program,
             Err(rejected) => return Ok(Err(NoTest::Rejected(rejected))),
@@ -199,15 +200,16 @@ impl Replay {
     /// Returns the starter's dependencies that `tests` use and the student's manifest lacks, as
     /// lines of TOML.
     fn missing_dependencies(&self, tests: &TestCrate) -> Vec<String> {
-        let mut needed = starter_manifest::starter_dependencies(&self.context);
-        needed.retain(|name, _| {
-            let path_prefix = format!("{}::", name.replace('-', "_"));
+        let starter = starter_manifest::read(&self.context);
+        let mut needed = starter.dependencies_for_tests();
+        needed.retain(|dependency| {
+            let path_prefix = format!("{}::", dependency.name.replace('-', "_"));
             tests
                 .support
                 .values()
                 .any(|text| text.contains(&path_prefix))
         });
-        starter_manifest::missing(self.own_manifest(), &needed)
+        starter_manifest::missing(&self.own_manifest(), &needed)
     }
 
     /// Returns the file that the student gets: the crate `root` below an explanation.
@@ -221,7 +223,7 @@ impl Replay {
 
         // The driver imports the library by the course's name, which the student may have changed.
         let expected = &self.context.package.suite.crate_name;
-        if let Some(name) = starter_manifest::library_name(self.own_manifest())
+        if let Some(name) = starter_manifest::library_name(&self.own_manifest())
             && name != *expected
         {
             text += &format!("\nextern crate {name} as {expected};\n");
@@ -229,8 +231,9 @@ impl Replay {
         text
     }
 
-    /// Returns the text of the student's Cargo.toml, which is empty if there is none.
-    fn own_manifest(&self) -> &str {
-        self.sources.manifest.as_deref().unwrap_or_default()
+    /// Returns the student's Cargo.toml, which is empty if the file is missing or invalid.
+    fn own_manifest(&self) -> Manifest {
+        let text = self.sources.manifest.as_deref().unwrap_or_default();
+        Manifest::parse_or_empty(text.as_bytes())
     }
 }

@@ -8,7 +8,7 @@
 
 use super::cfg::Cfg;
 use super::sources::{Sources, note};
-use super::student_manifest::{self, Manifest};
+use super::student_manifest::{self, StudentManifest};
 use super::targets::Targets;
 use super::tokens::{Tokens, with_lexer};
 use moulinette_model::exercise::{Exercise, Module};
@@ -33,7 +33,7 @@ pub enum Admission {
 #[derive(Debug, Clone)]
 pub struct Admitted {
     sources: Box<Sources>,
-    manifest: Box<Manifest>,
+    manifest: Box<StudentManifest>,
     targets: Box<Targets>,
     exercise: Box<Exercise>,
 }
@@ -45,7 +45,7 @@ impl Admitted {
     }
 
     /// Returns the parsed manifest.
-    pub fn manifest(&self) -> &Manifest {
+    pub fn manifest(&self) -> &StudentManifest {
         &self.manifest
     }
 
@@ -96,7 +96,7 @@ impl Admitted {
 pub fn scan(mut sources: Sources, exercise: &Exercise) -> Admission {
     sources.complete(&exercise.starter);
 
-    let manifest = Manifest::read(&sources);
+    let manifest = StudentManifest::read(&sources);
     if manifest.is_proc_macro() {
         let line = manifest.line(&["lib", "proc-macro"]);
         let subject = "`proc-macro = true`".into();

@@ -3,15 +3,13 @@
 //! A manifest with a syntax error or an invalid value fails the build, as it does under cargo. One
 //! that is missing is replaced by the course's settings.
 
-use std::collections::HashSet;
-use std::io;
 use std::ops::Range;
-use std::path::Path;
 
-use cargo_toml::{AbstractFilesystem, Edition, Product, Profile};
 use toml::de::{DeTable, DeValue};
 
 use super::sources::{Sources, normalize};
+use moulinette_course::manifest::types::{Edition, LintLevel, Package, Product, Profile};
+use moulinette_course::manifest::{CargoManifest, MAX_NAME_BYTES};
 use moulinette_model::exercise::Program;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
@@ -21,59 +19,53 @@ mod features;
 mod workspace;
 
 pub use features::ActiveDependency;
+pub use moulinette_course::manifest::FILE;
 pub(super) use workspace::{inherits, is_workspace, sets_profile_of};
-
-/// File name of a manifest.
-pub const FILE: &str = "Cargo.toml";
 
 /// Maximum number of `[[bin]]` tables that are read.
 const MAX_PROGRAMS: usize = 100;
-
-/// Maximum length in bytes of a name or value passed to the compiler.
-const MAX_NAME: usize = 100;
 
 /// Maximum length of the parser's message in an error, in characters.
 const MAX_REASON: usize = 200;
 
 /// A submission's manifest, with workspace inheritance applied.
 #[derive(Debug, Clone)]
-pub struct Manifest {
+pub struct StudentManifest {
     text: String,
-    parsed: Option<Box<cargo_toml::Manifest>>,
+    parsed: Option<CargoManifest>,
     /// The error that fails the build, if the manifest is invalid.
     pub error: Option<CompileError>,
 }
 
-/// Keeps `cargo_toml` from reading the disk.
-struct NoFiles;
-
-impl AbstractFilesystem for NoFiles {
-    fn file_names_in(&self, _: &str) -> io::Result<HashSet<Box<str>>> {
-        Ok(HashSet::new())
-    }
-}
-
-impl Manifest {
-    /// Parses the manifest of `sources`.
+impl StudentManifest {
+    /// Parses the manifest of `sources`, and fills in the values that it inherits from their
+    /// workspace.
     pub fn read(sources: &Sources) -> Self {
         let text = sources.manifest.clone().unwrap_or_default();
-        let mut manifest = Self {
-            text,
-            parsed: None,
-            error: None,
+
+        let mut parsed = match CargoManifest::parse(&text) {
+            Ok(parsed) => parsed,
+            Err(error) => {
+                return Self {
+                    error: Some(report_invalid(&text, &error)),
+                    parsed: None,
+                    text,
+                };
+            }
         };
 
-        match toml::from_str::<cargo_toml::Manifest>(&manifest.text) {
-            Ok(mut parsed) => {
-                apply_workspace(&mut parsed, sources.workspace.as_deref());
-                manifest.parsed = Some(Box::new(parsed));
-            }
-            Err(error) => manifest.error = Some(report_invalid(&manifest.text, &error)),
+        let workspace_text = sources.workspace.as_deref();
+        let workspace = workspace_text.and_then(|text| CargoManifest::parse(text).ok());
+        parsed.inherit(workspace.as_ref());
+
+        Self {
+            text,
+            parsed: Some(parsed),
+            error: None,
         }
-        manifest
     }
 
-    fn package(&self) -> Option<&cargo_toml::Package> {
+    fn package(&self) -> Option<&Package> {
         self.parsed.as_ref()?.package.as_ref()
     }
 
@@ -90,7 +82,7 @@ impl Manifest {
         entries.sort_by_key(|(_, lint)| lint.priority);
         entries
             .into_iter()
-            .map(|(name, lint)| (name.as_str(), lint.level == cargo_toml::LintLevel::Allow))
+            .map(|(name, lint)| (name.as_str(), lint.level == LintLevel::Allow))
             .collect()
     }
 
@@ -217,21 +209,8 @@ impl Manifest {
 /// Returns the `path` of a target, if it is inside the crate and safe to pass to the compiler.
 fn root_file(target: &Product) -> Option<String> {
     let path = normalize(target.path.as_ref()?)?;
-    let is_usable = path.len() <= MAX_NAME && !path.contains(char::is_control);
+    let is_usable = path.len() <= MAX_NAME_BYTES && !path.contains(char::is_control);
     is_usable.then_some(path)
-}
-
-/// Fills in the values that `manifest` inherits, and takes the profiles of the `workspace`.
-fn apply_workspace(manifest: &mut cargo_toml::Manifest, workspace: Option<&str>) {
-    let root = workspace.and_then(|text| cargo_toml::Manifest::from_str(text).ok());
-
-    // An exercise may be uploaded without its workspace. Inherited values then get defaults.
-    let root_and_path = root.as_ref().map(|root| (root, Path::new("..")));
-    let _ = manifest.complete_from_abstract_filesystem(NoFiles, root_and_path);
-
-    if let Some(root) = root {
-        manifest.profile = root.profile;
-    }
 }
 
 /// Returns the error for a manifest that cannot be parsed.

@@ -7,7 +7,7 @@
 use std::path::Path;
 
 use crate::sources::Sources;
-use crate::student_manifest::Manifest;
+use crate::student_manifest::StudentManifest;
 use moulinette_model::exercise::{Exercise, Program};
 
 const DEFAULT_LIBRARY: &str = "src/lib.rs";
@@ -29,7 +29,7 @@ pub struct Targets {
 
 impl Targets {
     /// Finds the crates of `exercise` among the loaded `sources`.
-    pub fn find(sources: &Sources, manifest: &Manifest, exercise: &Exercise) -> Self {
+    pub fn find(sources: &Sources, manifest: &StudentManifest, exercise: &Exercise) -> Self {
         let library = find_library(sources, manifest, exercise);
 
         let mut programs = Vec::new();
@@ -81,7 +81,7 @@ impl Targets {
 
 /// Returns the files that [`Targets::find`] may choose, apart from those of unknown names in
 /// [`PROGRAMS_FOLDER`].
-pub(crate) fn candidates(manifest: &Manifest, exercise: &Exercise) -> Vec<String> {
+pub(crate) fn candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec<String> {
     let mut candidates = library_candidates(manifest, exercise);
     for program in &exercise.programs {
         candidates.extend(program_candidates(manifest, program));
@@ -105,7 +105,11 @@ pub(crate) fn is_single_program(exercise: &Exercise) -> bool {
     exercise.programs.len() == 1 && entry_program(exercise).is_some()
 }
 
-fn find_library(sources: &Sources, manifest: &Manifest, exercise: &Exercise) -> Option<String> {
+fn find_library(
+    sources: &Sources,
+    manifest: &StudentManifest,
+    exercise: &Exercise,
+) -> Option<String> {
     // A `src/lib.rs` that re-exports the entry file is the root, as it is for cargo.
     let import = format!("{}::", Path::new(&exercise.entry).file_stem()?.display());
     let default_text = sources.files.get(DEFAULT_LIBRARY);
@@ -118,7 +122,7 @@ fn find_library(sources: &Sources, manifest: &Manifest, exercise: &Exercise) -> 
 }
 
 /// Returns the possible roots of the library, in order of preference.
-fn library_candidates(manifest: &Manifest, exercise: &Exercise) -> Vec<String> {
+fn library_candidates(manifest: &StudentManifest, exercise: &Exercise) -> Vec<String> {
     let mut candidates = Vec::from_iter(manifest.library_path());
 
     let is_required = entry_program(exercise).is_none();
@@ -132,7 +136,7 @@ fn library_candidates(manifest: &Manifest, exercise: &Exercise) -> Vec<String> {
 }
 
 /// Returns the possible roots of one of the course's programs, in order of preference.
-fn program_candidates(manifest: &Manifest, program: &Program) -> Vec<String> {
+fn program_candidates(manifest: &StudentManifest, program: &Program) -> Vec<String> {
     let Program { name, path } = program;
 
     let mut candidates = Vec::new();
@@ -161,7 +165,7 @@ pub(crate) fn paths_in_programs_folder(program: &Program) -> [String; 2] {
 }
 
 /// Returns the root of the submission's program, whatever its name, if it has exactly one.
-fn only_program(sources: &Sources, manifest: &Manifest) -> Option<String> {
+fn only_program(sources: &Sources, manifest: &StudentManifest) -> Option<String> {
     let declared = manifest.programs();
     let mut roots = sources.files.keys().filter(|path| {
         let is_declared = declared.iter().any(|program| program.path == **path);
@@ -215,7 +219,7 @@ mod tests {
         for (path, text) in files {
             sources.files.insert((*path).into(), (*text).into());
         }
-        Targets::find(&sources, &Manifest::read(&sources), &exercise)
+        Targets::find(&sources, &StudentManifest::read(&sources), &exercise)
     }
 
     #[test]

@@ -13,6 +13,7 @@ use super::crates::{Cargo, Crate, is_target_folder};
 use super::file_tree::{relative, walk};
 use super::partners::{Names, Role};
 use super::{AdoptError, Inputs, Summary};
+use moulinette_course::manifest::Manifest;
 
 /// The crates that were found.
 pub(super) struct Candidates {
@@ -184,8 +185,5 @@ fn search(
 
 /// Returns whether `manifest` is valid TOML without a package, like that of a workspace's root.
 fn is_virtual(manifest: &str) -> bool {
-    match manifest.parse::<toml::Table>() {
-        Ok(table) => !table.contains_key("package"),
-        Err(_) => false,
-    }
+    Manifest::parse(manifest).is_ok_and(|manifest| !manifest.has_package())
 }

@@ -13,13 +13,14 @@ use super::failures::Failures;
 use super::helper_crates::Helpers;
 use super::ids::Name;
 use super::settings::Settings;
-use super::standalone_manifest::Manifest;
+use super::standalone_manifest;
 use super::starter_tests::StarterTests;
 use super::trial::NOT_BUILT;
 use super::{
     AdoptError, Files, Inputs, cargo_config, cases, empty_starter, lint_settings, rename,
     tests_crate, tests_folder,
 };
+use moulinette_course::manifest::{Manifest, TargetList};
 use moulinette_course::skeleton;
 
 /// An exercise that may become part of the course.
@@ -67,7 +68,7 @@ impl<'c> CrateCopy<'c> {
         Ok(Self {
             source,
             files: source.files()?,
-            manifest: Manifest::read(source)?,
+            manifest: standalone_manifest::read(source)?,
         })
     }
 }
@@ -117,10 +118,11 @@ impl Draft {
             let is_itself = path.canonicalize().is_ok_and(|dir| dir == solution.dir);
             helpers.is_withheld(path) && !is_itself
         };
-        template.manifest.remove_dependencies(is_withheld);
-        let withheld = reference.manifest.remove_dependencies(is_withheld);
+        standalone_manifest::remove_dependencies(&mut template.manifest, is_withheld);
+        let withheld =
+            standalone_manifest::remove_dependencies(&mut reference.manifest, is_withheld);
 
-        template.manifest.add_dev_dependencies(&reference.manifest);
+        standalone_manifest::add_dev_dependencies(&mut template.manifest, &reference.manifest);
         let differences = Differences::find(solution, &template.files, &reference.files);
 
         let mut case_files = Files::new();
@@ -183,7 +185,9 @@ impl Draft {
             mut files,
             manifest,
         } = copy;
-        let manifest_text = manifest.render(|path| self.add_dependency(path, source, helpers))?;
+        let manifest_text = standalone_manifest::render(manifest, |path| {
+            self.add_dependency(path, source, helpers)
+        })?;
         files.insert("Cargo.toml".to_owned(), manifest_text);
 
         for (path, bytes) in files {
@@ -222,7 +226,7 @@ impl Draft {
         if is_new {
             // The tests of a helper are never built.
             let mut copy = CrateCopy::read(&helper)?;
-            copy.manifest.table.remove("dev-dependencies");
+            copy.manifest.remove("dev-dependencies");
             self.add_crate(&format!("crates/{name}"), copy, helpers)?;
         }
         Ok(format!("../../crates/{name}"))
@@ -376,7 +380,7 @@ fn replace_tests(
         .files
         .extend(tests_folder::read(tests_root, pair)?);
     // The `[[test]]` targets of the manifest describe the files that were just replaced.
-    reference.manifest.table.remove("test");
+    reference.manifest.remove("test");
 
     // If the given tests are a whole crate, take its unit tests, dev-dependencies and `[[test]]`
     // targets too.
@@ -385,14 +389,11 @@ fn replace_tests(
             tests_crate,
             &mut reference.files,
         )?);
-        let tests_manifest = Manifest::read(tests_crate)?;
-        reference.manifest.add_dev_dependencies(&tests_manifest);
-        if let Some(targets) = tests_manifest.table.get("test") {
-            reference
-                .manifest
-                .table
-                .insert("test".to_owned(), targets.clone());
-        }
+        let tests_manifest = standalone_manifest::read(tests_crate)?;
+        standalone_manifest::add_dev_dependencies(&mut reference.manifest, &tests_manifest);
+        reference
+            .manifest
+            .copy_targets(TargetList::Tests, &tests_manifest);
     }
     Ok(kinds)
 }

@@ -17,7 +17,7 @@ use super::ids::Name;
 use super::{AdoptError, Files};
 use crate::written;
 use moulinette_course::embedded::Blob;
-use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::{Course, catalog, skeleton};
 use moulinette_model::ids::ExerciseId;
 
@@ -289,8 +289,8 @@ impl Known {
             .map_err(|error| AdoptError::Input(format!("{}: {error}", course.label(&path))))?;
         let folder = settings.get("folder").and_then(toml::Value::as_str);
 
-        let starter = Manifest::read(course, &format!("templates/{id}"));
-        let reference = Manifest::read(course, &format!("reference/{id}"));
+        let starter = PortableManifest::read(course, &format!("templates/{id}"));
+        let reference = PortableManifest::read(course, &format!("reference/{id}"));
         let mut path_crates = BTreeSet::new();
         for manifest in [&starter, &reference] {
             path_crates.extend(manifest.path_crates(course).into_keys());

@@ -6,13 +6,11 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use toml::Value;
-
 use super::Files;
 use super::crates::Pair;
 use super::differences::{host_cfg, rust_texts};
 use super::draft::CrateCopy;
-use super::standalone_manifest::Manifest;
+use moulinette_course::manifest::{DependencyKind, Manifest, TargetList};
 use moulinette_course::source_edit::patch;
 use moulinette_submission::modules;
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
@@ -48,18 +46,21 @@ pub(super) fn to_starter(reference: &mut CrateCopy<'_>, pair: &Pair) {
         .insert("name".to_owned(), package.into());
 
     // A crate may depend on itself, to give its tests a feature.
-    if let Some(Value::Table(entries)) = manifest.table.get_mut("dev-dependencies")
-        && let Some(entry) = entries.remove(solution.package.name.as_str())
+    let old_package = solution.package.name.as_str();
+    let dev_dependencies = manifest.dependencies_of(DependencyKind::Dev);
+    if dev_dependencies
+        .iter()
+        .any(|dependency| dependency.name == old_package)
+        && let Some(entry) = manifest.section("dev-dependencies").remove(old_package)
     {
-        entries.insert(package.to_owned(), entry);
+        manifest
+            .section("dev-dependencies")
+            .insert(package.to_owned(), entry);
     }
 
     if let Some(library) = solution.library() {
         let name = library_name(pair);
-        let has_explicit_name = manifest
-            .table
-            .get("lib")
-            .is_some_and(|lib| lib.get("name").is_some());
+        let has_explicit_name = manifest.declared_library_name().is_some();
         if has_explicit_name || name != starter.import_name() {
             manifest
                 .section("lib")
@@ -87,25 +88,18 @@ pub(super) fn to_starter(reference: &mut CrateCopy<'_>, pair: &Pair) {
 
 /// Makes `new` the name of the program with this `root` file, which was called `old`.
 fn name_program(manifest: &mut Manifest, root: &str, old: &str, new: &str) {
-    let package = manifest.section("package");
-    let has_default_name = root != "src/main.rs" || package["name"].as_str() == Some(new);
-    if package.get("default-run").and_then(Value::as_str) == Some(old) {
+    if manifest.default_program() == Some(old) {
+        let package = manifest.section("package");
         package.insert("default-run".to_owned(), new.into());
     }
 
-    let mut entries = match manifest.table.remove("bin") {
-        Some(Value::Array(entries)) => entries,
-        _ => Vec::new(),
-    };
-    let named = toml::toml! { name = new path = root };
-    let is_old = |entry: &&mut Value| entry.get("name").and_then(Value::as_str) == Some(old);
-    match entries.iter_mut().find(is_old) {
-        Some(Value::Table(entry)) if old != new => entry.extend(named),
-        None if !has_default_name => entries.push(named.into()),
+    // Cargo names an undeclared `src/main.rs` after the package, and any other after its file.
+    let has_default_name = root != "src/main.rs" || manifest.package_name() == Some(new);
+    let settings = toml::toml! { name = new path = root };
+    match manifest.target_mut(TargetList::Programs, old) {
+        Some(declared) if old != new => declared.extend(settings),
+        None if !has_default_name => manifest.add_target(TargetList::Programs, settings),
         _ => {}
-    }
-    if !entries.is_empty() {
-        manifest.table.insert("bin".to_owned(), entries.into());
     }
 }
 

@@ -13,13 +13,12 @@
 use std::collections::BTreeMap;
 
 use cargo_metadata::Target;
-use toml::Value;
 
 use super::crates::{Crate, Pair};
 use super::differences::{has_test_functions, host_cfg, rust_texts};
 use super::draft::CrateCopy;
-use super::standalone_manifest::Manifest;
-use super::{AdoptError, Files, rename};
+use super::{AdoptError, Files, rename, standalone_manifest};
+use moulinette_course::manifest::{Manifest, TargetList};
 use moulinette_course::source_edit::patch;
 use moulinette_submission::modules;
 
@@ -66,10 +65,10 @@ pub(super) fn merge<'c>(
     moved.use_starter_names(pair);
     moved.share_library();
 
-    let manifest = Manifest::read(tests)?;
+    let manifest = standalone_manifest::read(tests)?;
     let dependencies = dependencies::for_reference(tests, &manifest, pair, &mut moved.files);
-    reference.manifest.table.remove("test");
-    reference.manifest.table.remove("dev-dependencies");
+    reference.manifest.remove("test");
+    reference.manifest.remove("dev-dependencies");
     if !dependencies.is_empty() {
         *reference.manifest.section("dev-dependencies") = dependencies;
     }
@@ -236,7 +235,7 @@ impl<'c> MovedTests<'c> {
             }
 
             is_default &= entry.len() == 2;
-            entries.push(Value::from(entry));
+            entries.push(entry);
         }
 
         let package = copy.manifest.section("package");
@@ -244,9 +243,10 @@ impl<'c> MovedTests<'c> {
             package.remove("autotests");
         } else {
             package.insert("autotests".to_owned(), false.into());
-            copy.manifest
-                .table
-                .insert("test".to_owned(), entries.into());
+            copy.manifest.remove("test");
+            for entry in entries {
+                copy.manifest.add_target(TargetList::Tests, entry);
+            }
         }
     }
 }
@@ -297,9 +297,8 @@ fn without_tests(texts: &BTreeMap<String, String>, root: &str) -> String {
 }
 
 fn lacks_harness(manifest: &Manifest, target: &Target) -> bool {
-    let entries = manifest.table.get("test").and_then(Value::as_array);
-    entries.into_iter().flatten().any(|entry| {
-        let is_target = entry.get("name").and_then(Value::as_str) == Some(&target.name);
-        is_target && entry.get("harness") == Some(&false.into())
-    })
+    let declared = manifest.targets(TargetList::Tests);
+    declared
+        .iter()
+        .any(|test| test.name == Some(&target.name) && test.harness == Some(false))
 }

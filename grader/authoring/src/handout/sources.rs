@@ -7,8 +7,8 @@ use super::writer::Writer;
 use crate::repository::lockfile;
 use crate::statement;
 use moulinette_course::catalog::Package;
-use moulinette_course::portable_manifest::Manifest;
 use moulinette_course::{Course, lints, translation};
+use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_model::language::Language;
 use moulinette_model::lint::Tool;
 
@@ -125,7 +125,7 @@ impl Crates {
     ) -> Result<(), HandoutError> {
         let id = &package.exercise.id;
         let folder = format!("templates/{id}");
-        let manifest = Manifest::starter(course, id, &package.suite);
+        let manifest = PortableManifest::starter(course, id, &package.suite);
 
         // `export` returns the starter's rewritten manifest and the files of its path crates. It
         // takes a function that chooses a new folder for each path crate. Here they do not move.

@@ -8,7 +8,7 @@ use super::passages::normalize;
 use moulinette_compile::crate_code::CrateCode;
 use moulinette_compile::kit::ExerciseKit;
 use moulinette_course::catalog::Package;
-use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::{Course, cases};
 
 /// The files in `exercises/ID/` that are shown to students or compiled with their work, by the
@@ -143,7 +143,7 @@ impl<'a> Published<'a> {
     }
 
     fn add_path_crates(&mut self, course: &'a Course, package: &Package) {
-        let manifest = Manifest::starter(course, &package.exercise.id, &package.suite);
+        let manifest = PortableManifest::starter(course, &package.exercise.id, &package.suite);
         for folder in manifest.path_crates(course).keys() {
             for (path, bytes) in course.below(folder) {
                 self.searched.push(File {

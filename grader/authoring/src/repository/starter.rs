@@ -6,7 +6,7 @@ use std::path::Path;
 use super::{RepositoryError, lints, workspace};
 use crate::statement;
 use moulinette_course::catalog::{Catalog, Package};
-use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_course::suite::Test;
 use moulinette_course::translation::Translation;
 use moulinette_course::{Course, cargo_config};
@@ -20,7 +20,7 @@ pub(super) type Files = BTreeMap<String, Vec<u8>>;
 pub(super) fn files(
     course: &Course,
     package: &Package,
-    manifest: Manifest,
+    manifest: PortableManifest,
 ) -> Result<Files, RepositoryError> {
     let id = &package.exercise.id;
     let language = locale::current();
@@ -83,7 +83,7 @@ pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> O
     for (folder, manifest) in workspace::existing_crates(root) {
         let mut exercises = catalog.rules.exercises.iter();
         let belongs_to_other = exercises.any(|other| other.as_str() == folder);
-        let package_has_id = package_name(&manifest) == Some(id.as_str());
+        let package_has_id = manifest.package_name() == Some(id.as_str());
         // A slug may be part of another exercise's ID, so only its package name counts.
         let folder_has_id = id.number().is_some() && folder.to_lowercase().contains(id.as_str());
 
@@ -92,10 +92,6 @@ pub(super) fn find_renamed(root: &Path, catalog: &Catalog, id: &ExerciseId) -> O
         }
     }
     candidates.into_iter().min()
-}
-
-fn package_name(manifest: &toml::Table) -> Option<&str> {
-    manifest.get("package")?.get("name")?.as_str()
 }
 
 /// Returns the tests, cases and data that are not secret. The tests of extensions that are switched off

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use toml::{Table, Value};
-
 use moulinette_course::Course;
-use moulinette_course::portable_manifest::Manifest;
+use moulinette_course::manifest::{Manifest, TargetList};
+use moulinette_course::portable_manifest::PortableManifest;
 use moulinette_model::ids::ExerciseId;
 
-/// The folder for the course's path crates. It is hidden, so none is mistaken for an exercise.
+/// The folder for the course's path crates. It is hidden, so that no path crate is mistaken for an
+/// exercise.
 pub(super) const SUPPORT: &str = ".moulinette";
 
 /// Returns the place in a repository of a `folder` of the course that the starter of `id` uses.
@@ -23,72 +23,67 @@ pub(super) fn locate(id: &ExerciseId, folder: &str) -> String {
     }
 }
 
-/// Gives a `[workspace]` table to each of the `starters` that cannot be a member in `root`.
+/// Gives a `[workspace]` table to each of the `starters` that cannot be a member of the shared
+/// workspace in `root`.
 ///
-/// Cargo ignores the profiles and patches of a member. Names of packages must be unique in a
-/// workspace, and programs with the same name would overwrite each other.
+/// A starter with profiles or patches cannot be a member, because cargo would ignore them. Nor can a
+/// starter that shares the name of a package or program with another folder: package names must be
+/// unique in a workspace, and programs with the same name would overwrite each other.
 pub(super) fn separate(
     root: &Path,
     course: &Course,
-    starters: &mut BTreeMap<&ExerciseId, Manifest>,
+    starters: &mut BTreeMap<&ExerciseId, PortableManifest>,
 ) {
     // For each name of a package or program, the folders that would use it in the shared workspace.
     let mut folders_by_name: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for (folder, manifest) in existing_crates(root) {
-        if !manifest.contains_key("workspace") {
-            for name in declared_names(&manifest) {
-                folders_by_name
-                    .entry(name)
-                    .or_default()
-                    .insert(folder.clone());
-            }
+        if manifest.is_workspace() {
+            continue;
+        }
+        for name in declared_names(&manifest) {
+            let folders = folders_by_name.entry(name).or_default();
+            folders.insert(folder.clone());
         }
     }
 
     // The starters whose settings allow them to be members, with the names that they would add.
     let mut candidates: BTreeMap<&ExerciseId, Vec<String>> = BTreeMap::new();
-    for (id, manifest) in starters.iter() {
-        // This starter has settings that only the root of a workspace can have.
-        if manifest.is_root() {
+    for (id, starter) in starters.iter() {
+        if starter.contents.has_root_tables() {
             continue;
         }
-        for (name, folder) in names_with_folders(course, id, manifest) {
-            folders_by_name
-                .entry(name.clone())
-                .or_default()
-                .insert(folder);
+        for (name, folder) in names_with_folders(course, id, starter) {
+            let folders = folders_by_name.entry(name.clone()).or_default();
+            folders.insert(folder);
             candidates.entry(id).or_default().push(name);
         }
     }
 
-    for (id, manifest) in starters {
+    for (id, starter) in starters {
         // A candidate can be a member if no other folder uses any of its names.
         let can_be_member = match candidates.get(id) {
             Some(names) => names.iter().all(|name| folders_by_name[name].len() == 1),
             None => false,
         };
         if !can_be_member {
-            let workspace = manifest.table.entry("workspace");
-            workspace.or_insert(Table::new().into());
+            starter.contents.make_workspace();
         }
     }
 }
 
-/// Makes `starter` a workspace of its own exactly if the crate in `folder` is one, if that exists.
+/// If the student has the crate in `folder` already, makes `starter` agree with that crate on
+/// whether it is a workspace of its own.
+///
 /// The shared workspace lists its members, and would break if an update took one away.
-pub(super) fn keep_membership(folder: &Path, starter: &mut Manifest) {
-    let Ok(text) = fs_err::read_to_string(folder.join("Cargo.toml")) else {
-        return;
-    };
-    let Ok(existing) = text.parse::<Table>() else {
+pub(super) fn keep_membership(folder: &Path, starter: &mut PortableManifest) {
+    let Some(existing) = Manifest::read(folder) else {
         return;
     };
 
-    if existing.contains_key("workspace") {
-        let workspace = starter.table.entry("workspace");
-        workspace.or_insert(Table::new().into());
+    if existing.is_workspace() {
+        starter.contents.make_workspace();
     } else {
-        starter.table.remove("workspace");
+        starter.contents.remove("workspace");
     }
 }
 
@@ -97,10 +92,10 @@ pub(super) fn keep_membership(folder: &Path, starter: &mut Manifest) {
 fn names_with_folders(
     course: &Course,
     id: &ExerciseId,
-    starter: &Manifest,
+    starter: &PortableManifest,
 ) -> Vec<(String, String)> {
     let mut names = Vec::new();
-    for name in declared_names(&starter.table) {
+    for name in declared_names(&starter.contents) {
         names.push((name, id.to_string()));
     }
     for (folder, path_crate) in starter.path_crates(course) {
@@ -113,24 +108,24 @@ fn names_with_folders(
 pub(super) fn separate_folders(root: &Path) -> BTreeSet<String> {
     let mut folders = BTreeSet::new();
     for (folder, manifest) in existing_crates(root) {
-        if manifest.contains_key("workspace") {
+        if manifest.is_workspace() {
             folders.insert(folder);
         }
     }
     folders
 }
 
-/// Returns the folders directly below `root` that have a readable manifest, with its contents.
-pub(super) fn existing_crates(root: &Path) -> Vec<(String, Table)> {
+/// Returns the name and the manifest of each folder directly below `root` that has a readable
+/// manifest.
+pub(super) fn existing_crates(root: &Path) -> Vec<(String, Manifest)> {
     let Ok(entries) = root.read_dir() else {
         return Vec::new();
     };
 
     let mut crates = Vec::new();
     for entry in entries.flatten() {
-        if let Ok(text) = fs_err::read_to_string(entry.path().join("Cargo.toml"))
+        if let Some(manifest) = Manifest::read(&entry.path())
             && let Ok(folder) = entry.file_name().into_string()
-            && let Ok(manifest) = text.parse()
         {
             crates.push((folder, manifest));
         }
@@ -139,20 +134,11 @@ pub(super) fn existing_crates(root: &Path) -> Vec<(String, Table)> {
 }
 
 /// Returns the names of the programs and of the package that a manifest declares.
-fn declared_names(manifest: &Table) -> Vec<String> {
-    let mut tables = Vec::new();
-    if let Some(Value::Array(programs)) = manifest.get("bin") {
-        tables.extend(programs);
-    }
-    if let Some(package) = manifest.get("package") {
-        tables.push(package);
-    }
-
+fn declared_names(manifest: &Manifest) -> Vec<String> {
     let mut names = Vec::new();
-    for table in tables {
-        if let Some(Value::String(name)) = table.get("name") {
-            names.push(name.clone());
-        }
+    for program in manifest.targets(TargetList::Programs) {
+        names.extend(program.name.map(str::to_owned));
     }
+    names.extend(manifest.package_name().map(str::to_owned));
     names
 }

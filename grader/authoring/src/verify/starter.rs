@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use cargo_toml::{Dependency, Manifest};
 use semver::Version;
 use serde::Deserialize;
 
 use moulinette_course::Course;
+use moulinette_course::manifest::CargoManifest;
+use moulinette_course::manifest::types::Dependency;
 use moulinette_model::exercise::Exercise;
 
 #[derive(Deserialize)]
@@ -35,8 +36,8 @@ fn compare(
     allowed: &[String],
     starter_text: &str,
 ) -> Result<Vec<String>, toml::de::Error> {
-    let starter: Manifest = toml::from_str(starter_text)?;
-    let root: Manifest = toml::from_str(&course.text("Cargo.toml").unwrap_or_default())?;
+    let starter = CargoManifest::parse(starter_text)?;
+    let root = CargoManifest::parse(&course.text("Cargo.toml").unwrap_or_default())?;
     let lockfile: Lockfile = toml::from_str(&course.text("Cargo.lock").unwrap_or_default())?;
 
     let mut messages = Vec::new();
@@ -46,7 +47,7 @@ fn compare(
         ));
     }
 
-    let Some(workspace) = root.workspace else {
+    let Some(workspace) = &root.workspace else {
         return Ok(messages);
     };
 

@@ -2,57 +2,52 @@
 //!
 //! The *reference* is the model solution, and the *starter* is the crate that students start from.
 
-use toml::{Table, Value};
+use toml::Table;
 
-use moulinette_course::{Course, file_path};
+use moulinette_course::Course;
+use moulinette_course::file_path::join;
+use moulinette_course::manifest::{Dependency, DependencyKind, Manifest, table_at};
 use moulinette_model::exercise::Exercise;
 use moulinette_submission::sources::words;
 
-/// Returns the manifest tables for the crates that a submission may use.
+/// Returns a manifest that depends on the crates that a submission may use.
 ///
-/// They hold the reference's `[features]` and dependencies, the `crates` of the exercise, and the
-/// starter's non-optional dependencies. The first entry for a name wins.
-pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Table {
-    let reference = reference_folder(exercise);
-    let reference_manifest = read(course, &reference);
-    let mut tables = Table::new();
-    if let Some(features) = reference_manifest.get("features") {
-        tables.insert("features".to_owned(), features.clone());
+/// The manifest has the reference's `[features]` and dependencies, the `crates` of the exercise, and
+/// the starter's non-optional dependencies. If a crate is listed twice, the first entry wins.
+pub(super) fn allowed(course: &Course, exercise: &Exercise) -> Manifest {
+    let mut allowed = Manifest::default();
+
+    let reference_folder = reference_folder(exercise);
+    let reference = course.manifest_in(&reference_folder);
+    if let Some(features) = reference.copy_table(&["features"]) {
+        *allowed.section("features") = features;
     }
-    let keep_all = |_: &str, _: &Value| true;
-    add(
-        &mut tables,
-        &reference_manifest,
-        &reference,
-        "dependencies",
-        &keep_all,
-    );
+    for dependency in reference.dependencies_of(DependencyKind::Normal) {
+        add(&mut allowed, &dependency, &reference_folder);
+    }
 
     for name in &exercise.crates {
         let inherited = toml::toml! { workspace = true };
-        table_at(&mut tables, &["dependencies"])
-            .entry(name)
-            .or_insert(inherited.into());
+        let dependencies = allowed.section("dependencies");
+        dependencies.entry(name).or_insert(inherited.into());
     }
 
-    let starter = starter_folder(exercise);
-    let is_required =
-        |_: &str, entry: &Value| entry.get("optional").and_then(Value::as_bool) != Some(true);
-    add(
-        &mut tables,
-        &read(course, &starter),
-        &starter,
-        "dependencies",
-        &is_required,
-    );
-    tables
+    let starter_folder = starter_folder(exercise);
+    let starter = course.manifest_in(&starter_folder);
+    for dependency in starter.dependencies_of(DependencyKind::Normal) {
+        if !dependency.is_optional() {
+            add(&mut allowed, &dependency, &starter_folder);
+        }
+    }
+    allowed
 }
 
-/// Returns the dev-dependencies of the reference and the starter, as `[dependencies]` tables.
+/// Returns a manifest whose `[dependencies]` are the dev-dependencies of the reference and of the
+/// starter.
 ///
-/// Those that only benchmarks and examples use are left out, because they can take minutes to
-/// build.
-pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Table {
+/// A crate that only benchmarks and examples use is left out, because such crates can take minutes
+/// to build.
+pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Manifest {
     let reference = reference_folder(exercise);
     let mut tests = Vec::new();
     let mut benches_and_examples = Vec::new();
@@ -67,61 +62,62 @@ pub(super) fn for_tests(course: &Course, exercise: &Exercise) -> Table {
         tests.push(spec.into_owned());
     }
 
-    // Keep a package that the tests mention. Also keep one that no file mentions, because a test
-    // may import its library under a name other than the package's.
-    let is_needed =
-        |name: &str, _: &Value| mention(&tests, name) || !mention(&benches_and_examples, name);
-    let mut tables = Table::new();
+    let mut needed = Manifest::default();
     for folder in [reference, starter_folder(exercise)] {
-        add(
-            &mut tables,
-            &read(course, &folder),
-            &folder,
-            "dev-dependencies",
-            &is_needed,
-        );
+        let manifest = course.manifest_in(&folder);
+        for dependency in manifest.dependencies_of(DependencyKind::Dev) {
+            // A crate that no file mentions is kept too, because a test may import its library
+            // under a name other than the package's.
+            let is_only_for_benches = is_mentioned(dependency.name, &benches_and_examples)
+                && !is_mentioned(dependency.name, &tests);
+            if !is_only_for_benches {
+                add(&mut needed, &dependency, &folder);
+            }
+        }
     }
-    tables
+    needed
 }
 
 /// Returns whether one of the `sources` has the name of `package` as an identifier.
-fn mention(sources: &[String], package: &str) -> bool {
+fn is_mentioned(package: &str, sources: &[String]) -> bool {
     let identifier = package.replace('-', "_");
     sources
         .iter()
         .any(|text| words(text).any(|word| word == identifier))
 }
 
-/// Gives the reference's `manifest` the dependencies that grading compiles it and its tests with.
-pub(super) fn complete(manifest: &mut Table, course: &Course, exercise: &Exercise) {
+/// Gives the reference's `manifest` the dependencies with which grading compiles the reference and
+/// its tests.
+pub(super) fn complete(manifest: &mut Manifest, course: &Course, exercise: &Exercise) {
     // Crates that only benchmarks use are not worth building.
     manifest.remove("dev-dependencies");
 
-    for (key, tables) in [
+    for (key, source) in [
         ("dependencies", allowed(course, exercise)),
         ("dev-dependencies", for_tests(course, exercise)),
     ] {
-        for (name, entry) in entries(tables.get("dependencies")) {
+        for dependency in source.dependencies() {
+            if dependency.platform().is_some() {
+                continue;
+            }
+
             // The reference is two folders below the course, not one.
-            table_at(manifest, &[key]).insert(name.clone(), moved(entry, ".."));
+            let entry = dependency.with_path(|path| join("..", path));
+            manifest
+                .section(key)
+                .insert(dependency.name.to_owned(), entry);
         }
     }
 }
 
-/// Returns the `[patch]` entries of the course and of the package in `package_folder`, with paths
-/// relative to the course's root.
-pub(super) fn patches(course: &Course, package_folder: &str) -> Table {
-    let mut all = Table::new();
+/// Returns the table `[patch]` with the patches of the course and of the package in
+/// `package_folder`. The paths in the table are relative to the course's root.
+pub(super) fn patches(course: &Course, package_folder: &str) -> Option<Table> {
+    let mut patched = Manifest::default();
     for folder in ["", package_folder] {
-        let manifest = read(course, folder);
-        for (registry, crates) in entries(manifest.get("patch")) {
-            let patched = table_at(&mut all, &[registry]);
-            for (name, entry) in entries(Some(crates)) {
-                patched.insert(name.clone(), moved(entry, folder));
-            }
-        }
+        patched.inherit_patches(&course.manifest_in(folder), |path| join(folder, path));
     }
-    all
+    patched.copy_table(&["patch"])
 }
 
 fn reference_folder(exercise: &Exercise) -> String {
@@ -132,67 +128,16 @@ fn starter_folder(exercise: &Exercise) -> String {
     format!("templates/{}", exercise.id)
 }
 
-/// Returns the keys and values of `table`. A value that is missing or no table has none.
-fn entries(table: Option<&Value>) -> impl Iterator<Item = (&String, &Value)> {
-    table.and_then(Value::as_table).into_iter().flatten()
-}
-
-/// Parses the manifest in `folder`. Treats an invalid one as empty: the catalog or `verify` reports
-/// it.
-pub(super) fn read(course: &Course, folder: &str) -> Table {
-    let bytes = course.bytes(&file_path::join(folder, "Cargo.toml"));
-    toml::from_slice(bytes.unwrap_or_default()).unwrap_or_default()
-}
-
-/// Copies the entries of the table `key`, such as `dev-dependencies`, from the `manifest` in
-/// `folder` to the `dependencies` in `tables`. Entries for one platform stay under that platform.
+/// Adds a `dependency` of the crate in `folder` to `manifest` as a normal dependency, unless
+/// `manifest` has an entry of that name. A dependency for one platform stays under that platform.
 ///
-/// An entry is copied only if `keep` accepts it and its name is new. Its `path` is rewritten to be
-/// relative to a folder directly below the course.
-fn add(
-    tables: &mut Table,
-    manifest: &Table,
-    folder: &str,
-    key: &str,
-    keep: &dyn Fn(&str, &Value) -> bool,
-) {
-    // Pair each destination in `tables` with the table of `manifest` that is copied there. For
-    // example, `[target.'cfg(unix)'.dev-dependencies]` goes to `[target.'cfg(unix)'.dependencies]`.
-    let mut sections = Vec::new();
-    for (platform, table) in entries(manifest.get("target")) {
-        sections.push((vec!["target", platform, "dependencies"], table.get(key)));
-    }
-    sections.push((vec!["dependencies"], manifest.get(key)));
+/// The dependency's path is rewritten to be relative to a folder directly below the course.
+fn add(manifest: &mut Manifest, dependency: &Dependency<'_>, folder: &str) {
+    let destination = match dependency.platform() {
+        Some(platform) => table_at(manifest.section("target"), &[platform, "dependencies"]),
+        None => manifest.section("dependencies"),
+    };
 
-    for (destination, section) in sections {
-        for (name, entry) in entries(section) {
-            if keep(name, entry) {
-                let relocated = moved(entry, &format!("../{folder}"));
-                table_at(tables, &destination)
-                    .entry(name)
-                    .or_insert(relocated);
-            }
-        }
-    }
-}
-
-/// Returns a dependency with its path, if it has one, prefixed by `folder`.
-fn moved(entry: &Value, folder: &str) -> Value {
-    let mut entry = entry.clone();
-    if let Some(Value::String(path)) = entry.get_mut("path") {
-        *path = file_path::join(folder, path);
-    }
-    entry
-}
-
-/// Returns the nested table under `keys`, and creates it if needed.
-pub(super) fn table_at<'t>(root: &'t mut Table, keys: &[&str]) -> &'t mut Table {
-    let mut table = root;
-    for key in keys {
-        let value = table.entry(*key).or_insert_with(|| Table::new().into());
-        table = value
-            .as_table_mut()
-            .expect("only tables are stored under these keys");
-    }
-    table
+    let entry = dependency.with_path(|path| join(&format!("../{folder}"), path));
+    destination.entry(dependency.name).or_insert(entry);
 }

@@ -9,10 +9,9 @@ use std::collections::BTreeSet;
 
 use cargo_metadata::{Metadata, PackageId};
 use serde::{Deserialize, Serialize};
-use toml::Table;
 
 use super::PROFILE;
-use super::dependencies::table_at;
+use moulinette_course::manifest::{DependencyKind, Manifest};
 use moulinette_model::ids::ExerciseId;
 
 /// The dependencies of an exercise's checks that its protocol must not use, besides the reference.
@@ -31,8 +30,8 @@ pub enum JudgeBuild {
 
 /// The manifests that replace that of an exercise's checks.
 pub(super) struct Manifests {
-    pub judge: Table,
-    pub protocol: Table,
+    pub judge: Manifest,
+    pub protocol: Manifest,
 }
 
 /// Returns the folder of the protocol's package in the workspace. It is as deep as the folder of
@@ -47,28 +46,35 @@ pub(super) fn protocol_package(id: &ExerciseId) -> String {
 }
 
 /// Splits the manifest of the checks of exercise `id`, whose library is the protocol.
-pub(super) fn split(id: &ExerciseId, checks: Table) -> Manifests {
+pub(super) fn split(id: &ExerciseId, checks: Manifest) -> Manifests {
     let package = protocol_package(id);
 
     let mut protocol = checks.clone();
     protocol.remove("bin");
-    table_at(&mut protocol, &["package"]).insert("name".to_owned(), package.clone().into());
-    table_at(&mut protocol, &["package"]).insert("autobins".to_owned(), false.into());
+    protocol
+        .section("package")
+        .insert("name".to_owned(), package.clone().into());
+    protocol
+        .section("package")
+        .insert("autobins".to_owned(), false.into());
 
     let reference = format!("../../reference/{id}");
-    table_at(&mut protocol, &["dependencies"]).retain(|name, entry| {
-        let path = entry.get("path").and_then(toml::Value::as_str);
-        let is_reference = path.is_some_and(|path| path.trim_end_matches('/') == reference);
-        !is_reference && !JUDGE_DEPENDENCIES.contains(&name)
+    protocol.retain_dependencies(|dependency| {
+        let folder = dependency.path().map(|path| path.trim_end_matches('/'));
+        let is_only_for_judge =
+            folder == Some(&reference) || JUDGE_DEPENDENCIES.contains(&dependency.name);
+        dependency.kind != DependencyKind::Normal || !is_only_for_judge
     });
 
     let mut judge = checks;
     judge.remove("lib");
-    table_at(&mut judge, &["package"]).insert("autolib".to_owned(), false.into());
+    judge
+        .section("package")
+        .insert("autolib".to_owned(), false.into());
 
     let path = format!("../../{}", protocol_folder(id));
     let entry = toml::toml! { path = path };
-    table_at(&mut judge, &["dependencies"]).insert(package, entry.into());
+    judge.section("dependencies").insert(package, entry.into());
 
     Manifests { judge, protocol }
 }
@@ -110,14 +116,17 @@ mod tests {
             runner = { workspace = true }
         };
 
-        let Manifests { judge, protocol } = split(&id, checks);
+        let Manifests { judge, protocol } =
+            split(&id, Manifest::parse(&checks.to_string()).unwrap());
 
         let expected = toml::toml! {
             package = { name = "lab-protocol", autobins = false }
             lib = { name = "lab_protocol", path = "protocol.rs" }
             dependencies = { runner = { workspace = true } }
         };
-        assert_eq!(protocol, expected);
+        assert_eq!(protocol.into_table(), expected);
+
+        let judge = judge.into_table();
         assert!(!judge.contains_key("lib"));
         assert!(judge["dependencies"].get("lab-protocol").is_some());
     }

@@ -6,9 +6,8 @@
 
 use std::borrow::Cow;
 
-use toml::{Table, Value};
-
 use moulinette_course::Course;
+use moulinette_course::manifest::{Manifest, TargetList};
 
 /// The folders of the two crates in a course.
 pub(super) const CRATES: [&str; 2] = ["grader/runner", "grader/judge"];
@@ -72,18 +71,16 @@ fn without_inline_tests(source: &str) -> &str {
 
 /// Removes the `[[bin]]` targets whose source is left out. Returns `None` for a manifest that has
 /// no `[[bin]]` or is invalid.
-fn without_test_programs(manifest: &str) -> Option<String> {
-    let mut parsed: Table = manifest.parse().ok()?;
-    let programs = parsed.get_mut("bin")?.as_array_mut()?;
-    programs.retain(|program| {
-        let path = program.get("path").and_then(Value::as_str);
-        !path.is_some_and(is_test_or_example)
-    });
-
-    if programs.is_empty() {
-        parsed.remove("bin");
+fn without_test_programs(text: &str) -> Option<String> {
+    let mut manifest = Manifest::parse(text).ok()?;
+    if manifest.targets(TargetList::Programs).is_empty() {
+        return None;
     }
-    Some(parsed.to_string())
+
+    manifest.retain_targets(TargetList::Programs, |program| {
+        !program.path.is_some_and(is_test_or_example)
+    });
+    Some(manifest.into_table().to_string())
 }
 
 #[cfg(test)]

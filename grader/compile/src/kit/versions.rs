@@ -5,22 +5,8 @@ use std::collections::BTreeSet;
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use toml::Table;
 
 use moulinette_course::Course;
-
-#[derive(Default, Deserialize)]
-struct Manifest {
-    workspace: Workspace,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Workspace {
-    package: Table,
-    lints: Table,
-    dependencies: Table,
-}
 
 #[derive(Default, Deserialize)]
 struct Lockfile {
@@ -48,7 +34,6 @@ struct Allowed {
 /// It covers the crates that the runner, the judge and the exercises use or allow, and the
 /// workspace settings that those inherit.
 pub(super) fn describe(course: &Course) -> String {
-    let Manifest { mut workspace } = parse(course, "Cargo.toml");
     let Lockfile { package: locked } = parse(course, "Cargo.lock");
 
     // The roots are the crates that a kit builds directly. `used` also has all their dependencies.
@@ -71,16 +56,15 @@ pub(super) fn describe(course: &Course) -> String {
         }
     }
 
-    // No other entry of `[workspace.dependencies]` can affect a kit.
-    workspace
-        .dependencies
-        .retain(|name, _| direct.contains(name));
+    let manifest = course.manifest_in("");
+    let workspace_table = |key| manifest.copy_table(&["workspace", key]).unwrap_or_default();
+    let package = workspace_table("package");
+    let lints = workspace_table("lints");
 
-    let Workspace {
-        package,
-        lints,
-        dependencies,
-    } = workspace;
+    // No other entry of `[workspace.dependencies]` can affect a kit.
+    let mut dependencies = workspace_table("dependencies");
+    dependencies.retain(|name, _| direct.contains(name));
+
     format!("{package}{lints}{dependencies}{third_party:?}")
 }
 

@@ -6,11 +6,12 @@
 use std::path::Path;
 
 use fs_err as fs;
-use toml::{Table, Value};
+use toml::Table;
 
-use super::dependencies::{self, table_at};
+use super::dependencies;
 use super::{KitError, ManifestError, PROFILE, file_error, judge_build, runtime};
 use moulinette_course::catalog::Package;
+use moulinette_course::manifest::{self, Manifest, table_at};
 use moulinette_course::{Course, cargo_config};
 use moulinette_host::cache;
 use moulinette_model::exercise::Exercise;
@@ -19,14 +20,12 @@ use moulinette_model::ids::ExerciseId;
 /// The version of the kit's layout. Changing it invalidates all existing kits.
 pub(super) const LAYOUT: &str = "9";
 
-/// The tables that only the root manifest of a workspace may have.
-const ROOT_KEYS: [&str; 3] = ["workspace", "profile", "patch"];
-
-/// Writes the workspace of the two runtimes, from the same files that the kit's key covers.
+/// Writes the workspace of the runner and judge crates into `root`, from the same files that the
+/// kit's key covers.
 pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError> {
-    let root_manifest = manifest(course, &runtime::CRATES, "")?;
+    let root_manifest = workspace_manifest(course, &runtime::CRATES, "")?;
     write(
-        &root.join("Cargo.toml"),
+        &root.join(manifest::FILE),
         root_manifest.to_string().as_bytes(),
     )?;
 
@@ -36,11 +35,13 @@ pub(super) fn write_runtime(root: &Path, course: &Course) -> Result<(), KitError
     Ok(())
 }
 
-/// Writes the workspace of one exercise: its judge and reference if cargo must build them, and two
-/// empty packages whose dependencies are the allowed crates and those of the tests.
+/// Writes the workspace of one exercise into `root`. Returns whether submissions or their tests may
+/// use any crate besides the standard library.
 ///
-/// `runtime` names the folder, next to `root`, with the runner and judge crates. Returns whether
-/// either empty package has a dependency.
+/// The workspace has two packages without code: `allowed` depends on the crates that submissions
+/// may use, and `dev` on the crates of the tests. The judge and the reference are members too if
+/// cargo must build them. `runtime` names the folder, next to `root`, that has the runner and judge
+/// crates.
 pub(super) fn write_exercise(
     root: &Path,
     runtime: &str,
@@ -59,7 +60,7 @@ pub(super) fn write_exercise(
     if course.has_judge(id) || exercise.generated {
         members.push(&reference);
     }
-    let root_manifest = manifest(course, &members, &format!("../{runtime}/"))?;
+    let root_manifest = workspace_manifest(course, &members, &format!("../{runtime}/"))?;
     write_root(root, root_manifest, course, exercise, &members)?;
     if course.has_judge(id) {
         separate_protocol(root, course, id)?;
@@ -67,12 +68,7 @@ pub(super) fn write_exercise(
 
     let allowed = dependencies::allowed(course, exercise);
     let dev = dependencies::for_tests(course, exercise);
-
-    // Every key other than `features` holds dependencies.
-    let has_dependencies = allowed
-        .keys()
-        .chain(dev.keys())
-        .any(|key| key != "features");
+    let has_dependencies = !allowed.dependencies().is_empty() || !dev.dependencies().is_empty();
     write_empty_package(&root.join("allowed"), format!("{id}-allowed"), allowed)?;
     write_empty_package(&root.join("dev"), format!("{id}-dev"), dev)?;
     Ok(has_dependencies)
@@ -90,27 +86,30 @@ fn separate_protocol(root: &Path, course: &Course, id: &ExerciseId) -> Result<()
         overwrite(&root.join(copy), bytes)?;
     }
 
-    let mut manifest = dependencies::read(course, &checks);
-    manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
-    let manifests = judge_build::split(id, manifest);
+    let mut combined = course.manifest_in(&checks);
+    combined.remove_root_tables();
+    let separate = judge_build::split(id, combined);
 
-    for (folder, manifest) in [(checks, manifests.judge), (protocol, manifests.protocol)] {
-        let path = root.join(folder).join("Cargo.toml");
-        overwrite(&path, manifest.to_string().as_bytes())?;
-    }
-    Ok(())
+    overwrite_manifest(&root.join(checks), separate.judge)?;
+    overwrite_manifest(&root.join(protocol), separate.protocol)
 }
 
-/// Writes a library without code, whose manifest has the given `tables`.
-fn write_empty_package(folder: &Path, name: String, tables: Table) -> Result<(), KitError> {
-    let mut manifest = toml::toml! { package = { name = name, edition = "2024" } };
-    manifest.extend(tables);
-    write(&folder.join("Cargo.toml"), manifest.to_string().as_bytes())?;
+/// Writes into `folder` a package called `name` that has no code. Its `manifest` has no `[package]`
+/// yet.
+fn write_empty_package(
+    folder: &Path,
+    name: String,
+    mut manifest: Manifest,
+) -> Result<(), KitError> {
+    *manifest.section("package") = toml::toml! { name = name edition = "2024" };
+
+    let text = manifest.into_table().to_string();
+    write(&folder.join(manifest::FILE), text.as_bytes())?;
     write(&folder.join("src/lib.rs"), b"")
 }
 
-/// Writes a workspace in which cargo can test the reference with `profile`. The package gets the
-/// course's tests and data, and all crates that those may use.
+/// Writes into `root` a workspace in which cargo can test the reference with `profile`. The
+/// reference gets the course's tests and data, and all crates that the tests may use.
 pub(super) fn write_reference(
     root: &Path,
     course: &Course,
@@ -121,9 +120,9 @@ pub(super) fn write_reference(
         exercise, suite, ..
     } = package;
     let folder = format!("reference/{}", exercise.id);
-    let mut reference_manifest = dependencies::read(course, &folder);
+    let mut reference_manifest = course.manifest_in(&folder);
 
-    let mut root_manifest = manifest(course, &[&folder], "")?;
+    let mut root_manifest = workspace_manifest(course, &[&folder], "")?;
     let test_profile = table_at(&mut root_manifest, &["profile", "test"]);
     test_profile.insert("debug".to_owned(), false.into());
     test_profile.insert("incremental".to_owned(), false.into());
@@ -143,37 +142,26 @@ pub(super) fn write_reference(
     }
 
     // The reference becomes a member, so it loses the tables that only a workspace's root may have.
-    reference_manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
+    reference_manifest.remove_root_tables();
     dependencies::complete(&mut reference_manifest, course, exercise);
-    overwrite(
-        &root.join(folder).join("Cargo.toml"),
-        reference_manifest.to_string().as_bytes(),
-    )
+    overwrite_manifest(&root.join(folder), reference_manifest)
 }
 
-/// Returns the settings of the reference's manifest that change its behaviour, for a package
-/// override in a profile. The reference itself is not worth optimising.
-fn profile_override(manifest: &Table) -> Table {
+/// Returns the contents of `[profile.NAME.package.REFERENCE]`: the settings in the `reference`'s own
+/// manifest that change its behaviour, and no optimisation, which would not pay off.
+fn profile_override(reference: &Manifest) -> Table {
     let mut settings = toml::toml! { opt-level = 0 };
-    let Some(profiles) = manifest.get("profile") else {
-        return settings;
-    };
-
-    // `test` inherits from `dev`, so its settings win.
-    for name in ["dev", "test"] {
-        for key in ["overflow-checks", "debug-assertions"] {
-            if let Some(profile) = profiles.get(name)
-                && let Some(value) = profile.get(key)
-            {
-                settings.insert(key.to_owned(), value.clone());
-            }
+    for flag in ["overflow-checks", "debug-assertions"] {
+        if let Some(is_on) = reference.test_profile_flag(flag) {
+            settings.insert(flag.to_owned(), is_on.into());
         }
     }
     settings
 }
 
-/// Writes a workspace's manifest, lockfile and configuration, the `members` that the course has, and
-/// its path crates.
+/// Writes the workspace of `exercise` into `root`: the root `manifest` with the course's patches,
+/// the lockfile and cargo's configuration. Copies the course's path crates, and each of the
+/// `members` that is a folder of the course.
 fn write_root(
     root: &Path,
     mut manifest: Table,
@@ -182,12 +170,12 @@ fn write_root(
     members: &[&str],
 ) -> Result<(), KitError> {
     let reference = format!("reference/{}", exercise.id);
-    let patches = dependencies::patches(course, &reference);
-    if !patches.is_empty() {
+    if let Some(patches) = dependencies::patches(course, &reference) {
         manifest.insert("patch".to_owned(), patches.into());
     }
     write(&root.join("Cargo.toml"), manifest.to_string().as_bytes())?;
 
+    // The reference's own lockfile has the versions that its author tested.
     let own_lock = course.bytes(&format!("{reference}/Cargo.lock"));
     if let Some(lock) = own_lock.or(course.bytes("Cargo.lock")) {
         write(&root.join("Cargo.lock"), lock)?;
@@ -210,10 +198,10 @@ fn copy_member(root: &Path, course: &Course, folder: &str) -> Result<(), KitErro
     let manifest_path = format!("{folder}/Cargo.toml");
     for (path, bytes) in course.below(folder) {
         if path == manifest_path
-            && let Ok(mut manifest) = toml::from_slice::<Table>(bytes)
+            && let Ok(mut manifest) = Manifest::parse(&String::from_utf8_lossy(bytes))
         {
-            manifest.retain(|key, _| !ROOT_KEYS.contains(&key));
-            overwrite(&root.join(path), manifest.to_string().as_bytes())?;
+            manifest.remove_root_tables();
+            overwrite_manifest(&root.join(folder), manifest)?;
         } else {
             overwrite(&root.join(path), bytes)?;
         }
@@ -221,24 +209,28 @@ fn copy_member(root: &Path, course: &Course, folder: &str) -> Result<(), KitErro
     Ok(())
 }
 
-/// Returns a workspace manifest with the course's dependency versions. `runtime` is the path prefix
-/// of the runner and judge crates.
-fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, KitError> {
+/// Returns the root manifest of a workspace with these `members`. The manifest has the kit's
+/// profile, and the settings and versions that the course's own workspace lets members inherit.
+///
+/// `runtime` is the path from the workspace to the folder that has `grader/runner` and
+/// `grader/judge`. It is empty or ends with `/`.
+fn workspace_manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, KitError> {
     let mut workspace = inherited_settings(course).map_err(KitError::Manifest)?;
-    if let Some(Value::Table(dependencies)) = workspace.get_mut("dependencies") {
-        // Of the grader's own crates, the kit has only the runner and the judge, which are added
-        // back with their paths in the kit.
-        dependencies.retain(|name, _| !name.starts_with("moulinette"));
-        for name in ["runner", "judge"] {
-            let package = format!("moulinette-{name}");
-            let path = format!("{runtime}grader/{name}");
-            let entry = toml::toml! {
-                package = package
-                path = path
-            };
-            dependencies.insert(name.to_owned(), entry.into());
-        }
+
+    // Of the grader's own crates, the kit has only the runner and the judge, which are added back
+    // with their paths in the kit.
+    let dependencies = table_at(&mut workspace, &["dependencies"]);
+    dependencies.retain(|name, _| !name.starts_with("moulinette"));
+    for name in ["runner", "judge"] {
+        let package = format!("moulinette-{name}");
+        let path = format!("{runtime}grader/{name}");
+        let entry = toml::toml! {
+            package = package
+            path = path
+        };
+        dependencies.insert(name.to_owned(), entry.into());
     }
+
     workspace.insert("resolver".to_owned(), "3".into());
     workspace.insert("members".to_owned(), members.to_vec().into());
 
@@ -259,20 +251,25 @@ fn manifest(course: &Course, members: &[&str], runtime: &str) -> Result<Table, K
 /// Returns the tables of the course's `[workspace]` that its members can inherit.
 fn inherited_settings(course: &Course) -> Result<Table, ManifestError> {
     let text = course.text("Cargo.toml").ok_or(ManifestError::Missing)?;
-    let manifest: Table = text
-        .parse()
-        .map_err(|error| ManifestError::Invalid(Box::new(error)))?;
-    let Some(Value::Table(workspace)) = manifest.get("workspace") else {
+    let manifest =
+        Manifest::parse(&text).map_err(|error| ManifestError::Invalid(Box::new(error)))?;
+    if !manifest.is_workspace() {
         return Err(ManifestError::NoWorkspace);
-    };
+    }
 
     let mut inherited = Table::new();
     for key in ["package", "lints", "dependencies"] {
-        if let Some(value) = workspace.get(key) {
-            inherited.insert(key.to_owned(), value.clone());
+        if let Some(table) = manifest.copy_table(&["workspace", key]) {
+            inherited.insert(key.to_owned(), table.into());
         }
     }
     Ok(inherited)
+}
+
+/// Writes the Cargo.toml in `folder` with [`overwrite`].
+fn overwrite_manifest(folder: &Path, manifest: Manifest) -> Result<(), KitError> {
+    let text = manifest.into_table().to_string();
+    overwrite(&folder.join(manifest::FILE), text.as_bytes())
 }
 
 /// Writes a file only if its content differs, so that cargo does not rebuild it.

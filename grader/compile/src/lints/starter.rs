@@ -9,7 +9,7 @@ use moulinette_course::translation::Translation;
 use moulinette_model::language::Language;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::outline::{Fragment, FragmentKind, Outline};
-use moulinette_submission::student_manifest::Manifest;
+use moulinette_submission::student_manifest::StudentManifest;
 
 /// The code of a starter, in all its languages. It does not matter which file a part is in.
 #[derive(Debug, Default)]
@@ -33,7 +33,7 @@ impl Starter {
         let sources = reference::starter(course, &context.package);
 
         let mut starter = Self::default();
-        for (name, value) in Manifest::read(&sources).environment("") {
+        for (name, value) in StudentManifest::read(&sources).environment("") {
             if name == "CARGO_PKG_RUST_VERSION" {
                 starter.rust_version = value;
             }

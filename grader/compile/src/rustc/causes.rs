@@ -6,7 +6,7 @@
 use super::manifest_settings::find_prebuilt;
 use crate::diagnostics::Message;
 use crate::kit::Library;
-use moulinette_course::portable_manifest::BUILD_SCRIPT;
+use moulinette_course::manifest::BUILD_SCRIPT;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::text::plain;
 use moulinette_submission::policy::Admitted;

@@ -6,7 +6,7 @@ use sandbox::Job;
 
 use super::{Builder, Crates, extern_flag};
 use crate::kit::Library;
-use moulinette_submission::student_manifest::{self, ActiveDependency, Manifest};
+use moulinette_submission::student_manifest::{self, ActiveDependency, StudentManifest};
 
 /// The crates of the toolchain, which a submission's library must not replace.
 const STANDARD_CRATES: [&str; 5] = ["alloc", "core", "proc_macro", "std", "test"];
@@ -14,7 +14,7 @@ const STANDARD_CRATES: [&str; 5] = ["alloc", "core", "proc_macro", "std", "test"
 impl Builder<'_> {
     /// Returns the edition of the submission's library, or else of the program whose root file is
     /// `program`. If the manifest does not tell, that is the course's edition.
-    pub(super) fn edition(&self, manifest: &Manifest, program: Option<&str>) -> String {
+    pub(super) fn edition(&self, manifest: &StudentManifest, program: Option<&str>) -> String {
         match manifest.edition_of(program) {
             Some(edition) => edition.to_string(),
             None => self.course_edition().to_owned(),
@@ -27,7 +27,7 @@ impl Builder<'_> {
     }
 
     /// Returns the features of the submission, or those of the course if it has no manifest.
-    pub(super) fn features<'f>(&'f self, manifest: &'f Manifest) -> Vec<&'f str> {
+    pub(super) fn features<'f>(&'f self, manifest: &'f StudentManifest) -> Vec<&'f str> {
         if manifest.has_package() {
             manifest.features()
         } else {
@@ -39,7 +39,7 @@ impl Builder<'_> {
     pub(super) fn add_manifest_settings(
         &self,
         job: &mut Job,
-        manifest: &Manifest,
+        manifest: &StudentManifest,
         crates: &Crates,
     ) {
         for name in self.features(manifest) {
@@ -74,7 +74,7 @@ impl Builder<'_> {
     }
 
     /// Returns the name that the submission gives its library, unless another crate has it.
-    pub(super) fn own_library_name(&self, manifest: &Manifest) -> Option<String> {
+    pub(super) fn own_library_name(&self, manifest: &StudentManifest) -> Option<String> {
         let default_name = || self.suite.package.replace('-', "_");
         let name = manifest.library_name().unwrap_or_else(default_name);
 
@@ -86,7 +86,7 @@ impl Builder<'_> {
 
     /// Returns the prebuilt crates that a submission with this `manifest` can import, under the
     /// names that it gives them.
-    fn importable_libraries(&self, manifest: &Manifest) -> Vec<Library> {
+    fn importable_libraries(&self, manifest: &StudentManifest) -> Vec<Library> {
         let allowed = &self.kit.allowed;
         let mut libraries = Vec::new();
 
@@ -111,7 +111,12 @@ impl Builder<'_> {
     }
 
     /// Lets a job read the package in `root`, and sets the variables that cargo would for `env!`.
-    pub(super) fn add_cargo_variables(&self, job: &mut Job, manifest: &Manifest, root: &Path) {
+    pub(super) fn add_cargo_variables(
+        &self,
+        job: &mut Job,
+        manifest: &StudentManifest,
+        root: &Path,
+    ) {
         for (name, value) in manifest.environment(&self.suite.package) {
             job.env.push((name.into(), value.into()));
         }
@@ -148,7 +153,7 @@ pub(super) fn find_prebuilt<'l>(
 }
 
 /// Returns whether `cargo test` would compile the package with debug assertions.
-pub(super) fn has_debug_assertions(manifest: &Manifest) -> bool {
+pub(super) fn has_debug_assertions(manifest: &StudentManifest) -> bool {
     manifest
         .test_setting(|profile| profile.debug_assertions)
         .unwrap_or(true)

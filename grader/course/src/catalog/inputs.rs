@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use crate::Course;
 use crate::diagnostic::{Diagnostic, Location};
 use crate::discovery::Problem;
+use crate::manifest::Manifest;
 
 /// Returns the text of a file that the course must have.
 pub(super) fn required_text(course: &Course, path: &str) -> Result<String, Vec<Diagnostic>> {
@@ -41,7 +42,7 @@ pub(super) fn to_diagnostics(course: &Course, problems: Vec<Problem>) -> Vec<Dia
 /// Returns the names of the workspace dependencies, which exercises may allow.
 pub(super) fn workspace_crates(course: &Course) -> Result<BTreeSet<String>, Vec<Diagnostic>> {
     let text = required_text(course, "Cargo.toml")?;
-    let manifest = match text.parse::<toml::Table>() {
+    let manifest = match Manifest::parse(&text) {
         Ok(manifest) => manifest,
         Err(error) => {
             return Err(vec![Diagnostic {
@@ -53,10 +54,9 @@ pub(super) fn workspace_crates(course: &Course) -> Result<BTreeSet<String>, Vec<
         }
     };
 
-    if let Some(workspace) = manifest.get("workspace")
-        && let Some(toml::Value::Table(dependencies)) = workspace.get("dependencies")
-    {
-        return Ok(dependencies.keys().cloned().collect());
+    let mut names = BTreeSet::new();
+    for dependency in manifest.workspace_dependencies() {
+        names.insert(dependency.name.to_owned());
     }
-    Ok(BTreeSet::new())
+    Ok(names)
 }

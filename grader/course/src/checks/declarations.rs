@@ -6,6 +6,7 @@ use syn::{Item, Visibility};
 use toml::Table;
 
 use crate::Tree;
+use crate::manifest::Manifest;
 use crate::module_tree::Module;
 use moulinette_model::ids::ExerciseId;
 
@@ -30,10 +31,10 @@ impl Declarations {
     pub fn read(files: &Tree, id: &ExerciseId, items: &[Item]) -> Self {
         let settings = read_table(files, &format!("exercises/{id}/exercise.toml"));
         let entry = settings.get("entry").and_then(toml::Value::as_str);
-        let manifest = read_table(files, &format!("reference/{id}/Cargo.toml"));
-        let library = library_name(&manifest)
-            .unwrap_or(id.as_str())
-            .replace('-', "_");
+        let manifest_bytes = files.get(&format!("reference/{id}/Cargo.toml"));
+        let library = manifest_bytes
+            .and_then(|bytes| Manifest::parse_or_empty(bytes).library_name())
+            .unwrap_or_else(|| id.as_str().replace('-', "_"));
 
         let read_crate = |folder: &str| {
             let root = format!("{folder}/{id}/{}", entry.unwrap_or("src/lib.rs"));
@@ -131,9 +132,4 @@ fn read_table(files: &Tree, path: &str) -> Table {
         .get(path)
         .and_then(|bytes| toml::from_slice(bytes).ok());
     parsed.unwrap_or_default()
-}
-
-fn library_name(manifest: &Table) -> Option<&str> {
-    let name_in = |table: &str| manifest.get(table)?.get("name")?.as_str();
-    name_in("lib").or_else(|| name_in("package"))
 }

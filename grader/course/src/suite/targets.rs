@@ -1,21 +1,17 @@
 //! Finds the targets and default features of a reference's package by cargo's rules.
 
-use std::collections::{BTreeSet, HashSet};
-use std::io;
-use std::path::Path;
-
-use cargo_toml::{AbstractFilesystem, Dependency, Manifest, Package, Product};
-
 use super::{CrateFiles, SPEC, Suite, Target, TargetKind};
 use crate::Course;
 use crate::diagnostic::Diagnostic;
+use crate::manifest::types::{self, Package, Product};
+use crate::manifest::{self, CargoManifest, Manifest, TargetList};
 use moulinette_model::exercise::{Exercise, TestKind};
 
 /// The reason why a package cannot be the reference of an exercise.
 #[derive(Debug, thiserror::Error)]
 enum PackageError {
     #[error(transparent)]
-    Invalid(#[from] cargo_toml::Error),
+    Invalid(#[from] types::Error),
     #[error("it has no `[package]`")]
     NoPackage,
     #[error("an example or benchmark has `test = true`, but its tests cannot be graded")]
@@ -43,27 +39,10 @@ impl PackageError {
     }
 }
 
-/// Lets `cargo_toml` discover targets among files in memory.
-struct InMemory<'a>(&'a CrateFiles<'a>);
-
-impl AbstractFilesystem for InMemory<'_> {
-    fn file_names_in(&self, folder: &str) -> io::Result<HashSet<Box<str>>> {
-        let prefix = match folder {
-            "" | "." => String::new(),
-            _ => format!("{folder}/"),
-        };
-
-        let mut names = HashSet::new();
-        for path in self.0.keys() {
-            if let Some(below) = path.strip_prefix(&prefix) {
-                names.insert(below.split('/').next().unwrap_or(below).into());
-            }
-        }
-        Ok(names)
-    }
-}
-
-/// Returns a suite with the names, features and targets of the package that consists of `files`.
+/// Returns a suite with the names, default features and targets of the reference of `exercise`,
+/// whose package consists of `files`. The suite has no tests yet.
+///
+/// Fails if the package is invalid or its tests cannot be graded.
 pub(super) fn read(
     course: &Course,
     exercise: &Exercise,
@@ -75,10 +54,7 @@ pub(super) fn read(
     })
 }
 
-/// Returns a suite with the names, default features and targets of the package in `files`, which is
-/// the reference (the model solution) of `exercise`.
-///
-/// Fails if the package is invalid or its tests cannot be graded.
+/// Does the work of [`read`], and returns an error that does not name the manifest's file yet.
 fn read_package(
     course: &Course,
     exercise: &Exercise,
@@ -86,18 +62,18 @@ fn read_package(
 ) -> Result<Suite, PackageError> {
     let manifest = parse_manifest(course, files)?;
     let package = manifest.package.as_ref().ok_or(PackageError::NoPackage)?;
-    if has_tested_example(files["Cargo.toml"]) {
+    if has_tested_example(&Manifest::parse_or_empty(files[manifest::FILE])) {
         return Err(PackageError::TestedExample);
     }
 
-    let features = default_features(&manifest);
+    let features = manifest.default_features();
     let mut targets = Vec::new();
     for (kind, product) in list_products(&manifest, files) {
         // Like cargo, skip a target that requires a feature which is off by default.
         let is_built = product
             .required_features
             .iter()
-            .all(|name| features.contains(name));
+            .all(|name| features.contains(&name.as_str()));
         if is_built {
             targets.push(to_target(kind, &product, package, exercise)?);
         }
@@ -117,49 +93,38 @@ fn read_package(
     };
 
     Ok(Suite {
-        // Students must add the dependencies that only the reference has to their own manifest.
         must_declare: crates_to_declare(course, exercise, &manifest),
         package: package.name.clone(),
         crate_name,
-        features: features.into_iter().collect(),
+        features: features.into_iter().map(str::to_owned).collect(),
         targets,
         ..Suite::default()
     })
 }
 
-/// Parses the Cargo.toml of `files`, with the values that it inherits and the targets that cargo
-/// finds by itself.
-fn parse_manifest(course: &Course, files: &CrateFiles<'_>) -> Result<Manifest, cargo_toml::Error> {
-    let bytes = files.get("Cargo.toml").copied().unwrap_or_default();
-    let mut manifest = Manifest::from_slice(bytes)?;
+/// Parses the Cargo.toml among `files`, and adds the values that it inherits from the course and
+/// the targets that cargo finds by itself.
+fn parse_manifest(course: &Course, files: &CrateFiles<'_>) -> Result<CargoManifest, types::Error> {
+    let bytes = files.get(manifest::FILE).copied().unwrap_or_default();
+    let mut manifest = CargoManifest::parse(&String::from_utf8_lossy(bytes))?;
 
-    let workspace = match course.manifest() {
-        Some(root) if manifest.needs_workspace_inheritance() => Some((root, Path::new("../.."))),
-        _ => None,
-    };
-    manifest.complete_from_abstract_filesystem(InMemory(files), workspace)?;
+    let paths = Vec::from_iter(files.keys().copied());
+    manifest.complete(course.manifest(), &paths)?;
     Ok(manifest)
 }
 
 /// Returns whether an example or a benchmark has `test = true`.
-fn has_tested_example(manifest: &[u8]) -> bool {
-    // cargo_toml takes a missing `test` for `true`, which is not cargo's default for these.
-    let table: toml::Table = toml::from_slice(manifest).unwrap_or_default();
-    for key in ["example", "bench"] {
-        if let Some(toml::Value::Array(targets)) = table.get(key)
-            && targets
-                .iter()
-                .any(|target| target.get("test") == Some(&true.into()))
-        {
-            return true;
-        }
-    }
-    false
+///
+/// A [`CargoManifest`] cannot tell, because `cargo_toml` takes a missing `test` for `true`.
+fn has_tested_example(manifest: &Manifest) -> bool {
+    let mut targets = manifest.targets(TargetList::Examples);
+    targets.extend(manifest.targets(TargetList::Benchmarks));
+    targets.iter().any(|target| target.test == Some(true))
 }
 
 /// Returns the library, the programs and the integration tests of a package. If the file
 /// `tests/spec.rs` ([`SPEC`]) exists, it is included even if the manifest does not list it.
-fn list_products(manifest: &Manifest, files: &CrateFiles<'_>) -> Vec<(TargetKind, Product)> {
+fn list_products(manifest: &CargoManifest, files: &CrateFiles<'_>) -> Vec<(TargetKind, Product)> {
     let mut products = Vec::new();
     if let Some(library) = &manifest.lib {
         products.push((TargetKind::Lib, library.clone()));
@@ -186,8 +151,10 @@ fn list_products(manifest: &Manifest, files: &CrateFiles<'_>) -> Vec<(TargetKind
     products
 }
 
-/// Describes one crate of the `package`, given its entry in the manifest, `product`. Its tests are
-/// graded if the manifest enables them, and the exercise lists their kind in `tests.kinds`.
+/// Describes the crate of `package` that the manifest's entry `product` declares. The crate's tests
+/// are graded if the manifest enables them and the exercise lists their kind in `tests.kinds`.
+///
+/// Fails if the crate is a procedural macro, or has graded tests without libtest's harness.
 fn to_target(
     kind: TargetKind,
     product: &Product,
@@ -223,13 +190,18 @@ fn to_target(
     })
 }
 
-/// Returns the dependencies of the `reference` that neither the starter nor exercise.toml has.
-/// Without a valid manifest in the starter, there are none.
-fn crates_to_declare(course: &Course, exercise: &Exercise, reference: &Manifest) -> Vec<String> {
-    let Some(bytes) = course.bytes(&format!("templates/{}/Cargo.toml", exercise.id)) else {
+/// Returns the crates that students must add to their own manifest: the dependencies of the
+/// `reference` that neither the starter nor exercise.toml lists. The result is empty if the starter
+/// has no valid manifest.
+fn crates_to_declare(
+    course: &Course,
+    exercise: &Exercise,
+    reference: &CargoManifest,
+) -> Vec<String> {
+    let Some(text) = course.text(&format!("templates/{}/Cargo.toml", exercise.id)) else {
         return Vec::new();
     };
-    let Ok(starter) = Manifest::from_slice(bytes) else {
+    let Ok(starter) = CargoManifest::parse(&text) else {
         return Vec::new();
     };
 
@@ -240,27 +212,4 @@ fn crates_to_declare(course: &Course, exercise: &Exercise, reference: &Manifest)
         }
     }
     names
-}
-
-/// Returns the features that `default` enables, including those named after optional dependencies.
-fn default_features(manifest: &Manifest) -> BTreeSet<String> {
-    let mut enabled = BTreeSet::new();
-    let mut pending = vec!["default"];
-    while let Some(value) = pending.pop() {
-        // `serde/rc` enables `serde`.
-        let name = value.split('/').next().unwrap_or(value);
-        let is_optional_dependency = manifest
-            .dependencies
-            .get(name)
-            .is_some_and(Dependency::optional);
-        if !is_optional_dependency && !manifest.features.contains_key(name) {
-            continue;
-        }
-
-        let is_new = enabled.insert(name.to_owned());
-        if is_new && let Some(implied) = manifest.features.get(name) {
-            pending.extend(implied.iter().map(String::as_str));
-        }
-    }
-    enabled
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::CrateFiles;
 use crate::file_use::is_kept_by_test_crate;
-use crate::portable_manifest::BUILD_SCRIPT;
+use crate::manifest::BUILD_SCRIPT;
 
 /// The files that describe the package. Tests see the starter's.
 const PACKAGE_FILES: [&str; 3] = ["Cargo.toml", "Cargo.lock", BUILD_SCRIPT];

@@ -4,17 +4,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::rewrite::{Origin, Rewriter, SUPPORT};
-use super::starter_manifest::starter_dependencies;
+use super::starter_manifest;
 use moulinette_compile::context::Context;
 use moulinette_compile::rustc::Executable;
 
 /// Returns the files of the module for the library of `runner`, by path relative to `tests/`.
 pub(super) fn files(context: &Context, runner: &Executable) -> BTreeMap<String, String> {
+    let starter = starter_manifest::read(context);
+    let dependencies = starter.dependencies_for_tests();
+
     let mut support = Support {
         context,
         rewriter: Rewriter {
             protocol: format!("{}_protocol", context.package.exercise.id.crate_name()),
-            has_tokio: starter_dependencies(context).contains_key("tokio"),
+            has_tokio: dependencies
+                .iter()
+                .any(|dependency| dependency.name == "tokio"),
             runner_items: BTreeSet::new(),
         },
         files: BTreeMap::new(),

@@ -86,9 +86,10 @@ impl TestCrate {
 
             // The compiled library is still in the directory in which the runner was built.
             let library = context.builder(&runner.workdir).library();
-            let crates: Vec<String> = starter_manifest::starter_dependencies(context)
-                .keys()
-                .map(|name| name.replace('-', "_"))
+            let crates: Vec<String> = starter_manifest::read(context)
+                .dependencies_for_tests()
+                .iter()
+                .map(|dependency| dependency.name.replace('-', "_"))
                 .collect();
 
             let builder = context.builder(&workdir);

@@ -18,7 +18,7 @@ use super::read::{LoadLimits, LoadOutcome};
 use crate::archive::{self, Budget};
 use crate::locate::{Folder, Layout, package_name};
 use crate::sources::{Sources, file_name, note, words};
-use crate::student_manifest::Manifest;
+use crate::student_manifest::StudentManifest;
 use crate::targets::Targets;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::Exercise;
@@ -82,7 +82,7 @@ impl<'a> Search<'a> {
         let LoadOutcome::Received(sources) = &mut outcome else {
             return outcome;
         };
-        let targets = Targets::find(sources, &Manifest::read(sources), exercise);
+        let targets = Targets::find(sources, &StudentManifest::read(sources), exercise);
         let Some(entry) = &targets.entry else {
             return outcome;
         };

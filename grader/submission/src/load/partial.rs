@@ -11,6 +11,7 @@ use crate::completion::is_outside_build;
 use crate::locate::{Folder, LoadError};
 use crate::sources::{Sources, file_name, note};
 use crate::{student_manifest, targets};
+use moulinette_course::manifest::CargoManifest;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -204,7 +205,7 @@ fn is_crate(upload: &Upload<'_>, as_crate: &LoadOutcome) -> bool {
         has(student_manifest::FILE) && has("src")
     });
     let text = sources.manifest.as_deref().unwrap_or_default();
-    let has_declared_root = cargo_toml::Manifest::from_str(text).is_ok_and(|manifest| {
+    let has_declared_root = CargoManifest::parse(text).is_ok_and(|manifest| {
         let mut paths = manifest
             .lib
             .iter()

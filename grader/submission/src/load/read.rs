@@ -13,9 +13,9 @@ use super::file::{FileError, decode, normalize_text, read_inside};
 use crate::is_host_fault;
 use crate::locate::LoadError;
 use crate::sources::{Sources, file_name, note, words};
-use crate::student_manifest::{self, Manifest};
+use crate::student_manifest::{self, StudentManifest};
 use crate::targets::{self, PROGRAMS_FOLDER, Targets};
-use moulinette_course::portable_manifest::BUILD_SCRIPT;
+use moulinette_course::manifest::BUILD_SCRIPT;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -90,7 +90,7 @@ pub(super) fn exercise(
     }
 
     // Every possible crate root is loaded, because the choice depends on their contents.
-    let manifest = Manifest::read(&reader.sources);
+    let manifest = StudentManifest::read(&reader.sources);
     let mut candidates = targets::candidates(&manifest, exercise);
     reader.load_existing(&candidates);
 

@@ -1,12 +1,12 @@
 //! Recognises an exercise folder by its name and its contents.
 
 use std::cmp::Reverse;
-use std::fs;
 use std::path::Path;
 
 use walkdir::WalkDir;
 
 use super::Sought;
+use moulinette_course::manifest::Manifest;
 use moulinette_model::ids::ExerciseId;
 
 /// Larger manifests are not read for their package name.
@@ -167,9 +167,8 @@ pub(crate) fn package_name(folder: &Path) -> Option<String> {
         return None;
     }
 
-    let manifest: toml::Table = fs::read_to_string(path).ok()?.parse().ok()?;
-    let name = manifest.get("package")?.get("name")?.as_str()?;
-    Some(name.to_owned())
+    let manifest = Manifest::read(folder)?;
+    manifest.package_name().map(str::to_owned)
 }
 
 /// Returns the exercise that the package name in the folder's Cargo.toml refers to.

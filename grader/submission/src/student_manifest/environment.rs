@@ -2,15 +2,14 @@
 
 use std::path::Path;
 
-use cargo_toml::{Inheritable, Package};
-
-use super::Manifest;
+use super::StudentManifest;
+use moulinette_course::manifest::types::{Inheritable, Package};
 use moulinette_model::text::plain;
 
 /// Maximum length of an environment variable, in characters.
 const MAX_VARIABLE: usize = 1000;
 
-impl Manifest {
+impl StudentManifest {
     /// Returns the variables that cargo derives from the manifest, for `env!`. Without a valid
     /// manifest, the package has the name `default_name`.
     pub fn environment(&self, default_name: &str) -> Vec<(&'static str, String)> {

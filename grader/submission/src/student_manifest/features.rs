@@ -1,14 +1,14 @@
-//! Resolves the default features of a manifest, and the dependencies that they enable.
+//! Lists the features and the dependencies that a submission's library is compiled with.
 
 use std::collections::BTreeSet;
 
-use cargo_toml::Dependency;
-
-use super::{MAX_NAME, Manifest};
+use super::StudentManifest;
 use crate::cfg::Cfg;
+use moulinette_course::manifest::MAX_NAME_BYTES;
+use moulinette_course::manifest::types::Dependency;
 
-/// Maximum number of features, and of dependencies, that are used. With [`MAX_NAME`], it keeps the
-/// command line within the kernel's limit.
+/// The maximum number of features, and of dependencies, that are used. Together with
+/// [`MAX_NAME_BYTES`], this keeps the compiler's command line within the kernel's limit.
 const MAX_ITEMS: usize = 100;
 
 /// A dependency of the library on this platform, with the default features enabled.
@@ -22,54 +22,20 @@ pub struct ActiveDependency<'a> {
     pub entry: &'a Dependency,
     /// The features asked for, in the entry or through `[features]`.
     pub features: BTreeSet<&'a str>,
-    /// The TOML keys that lead to the entry, for [`Manifest::line`].
+    /// The TOML keys that lead to the entry, for [`StudentManifest::line`].
     pub keys: Vec<&'a str>,
 }
 
-impl Manifest {
-    /// Returns the `default` feature and everything that it enables, directly or indirectly: other
-    /// features, optional dependencies (`dep:x`) and features of dependencies (`x/y`).
-    fn enabled(&self) -> BTreeSet<&str> {
-        let mut enabled = BTreeSet::new();
-        let Some(parsed) = &self.parsed else {
-            return enabled;
-        };
-        if !parsed.features.contains_key("default") {
-            return enabled;
-        }
-
-        let mut pending = vec!["default"];
-        while let Some(value) = pending.pop() {
-            let is_new = enabled.insert(value);
-            if !is_new {
-                continue;
-            }
-
-            if let Some(implied) = parsed.features.get(value) {
-                pending.extend(implied.iter().map(String::as_str));
-            }
-
-            // `x/y` also enables `x` itself, unless `[dependencies]` lists `x` as a required
-            // dependency, which is no feature. For `x?/y`, this adds `x?`, which matches nothing.
-            if let Some((dependency, _)) = value.split_once('/')
-                && parsed
-                    .dependencies
-                    .get(dependency)
-                    .is_none_or(Dependency::optional)
-            {
-                pending.push(dependency);
-            }
-        }
-        enabled
-    }
-
+impl StudentManifest {
     /// Returns the features of the crate that are enabled by default.
     pub fn features(&self) -> Vec<&str> {
-        self.enabled()
-            .into_iter()
-            .filter(|value| is_feature_name(value))
-            .take(MAX_ITEMS)
-            .collect()
+        let Some(parsed) = &self.parsed else {
+            return Vec::new();
+        };
+
+        let mut features = parsed.default_features();
+        features.truncate(MAX_ITEMS);
+        features
     }
 
     /// Returns the dependencies that cargo would link to the library on the target `triple`, with
@@ -94,7 +60,7 @@ impl Manifest {
             }
         }
 
-        let enabled = self.enabled();
+        let enabled = parsed.enabled_by_default();
         let mut active = Vec::new();
         for (table_keys, table) in tables {
             for (key, entry) in table {
@@ -144,15 +110,8 @@ fn requested_features<'a>(
     features
 }
 
-fn is_feature_name(name: &str) -> bool {
-    name.len() <= MAX_NAME
-        && name
-            .chars()
-            .all(|c| c.is_alphanumeric() || "_-+.".contains(c))
-}
-
 pub(super) fn is_crate_name(name: &str) -> bool {
-    name.len() <= MAX_NAME
+    name.len() <= MAX_NAME_BYTES
         && name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_')
         && name
             .chars()

@@ -5,8 +5,8 @@ use crate::fixtures::sources;
 
 const TRIPLE: &str = "x86_64-unknown-linux-gnu";
 
-fn read(text: &str) -> Manifest {
-    Manifest::read(&sources(text, ""))
+fn read(text: &str) -> StudentManifest {
+    StudentManifest::read(&sources(text, ""))
 }
 
 #[test]
@@ -15,7 +15,7 @@ fn edition_follows_cargo_and_falls_back_to_2024() {
     assert_eq!(read("").edition(), Edition::E2015);
     assert_eq!(read("edition.workspace = true").edition(), Edition::E2024);
     assert_eq!(
-        Manifest::read(&Sources::default()).edition(),
+        StudentManifest::read(&Sources::default()).edition(),
         Edition::E2024
     );
 }
@@ -65,7 +65,7 @@ fn values_are_inherited_from_the_workspace() {
     );
     sources.workspace =
         Some("[workspace]\npackage.version = '1.2.3'\ndependencies.rand = '0.9'".to_owned());
-    let manifest = Manifest::read(&sources);
+    let manifest = StudentManifest::read(&sources);
     let variables = manifest.environment("ex00");
 
     assert!(variables.contains(&("CARGO_PKG_VERSION_MINOR", "2".to_owned())));

@@ -2,23 +2,25 @@
 
 use std::path::Path;
 
-use cargo_toml::{Manifest, Profiles};
 use wildmatch::WildMatch;
+
+use moulinette_course::manifest::CargoManifest;
+use moulinette_course::manifest::types::Profiles;
 
 /// Returns whether a manifest inherits from a workspace in a parent folder.
 pub(crate) fn inherits(text: &str) -> bool {
-    Manifest::from_str(text)
+    CargoManifest::parse(text)
         .is_ok_and(|parsed| parsed.workspace.is_none() && parsed.needs_workspace_inheritance())
 }
 
 /// Returns whether a manifest has a `[workspace]` table.
 pub(crate) fn is_workspace(text: &str) -> bool {
-    Manifest::from_str(text).is_ok_and(|parsed| parsed.workspace.is_some())
+    CargoManifest::parse(text).is_ok_and(|parsed| parsed.workspace.is_some())
 }
 
 /// Returns whether the manifest of a workspace sets profiles for the crate in its folder `member`.
 pub(crate) fn sets_profile_of(workspace: &str, member: &Path) -> bool {
-    let Ok(root) = Manifest::from_str(workspace) else {
+    let Ok(root) = CargoManifest::parse(workspace) else {
         return false;
     };
     let Some(settings) = &root.workspace else {

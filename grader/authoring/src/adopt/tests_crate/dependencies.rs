@@ -1,25 +1,30 @@
-//! Carries the dependencies of a crate of tests over to the reference.
+//! Copies the dependencies of a separate crate of tests into the manifest of the reference.
 
 use cargo_metadata::{Dependency, DependencyKind};
 use semver::VersionReq;
 use toml::{Table, Value};
 
 use crate::adopt::crates::{Crate, Pair};
-use crate::adopt::standalone_manifest::Manifest;
 use crate::adopt::{Files, rename};
+use moulinette_course::manifest::{self, Manifest};
 
-/// Returns the dependency of `tests` on the exercise. Its path may be that of a student's work.
+/// Returns the dependency by which the crate `tests` imports the exercise.
+///
+/// The dependency is recognised by its name, because its path may lead to a student's work.
 pub(super) fn tested_dependency<'c>(tests: &'c Crate, pair: &Pair) -> Option<&'c Dependency> {
-    let names = [
+    let exercise_names = [
         pair.solution.package.name.as_str(),
-        &pair.starter.package.name,
+        pair.starter.package.name.as_str(),
     ];
     let mut dependencies = tests.package.dependencies.iter();
-    dependencies.find(|dependency| names.contains(&dependency.name.as_str()))
+    dependencies.find(|dependency| exercise_names.contains(&dependency.name.as_str()))
 }
 
-/// Returns the dependencies in the tests' `manifest`, apart from the exercise. One that the
-/// exercise has in another version gets a new name, also in the tests' `files`.
+/// Returns the table `[dev-dependencies]` that the reference needs for the tests of the crate
+/// `tests`. The table has every dependency in that crate's `manifest` except the exercise itself.
+///
+/// If the exercise uses another version of a crate, the dependency is renamed to `NAME_for_tests`,
+/// both in the table and in the `files` of the tests.
 pub(super) fn for_reference(
     tests: &Crate,
     manifest: &Manifest,
@@ -27,18 +32,18 @@ pub(super) fn for_reference(
     files: &mut Files,
 ) -> Table {
     let tested = tested_dependency(tests, pair);
+
     let mut entries = Table::new();
     for dependency in &tests.package.dependencies {
+        let is_exercise = tested.is_some_and(|tested| tested.name == dependency.name);
+        if is_exercise {
+            continue;
+        }
         let key = dependency.rename.as_ref().unwrap_or(&dependency.name);
-        let is_tested = tested.is_some_and(|tested| tested.name == dependency.name);
-        let Some(entry) = find_entry(&manifest.table, key).filter(|_| !is_tested) else {
+        let Some(mut entry) = find_entry(manifest, key) else {
             continue;
         };
 
-        let mut entry = match entry.clone() {
-            Value::Table(table) => table,
-            version => Table::from_iter([("version".to_owned(), version)]),
-        };
         // Cargo allows no optional dev-dependency.
         entry.remove("optional");
 
@@ -54,21 +59,21 @@ pub(super) fn for_reference(
     entries
 }
 
-/// Returns the entry of a dependency or dev-dependency, on any platform.
-fn find_entry<'m>(manifest: &'m Table, name: &str) -> Option<&'m Value> {
-    let platforms = manifest.get("target").and_then(Value::as_table);
-    let of_platforms = platforms
-        .into_iter()
-        .flat_map(Table::values)
-        .filter_map(Value::as_table);
+/// Returns the settings of the dependency or dev-dependency `name`. An entry for all platforms is
+/// preferred to an entry for one platform, and a dev-dependency to a normal dependency.
+fn find_entry(manifest: &Manifest, name: &str) -> Option<Table> {
+    let mut candidates = manifest.dependencies_of(manifest::DependencyKind::Dev);
+    candidates.extend(manifest.dependencies_of(manifest::DependencyKind::Normal));
+    candidates.retain(|dependency| dependency.name == name);
 
-    std::iter::once(manifest)
-        .chain(of_platforms)
-        .flat_map(|table| [table.get("dev-dependencies"), table.get("dependencies")])
-        .find_map(|entries| entries?.get(name))
+    let preferred = candidates
+        .iter()
+        .min_by_key(|dependency| dependency.platform())?;
+    Some(preferred.to_table())
 }
 
-/// Returns whether `exercise` has a dependency of the same name in an incompatible version.
+/// Returns whether the crate `exercise` has a normal dependency with the same name as `dependency`,
+/// but in an incompatible version.
 fn conflicts(dependency: &Dependency, exercise: &Crate) -> bool {
     exercise.package.dependencies.iter().any(|own| {
         let has_same_name = own.name == dependency.name && own.rename == dependency.rename;
@@ -80,21 +85,23 @@ fn conflicts(dependency: &Dependency, exercise: &Crate) -> bool {
     })
 }
 
-/// Returns the numbers that compatible versions share: 1 for `1.4`, and 0 and 8 for `0.8.5`.
+/// Returns the major version of a requirement, and the minor version if the major version is 0.
+/// Compatible versions share both: `(1, None)` for `1.4`, and `(0, Some(8))` for `0.8.5`.
 fn release_series(requirement: &VersionReq) -> Option<(u64, Option<u64>)> {
     let lowest = requirement.comparators.first()?;
     Some((lowest.major, lowest.minor.filter(|_| lowest.major == 0)))
 }
 
-/// Adds the `features` that the tests ask for to the default ones.
+/// Makes the `features` that the tests ask for default features of `manifest`. A feature that the
+/// manifest lacks is declared.
 pub(super) fn enable_features(manifest: &mut Manifest, features: &[String]) {
+    let empty_list = || Value::Array(Vec::new());
+
     for feature in features {
         let declared = manifest.section("features");
-        declared.entry(feature).or_insert(Value::Array(Vec::new()));
-        if let Value::Array(default) = declared
-            .entry("default")
-            .or_insert(Value::Array(Vec::new()))
-        {
+        declared.entry(feature).or_insert_with(empty_list);
+
+        if let Value::Array(default) = declared.entry("default").or_insert_with(empty_list) {
             default.push(feature.as_str().into());
         }
     }
