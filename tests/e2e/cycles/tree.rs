@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use syn::{Attribute, Item, ItemMod, Visibility};
+use moulinette_course::module_tree::{self, ParseFile};
+use syn::{Attribute, Item, Visibility};
 
 use super::mentions::{self, Import, Mention};
 
@@ -51,80 +52,52 @@ pub enum Meaning {
     Import(Vec<String>),
 }
 
-/// The position of a module in the crate and on disk.
-struct Place {
-    path: ModulePath,
-    file: PathBuf,
-    /// The folder that holds the files of the submodules.
-    folder: PathBuf,
-    /// The folder to which a submodule's `#[path]` is relative.
-    attribute_folder: PathBuf,
-}
-
 impl Tree {
     /// Reads the crate whose root file is `root`. Panics if a file is missing or does not parse.
     pub fn read(root: &Path, read_file: ReadFile) -> Self {
+        let parse_file = |file: &str| {
+            let text = read_file(Path::new(file))?;
+            let parsed = syn::parse_file(&text).unwrap_or_else(|error| panic!("{file}: {error}"));
+            Some(parsed.items)
+        };
+        let root = root.to_string_lossy();
+        let module = module_tree::Module::root(&root, &parse_file)
+            .unwrap_or_else(|| panic!("{root} is missing"));
+
         let mut tree = Self::default();
-        tree.add_file(Vec::new(), root, folder_of(root), read_file);
+        tree.add_module(&Vec::new(), &module, &parse_file);
         tree
     }
 
-    fn add_file(&mut self, path: ModulePath, file: &Path, folder: PathBuf, read_file: ReadFile) {
-        let text = read_file(file).unwrap_or_else(|| panic!("{} is missing", file.display()));
-        let parsed =
-            syn::parse_file(&text).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+    /// Records `module`, which is at `path`, and its submodules.
+    fn add_module(
+        &mut self,
+        path: &ModulePath,
+        module: &module_tree::Module,
+        parse_file: ParseFile,
+    ) {
+        self.module(path).file = PathBuf::from(&module.file);
 
-        let place = Place {
-            path,
-            file: file.to_owned(),
-            folder,
-            attribute_folder: folder_of(file),
-        };
-        self.add_module(&place, &parsed.items, read_file);
-    }
-
-    fn add_module(&mut self, place: &Place, items: &[Item], read_file: ReadFile) {
-        self.module(&place.path).file = place.file.clone();
-
-        for item in items {
+        for item in &module.items {
             if mentions::is_test_item(item) {
                 continue;
             }
 
-            self.add_bindings(&place.path, item);
-            if let Item::Mod(submodule) = item {
-                self.add_submodule(place, submodule, read_file);
-            } else {
-                let mentions = mentions::in_item(item);
-                self.module(&place.path).mentions.extend(mentions);
-            }
-        }
-    }
+            self.add_bindings(path, item);
+            let Item::Mod(declaration) = item else {
+                self.module(path).mentions.extend(mentions::in_item(item));
+                continue;
+            };
 
-    fn add_submodule(&mut self, parent: &Place, submodule: &ItemMod, read_file: ReadFile) {
-        let name = submodule.ident.to_string();
-        let path = child(&parent.path, &name);
-        let default_folder = parent.folder.join(&name);
-        let explicit = path_attribute(&submodule.attrs).map(|to| parent.attribute_folder.join(to));
-
-        match (&submodule.content, explicit) {
-            (Some((_, items)), explicit) => {
-                let folder = explicit.unwrap_or(default_folder);
-                let place = Place {
-                    path,
-                    file: parent.file.clone(),
-                    attribute_folder: folder.clone(),
-                    folder,
-                };
-                self.add_module(&place, items, read_file);
-            }
-            (None, Some(file)) => self.add_file(path, &file, folder_of(&file), read_file),
-            (None, None) => {
-                let mut file = default_folder.with_extension("rs");
-                if read_file(&file).is_none() {
-                    file = default_folder.join("mod.rs");
-                }
-                self.add_file(path, &file, default_folder, read_file);
+            let name = declaration.ident.to_string();
+            let versions = module.open(declaration, parse_file);
+            assert!(
+                !versions.is_empty(),
+                "{}: `mod {name}` has no file",
+                module.file
+            );
+            for submodule in &versions {
+                self.add_module(&child(path, &name), submodule, parse_file);
             }
         }
     }
@@ -194,22 +167,4 @@ fn definition(item: &Item) -> Option<(&syn::Ident, &Visibility)> {
         Item::Union(item) => Some((&item.ident, &item.vis)),
         _ => None,
     }
-}
-
-/// Returns the value of `#[path = ".."]`.
-fn path_attribute(attributes: &[Attribute]) -> Option<String> {
-    for attribute in attributes {
-        if let syn::Meta::NameValue(pair) = &attribute.meta
-            && pair.path.is_ident("path")
-            && let syn::Expr::Lit(value) = &pair.value
-            && let syn::Lit::Str(text) = &value.lit
-        {
-            return Some(text.value());
-        }
-    }
-    None
-}
-
-fn folder_of(file: &Path) -> PathBuf {
-    file.parent().expect("a file is in a folder").to_owned()
 }

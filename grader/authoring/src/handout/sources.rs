@@ -7,8 +7,8 @@ use super::writer::Writer;
 use crate::repository::lockfile;
 use crate::statement;
 use moulinette_course::catalog::Package;
-use moulinette_course::{Course, lints, translation};
 use moulinette_course::portable_manifest::PortableManifest;
+use moulinette_course::{Course, lints, translation};
 use moulinette_model::language::Language;
 use moulinette_model::lint::Tool;
 
