@@ -4,7 +4,7 @@ import { byId, count, h, keepingFocus } from "./dom.js";
 import { forgetRefusal, outbox } from "./outbox.js";
 import { nameOf, on, state } from "./state.js";
 
-/** The error of the last call that only read. */
+/** The error of the last call that loaded data, if that call failed. */
 let readError = null;
 let shown = "";
 
@@ -14,13 +14,14 @@ export function showReadError(error) {
 }
 
 function render() {
-  const { pending, refused, error, draft } = outbox;
-  const isLost = Boolean(error) || refused.length > 0 || draft === "invalid";
+  const { pending, refused, error, unsentText } = outbox;
+  const isLost = Boolean(error) || refused.length > 0 || unsentText === "invalid";
   const status = byId("saving");
   status.className = isLost ? "bad" : "faint";
-  status.textContent = isLost ? "Not saved" : pending.length > 0 || draft ? "Saving…" : "All saved";
+  status.textContent = isLost ? "Not saved" : pending.length > 0 || unsentText ? "Saving…" : "All saved";
 
-  // Each retry would otherwise undo a selection of the text, and be read out again.
+  // The alert is drawn only when it changes. Otherwise each retry would clear a selection of its
+  // text, and screen readers would read it out again.
   const trouble = error ?? readError;
   const contents = JSON.stringify([trouble?.message, error && pending.length, refused.length]);
   if (contents === shown) return;
@@ -55,4 +56,4 @@ function describeRefusal(refusal) {
 }
 
 on("outbox", render);
-on("draft", render);
+on("unsent-text", render);

@@ -41,7 +41,7 @@ export async function callNow(request) {
 
 let lastCall = Promise.resolve();
 
-/** Makes a call after the earlier ones, so that an old reply never replaces a newer one. */
+/** Makes a call after all earlier calls have ended, so that an old reply never replaces a newer reply. */
 export function call(request) {
   const reply = lastCall.then(() => callNow(request));
   lastCall = reply.catch(() => {});

@@ -6,10 +6,10 @@ import { comments, keyOf, remove } from "./edits.js";
 import { findLine, unfold } from "./listing.js";
 import { findCriterion, findDeduction, isMine, isOverruled, on, state } from "./state.js";
 
-/** The card of each comment, with the data that it was drawn from. */
+/** The card of each comment, with the data from which the card was drawn. */
 let cards = new Map();
 
-/** Returns the card of a comment. `actions` are its buttons, if any. */
+/** Returns the element that shows a comment. `actions` are the card's buttons, if any. */
 export function renderCard(comment, actions = []) {
   const deduction = findDeduction(comment.deduction);
   const criterion = findCriterion(comment.criterion);

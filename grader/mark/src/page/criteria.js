@@ -22,7 +22,7 @@ function activate(criterion) {
   }
 }
 
-/** Outlines the next criterion that satisfies `isWanted`, if there is one. */
+/** Makes the next criterion that satisfies `isWanted` the active criterion, to which keys apply. */
 export function activateNext(isWanted = () => true) {
   const criteria = takenCriteria();
   const next = criteria.indexOf(activeCriterion()) + 1;
@@ -36,7 +36,7 @@ export function focusPoints() {
   pointsField(activeCriterion()).focus();
 }
 
-/** Gives the maximum, and goes on to the next criterion. */
+/** Gives the criterion its maximum points, and activates the next criterion. */
 function giveFullMarks(criterion) {
   const start = startOf(criterion);
   savePoints(criterion, criterion.maximum);
@@ -47,7 +47,10 @@ function giveFullMarks(criterion) {
   activateNext((next) => !isMissing(next));
 }
 
-/** Like `giveFullMarks`, for a key. One press too many must neither replace points nor reward no work. */
+/**
+ * Gives full marks from the keyboard. Because a key is easily pressed once too often, this never
+ * replaces existing points, and never gives points for missing work.
+ */
 export function fillInFullMarks() {
   const criterion = activeCriterion();
   if (startOf(criterion) !== null || hasDeducted(criterion)) {
@@ -149,7 +152,10 @@ function describeScore({ stage, points }) {
   return stage === "disputed" ? "?" : "–";
 }
 
-/** Explains the other maximum that results and reports have if the rubric's points do not add up to 100. */
+/**
+ * Explains why reports show a different maximum for the criterion: reports rescale a rubric whose
+ * points do not add up to 100.
+ */
 function renderScale({ exercise, id, maximum }) {
   const scaled = state.work.exercises.find((it) => it.id === exercise)?.scaled_maxima[id] ?? maximum;
   return scaled !== maximum && h("small.faint", {}, `In the report, scaled to ${scaled} of 100.`);
@@ -174,7 +180,10 @@ function renderCriterion(criterion) {
       action("Comment", () => startCriterionComment(criterion))));
 }
 
-/** Asks for a new deduction, to apply to the selected lines if they are in its exercise. */
+/**
+ * Opens the dialog for a new deduction. The deduction is attached to the selected lines, if these
+ * are in the criterion's exercise.
+ */
 export function startDeduction(criterion = activeCriterion()) {
   const lines = selection();
   const place = lines?.exercise === criterion.exercise ? lines.place : null;

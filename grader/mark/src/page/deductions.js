@@ -11,12 +11,15 @@ const dialog = byId("deduction");
 const form = dialog.querySelector("form");
 const fields = form.elements;
 
-/** The subject of the dialog: `{ deduction }` to change, or `{ comment, work }` to turn into one. */
+/**
+ * The subject of the dialog: `{ deduction }` to change a deduction, or `{ comment, work }` to turn
+ * a comment into a deduction.
+ */
 let subject = null;
 /** The change whose effects are shown, as JSON. */
 let previewed = null;
 
-/** Asks for a deduction of one of `criteria`, which then takes the place of `comment`. */
+/** Opens the dialog for a new deduction on one of `criteria`. The deduction replaces `comment`. */
 export function createDeduction(criteria, comment) {
   subject = { comment, work: state.work };
   const chosen = [findCriterion(comment.criterion), activeCriterion()].find((it) => criteria.includes(it)) ?? criteria[0];

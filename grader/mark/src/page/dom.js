@@ -28,7 +28,7 @@ export function markup(selector, html) {
 
 export const kbd = (key) => h("kbd", {}, key);
 
-/** Returns whether keys type into `element`, or choose in it. */
+/** Returns whether `element` is a text field or a menu, in which keys are not shortcuts. */
 export const isField = (element) => element.matches("textarea, select, input:not([type=checkbox])");
 
 /** Runs `render`, and returns the focus to the new element that has the same `data-focus`. */

@@ -12,13 +12,13 @@ const DIFF_CLASSES = { "+": "div.added", "-": "div.removed", "@": "div.hunk" };
 let notices = [];
 let shown = "";
 
-/** Returns the earlier marks on which the marker has not decided. */
+/** Returns the marks on earlier work that the marker has neither carried over nor dismissed. */
 function undecided() {
   const decisions = pendingEdits().filter((edit) => ["carry_over", "dismiss"].includes(edit.kind));
   return state.review.marks.earlier.filter(({ exercise }) => !decisions.some((edit) => edit.exercise === exercise));
 }
 
-/** Carries over the marks of the first exercise that has some. */
+/** Carries the marks on earlier work over to the current work, for the first exercise that has such marks. */
 export function carryOver() {
   const [first] = undecided();
   if (first) save({ kind: "carry_over", exercise: first.exercise });

@@ -4,7 +4,7 @@ import { createDeduction } from "./deductions.js";
 import { byId, h, kbd } from "./dom.js";
 import { remove, saveComment, toggleDeduction } from "./edits.js";
 import { findLine, summaryOf, threadOf } from "./listing.js";
-import { newId, setDraft } from "./outbox.js";
+import { newId, setUnsentText } from "./outbox.js";
 import { clearSelection, selection } from "./selection.js";
 import { activeCriterion, deductionsOf, emit, findCriterion, findDeduction, on, state, takenCriteria } from "./state.js";
 
@@ -95,7 +95,10 @@ function renderReaders(comment) {
   return h("select", { "aria-label": "Readers", onchange }, shown, others);
 }
 
-/** Offers the existing deductions, so that the mouse need not leave the line. */
+/**
+ * Shows a button for each existing deduction in the editor, so that the marker can apply one
+ * without moving to the panel.
+ */
 function renderChips(comment) {
   const chips = criteriaOf(comment).flatMap(deductionsOf).map((deduction) => {
     const onclick = () => {
@@ -116,7 +119,7 @@ function oninput() {
   fitField();
   clearTimeout(editor.timer);
   editor.timer = setTimeout(saveText, PAUSE_MS);
-  setDraft("waiting");
+  setUnsentText("waiting");
 }
 
 function onkeydown(event) {
@@ -136,10 +139,10 @@ function saveText() {
     editor.isSaved = true;
     saveComment(editor.comment, editor.work);
   }
-  setDraft(null);
+  setUnsentText(null);
 }
 
-/** Saves the text and removes the editor. A comment whose text was deleted goes too. */
+/** Saves the text and closes the editor. If the marker deleted the text, the comment is removed. */
 function finish() {
   if (!editor) return;
   saveText();
@@ -166,7 +169,10 @@ function keepAsDeduction() {
   createDeduction(criteria, comment);
 }
 
-/** Moves the editor into a listing that was drawn again, or closes it if that shows other work. */
+/**
+ * Moves the editor into the listing after the listing was drawn again. Closes the editor if the
+ * listing now shows other work.
+ */
 on("listing", () => {
   if (!editor) return;
   if (editor.work.student !== state.work.student || editor.work.upload !== state.work.upload) {

@@ -5,7 +5,7 @@ import { newId, outbox, send } from "./outbox.js";
 import { findCriterion, isMine, isOutside, marksOf, state, titleOf } from "./state.js";
 import { offerUndo, remember } from "./undo.js";
 
-/** Saves an edit of `work`, which names a student and the upload that the marker saw. Returns its ID. */
+/** Saves an edit, and returns the edit's ID. `work` names the student and the upload that the marker saw. */
 export function save(edit, work = state.work) {
   return send({ call: "save", student: work.student, upload: work.upload, edit });
 }
@@ -18,7 +18,10 @@ export function savePoints(criterion, start, work) {
   save({ kind: "points", criterion: criterion.name, start, maximum: criterion.maximum }, work);
 }
 
-/** Returns the points from which the marker's deductions are taken, or null if they gave none. */
+/**
+ * Returns the marker's starting points for the criterion, from which deductions are subtracted.
+ * Returns null if the marker has given no points.
+ */
 export function startOf(criterion) {
   const pending = pendingEdits().findLast((edit) => edit.kind === "points" && edit.criterion === criterion.name);
   return (pending ?? marksOf(criterion).given.find(isMine))?.start ?? null;
@@ -30,7 +33,7 @@ export function pendingEdits() {
   return requests.filter((request) => request.student === state.work.student).map((request) => request.edit);
 }
 
-/** Returns a key that tells a comment from those of all markers. */
+/** Returns a key for a comment that is unique among the comments of all markers. */
 export const keyOf = ({ id, marker = state.class.marker }) => `${marker} ${id}`;
 
 /** Returns the comments of all markers, as they will be once everything is saved. */
@@ -51,7 +54,10 @@ export function usesOf(deduction) {
   return comments().filter((comment) => comment.deduction === deduction.id && isMine(comment));
 }
 
-/** Applies a deduction to the selected lines or to the whole work, or takes it back if it is there. */
+/**
+ * Applies a deduction to the selected lines, or to the whole work if no line is selected. If the
+ * deduction is already applied there, removes the deduction instead.
+ */
 export function toggleDeduction(deduction, selection) {
   const criterion = findCriterion(deduction.criterion);
   const place = selection?.place;
@@ -81,7 +87,7 @@ export function remove(own, work = state.work) {
   offerUndo(own[0].deduction ? "Removed a deduction" : "Removed a comment", restore, work);
 }
 
-/** Takes back the marker's points and deductions for a criterion. Their own words stay. */
+/** Removes the marker's points and deductions for a criterion. Text that the marker wrote is kept. */
 export function withdraw(criterion) {
   const start = startOf(criterion);
   const uses = comments().filter((it) => isMine(it) && it.deduction && it.criterion === criterion.name);

@@ -3,7 +3,7 @@
 import { byId, count, h, markup } from "./dom.js";
 import { isOutside, state } from "./state.js";
 
-/** The starter lines that stay visible around the student's own. */
+/** The number of starter lines that stay visible around the student's own lines. */
 const CONTEXT = 3;
 /** Fewer lines than this are not worth a fold. */
 const MIN_FOLD = 4;
@@ -13,7 +13,7 @@ const NOTE_LABELS = { error: "Error", warning: "Warning", lint: "Lint", panic: "
 export let lines = [];
 /** The lines of each file, by exercise and path. */
 let linesByFile = new Map();
-/** The element above the files of each exercise, for whatever has no line. */
+/** The element above the files of each exercise, which shows the comments that have no line. */
 let summaries = new Map();
 
 const fileKey = (exercise, path) => (isOutside(path) ? path : `${exercise}/${path}`);
@@ -78,7 +78,10 @@ function renderOutside(contents) {
   return h("section.exercise", {}, sections.length > 0 && h("h2", {}, "Other files"), sections);
 }
 
-/** Returns a section for each file, and one for those left out. The starter's own files get no tab. */
+/**
+ * Returns a section for each file, and a section that lists the files that were not kept. Unchanged
+ * files of the starter get no tab.
+ */
 function renderContents(exercise, { files, left_out }, prefix) {
   const sections = files.map((file) => {
     const section = renderFile(exercise, file);
@@ -185,7 +188,10 @@ function selectTab(tab) {
   tab?.scrollIntoView({ block: "nearest", inline: "nearest" });
 }
 
-/** Highlights the tab of the file at the top of the view, unless the chosen one is still in view. */
+/**
+ * Highlights the tab of the file at the top of the view, unless the file that the marker chose is
+ * still in view.
+ */
 function showCurrentTab() {
   const view = byId("listing").getBoundingClientRect();
   const bounds = (tab) => sectionsByTab.get(tab).getBoundingClientRect();

@@ -92,7 +92,10 @@ let pendingMoves = 0;
 /** Returns whether another student is about to replace the one on the screen. */
 export const isMoving = () => pendingMoves > 0;
 
-/** Queues a change of student. The event "moved" follows the last one, and tells whether it showed anybody. */
+/**
+ * Queues a move to another student. After the last queued move, the event "moved" says whether a
+ * student was opened.
+ */
 function move(step) {
   pendingMoves++;
   byId("app").ariaBusy = "true";
@@ -135,7 +138,10 @@ export function openNextUnmarked() {
   });
 }
 
-/** Opens the student at which the tab was, or else the first to mark. */
+/**
+ * Opens the student who was open before the tab was reloaded, or else the first student who needs
+ * marking.
+ */
 async function openFirst() {
   const students = listedStudents();
   const last = students.find((student) => student.key === sessionStorage.getItem("student"));

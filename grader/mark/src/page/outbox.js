@@ -11,7 +11,7 @@ const REFUSALS = [400, 413];
 
 const stored = JSON.parse(sessionStorage.getItem("outbox"));
 
-/** Events: "outbox" and "draft". */
+/** Events: "outbox" and "unsent-text". */
 export const outbox = {
   /** The requests that are not saved yet. */
   pending: stored?.pending ?? [],
@@ -20,7 +20,7 @@ export const outbox = {
   /** The error that holds up `pending`, if any. */
   error: null,
   /** The state of typed text that is in no request yet: "waiting", "invalid" or null. */
-  draft: null,
+  unsentText: null,
 };
 
 let isSending = false;
@@ -43,19 +43,19 @@ function givesSamePoints(first, second) {
   return arePoints && first.student === second.student && first.edit.criterion === second.edit.criterion;
 }
 
-/** Lists a request that was not sent among those that the server refused. */
+/** Adds an invalid request to the list of refused requests, without sending the request. */
 export function refuse(request, reason) {
   outbox.refused.push({ request, reason });
   store();
 }
 
-export function setDraft(draft) {
-  if (draft === outbox.draft) return;
-  outbox.draft = draft;
-  emit("draft");
+export function setUnsentText(unsentText) {
+  if (unsentText === outbox.unsentText) return;
+  outbox.unsentText = unsentText;
+  emit("unsent-text");
 }
 
-/** Sends the queue, unless that is under way. */
+/** Sends the queued requests. Does nothing if they are already being sent. */
 export async function flush() {
   if (isSending) return;
   isSending = true;
@@ -70,7 +70,10 @@ export async function flush() {
   isSending = false;
 }
 
-/** Returns whether the first request has left the queue. */
+/**
+ * Sends the first queued request. Returns whether the server saved or refused the request, which
+ * then leaves the queue.
+ */
 async function sendFirst() {
   const [request] = outbox.pending;
   let reply;
@@ -103,5 +106,5 @@ function store() {
 }
 
 addEventListener("beforeunload", (event) => {
-  if (outbox.pending.length > 0 || outbox.draft) event.preventDefault();
+  if (outbox.pending.length > 0 || outbox.unsentText) event.preventDefault();
 });

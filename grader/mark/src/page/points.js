@@ -2,7 +2,7 @@
 
 import { byId, describeValidPoints, h, parsePoints, readPoints } from "./dom.js";
 import { savePoints, startOf } from "./edits.js";
-import { refuse, setDraft } from "./outbox.js";
+import { refuse, setUnsentText } from "./outbox.js";
 import { state, titleOf } from "./state.js";
 import { remember } from "./undo.js";
 
@@ -16,11 +16,12 @@ export function renderPointsField(criterion, placeholder) {
 
   const isValid = () => field.value.trim() === "" || parsePoints(field.value, criterion.maximum) !== null;
 
-  // An invalid text restores the earlier points, since its valid beginning was not meant.
+  // Each key saves. If the text becomes invalid, the earlier points are restored, because the
+  // marker did not mean the valid start of that text.
   function oninput() {
     field.toggleAttribute("data-edited", true);
     field.ariaInvalid = `${!isValid()}`;
-    setDraft(isValid() ? null : "invalid");
+    setUnsentText(isValid() ? null : "invalid");
 
     const start = isValid() ? parsePoints(field.value, criterion.maximum) : before;
     if (start !== saved) savePoints(criterion, start, work);
@@ -44,7 +45,7 @@ export function renderPointsField(criterion, placeholder) {
     field.removeAttribute("data-edited");
     field.ariaInvalid = "false";
     field.setCustomValidity("");
-    setDraft(null);
+    setUnsentText(null);
   }
 
   function onkeydown(event) {

@@ -6,7 +6,10 @@ import { activeCriterion, emit, on, state } from "./state.js";
 
 /** The line at which the selection began, or null if there is none. */
 let anchor = null;
-/** Its other end. It outlasts the selection, so that the keys go on from there. */
+/**
+ * The line at the other end of the selection. The cursor stays after the selection is cleared, so
+ * that the arrow keys continue from that line.
+ */
 let cursor = null;
 let isDragging = false;
 

@@ -7,7 +7,7 @@ export const state = {
   class: null,
   /** The files and results of the open student. Event: "work". */
   work: null,
-  /** The saved marks of that student, and the deductions. Event: "marks". */
+  /** The saved marks of the open student, and the deductions. Event: "marks". */
   review: null,
   /** The name of the criterion that keys apply to. Event: "marks". */
   criterion: null,
@@ -31,7 +31,7 @@ export function changeSettings(changes) {
   emit("settings");
 }
 
-/** Returns the criteria that the marker has taken. */
+/** Returns the criteria that the marker has chosen to mark. */
 export function takenCriteria() {
   const taken = findCriterion(state.settings.criterion);
   return taken ? [taken] : state.class.criteria;

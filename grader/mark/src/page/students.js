@@ -14,7 +14,7 @@ const STATUS_LABELS = {
 
 /** The students of the marker's share, in the order of the list. */
 let listed = [];
-/** The button of each of them, by key. */
+/** The button of each listed student, by key. */
 let buttons = new Map();
 
 export const listedStudents = () => listed;
@@ -25,7 +25,7 @@ export function findStudent(key) {
 
 const isNeeded = (stage) => stage !== undefined && stage !== "missing";
 
-/** Sums up the stages of the criteria that the marker has taken. */
+/** Returns one status for a student, from the stages of the criteria that the marker has chosen. */
 function statusOf(student, criteria = takenCriteria()) {
   const stages = criteria.map((criterion) => student.criteria[criterion.name]).filter(isNeeded);
   if (stages.includes("disputed")) return "disputed";
@@ -39,7 +39,7 @@ export function needsMarking(student) {
   return !["marked", "absent"].includes(statusOf(student));
 }
 
-/** Returns the other students of the list, from the one after the open student, around its end. */
+/** Returns the other students of the list, starting after the open student and wrapping around. */
 export function following() {
   const at = listed.findIndex((student) => student.key === state.work?.student);
   return [...listed.slice(at + 1), ...listed.slice(0, Math.max(at, 0))];
@@ -72,7 +72,7 @@ function renderList() {
   renderProgress();
 }
 
-// The list is no stop for the Tab key, which would have to pass the whole class.
+// The Tab key skips these buttons, or it would have to pass the whole class.
 function createButton(student) {
   return h("button", { tabindex: -1, onclick: () => emit("open", student.key) }, nameOf(student));
 }
@@ -105,7 +105,7 @@ function showOpenStudent() {
   button?.scrollIntoView({ block: "nearest" });
 }
 
-/** Takes over the stages of a student from the marks that the server has just sent. */
+/** Updates a student's stages in the list from the marks that the server has just sent. */
 export function updateProgress(key, marks) {
   const student = findStudent(key);
   if (!student) return;
@@ -120,7 +120,7 @@ export function updateProgress(key, marks) {
 
 const withoutAccents = (text) => text.normalize("NFD").replace(/\p{Mark}/gu, "").toLowerCase();
 
-/** Hides the students who do not match the search. Returns the first who does. */
+/** Hides the students who do not match the search. Returns the first student who matches. */
 function filter() {
   const wanted = withoutAccents(byId("search").value.trim());
   let first = null;

@@ -7,7 +7,7 @@ import { isMoving } from "./navigation.js";
 import { on } from "./state.js";
 
 const NAMED_KEYS = ["Enter", "Escape", "Tab", "Backspace", "ArrowLeft", "ArrowRight", "ArrowUp", "ArrowDown"];
-/** Nobody misses these if there is no student to go to. */
+/** The keys that open another student. They are dropped without a warning if there is no student to open. */
 const MOVING_KEYS = ["n", "ArrowLeft", "ArrowRight"];
 
 const queue = [];
@@ -27,7 +27,10 @@ function hold(event) {
   queue.push(event);
 }
 
-/** Does what the browser would, since it ignores the events of a script. */
+/**
+ * Performs the default action of a key, because the browser does not do so for an event that a
+ * script dispatches.
+ */
 function performDefault(target, { key, shiftKey }) {
   if (key === "Escape") {
     target.closest("dialog")?.close();
@@ -47,7 +50,7 @@ function performDefault(target, { key, shiftKey }) {
   }
 }
 
-/** Plays the keys, up to one that opens another student. */
+/** Replays the held keys, and stops at the first key that opens another student. */
 function play() {
   while (queue.length > 0 && !isMoving()) {
     const event = queue.shift();
@@ -56,7 +59,10 @@ function play() {
   }
 }
 
-/** Shows the keys in a dialog, which also keeps those that follow from marking the wrong student. */
+/**
+ * Drops the held keys, and shows them in a dialog. The dialog also stops later keys from marking
+ * the wrong student.
+ */
 function discard() {
   const keys = queue.splice(0).map((event) => event.key);
   if (keys.every((key) => MOVING_KEYS.includes(key))) return;

@@ -3,7 +3,10 @@
 import { h, kbd, toast } from "./dom.js";
 import { state } from "./state.js";
 
-/** Each `{ description, revert, work }`. They last until the page is loaded again. */
+/**
+ * The actions that can be undone, each as `{ description, revert, work }`. The list is lost when
+ * the page is reloaded.
+ */
 const actions = [];
 
 /** Records an action on `work`. `revert` saves the edits that take it back. */
