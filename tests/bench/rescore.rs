@@ -132,8 +132,8 @@ pub fn replicate(dir: &Path, count: usize) -> Result<()> {
         class.store(&upload, record)?;
         download.uploads.push(upload);
     }
-    class.manifest.uploads.clear();
-    class.manifest.marks.clear();
-    class.manifest.take_in(Some(download), None);
+    class.state.uploads.clear();
+    class.state.marks.clear();
+    class.state.take_in(Some(download), None);
     Ok(update.save()?)
 }

@@ -184,8 +184,8 @@ fn a_recorded_upload_stays_one_attempt_when_it_is_read_again() {
         let arguments = "cohort uploads --course course --output class --partition 1000/1000";
         run(&site, arguments);
 
-        let again = Class::open(&class.dir).unwrap().manifest.uploads;
-        assert_eq!(again.len(), class.manifest.uploads.len(), "{version}");
+        let again = Class::open(&class.dir).unwrap().state.uploads;
+        assert_eq!(again.len(), class.state.uploads.len(), "{version}");
         assert_eq!(again.iter().filter(|it| it.is_current).count(), 3);
     }
 }

@@ -129,9 +129,9 @@ fn voids_and_adjustments_are_previewed_applied_kept_and_undone() {
     desk.expect("rescore class", 0, "Changed: 0 of 1");
     assert_eq!(desk.read("class/grades.csv"), desk.read("old/grades.csv"));
 
-    let mut manifest: Value = serde_json::from_str(&desk.read("class/class.json")).unwrap();
-    manifest["settings"]["exercises"]["ex26"] = "another version".into();
-    desk.write("class/class.json", &manifest.to_string());
+    let mut state: Value = serde_json::from_str(&desk.read("class/class.json")).unwrap();
+    state["settings"]["exercises"]["ex26"] = "another version".into();
+    desk.write("class/class.json", &state.to_string());
     desk.expect("rescore class", 2, "other checks for ex26");
 }
 

@@ -157,17 +157,17 @@ fn set_up_class(
     let grader = args.engine.grader(course.clone(), seed, common)?;
     let settings = Settings::of(&grader, catalog);
     let changed_setting =
-        existing_class.and_then(|class| class.manifest.settings.difference(&settings));
+        existing_class.and_then(|class| class.state.settings.difference(&settings));
     let is_new_class = existing_class.is_none();
-    let keeps_assignment = update.class.manifest.assignment == catalog.rules.selected_assignment;
+    let keeps_assignment = update.class.state.assignment == catalog.rules.selected_assignment;
     update.set_settings(settings)?;
     if is_new_class {
-        update.class.manifest.language = common.language();
+        update.class.state.language = common.language();
     }
 
     if !args.exercises.is_empty() || !keeps_assignment {
-        let manifest = &mut update.class.manifest;
-        manifest.name_exercises(&args.exercises, &catalog.rules);
+        let state = &mut update.class.state;
+        state.name_exercises(&args.exercises, &catalog.rules);
     }
 
     // Copy the uploads into the class directory, and match them to the students.
@@ -181,7 +181,7 @@ fn set_up_class(
         None => None,
     };
     let has_only_worksheet = download.is_none() && new_roster.is_none();
-    update.class.manifest.take_in(download, new_roster);
+    update.class.state.take_in(download, new_roster);
     if has_only_worksheet {
         update::follow_worksheet(update, &args.exports, catalog)?;
     }
@@ -219,7 +219,7 @@ fn read_new_roster(
     catalog: &Catalog,
     exercises: &[ExerciseId],
 ) -> Result<Option<Roster>, CliError> {
-    let earlier_roster = class.manifest.latest_roster();
+    let earlier_roster = class.state.latest_roster();
     let mut roster = files.read(earlier_roster.as_ref(), &catalog.rules, exercises)?;
     if roster.is_none()
         && earlier_roster.is_none_or(|earlier| earlier.is_from_download)
@@ -268,10 +268,8 @@ pub(super) fn merge(args: &MergeArgs, common: &Common) -> Result<Exit, CliError>
     let mut update = args.class_options.begin(&args.output, common)?;
 
     // Parts that name no assignment leave the class its own.
-    let named_by_parts = parts
-        .iter()
-        .find_map(|part| part.manifest.assignment.clone());
-    let assignment = named_by_parts.or_else(|| update.class.manifest.assignment.clone());
+    let named_by_parts = parts.iter().find_map(|part| part.state.assignment.clone());
+    let assignment = named_by_parts.or_else(|| update.class.state.assignment.clone());
 
     update.merge(&parts)?;
     let (course, catalog) = update::catalog(&update, &parts, assignment, common)?;
@@ -326,17 +324,17 @@ fn select(
         return Ok(catalog);
     };
     let changes_assignment =
-        common.assignment.is_some() && common.assignment != earlier.manifest.assignment;
+        common.assignment.is_some() && common.assignment != earlier.state.assignment;
     if changes_assignment {
         return selection::named_or_released(course, &args.exercises, common);
     }
 
     let as_before = Common {
-        assignment: earlier.manifest.assignment.clone(),
+        assignment: earlier.state.assignment.clone(),
         ..common.clone()
     };
     let exercises = if args.exercises.is_empty() {
-        earlier.manifest.assigned_exercises(&read_rules(course)?)
+        earlier.state.assigned_exercises(&read_rules(course)?)
     } else {
         args.exercises.clone()
     };
@@ -363,7 +361,7 @@ fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, Cohort
         return Ok(seed);
     }
     if let Some(class) = earlier {
-        return Ok(class.manifest.settings.seed);
+        return Ok(class.state.settings.seed);
     }
     if args.partition.is_some() {
         return Err(CohortError::Input(
@@ -378,7 +376,7 @@ fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, Cohort
 fn roster_files<'a>(args: &'a CohortArgs, input: Option<&Input>, class: &Class) -> RosterFiles<'a> {
     let describes_moodle_uploads = match input {
         Some(input) => input.platform() == Platform::Moodle,
-        None => args.roster.is_some() && class.manifest.platform == Platform::Moodle,
+        None => args.roster.is_some() && class.state.platform == Platform::Moodle,
     };
     let worksheet = if describes_moodle_uploads {
         args.exports.worksheet()

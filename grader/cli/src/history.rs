@@ -6,7 +6,7 @@ use clap::Args;
 
 use super::export::ExportArgs;
 use super::{CliError, Common, Exit, class_course, output, update};
-use moulinette_cohort::{Class, Manifest, Update, history, state_numbers};
+use moulinette_cohort::{Class, ClassState, Update, history, state_numbers};
 use moulinette_model::{advise, dates};
 use moulinette_report::sanitize;
 
@@ -51,7 +51,7 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
     }
 
     // The states are listed even if the class cannot be opened.
-    let current = class.ok().map(|class| class.manifest.revision.number);
+    let current = class.ok().map(|class| class.state.revision.number);
     let mut text = String::new();
     for &number in &numbers {
         text += &match history::read(&args.dir, number) {
@@ -72,7 +72,7 @@ fn list(args: &HistoryArgs) -> Result<String, CliError> {
     Ok(text)
 }
 
-fn heading(state: &Manifest) -> String {
+fn heading(state: &ClassState) -> String {
     let revision = &state.revision;
     let time = dates::show(revision.time, &state.time_zone());
     format!(
@@ -92,7 +92,7 @@ fn restore(args: &HistoryArgs, number: u32, common: &Common) -> Result<Exit, Cli
         update::warn_of_wait(&args.dir, common)
     })?;
     update.confirmed = args.confirm;
-    let assignment = update.class.manifest.assignment.clone();
+    let assignment = update.class.state.assignment.clone();
     let (course, catalog) = update::catalog(&update, &[], assignment, common)?;
     update.prepare(&course, &catalog)?;
     update.remember_course(common.course.as_deref())?;

@@ -66,7 +66,7 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
 }
 
 fn open(class: Class, common: &Common) -> Result<Marking, CliError> {
-    let assignment = class.manifest.assignment.clone();
+    let assignment = class.state.assignment.clone();
     let preview = Update::begin_preview(class);
     let (course, catalog) = update::catalog(&preview, &[], assignment, common)?;
     Ok(Marking::open(preview.into_class(), &course, catalog)?)

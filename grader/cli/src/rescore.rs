@@ -43,7 +43,7 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
     };
 
     // Load the course, and the catalog of the exercises that the class was graded on.
-    let assignment = pending.class.manifest.assignment.clone();
+    let assignment = pending.class.state.assignment.clone();
     let classes_to_merge: &[Class] = &[];
     let (course, catalog) = update::catalog(&pending, classes_to_merge, assignment, common)?;
 
@@ -67,7 +67,7 @@ pub(super) fn run(args: &RescoreArgs, common: &Common) -> Result<Exit, CliError>
 }
 
 fn recorded_marks(dir: &Path) -> Result<BTreeMap<String, Marks>, CliError> {
-    let marks = Class::open(dir)?.manifest.marks.into_iter();
+    let marks = Class::open(dir)?.state.marks.into_iter();
     Ok(marks
         .map(|(id, outcome)| (id.to_string(), outcome.marks))
         .collect())

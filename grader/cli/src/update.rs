@@ -50,9 +50,9 @@ impl UpdateArgs {
         catalog: &Catalog,
         common: &Common,
     ) -> Result<(), CliError> {
-        let manifest = &mut update.class.manifest;
-        manifest.language = common.lang.unwrap_or(manifest.language);
-        manifest.enrol(&self.remove, &self.reinstate)?;
+        let state = &mut update.class.state;
+        state.language = common.lang.unwrap_or(state.language);
+        state.enrol(&self.remove, &self.reinstate)?;
         update.prepare(course, catalog)?;
         Ok(update.remember_course(common.course.as_deref())?)
     }
@@ -76,7 +76,7 @@ pub(super) fn catalog(
         ));
     }
     let course = update.apply_rubrics(session::course(common)?, parts)?;
-    let graded = &parts.first().unwrap_or(&update.class).manifest;
+    let graded = &parts.first().unwrap_or(&update.class).state;
     let exercises = graded.exercises_to_score(&read_rules(&course)?);
     let common = Common {
         assignment,
@@ -123,7 +123,7 @@ pub(super) fn finish(
     let rules = &catalog.rules;
 
     // The times in Moodle's worksheet are in the roster's time zone, or else in the course's.
-    let roster_zone = class.manifest.roster.as_ref().and_then(Roster::time_zone);
+    let roster_zone = class.state.roster.as_ref().and_then(Roster::time_zone);
     let zone = roster_zone.as_ref().unwrap_or(&rules.time_zone);
 
     // `readers` are all the students who get the same report, such as the members of a group.
@@ -146,7 +146,7 @@ pub(super) fn require_no_gaps(gaps: usize, class: &Class, remedy: &str) -> Resul
     }
     Err(CliError::Failed(format!(
         "the work of {gaps} of {} students has no grade yet, as listed under \"Needs attention\"; {remedy}",
-        class.manifest.students.len()
+        class.state.students.len()
     )))
 }
 
@@ -162,7 +162,7 @@ fn summary(class: &Class, rows: &[Row<'_>]) -> String {
         "{}\nWrote grades.csv, index.html, reports/ and scorecards/ in `{}` (state {}).",
         count_grades(rows),
         class.dir.display(),
-        class.manifest.revision.number
+        class.state.revision.number
     )
 }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use super::judgement::{Judgement, NO_UPLOAD, Recorder, View};
 use super::layout::ADJUSTMENTS;
-use super::{Attention, Class, CohortError, Concern, Manifest, Student, work};
+use super::{Attention, Class, ClassState, CohortError, Concern, Student, work};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
 use moulinette_model::adjustment::{Adjustment, Change, Choice, Decisions};
@@ -17,19 +17,19 @@ mod conversion;
 
 pub(super) use conversion::follow_conversions;
 
-/// Parses the text of `adjustments.toml` that the manifest holds, and validates it against the
+/// Parses the text of `adjustments.toml` that the state holds, and validates it against the
 /// students and exercises of the class. `scale` is the mark for full points.
 pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortError> {
-    parse_state(&class.dir, &class.manifest, scale)
+    parse_state(&class.dir, &class.state, scale)
 }
 
-fn parse_state(dir: &Path, manifest: &Manifest, scale: Scale) -> Result<Decisions, CohortError> {
-    if manifest.adjustments.is_empty() {
+fn parse_state(dir: &Path, state: &ClassState, scale: Scale) -> Result<Decisions, CohortError> {
+    if state.adjustments.is_empty() {
         return Ok(Decisions::default());
     }
 
     let mut members = Vec::new();
-    for student in manifest.everyone() {
+    for student in state.everyone() {
         members.push(Member {
             id: student.id.as_str(),
             team: &student.team,
@@ -37,11 +37,11 @@ fn parse_state(dir: &Path, manifest: &Manifest, scale: Scale) -> Result<Decision
         });
     }
 
-    let exercises = Vec::from_iter(manifest.settings.exercises.keys().cloned());
+    let exercises = Vec::from_iter(state.settings.exercises.keys().cloned());
     let path = dir.join(ADJUSTMENTS);
     config::adjustments(
         &path.to_string_lossy(),
-        &manifest.adjustments,
+        &state.adjustments,
         &members,
         &exercises,
         scale,
@@ -89,13 +89,13 @@ pub(super) fn record(decisions: &Decisions, view: View<'_>, recorder: &mut Recor
 /// Returns the instructor's choice for `student`, unless it names an attempt whose number has
 /// passed to another upload.
 pub(super) fn choice(
-    manifest: &Manifest,
+    state: &ClassState,
     decisions: &Decisions,
     student: &Student,
 ) -> Option<Choice> {
     let choice = *decisions.choices.get(student.id.as_str())?;
     if let Choice::Attempt(number) = choice {
-        manifest.named_upload(&name_choice(student), student, number)?;
+        state.named_upload(&name_choice(student), student, number)?;
     }
     Some(choice)
 }
@@ -110,11 +110,11 @@ pub(super) fn select(
     student: &Student,
     key: &str,
 ) -> Result<(Vec<Adjustment>, Vec<Attention>), CohortError> {
-    let manifest = &class.manifest;
+    let state = &class.state;
 
     let mut attention = Vec::new();
     let has_choice = decisions.choices.contains_key(student.id.as_str());
-    if has_choice && choice(manifest, decisions, student).is_none() {
+    if has_choice && choice(state, decisions, student).is_none() {
         attention.push(report_renumbered("the `[[choice]]`"));
     }
 
@@ -125,7 +125,7 @@ pub(super) fn select(
         let description = format!("the manual adjustment ({})", describe(adjustment));
 
         if let Some(number) = adjustment.attempt {
-            match manifest.named_upload(&name, student, number) {
+            match state.named_upload(&name, student, number) {
                 Some(named) if work::is_same(class, exercise, named, key)? => {
                     applied.push(adjustment.clone());
                 }
@@ -135,7 +135,7 @@ pub(super) fn select(
             continue;
         }
 
-        let judgement = match manifest.judgement(&name) {
+        let judgement = match state.judgement(&name) {
             Some(judgement) if !judgement.covers(class, exercise, key)? => judgement,
             _ => {
                 applied.push(adjustment.clone());
@@ -143,8 +143,7 @@ pub(super) fn select(
             }
         };
 
-        let is_carried_over =
-            manifest.has_old_rules && !matches!(adjustment.change, Change::Set(_));
+        let is_carried_over = state.has_old_rules && !matches!(adjustment.change, Change::Set(_));
         let consequence = if is_carried_over {
             applied.push(adjustment.clone());
             "now applies to the attempt that counts"
@@ -154,7 +153,7 @@ pub(super) fn select(
         let text = format!(
             "{description} was made for {}, and {consequence}; add `attempt = N` to it in {ADJUSTMENTS} to say \
              which attempt it is for",
-            describe_work(manifest, student, &judgement, key),
+            describe_work(state, student, &judgement, key),
         );
         attention.push(Attention::new(Concern::Adjustment, text));
     }
@@ -179,14 +178,14 @@ fn report_renumbered(decision: &str) -> Attention {
 /// Names the work of `judgement` for the instructor, as an attempt of `student` if it is one.
 /// `counted` is the key of the upload that it does not cover.
 fn describe_work(
-    manifest: &Manifest,
+    state: &ClassState,
     student: &Student,
     judgement: &Judgement,
     counted: &str,
 ) -> String {
-    let upload_at = |index: usize| manifest.upload_of(&student.attempts[index]);
+    let upload_at = |index: usize| state.upload_of(&student.attempts[index]);
     let index = student.attempts.iter().rposition(|attempt| {
-        let upload = manifest.upload_of(attempt);
+        let upload = state.upload_of(attempt);
         judgement.uploads.iter().any(|key| upload.has_key(key))
     });
     match index {

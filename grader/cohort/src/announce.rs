@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::change::{Change, DEDUCTIONS};
-use super::{Manifest, Outcome, Status, Student, StudentId};
+use super::{ClassState, Outcome, Status, Student, StudentId};
 use moulinette_report::diff::{self, Marks};
 use moulinette_report::{count, escape};
 
@@ -15,14 +15,14 @@ pub(super) struct Description {
     pub details: String,
 }
 
-/// Describes how the marks in `new` differ from those recorded in `manifest`, in a one-line summary
+/// Describes how the marks in `new` differ from those recorded in `state`, in a one-line summary
 /// and in detail. `changes` are the settings that differ.
 pub(super) fn describe(
-    manifest: &Manifest,
+    state: &ClassState,
     new: &BTreeMap<StudentId, Outcome>,
     changes: &[Change],
 ) -> Description {
-    let old = &manifest.marks;
+    let old = &state.marks;
 
     // Both tables list the same students. One who joins or leaves has no marks on the other side.
     let mut before = BTreeMap::new();
@@ -33,13 +33,13 @@ pub(super) fn describe(
     }
 
     // Give a reason for each student who has left the class, and for each whose marks differ.
-    let mut reasons = explain_departures(manifest, new);
-    for student in &manifest.students {
+    let mut reasons = explain_departures(state, new);
+    for student in &state.students {
         let id = student.id.as_str();
         if before.get(id) != after.get(id)
             && let Some(outcome) = new.get(&student.id)
         {
-            let reason = explain(manifest, student, outcome, changes);
+            let reason = explain(state, student, outcome, changes);
             reasons.insert(id.to_owned(), reason);
         }
     }
@@ -53,7 +53,7 @@ pub(super) fn describe(
 
     let mut details = String::new();
     if !changes.is_empty() {
-        details += &format!("Settings that differ:\n{}\n", list(changes, manifest));
+        details += &format!("Settings that differ:\n{}\n", list(changes, state));
     }
     let is_scale = |change: &Change| change.source == "course.toml" && change.key == "scale";
     if changes.iter().any(is_scale) {
@@ -64,7 +64,7 @@ pub(super) fn describe(
 }
 
 /// Returns one indented line for each change to `class`.
-pub(super) fn list(changes: &[Change], class: &Manifest) -> String {
+pub(super) fn list(changes: &[Change], class: &ClassState) -> String {
     let zone = class.time_zone();
     let mut lines = Vec::new();
     for change in changes {
@@ -85,15 +85,15 @@ fn marks_of(id: &StudentId, outcomes: &BTreeMap<StudentId, Outcome>) -> Marks {
 
 /// Says, by student ID, why each student with a recorded outcome has none in `new`.
 fn explain_departures(
-    manifest: &Manifest,
+    state: &ClassState,
     new: &BTreeMap<StudentId, Outcome>,
 ) -> BTreeMap<String, String> {
     let mut reasons = BTreeMap::new();
-    for id in manifest.marks.keys() {
+    for id in state.marks.keys() {
         if new.contains_key(id) {
             continue;
         }
-        let is_removed = manifest.removed.iter().any(|student| student.id == *id);
+        let is_removed = state.removed.iter().any(|student| student.id == *id);
         let reason = if is_removed {
             "removed"
         } else {
@@ -104,8 +104,8 @@ fn explain_departures(
     reasons
 }
 
-/// Says in a few words why the marks of `student` went from those in `manifest` to `new`.
-fn explain(manifest: &Manifest, student: &Student, new: &Outcome, changes: &[Change]) -> String {
+/// Says in a few words why the marks of `student` went from those in `state` to `new`.
+fn explain(state: &ClassState, student: &Student, new: &Outcome, changes: &[Change]) -> String {
     if !new.status.has_mark() {
         return format!("now {}", new.status);
     }
@@ -114,12 +114,12 @@ fn explain(manifest: &Manifest, student: &Student, new: &Outcome, changes: &[Cha
         return "marked by hand".to_owned();
     };
 
-    match manifest.marks.get(&student.id) {
+    match state.marks.get(&student.id) {
         Some(old) if old.status == Status::Awaiting && old.attempt == new.attempt => {
             "marked by hand".to_owned()
         }
         Some(old) if old.status.has_mark() => {
-            let causes = list_causes(manifest, student, old, new, attempt, changes).join(", ");
+            let causes = list_causes(state, student, old, new, attempt, changes).join(", ");
             let has_other_parts = old.marks.changed_exercises(&new.marks).next().is_some();
             if old.marks.overall == new.marks.overall && has_other_parts {
                 return format!("{causes}; the marks of exercises differ, but not their mean");
@@ -135,7 +135,7 @@ fn explain(manifest: &Manifest, student: &Student, new: &Outcome, changes: &[Cha
 ///
 /// `attempt` is the number of the attempt that counts now. `changes` are the settings that differ.
 fn list_causes(
-    manifest: &Manifest,
+    state: &ClassState,
     student: &Student,
     old: &Outcome,
     new: &Outcome,
@@ -151,7 +151,7 @@ fn list_causes(
 
     if old.attempt != new.attempt {
         causes.push(format!("attempt {attempt} counts"));
-    } else if !manifest
+    } else if !state
         .upload_of(student.attempt(attempt))
         .has_key(&old.upload)
     {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::change::{CLASS, Change, MATCHED, ROSTER};
 use super::layout::{ADJUSTMENTS, HAND_MARKS};
-use super::{Manifest, Student, StudentId, hand_marks};
+use super::{ClassState, Student, StudentId, hand_marks};
 use moulinette_model::ids::ExerciseId;
 
 mod values;
@@ -15,7 +15,7 @@ mod values;
 use values::Values;
 
 /// Returns the settings that differ.
-pub(super) fn between(old: &Manifest, new: &Manifest) -> Vec<Change> {
+pub(super) fn between(old: &ClassState, new: &ClassState) -> Vec<Change> {
     let mut changes = compare(CLASS, &values::of_class(old), &values::of_class(new));
 
     for (name, text) in new.rubrics.files() {
@@ -46,7 +46,7 @@ pub(super) fn between(old: &Manifest, new: &Manifest) -> Vec<Change> {
 }
 
 /// Returns the settings that differ between two texts of a rubric, and that matter to `class`.
-pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &Manifest) -> Vec<Change> {
+pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &ClassState) -> Vec<Change> {
     // Concepts change no mark.
     if old == new || name == "concepts.toml" {
         return Vec::new();
@@ -60,7 +60,7 @@ pub(super) fn in_rubric(name: &str, old: &str, new: &str, class: &Manifest) -> V
 
 /// Returns the changes to the roster lines, uploads and times of the students who are in both
 /// states.
-fn in_students(old: &Manifest, new: &Manifest) -> Vec<Change> {
+fn in_students(old: &ClassState, new: &ClassState) -> Vec<Change> {
     let old_students: BTreeMap<_, _> = old
         .students
         .iter()
@@ -96,9 +96,9 @@ fn in_students(old: &Manifest, new: &Manifest) -> Vec<Change> {
 }
 
 /// Returns each student's cell in the `upload` column of the roster.
-fn upload_cells(manifest: &Manifest) -> BTreeMap<&StudentId, &str> {
+fn upload_cells(state: &ClassState) -> BTreeMap<&StudentId, &str> {
     let mut cells = BTreeMap::new();
-    if let Some(roster) = &manifest.roster {
+    if let Some(roster) = &state.roster {
         for line in &roster.lines {
             cells.insert(&line.student.id, line.upload.as_str());
         }
@@ -109,9 +109,9 @@ fn upload_cells(manifest: &Manifest) -> BTreeMap<&StudentId, &str> {
 /// Returns a change for each upload that was matched to `earlier` in `old`, and is not matched to
 /// `student`, the same person, in `new`.
 fn lost_uploads(
-    old: &Manifest,
+    old: &ClassState,
     earlier: &Student,
-    new: &Manifest,
+    new: &ClassState,
     student: &Student,
 ) -> Vec<Change> {
     let mut lost_names = BTreeSet::new();
@@ -136,9 +136,9 @@ fn lost_uploads(
 
 /// Returns a change for each attempt that has the same contents in both states, but another time.
 fn moved_times(
-    old: &Manifest,
+    old: &ClassState,
     earlier: &Student,
-    new: &Manifest,
+    new: &ClassState,
     student: &Student,
 ) -> Vec<Change> {
     let mut changes = Vec::new();
@@ -158,7 +158,7 @@ fn moved_times(
 
 /// Lists the adjustments that keep their numbers although the scale changes, an indented line for
 /// each, such as `ada adjustment: mark 15, out of 20 -> out of 100`.
-pub(super) fn unconverted_adjustments(old: &Manifest, new: &Manifest) -> Vec<String> {
+pub(super) fn unconverted_adjustments(old: &ClassState, new: &ClassState) -> Vec<String> {
     let old_scale = old.rubrics.scale();
     let new_scale = new.rubrics.scale();
     if old_scale == new_scale {
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn rubrics_are_compared_by_meaning() {
-        let mut class = Manifest::default();
+        let mut class = ClassState::default();
         class
             .settings
             .exercises

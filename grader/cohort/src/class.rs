@@ -1,4 +1,4 @@
-//! The class directory: a manifest, and the sources and raw results of each upload.
+//! The class directory: a state, and the sources and raw results of each upload.
 //!
 //! Every file is replaced atomically, and sources and results are named by a digest of their
 //! inputs. Processes can therefore share the directory, and can be killed at any time.
@@ -14,9 +14,9 @@ use std::time::Duration;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::layout::{HISTORY, MANIFEST};
+use super::layout::{HISTORY, STATE_FILE};
 use super::storage::{self, Format};
-use super::{CohortError, Manifest, Upload};
+use super::{ClassState, CohortError, Upload};
 use moulinette_engine::grade::Grading;
 use moulinette_host::signals;
 use moulinette_model::advise;
@@ -30,13 +30,13 @@ const RESULTS: &str = "results";
 /// The folder of the copies of uploads, which are named by [`Upload::key`].
 const SUBMISSIONS: &str = "submissions";
 
-/// A class directory. Only the manifest is held in memory.
+/// A class directory. Only the state is held in memory.
 #[derive(Debug, Clone)]
 pub struct Class {
     /// The location on disk.
     pub dir: PathBuf,
     /// The contents of `class.json`.
-    pub manifest: Manifest,
+    pub state: ClassState,
 }
 
 /// The stored outcome of grading one upload.
@@ -76,9 +76,9 @@ impl Record {
 }
 
 impl Class {
-    /// Reads the manifest in `dir`.
+    /// Reads the state in `dir`.
     pub fn open(dir: &Path) -> Result<Self, CohortError> {
-        let access = File::open(dir.join(MANIFEST));
+        let access = File::open(dir.join(STATE_FILE));
         if access.is_err_and(|error| error.kind() == io::ErrorKind::PermissionDenied) {
             return Err(CohortError::Input(format!(
                 "you may not read `{}`; ask its owner to share it with a group of yours",
@@ -88,7 +88,7 @@ impl Class {
 
         Self::open_if_present(dir)?.ok_or_else(|| {
             CohortError::Input(format!(
-                "`{}` has no {MANIFEST}; give the `--output` of `cohort`",
+                "`{}` has no {STATE_FILE}; give the `--output` of `cohort`",
                 dir.display()
             ))
         })
@@ -96,10 +96,10 @@ impl Class {
 
     /// Opens the class in `dir`, or returns `None` if the directory never held one.
     ///
-    /// Fails if the manifest cannot be read, or if it is missing although earlier states are
+    /// Fails if the state cannot be read, or if it is missing although earlier states are
     /// recorded.
     pub fn open_if_present(dir: &Path) -> Result<Option<Self>, CohortError> {
-        let path = dir.join(MANIFEST);
+        let path = dir.join(STATE_FILE);
         let remedy = format!(
             "`{}` lists the states to restore",
             advise!("history {}", dir.display())
@@ -115,12 +115,12 @@ impl Class {
             return Ok(None);
         }
 
-        let Some(manifest) = read_manifest(&path, &remedy)? else {
+        let Some(state) = read_state(&path, &remedy)? else {
             return Ok(None);
         };
         Ok(Some(Self {
             dir: dir.to_owned(),
-            manifest,
+            state,
         }))
     }
 
@@ -141,13 +141,13 @@ impl Class {
 
     /// Returns the IDs of the graded exercises.
     pub fn exercises(&self) -> Vec<ExerciseId> {
-        self.manifest.settings.exercises.keys().cloned().collect()
+        self.state.settings.exercises.keys().cloned().collect()
     }
 
     /// Returns the names and texts of the files in `applied-rubrics/` that the instructor has
     /// edited.
     pub(super) fn edited_rubrics(&self) -> io::Result<Vec<(&str, String)>> {
-        self.manifest.rubrics.read_edits(&self.dir)
+        self.state.rubrics.read_edits(&self.dir)
     }
 
     /// Reads the results of `upload`. Returns `None` if it is not graded yet.
@@ -175,9 +175,9 @@ impl Class {
     /// Returns a digest of everything that the results of `upload` depend on. Grading an upload
     /// again changes it, so that earlier states keep their results.
     pub(super) fn results_key(&self, upload: &Upload) -> String {
-        let grading = self.manifest.regrades.get(&upload.key).unwrap_or(&0);
-        let graded_with = self.manifest.graded_with.as_ref();
-        let settings = graded_with.unwrap_or(&self.manifest.settings);
+        let grading = self.state.regrades.get(&upload.key).unwrap_or(&0);
+        let graded_with = self.state.graded_with.as_ref();
+        let settings = graded_with.unwrap_or(&self.state.settings);
         let inputs = serde_json::to_vec(&(settings, &upload.key, grading));
         storage::digest(&inputs.expect("all keys are strings"))
     }
@@ -284,7 +284,7 @@ fn refuse_foreign_directory(dir: &Path) -> Result<(), CohortError> {
         return Ok(());
     };
 
-    let is_class = dir.join(MANIFEST).exists() || !state_numbers(dir)?.is_empty();
+    let is_class = dir.join(STATE_FILE).exists() || !state_numbers(dir)?.is_empty();
     if is_class {
         return Ok(());
     }
@@ -313,14 +313,14 @@ fn try_lock(file: &File) -> bool {
 }
 
 /// Reads `class.json` or a copy of it in the history.
-pub(super) fn read_manifest(path: &Path, remedy: &str) -> Result<Option<Manifest>, CohortError> {
-    let Some(manifest) = storage::read_json::<Manifest>(path, remedy)? else {
+pub(super) fn read_state(path: &Path, remedy: &str) -> Result<Option<ClassState>, CohortError> {
+    let Some(state) = storage::read_json::<ClassState>(path, remedy)? else {
         return Ok(None);
     };
 
     // The rest of the crate indexes the uploads without checking.
-    let upload_count = manifest.uploads.len();
-    for student in manifest.everyone() {
+    let upload_count = state.uploads.len();
+    for student in state.everyone() {
         if student
             .attempts
             .iter()
@@ -332,7 +332,7 @@ pub(super) fn read_manifest(path: &Path, remedy: &str) -> Result<Option<Manifest
             )));
         }
     }
-    Ok(Some(manifest))
+    Ok(Some(state))
 }
 
 fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {
@@ -345,7 +345,7 @@ fn encode(key: &str, contents: impl Serialize) -> io::Result<Vec<u8>> {
 }
 
 fn file_of(folder: &str, key: &str) -> String {
-    // The key may come from a manifest that another machine wrote.
+    // The key may come from a state that another machine wrote.
     format!("{folder}/{}.json", key.replace('/', "_"))
 }
 

@@ -9,7 +9,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::attempts::{self, Arrival};
 use super::input::UploadError;
-use super::{Class, CohortError, Found, Input, Manifest, Platform, Roster, RosterFiles};
+use super::{Class, ClassState, CohortError, Found, Input, Platform, Roster, RosterFiles};
 use super::{StudentId, Upload, matching, work};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
@@ -90,29 +90,29 @@ impl Class {
         files: RosterFiles<'_>,
         rules: &CourseRules,
     ) -> Result<(), CohortError> {
-        let earlier = self.manifest.latest_roster().filter(Roster::has_worksheet);
-        if earlier.is_none() || self.manifest.has_old_rules {
+        let earlier = self.state.latest_roster().filter(Roster::has_worksheet);
+        if earlier.is_none() || self.state.has_old_rules {
             return Ok(());
         }
 
         if let Some(roster) = files.read(earlier.as_ref(), rules, &self.exercises())? {
-            self.manifest.match_again(None, Some(roster), false);
+            self.state.match_again(None, Some(roster), false);
         }
         Ok(())
     }
 
     /// Records the work in the uploads that version 1.0.0 stored, as far as they can be read.
     pub(super) fn complete_uploads(&mut self) {
-        let graded_with = self.manifest.graded_with.as_ref();
-        let settings = graded_with.unwrap_or(&self.manifest.settings);
+        let graded_with = self.state.graded_with.as_ref();
+        let settings = graded_with.unwrap_or(&self.state.settings);
         let exercises: Vec<_> = settings.exercises.keys().cloned().collect();
 
-        for index in 0..self.manifest.uploads.len() {
-            let upload = &self.manifest.uploads[index];
+        for index in 0..self.state.uploads.len() {
+            let upload = &self.state.uploads[index];
             if upload.work.is_empty() && upload.error.is_none() {
                 // A lost copy is treated as having no exercise, until a download brings it back.
                 let submission = self.submission(&upload.key).unwrap_or_default();
-                self.manifest.uploads[index].work = work::of(&submission, &exercises);
+                self.state.uploads[index].work = work::of(&submission, &exercises);
             }
         }
     }
@@ -130,7 +130,7 @@ fn describe_upload(found: Found) -> Upload {
     }
 }
 
-impl Manifest {
+impl ClassState {
     /// Adds a download and a roster to the earlier ones, and matches all uploads again.
     ///
     /// A roster without a download corrects the times of the uploads that arrived last.

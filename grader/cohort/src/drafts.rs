@@ -105,7 +105,7 @@ impl Class {
             results.drafts.push((name, draft.problem));
         }
 
-        let inputs = (&self.manifest.settings, &package.key, &usable);
+        let inputs = (&self.state.settings, &package.key, &usable);
         let key = storage::digest(&serde_json::to_vec(&inputs)?);
         if results.key != key {
             results.key = key;
@@ -235,7 +235,7 @@ fn add_student(draft: &mut Draft, results: &Results, class: &Class, row: &Row<'_
     let Some(number) = row.attempt else {
         return;
     };
-    let upload = class.manifest.upload_of(&row.student.attempts[number - 1]);
+    let upload = class.state.upload_of(&row.student.attempts[number - 1]);
 
     let comparisons = results.uploads.get(&upload.key);
     match comparisons.and_then(|all| all.get(&draft.name)) {

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::roster::Line;
-use super::{CohortError, Manifest, Roster, Student, StudentId, matching};
+use super::{ClassState, CohortError, Roster, Student, StudentId, matching};
 
-impl Manifest {
+impl ClassState {
     /// Takes students out of the grades, and puts removed ones back. Their uploads are kept.
     pub fn enrol(&mut self, remove: &[String], reinstate: &[String]) -> Result<(), CohortError> {
         for id in remove {

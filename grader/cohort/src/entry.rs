@@ -1,6 +1,6 @@
 //! The result of scoring one student: a line of the table of grades, and a scorecard.
 //!
-//! A [`Marker`] makes these from the stored results, and [`stream`] does so for a whole class.
+//! A [`Scorer`] makes these from the stored results, and [`stream`] does so for a whole class.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,11 +14,11 @@ use moulinette_model::verdict::Verdict;
 use moulinette_report::diff::Marks;
 use moulinette_score::scorecard::{Scorecard, State};
 
-mod marker;
 mod parallel;
+mod scorer;
 
-pub(super) use marker::Marker;
 pub(super) use parallel::stream;
+pub(super) use scorer::Scorer;
 
 /// A student with the full scorecard. Too large to keep for a whole class; see [`Row`].
 #[derive(Debug)]
@@ -106,7 +106,7 @@ impl<'a> Entry<'a> {
         let mut upload_key = String::new();
         let mut results_key = String::new();
         if let Some(number) = row.attempt {
-            let upload = class.manifest.upload_of(row.student.attempt(number));
+            let upload = class.state.upload_of(row.student.attempt(number));
             upload_key = upload.key.clone();
             results_key = class.results_key(upload);
         }

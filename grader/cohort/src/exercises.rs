@@ -2,11 +2,11 @@
 
 use jiff::Timestamp;
 
-use super::Manifest;
+use super::ClassState;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::CourseRules;
 
-impl Manifest {
+impl ClassState {
     /// Returns the exercises that count under `rules`. They may not all be graded yet.
     pub fn assigned_exercises(&self, rules: &CourseRules) -> Vec<ExerciseId> {
         match self.exercises_of_assignment(rules) {

@@ -66,11 +66,11 @@ struct Cells {
 }
 
 impl HandSheet {
-    /// Parses and validates the sheet that the manifest holds.
+    /// Parses and validates the sheet that the state holds.
     pub fn of(class: &Class, catalog: &Catalog) -> Result<Self, CohortError> {
         let criteria = ManualCriterion::list(catalog);
-        let students: Vec<&Student> = class.manifest.everyone().collect();
-        parse::parse(&class.manifest.hand_marks, criteria, &students)
+        let students: Vec<&Student> = class.state.everyone().collect();
+        parse::parse(&class.state.hand_marks, criteria, &students)
             .map_err(|problems| invalid(class, &problems))
     }
 

@@ -38,7 +38,7 @@ impl Class {
             sources: self.listed_files(&redacted, students.first().copied()),
             ..Options::default()
         };
-        locale::with(self.manifest.language, || {
+        locale::with(self.state.language, || {
             report::render(&redacted, Format::Html, &options)
         })
     }

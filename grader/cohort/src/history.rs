@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use super::class::read_manifest;
+use super::class::read_state;
 use super::layout::HISTORY;
-use super::{CohortError, Manifest};
+use super::{ClassState, CohortError};
 use moulinette_model::advise;
 
 /// Reads one recorded state.
-pub fn read(dir: &Path, number: u32) -> Result<Manifest, CohortError> {
-    match read_manifest(&path(dir, number), "choose another state")? {
-        Some(manifest) => Ok(manifest),
+pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
+    match read_state(&path(dir, number), "choose another state")? {
+        Some(state) => Ok(state),
         None => Err(CohortError::Input(format!(
             "the class has no state {number}; `{}` lists them",
             advise!("history {}", dir.display())

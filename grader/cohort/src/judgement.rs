@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Class, CohortError, Manifest, Student, work};
+use super::{Class, ClassState, CohortError, Student, work};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 
@@ -74,7 +74,7 @@ impl Judgement {
     }
 }
 
-impl Manifest {
+impl ClassState {
     /// Returns the judgement of the decision `name`, if there is one.
     pub(super) fn judgement(&self, name: &str) -> Option<Judgement> {
         let judgement = self.judgements.get(name);

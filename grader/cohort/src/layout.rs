@@ -2,7 +2,7 @@
 //! directory.
 
 /// The current state of the class.
-pub(super) const MANIFEST: &str = "class.json";
+pub(super) const STATE_FILE: &str = "class.json";
 /// The folder with a copy of each earlier state.
 pub(super) const HISTORY: &str = "history";
 /// The instructor's adjustments, choices of attempts and excuses.

@@ -1,7 +1,7 @@
 //! Grades a whole class: from an LMS download and a roster to marks, reports and gradebooks.
 //!
 //! Everything about one assignment is kept in a *class directory*, a [`Class`]. It stores the
-//! sources and raw results of every upload, and a [`Manifest`] with everything else that marks
+//! sources and raw results of every upload, and a [`ClassState`] with everything else that marks
 //! depend on. All outputs derive from these, so marks can be recomputed without compiling.
 //! `docs/class-reference.md` describes the same from an instructor's point of view.
 //!
@@ -13,7 +13,7 @@
 //! | Step | Entry point | Modules |
 //! |---|---|---|
 //! | Read the download and the roster | [`Input`], [`Roster`] | `input`, `roster` |
-//! | Decide whose uploads are whose | [`Manifest::take_in`] | `download`, `matching`, `attempts` |
+//! | Decide whose uploads are whose | [`ClassState::take_in`] | `download`, `matching`, `attempts` |
 //! | Take over the instructor's files | [`Update::prepare`] | `rubrics`, `adjustments`, `hand_marks`, [`marking`], `judgement`, `changes` |
 //! | Grade the new uploads | [`Class::grade`], [`Slurm`] | `local`, `slurm` |
 //! | Score the class and record its marks | [`Update::finish`] | `entry`, `announce`, [`history`] |
@@ -88,7 +88,7 @@ pub use page::SIMILARITY_FOLDER;
 pub use review::AttentionList;
 pub use roster::{Roster, RosterFiles, write_suggestions};
 pub use slurm::Slurm;
-pub use state::{Manifest, Outcome, Revision, Settings};
+pub use state::{ClassState, Outcome, Revision, Settings};
 pub use status::Status;
 pub use student::{Attempt, Student, StudentId, Upload};
 pub use term::{Term, Totals};

@@ -94,9 +94,9 @@ impl Class {
         let mut uploads = Vec::new();
         let mut seen_keys = BTreeSet::new();
         // Removed students are graded too, so that `rescore` can reinstate them.
-        for student in self.manifest.everyone() {
+        for student in self.state.everyone() {
             for attempt in &student.attempts {
-                let upload = self.manifest.upload_of(attempt);
+                let upload = self.state.upload_of(attempt);
                 if seen_keys.insert(&upload.key) {
                     uploads.push(upload);
                 }
@@ -117,17 +117,17 @@ impl Class {
     /// Makes all attempts of the students with these `ids` need grading again. Their present
     /// results stay, for the history.
     pub fn discard_results(&mut self, ids: &[String]) -> Result<(), CohortError> {
-        let manifest = &self.manifest;
+        let state = &self.state;
         let mut uploads = Vec::new();
         for id in ids {
-            let student = &manifest.students[manifest.position(id, "--regrade")?];
+            let student = &state.students[state.position(id, "--regrade")?];
             if student.attempts.is_empty() {
                 return Err(CohortError::Input(format!(
                     "`{id}` has no upload to grade again; leave out `--regrade {id}`"
                 )));
             }
             for attempt in &student.attempts {
-                uploads.push(manifest.upload_of(attempt).clone());
+                uploads.push(state.upload_of(attempt).clone());
             }
         }
 
@@ -137,11 +137,7 @@ impl Class {
         // - The upload has a count (`is_regraded`), which makes grading bypass the cache.
         for upload in uploads {
             while self.completion(&upload) != Completion::Missing || !self.is_regraded(&upload) {
-                let regrade_count = self
-                    .manifest
-                    .regrades
-                    .entry(upload.key.clone())
-                    .or_default();
+                let regrade_count = self.state.regrades.entry(upload.key.clone()).or_default();
                 *regrade_count += 1;
             }
         }
@@ -150,7 +146,7 @@ impl Class {
 
     /// Returns whether the results of `upload` were discarded, so that it must bypass the cache.
     pub fn is_regraded(&self, upload: &Upload) -> bool {
-        self.manifest.regrades.contains_key(&upload.key)
+        self.state.regrades.contains_key(&upload.key)
     }
 
     /// Stores `record`, unless final or more complete results exist. Keeps a copy of damaged ones.

@@ -17,7 +17,7 @@ use std::path::Path;
 use std::time::SystemTime;
 
 use super::hand_marks::HandSheet;
-use super::layout::{HAND_MARKS, MANIFEST};
+use super::layout::{HAND_MARKS, STATE_FILE};
 use super::matching::spellings::is_placeholder;
 use super::{Class, CohortError, Student, Update, files};
 use moulinette_course::Course;
@@ -115,7 +115,7 @@ impl Marking {
         let rules = Rules::new(&self.catalog, &logs);
 
         let mut overview = Vec::new();
-        for student in &self.class.manifest.students {
+        for student in &self.class.state.students {
             let history = logs.history(student);
             let version = files::version(student.upload.as_ref());
             let standing = Standing::new(&self.class, &rules, &history, &version);
@@ -172,7 +172,7 @@ impl Marking {
     }
 
     fn student(&self, id: &str) -> Result<&Student, CohortError> {
-        let students = &self.class.manifest.students;
+        let students = &self.class.state.students;
         match students.binary_search_by(|student| student.id.as_str().cmp(id)) {
             Ok(index) => Ok(&students[index]),
             Err(_) => Err(CohortError::Input(format!(
@@ -239,5 +239,5 @@ fn team_of(student: &Student) -> String {
 }
 
 fn find_modification_times(dir: &Path) -> [Option<SystemTime>; 2] {
-    [MANIFEST, HAND_MARKS].map(|name| dir.join(name).metadata().ok()?.modified().ok())
+    [STATE_FILE, HAND_MARKS].map(|name| dir.join(name).metadata().ok()?.modified().ok())
 }

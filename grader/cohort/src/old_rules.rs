@@ -8,14 +8,14 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::entry::Marker;
+use super::entry::Scorer;
 use super::hand_marks::HandSheet;
 use super::judgement::{Judgement, Judgements, Recorder, View};
-use super::{Class, CohortError, Manifest, Outcome, StudentId};
+use super::{Class, ClassState, CohortError, Outcome, StudentId};
 use super::{adjustments, history, state_numbers};
 use moulinette_course::catalog::Catalog;
 
-impl Manifest {
+impl ClassState {
     /// Returns the judgement that version 1.0.0 recorded for the decision `name`.
     pub(super) fn old_judgement(&self, name: &str) -> Option<Judgement> {
         let adjusted = self.adjusted_uploads.get(name);
@@ -34,7 +34,7 @@ impl Manifest {
 
 /// Returns whether the class was begun with other exercises than those of its assignment.
 pub(super) fn has_named_exercises(class: &Class) -> bool {
-    let first = history::read(&class.dir, 1).unwrap_or_else(|_| class.manifest.clone());
+    let first = history::read(&class.dir, 1).unwrap_or_else(|_| class.state.clone());
     let Some(name) = &first.assignment else {
         return true;
     };
@@ -44,20 +44,20 @@ pub(super) fn has_named_exercises(class: &Class) -> bool {
 /// Infers the judgements of the decisions in `saved` from the states in which they first appear.
 pub(super) fn infer_judgements(
     class: &Class,
-    saved: &Manifest,
+    saved: &ClassState,
     catalog: &Catalog,
 ) -> Result<Judgements, CohortError> {
     let mut judgements = Judgements::new();
-    let mut seen = Manifest::default();
+    let mut seen = ClassState::default();
     for state in readable_states(&class.dir)?.chain([saved.clone()]) {
         let earlier = Class {
             dir: class.dir.clone(),
-            manifest: state,
+            state,
         };
         let view = View {
             seen: &seen,
             saved: &seen,
-            now: &earlier.manifest,
+            now: &earlier.state,
         };
 
         // A file that does not fit the present rubrics is left to a later state.
@@ -70,7 +70,7 @@ pub(super) fn infer_judgements(
         }
 
         judgements = recorder.finish();
-        seen = earlier.manifest;
+        seen = earlier.state;
     }
 
     for judgement in judgements.values_mut() {
@@ -79,7 +79,7 @@ pub(super) fn infer_judgements(
     Ok(judgements)
 }
 
-fn readable_states(dir: &Path) -> Result<impl Iterator<Item = Manifest>, CohortError> {
+fn readable_states(dir: &Path) -> Result<impl Iterator<Item = ClassState>, CohortError> {
     let numbers = state_numbers(dir)?.into_iter();
     Ok(numbers.filter_map(move |number| history::read(dir, number).ok()))
 }
@@ -90,13 +90,13 @@ pub(super) fn compare(
     catalog: &Catalog,
 ) -> Result<BTreeMap<StudentId, String>, CohortError> {
     let mut upgraded = class.clone();
-    upgraded.manifest.drop_old_rules();
-    upgraded.manifest.take_in(None, None);
+    upgraded.state.drop_old_rules();
+    upgraded.state.take_in(None, None);
 
     let old_outcomes = outcomes(class, catalog)?;
     // The instructor's files may name a team or an attempt that only the old rules give.
     let new_outcomes = outcomes(&upgraded, catalog).unwrap_or_default();
-    let lacking = class.manifest.lacking_exercises(&catalog.rules);
+    let lacking = class.state.lacking_exercises(&catalog.rules);
 
     let mut effects = BTreeMap::new();
     for (id, old) in old_outcomes {
@@ -115,11 +115,11 @@ pub(super) fn compare(
 }
 
 fn outcomes(class: &Class, catalog: &Catalog) -> Result<BTreeMap<StudentId, Outcome>, CohortError> {
-    let marker = Marker::new(class, catalog)?;
+    let scorer = Scorer::new(class, catalog)?;
 
     let mut outcomes = BTreeMap::new();
-    for student in &class.manifest.students {
-        outcomes.insert(student.id.clone(), marker.mark(student)?.outcome(class));
+    for student in &class.state.students {
+        outcomes.insert(student.id.clone(), scorer.mark(student)?.outcome(class));
     }
     Ok(outcomes)
 }

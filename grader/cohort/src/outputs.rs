@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::io;
 
-use super::entry::{Entry, Marker, stream};
+use super::entry::{Entry, Scorer, stream};
 use super::layout::APPLIED_RUBRICS;
 use super::ledger::{Writer, describe_copy};
 use super::{
@@ -40,7 +40,7 @@ pub(super) fn publish<'a>(
     // The state is recorded, so advised commands need not repeat the course and the rubrics.
     command_line::update_context(|context| context.is_stored_in_class = true);
 
-    let marker = Marker::new(class, catalog)?;
+    let scorer = Scorer::new(class, catalog)?;
     let writer = begin_writing(class)?;
 
     let mut rows = Vec::new();
@@ -50,11 +50,11 @@ pub(super) fn publish<'a>(
     // The first closure runs in parallel, and the second gets its results in order. Scorecards are
     // large, so each is written and added to the class page at once, and only its row is kept.
     stream(
-        &class.manifest.students,
-        |student| write_student(&marker, &writer, student),
+        &class.state.students,
+        |student| write_student(&scorer, &writer, student),
         |written| -> Result<(), CohortError> {
             let entry = written?;
-            page::add(&mut class_page, &marker, &entry);
+            page::add(&mut class_page, &scorer, &entry);
             submitted.extend(review::submitted_exercises(&entry));
             rows.push(entry.row);
             Ok(())
@@ -81,7 +81,7 @@ pub(super) fn publish<'a>(
     for (file, copy) in &writer.kept {
         all_notes.push(Attention::new(Concern::Ignored, describe_copy(file, copy)));
     }
-    let attention = review::list(&marker, &rows, &all_notes);
+    let attention = review::list(&scorer, &rows, &all_notes);
 
     let zone = &catalog.rules.time_zone;
     writer.write(GRADES, &grades::render(&rows, &class.exercises(), zone)?)?;
@@ -89,7 +89,7 @@ pub(super) fn publish<'a>(
         PAGE,
         page::render(class, class_page, &attention)?.as_bytes(),
     )?;
-    for (name, text) in class.manifest.rubrics.files() {
+    for (name, text) in class.state.rubrics.files() {
         writer.write(&format!("{APPLIED_RUBRICS}/{name}"), text.as_bytes())?;
     }
     writer.finish()?;
@@ -103,24 +103,24 @@ pub(super) fn publish<'a>(
 
 /// Returns a writer that is prepared for all the outputs of `class`.
 fn begin_writing(class: &Class) -> io::Result<Writer> {
-    let manifest = &class.manifest;
+    let state = &class.state;
 
     let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));
-    for student in &manifest.students {
-        if let Some(outcome) = manifest.marks.get(&student.id)
+    for student in &state.students {
+        if let Some(outcome) = state.marks.get(&student.id)
             && (outcome.status.has_mark() || outcome.status == Status::Awaiting)
         {
             planned.insert(student.scorecard_path());
             planned.insert(student.report_path());
         }
     }
-    for (name, _) in manifest.rubrics.files() {
+    for (name, _) in state.rubrics.files() {
         planned.insert(format!("{APPLIED_RUBRICS}/{name}"));
     }
 
     // An edit in `applied-rubrics/` has been applied by now, so it needs no copy.
     let is_applied_rubric = |file: &str, bytes: &[u8]| match file.split_once('/') {
-        Some((APPLIED_RUBRICS, name)) => manifest.rubrics.text(name).as_bytes() == bytes,
+        Some((APPLIED_RUBRICS, name)) => state.rubrics.text(name).as_bytes() == bytes,
         _ => false,
     };
     Writer::begin(&class.dir, planned, is_applied_rubric)
@@ -128,13 +128,13 @@ fn begin_writing(class: &Class) -> io::Result<Writer> {
 
 /// Scores `student`, and writes their scorecard and their report.
 fn write_student<'a>(
-    marker: &Marker<'_>,
+    scorer: &Scorer<'_>,
     writer: &Writer,
     student: &'a Student,
 ) -> Result<Entry<'a>, CohortError> {
-    let class = marker.class;
-    let mut entry = marker.mark(student)?;
-    review::review(marker, &mut entry);
+    let class = scorer.class;
+    let mut entry = scorer.mark(student)?;
+    review::review(scorer, &mut entry);
     if entry.row.status == Status::Awaiting {
         entry.row.automatic_part = entry.card.as_ref().and_then(|card| card.mark);
     }
@@ -142,7 +142,7 @@ fn write_student<'a>(
     if let Some(card) = &entry.card {
         let json = serde_json::to_vec(card).map_err(io::Error::from)?;
         writer.write(&student.scorecard_path(), &json)?;
-        let html = class.render_report(card, &[student], &marker.catalog.rules);
+        let html = class.render_report(card, &[student], &scorer.catalog.rules);
         writer.write(&student.report_path(), html.as_bytes())?;
     }
     Ok(entry)

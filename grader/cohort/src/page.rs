@@ -4,8 +4,8 @@ use std::io;
 
 use maud::html;
 
-use super::entry::{Entry, Marker};
-use super::{Attempt, AttentionList, Class, Manifest};
+use super::entry::{Entry, Scorer};
+use super::{Attempt, AttentionList, Class, ClassState};
 use moulinette_model::{advise, command_line, dates};
 use moulinette_report::class::{self, ClassPage, layout};
 
@@ -13,7 +13,7 @@ use moulinette_report::class::{self, ClassPage, layout};
 pub const SIMILARITY_FOLDER: &str = "similarity";
 
 /// Adds the student of `entry` to the class page.
-pub(super) fn add(page: &mut ClassPage, marker: &Marker<'_>, entry: &Entry<'_>) {
+pub(super) fn add(page: &mut ClassPage, scorer: &Scorer<'_>, entry: &Entry<'_>) {
     let row = &entry.row;
     let student = row.student;
     let listed = class::Student {
@@ -27,7 +27,7 @@ pub(super) fn add(page: &mut ClassPage, marker: &Marker<'_>, entry: &Entry<'_>) 
         attempts: student
             .attempts
             .iter()
-            .map(|attempt| list_attempt(marker, attempt))
+            .map(|attempt| list_attempt(scorer, attempt))
             .collect(),
         counted: row.attempt,
     };
@@ -35,10 +35,10 @@ pub(super) fn add(page: &mut ClassPage, marker: &Marker<'_>, entry: &Entry<'_>) 
 }
 
 /// Returns `attempt` as the page shows it, with its time in the course's zone.
-fn list_attempt(marker: &Marker<'_>, attempt: &Attempt) -> class::Attempt {
-    let upload = marker.class.manifest.upload_of(attempt);
+fn list_attempt(scorer: &Scorer<'_>, attempt: &Attempt) -> class::Attempt {
+    let upload = scorer.class.state.upload_of(attempt);
     let time = match attempt.submitted_at {
-        Some(time) => dates::show(time, &marker.catalog.rules.time_zone),
+        Some(time) => dates::show(time, &scorer.catalog.rules.time_zone),
         None => String::new(),
     };
     class::Attempt {
@@ -61,7 +61,7 @@ pub(super) fn render(
     }
 
     page.attention = list_attention(attention);
-    page.assignment = name_assignment(&class.manifest);
+    page.assignment = name_assignment(&class.state);
     Ok(page.render(&similarity))
 }
 
@@ -75,11 +75,11 @@ fn similarity_placeholder() -> String {
 }
 
 /// Returns the name of the class's assignment, or else the list of its exercises.
-fn name_assignment(manifest: &Manifest) -> String {
-    if let Some(name) = &manifest.assignment {
+fn name_assignment(state: &ClassState) -> String {
+    if let Some(name) = &state.assignment {
         return name.clone();
     }
-    let ids: Vec<&str> = manifest
+    let ids: Vec<&str> = state
         .settings
         .exercises
         .keys()

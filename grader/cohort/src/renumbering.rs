@@ -2,14 +2,18 @@
 //!
 //! Uploads, times and adjustments are filed under IDs, so they would silently pass to that person.
 
-use super::{CohortError, Manifest, Student};
+use super::{ClassState, CohortError, Student};
 use moulinette_report::escape;
 
 /// Fails if an ID that had uploads in `saved` names another person in `new`.
 ///
 /// With `confirmed` (`--confirm`), such a change is accepted as a change of name. It is still
 /// refused if any of the earlier people is on the new roster under another ID.
-pub(super) fn check(saved: &Manifest, new: &Manifest, confirmed: bool) -> Result<(), CohortError> {
+pub(super) fn check(
+    saved: &ClassState,
+    new: &ClassState,
+    confirmed: bool,
+) -> Result<(), CohortError> {
     let mut reassigned_ids = Vec::new();
     let mut is_renumbered = false;
     for old in on_roster(saved) {
@@ -45,8 +49,8 @@ pub(super) fn check(saved: &Manifest, new: &Manifest, confirmed: bool) -> Result
     )))
 }
 
-fn on_roster(manifest: &Manifest) -> impl Iterator<Item = &Student> {
-    manifest.everyone().filter(|student| student.on_roster)
+fn on_roster(state: &ClassState) -> impl Iterator<Item = &Student> {
+    state.everyone().filter(|student| student.on_roster)
 }
 
 /// Returns whether the email addresses or the names agree, or `None` if neither is known for both.

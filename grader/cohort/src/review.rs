@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::entry::{Entry, Marker};
-use super::{Attention, Class, Concern, Manifest, Platform, Row, Status, Student};
+use super::entry::{Entry, Scorer};
+use super::{Attention, Class, ClassState, Concern, Platform, Row, Status, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
@@ -19,7 +19,7 @@ pub type AttentionList<'a> = BTreeMap<Attention, Vec<&'a Student>>;
 
 /// Adds the remarks for the instructor on one scored student to the `attention` of their row, and
 /// sorts them by urgency.
-pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
+pub(super) fn review(scorer: &Scorer<'_>, entry: &mut Entry<'_>) {
     let row = &entry.row;
     let student = row.student;
 
@@ -31,28 +31,28 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
     if let Some(card) = &entry.card {
         items.extend(card.exercises.iter().filter_map(review_files));
         items.extend(card.exercises.iter().filter_map(review_signatures));
-        items.extend(review_withholding(marker.class, card));
+        items.extend(review_withholding(scorer.class, card));
         if let Some(number) = row.attempt {
-            items.extend(attempt::review_choice(marker, student, number));
-            items.extend(attempt::review_time(marker, student, number));
+            items.extend(attempt::review_choice(scorer, student, number));
+            items.extend(attempt::review_time(scorer, student, number));
         }
     }
 
     // The section comes from the roster, which has no line for an `unmatched` upload.
     let has_matched_work = row.attempt.is_some() && !student.unmatched;
     if has_matched_work {
-        items.extend(review_section(marker.catalog, student));
+        items.extend(review_section(scorer.catalog, student));
     }
-    if marker.class.manifest.unlisted.contains(&student.id) {
+    if scorer.class.state.unlisted.contains(&student.id) {
         let text = "missing from the latest roster, and kept; `--remove ID` takes a student out of the class";
         items.push(Attention::new(Concern::Roster, text));
     }
 
-    items.extend(review_team(&marker.class.manifest, student));
-    if let Some(effect) = marker.class.manifest.changed_by_new_rules.get(&student.id) {
+    items.extend(review_team(&scorer.class.state, student));
+    if let Some(effect) = scorer.class.state.changed_by_new_rules.get(&student.id) {
         let text = format!(
             "this follows the rules of version 1.0.0; the current ones would {effect}, and `{}` applies them",
-            advise!("cohort --output {}", marker.class.dir.display())
+            advise!("cohort --output {}", scorer.class.dir.display())
         );
         items.push(Attention::new(Concern::Adjustment, text));
     }
@@ -64,12 +64,12 @@ pub(super) fn review(marker: &Marker<'_>, entry: &mut Entry<'_>) {
 
 /// Groups the entries of `rows`, and adds those about the whole class and the `notes` on this run.
 pub(super) fn list<'a>(
-    marker: &Marker<'_>,
+    scorer: &Scorer<'_>,
     rows: &[Row<'a>],
     notes: &[Attention],
 ) -> AttentionList<'a> {
     let mut list = AttentionList::new();
-    for item in review_class(&marker.class.manifest, marker.catalog) {
+    for item in review_class(&scorer.class.state, scorer.catalog) {
         list.insert(item, Vec::new());
     }
     for note in notes {
@@ -100,13 +100,13 @@ pub(super) fn review_selection(
     catalog: &Catalog,
     submitted: &BTreeSet<ExerciseId>,
 ) -> Option<Attention> {
-    if class.manifest.assignment.is_some() || submitted.is_empty() {
+    if class.state.assignment.is_some() || submitted.is_empty() {
         return None;
     }
 
     let mut assignments = catalog.rules.assignments.iter();
     let assignment = assignments.find(|it| submitted.iter().all(|id| it.exercises.contains(id)))?;
-    let mut graded = class.manifest.settings.exercises.keys();
+    let mut graded = class.state.settings.exercises.keys();
     let example = graded.find(|id| !assignment.exercises.contains(id))?;
 
     let name = &assignment.name;
@@ -119,19 +119,19 @@ pub(super) fn review_selection(
 
 /// Reports what concerns the class as a whole: input that had no effect, the roster's warnings, and
 /// times that cannot be trusted.
-fn review_class(manifest: &Manifest, catalog: &Catalog) -> Vec<Attention> {
+fn review_class(state: &ClassState, catalog: &Catalog) -> Vec<Attention> {
     let mut items = Vec::new();
-    if !manifest.ignored.is_empty() {
+    if !state.ignored.is_empty() {
         let text = format!(
             "these entries are not uploads: {}; to grade a loose file, move it to STUDENT/EXERCISE/src/lib.rs",
-            manifest.ignored.join(", ")
+            state.ignored.join(", ")
         );
         items.push(Attention::new(Concern::Ignored, text));
     }
 
     // With an assignment, a run grades such exercises or stops.
-    let lacking = manifest.lacking_exercises(&catalog.rules);
-    if manifest.assignment.is_none() && !lacking.is_empty() {
+    let lacking = state.lacking_exercises(&catalog.rules);
+    if state.assignment.is_none() && !lacking.is_empty() {
         let ids: Vec<&str> = lacking.iter().map(|id| id.as_str()).collect();
         let text = format!(
             "the course now also has {}, which this class leaves out; when you next grade it, name the \
@@ -141,7 +141,7 @@ fn review_class(manifest: &Manifest, catalog: &Catalog) -> Vec<Attention> {
         items.push(Attention::new(Concern::Ignored, text));
     }
 
-    let has_extensions = manifest
+    let has_extensions = state
         .students
         .iter()
         .any(|student| student.extension_days > 0 || student.due.is_some());
@@ -150,8 +150,8 @@ fn review_class(manifest: &Manifest, catalog: &Catalog) -> Vec<Attention> {
         items.push(Attention::new(Concern::Ignored, text));
     }
 
-    for student in &manifest.removed {
-        if is_in_latest_input(manifest, student) {
+    for student in &state.removed {
+        if is_in_latest_input(state, student) {
             let id = &student.id;
             let text = format!(
                 "{id} was removed, but is in the latest download or roster; `--reinstate {id}` undoes that"
@@ -160,13 +160,13 @@ fn review_class(manifest: &Manifest, catalog: &Catalog) -> Vec<Attention> {
         }
     }
 
-    if let Some(roster) = &manifest.roster {
+    if let Some(roster) = &state.roster {
         for warning in &roster.warnings {
             items.push(Attention::new(Concern::Roster, warning));
         }
     }
 
-    if manifest.platform == Platform::Classroom50 {
+    if state.platform == Platform::Classroom50 {
         let text = "the submission times of Classroom 50 are commit dates, which students can set; `submitted_at` in \
                     a roster replaces them";
         items.push(Attention::new(Concern::Time, text));
@@ -175,27 +175,27 @@ fn review_class(manifest: &Manifest, catalog: &Catalog) -> Vec<Attention> {
 }
 
 /// Returns whether the latest roster lists `student`, or the latest download has their work.
-fn is_in_latest_input(manifest: &Manifest, student: &Student) -> bool {
+fn is_in_latest_input(state: &ClassState, student: &Student) -> bool {
     let is_listed =
-        manifest.roster.is_some() && !student.unmatched && !manifest.unlisted.contains(&student.id);
+        state.roster.is_some() && !student.unmatched && !state.unlisted.contains(&student.id);
     let has_current_upload = student
         .attempts
         .iter()
-        .any(|attempt| manifest.upload_of(attempt).is_current);
+        .any(|attempt| state.upload_of(attempt).is_current);
     is_listed || has_current_upload
 }
 
 /// Reports a teammate whom only an earlier roster lists, and whose uploads the student still shares.
-fn review_team(manifest: &Manifest, student: &Student) -> Option<Attention> {
-    let is_listed = !manifest.unlisted.contains(&student.id);
-    if manifest.unlisted.is_empty() || student.team.is_empty() || !is_listed {
+fn review_team(state: &ClassState, student: &Student) -> Option<Attention> {
+    let is_listed = !state.unlisted.contains(&student.id);
+    if state.unlisted.is_empty() || student.team.is_empty() || !is_listed {
         return None;
     }
 
-    let former = manifest
+    let former = state
         .students
         .iter()
-        .find(|other| other.team == student.team && manifest.unlisted.contains(&other.id))?;
+        .find(|other| other.team == student.team && state.unlisted.contains(&other.id))?;
     let text = format!(
         "{} is missing from the latest roster, but still counts as a member of team {}",
         former.id, student.team

@@ -128,12 +128,7 @@ pub fn write_report(
         progress(&compared.summarize());
         results.push(compared);
     }
-    let index = pages::index(
-        &results,
-        &unread,
-        options.pairs,
-        &class.manifest.time_zone(),
-    );
+    let index = pages::index(&results, &unread, options.pairs, &class.state.time_zone());
     fs::write(new_report.join("index.html"), index)?;
 
     // The earlier report is deleted with the scratch directory.

@@ -20,7 +20,7 @@ use moulinette_report::diff::Marks;
 
 /// One state of a class. With the stored results, it determines every mark.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct Manifest {
+pub struct ClassState {
     /// The format version.
     pub format: Format,
     /// The last change that was recorded in the history.
@@ -145,7 +145,7 @@ pub struct Settings {
     pub toolchain: String,
 }
 
-impl Manifest {
+impl ClassState {
     /// Returns the students, and then the removed ones.
     pub(super) fn everyone(&self) -> impl Iterator<Item = &Student> {
         self.students.iter().chain(&self.removed)

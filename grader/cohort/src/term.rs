@@ -6,8 +6,8 @@
 use std::error::Error;
 use std::path::PathBuf;
 
-use super::entry::{self, Marker};
-use super::{Attention, AttentionList, CohortError, Concern, Manifest, Row, Status, export};
+use super::entry::{self, Scorer};
+use super::{Attention, AttentionList, ClassState, CohortError, Concern, Row, Status, export};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
@@ -92,16 +92,13 @@ impl Term {
             notes.extend(graded.read_exercises(read, has_free_days)?);
         }
 
-        let manifests: Vec<&Manifest> = assignments
+        let states: Vec<&ClassState> = assignments
             .iter()
-            .map(|graded| &graded.class.manifest)
+            .map(|graded| &graded.class.state)
             .collect();
-        let people = people::join(&manifests, &mut notes);
+        let people = people::join(&states, &mut notes);
         let external = external::read(&files, &rules, &people, &mut notes)?;
-        let language = manifests
-            .last()
-            .map(|last| last.language)
-            .unwrap_or_default();
+        let language = states.last().map(|last| last.language).unwrap_or_default();
         let mut term = Self {
             rules,
             language,
@@ -168,7 +165,7 @@ impl Term {
                     .to_owned(),
                 weight: self.rules.assignment_weight(&graded.name),
                 source: graded.class.dir.display().to_string(),
-                state: Some(graded.class.manifest.revision.number),
+                state: Some(graded.class.state.revision.number),
             });
         }
         parts.extend(self.external.iter().map(|marks| marks.part.clone()));
@@ -177,16 +174,16 @@ impl Term {
 
     /// Computes every student's total. Fails if stored results are needed and cannot be read.
     pub fn totals(&self) -> Result<Totals<'_>, CohortError> {
-        let mut markers = Vec::new();
+        let mut scorers = Vec::new();
         for graded in &self.assignments {
-            markers.push(graded.marker()?);
+            scorers.push(graded.scorer()?);
         }
 
         let mut totals = Totals::new(&self.notes);
         let people: Vec<(usize, &Person)> = self.people.iter().enumerate().collect();
         entry::stream(
             &people,
-            |&(index, person)| self.total(index, person, &markers),
+            |&(index, person)| self.total(index, person, &scorers),
             |result| -> Result<(), CohortError> {
                 let (row, statement) = result?;
                 totals.add(row, statement);
@@ -196,12 +193,12 @@ impl Term {
         Ok(totals)
     }
 
-    /// Computes the total of the student with this `index`. `markers` has an element for each assignment.
+    /// Computes the total of the student with this `index`. `scorers` has an element for each assignment.
     fn total<'a>(
         &self,
         index: usize,
         person: &'a Person,
-        markers: &[Option<Marker<'_>>],
+        scorers: &[Option<Scorer<'_>>],
     ) -> Result<(Row<'a>, Statement), CohortError> {
         let mut attention = person.student.attention.clone();
         let mut entries = self.recorded_entries(person, &mut attention);
@@ -209,7 +206,7 @@ impl Term {
         // Pending work may need free days that later work would take.
         let is_pending = entries.iter().any(|entry| entry.work == Work::Pending);
         if !is_pending {
-            self.spend_free_days(person, markers, &mut entries, &mut attention)?;
+            self.spend_free_days(person, scorers, &mut entries, &mut attention)?;
         }
 
         for marks in &self.external {
@@ -243,11 +240,11 @@ impl Term {
     /// Spends the student's free late days, each of which cancels the deduction for one day, on the
     /// assignments in the order of the student's own due dates.
     ///
-    /// `entries`, `markers` and `person.places` each have an element per assignment.
+    /// `entries`, `scorers` and `person.places` each have an element per assignment.
     fn spend_free_days(
         &self,
         person: &Person,
-        markers: &[Option<Marker<'_>>],
+        scorers: &[Option<Scorer<'_>>],
         entries: &mut [TermEntry],
         attention: &mut Vec<Attention>,
     ) -> Result<(), CohortError> {
@@ -260,9 +257,9 @@ impl Term {
                 break;
             }
 
-            // A marker scores a class again. There is none if free days can change none of its
+            // A scorer scores a class again. There is none if free days can change none of its
             // marks.
-            let Some(marker) = &markers[index] else {
+            let Some(scorer) = &scorers[index] else {
                 continue;
             };
 
@@ -274,7 +271,7 @@ impl Term {
             let work = &mut entries[index].work;
             let graded = &self.assignments[index];
             let available = days_left.min(self.rules.free_day_limit(&graded.name));
-            if let Some(remark) = graded.spend(marker, place, available, work)? {
+            if let Some(remark) = graded.spend(scorer, place, available, work)? {
                 attention.push(remark);
             }
 

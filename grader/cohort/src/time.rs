@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 
-use super::Manifest;
+use super::ClassState;
 use moulinette_model::dates;
 
 const FRENCH_MONTHS: [&str; 12] = [
@@ -30,7 +30,7 @@ const MOODLE_FORMATS: [&str; 4] = [
     "%d %m %Y %H:%M",
 ];
 
-impl Manifest {
+impl ClassState {
     /// Returns the `time_zone` of the class's `course.toml`, or else UTC.
     pub fn time_zone(&self) -> TimeZone {
         let settings: toml::Table = self.rubrics.text("course.toml").parse().unwrap_or_default();

@@ -8,9 +8,9 @@ use std::fs::File;
 use std::path::Path;
 
 use super::change::Change;
-use super::layout::{APPLIED_RUBRICS, MANIFEST};
+use super::layout::{APPLIED_RUBRICS, STATE_FILE};
 use super::{
-    Attention, Class, CohortError, Concern, CourseLink, Manifest, Settings, export, old_rules,
+    Attention, Class, ClassState, CohortError, Concern, CourseLink, Settings, export, old_rules,
 };
 use moulinette_course::Course;
 
@@ -30,7 +30,7 @@ pub struct Update {
     /// The sheets of an LMS that the new marks will be exported to.
     pub export_review: Option<export::Review>,
     /// The contents of `class.json`; `None` for a new class.
-    saved: Option<Manifest>,
+    saved: Option<ClassState>,
     /// The number of the state that is being restored.
     restored: Option<u32>,
     /// Remarks on this run, for the list of what needs attention.
@@ -49,23 +49,23 @@ impl Update {
     /// Locks the class in `dir`, which may be new. Calls `on_wait` if another process has the lock.
     pub fn begin(dir: &Path, on_wait: impl FnOnce()) -> Result<Self, CohortError> {
         let lock = Class::lock(dir, on_wait)?;
-        let saved = Class::open_if_present(dir)?.map(|class| class.manifest);
+        let saved = Class::open_if_present(dir)?.map(|class| class.state);
         let class = Class {
             dir: dir.to_owned(),
-            manifest: saved.clone().unwrap_or_default(),
+            state: saved.clone().unwrap_or_default(),
         };
         Ok(Self::new(class, saved, Some(lock)))
     }
 
     /// Begins an update of `class` that ends with [`Self::preview`].
     pub fn begin_preview(class: Class) -> Self {
-        let saved = Some(class.manifest.clone());
+        let saved = Some(class.state.clone());
         Self::new(class, saved, None)
     }
 
-    fn new(mut class: Class, saved: Option<Manifest>, lock: Option<File>) -> Self {
-        if class.manifest.has_old_rules {
-            class.manifest.has_named_exercises = old_rules::has_named_exercises(&class);
+    fn new(mut class: Class, saved: Option<ClassState>, lock: Option<File>) -> Self {
+        if class.state.has_old_rules {
+            class.state.has_named_exercises = old_rules::has_named_exercises(&class);
         }
 
         Self {
@@ -101,7 +101,7 @@ impl Update {
         parts: &[Class],
     ) -> Result<Course, CohortError> {
         let dir = &self.class.dir;
-        let rubrics = &self.class.manifest.rubrics;
+        let rubrics = &self.class.state.rubrics;
         if self.is_restoring() {
             rubrics.apply_all(&mut course, dir);
             return Ok(course);
@@ -126,10 +126,10 @@ impl Update {
         }
 
         self.class.complete_uploads();
-        let manifest = &mut self.class.manifest;
-        manifest.drop_old_rules();
-        manifest.settings = settings;
-        manifest.graded_with = None;
+        let state = &mut self.class.state;
+        state.drop_old_rules();
+        state.settings = settings;
+        state.graded_with = None;
         Ok(())
     }
 
@@ -137,9 +137,9 @@ impl Update {
     /// can continue it. The marks stay as they are until a run finishes.
     pub fn save(&mut self) -> Result<(), CohortError> {
         if self.has_unsaved_changes() {
-            self.class.manifest.unannounced = Some(self.changes.clone());
-            self.class.write(MANIFEST, &encode(&self.class.manifest))?;
-            self.saved = Some(self.class.manifest.clone());
+            self.class.state.unannounced = Some(self.changes.clone());
+            self.class.write(STATE_FILE, &encode(&self.class.state))?;
+            self.saved = Some(self.class.state.clone());
         }
         Ok(())
     }
@@ -173,10 +173,10 @@ impl Update {
     }
 
     fn has_unsaved_changes(&self) -> bool {
-        self.saved.as_ref() != Some(&self.class.manifest)
+        self.saved.as_ref() != Some(&self.class.state)
     }
 }
 
-fn encode(manifest: &Manifest) -> Vec<u8> {
-    serde_json::to_vec_pretty(manifest).expect("all keys are strings")
+fn encode(state: &ClassState) -> Vec<u8> {
+    serde_json::to_vec_pretty(state).expect("all keys are strings")
 }

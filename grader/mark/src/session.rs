@@ -180,7 +180,7 @@ impl Session {
     fn describe(&self, class: &OpenClass) -> Result<Value, CohortError> {
         let marking = &class.marking;
         let exercises = Vec::from_iter(marking.class().exercises().iter().map(ToString::to_string));
-        let assignment = marking.class().manifest.assignment.clone();
+        let assignment = marking.class().state.assignment.clone();
         let hides_names = self.options.hides_names;
 
         Ok(json!({

@@ -181,9 +181,9 @@ fn parts_merge_into_the_whole_class() {
         ),
         ("/uploads/0/name", "other".into(), "the upload `ada`"),
     ] {
-        let mut manifest = site.json("b/class.json");
-        *manifest.pointer_mut(field).unwrap() = value;
-        site.write("c/class.json", manifest.to_string());
+        let mut state = site.json("b/class.json");
+        *state.pointer_mut(field).unwrap() = value;
+        site.write("c/class.json", state.to_string());
         assert!(
             site.run("merge a c -o out")
                 .expect(2)

@@ -44,7 +44,7 @@ fn try_run(
         ));
     }
 
-    let seed = class.manifest.settings.seed;
+    let seed = class.state.settings.seed;
     let grader = engine.grader(course.with_drafts(), seed, common)?;
     let work = class.run_drafts(&grader, catalog);
     let problems = session::run_interruptible(&grader, work)?.map_err(CohortError::Host)?;

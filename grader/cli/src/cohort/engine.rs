@@ -186,10 +186,10 @@ impl HostArgs {
 pub(crate) fn run_task(args: &TaskArgs, common: &Common) -> Result<Exit, CliError> {
     let class = Class::open(&args.dir)?;
     let mut course = session::course(common)?;
-    class.manifest.rubrics.apply_own(&mut course, &class.dir);
+    class.state.rubrics.apply_own(&mut course, &class.dir);
     let catalog = Arc::new(selection::catalog(&course, &class.exercises(), common)?);
 
-    let recorded = &class.manifest.settings;
+    let recorded = &class.state.settings;
     let mut grader = args.host.grader(course, recorded.seed, common)?;
     if let Some(difference) = recorded.difference(&Settings::of(&grader, &catalog)) {
         return Err(CliError::Failed(format!(

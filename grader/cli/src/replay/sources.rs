@@ -29,7 +29,7 @@ pub(super) fn read_graded(
 
     // A scorecard is named after its student.
     let card_name = card.file_stem().unwrap_or_default();
-    let students = &class.manifest.students;
+    let students = &class.state.students;
     let student = students
         .iter()
         .find(|student| card_name == student.id.as_str());

@@ -5,7 +5,7 @@ use std::mem;
 
 use super::{adjustments_of, identify, parse_state};
 use crate::judgement::{self, Judgements};
-use crate::{Class, Manifest, Student};
+use crate::{Class, ClassState, Student};
 use moulinette_model::adjustment::{Adjustment, Change, Decisions};
 use moulinette_model::points::Points;
 
@@ -20,11 +20,11 @@ struct Pair<'a> {
 /// Gives each of the `decisions` of `class` that converts one of `saved` the judgement of that one.
 pub(crate) fn follow_conversions(
     class: &Class,
-    saved: &Manifest,
+    saved: &ClassState,
     decisions: &Decisions,
     judgements: &mut Judgements,
 ) {
-    if saved.adjustments == class.manifest.adjustments {
+    if saved.adjustments == class.state.adjustments {
         return;
     }
     let saved_scale = saved.rubrics.scale();
@@ -33,12 +33,12 @@ pub(crate) fn follow_conversions(
     };
     let scales = Scales {
         saved: saved_scale.maximum(),
-        now: class.manifest.rubrics.scale().maximum(),
+        now: class.state.rubrics.scale().maximum(),
     };
 
     // The new name of one adjustment may be the old name of another.
     let mut converted = Judgements::new();
-    for student in class.manifest.everyone() {
+    for student in class.state.everyone() {
         let before = adjustments_of(student, &saved_decisions);
         let after = adjustments_of(student, decisions);
 

@@ -5,23 +5,23 @@ use std::collections::BTreeMap;
 use toml::{Table, Value};
 
 use crate::change::CHECKS;
-use crate::{Manifest, Student};
+use crate::{ClassState, Student};
 
 /// Values by the name of their setting.
 pub(super) type Values = BTreeMap<String, String>;
 
 /// Returns the settings of the class as a whole.
-pub(super) fn of_class(manifest: &Manifest) -> Values {
-    let settings = &manifest.settings;
+pub(super) fn of_class(state: &ClassState) -> Values {
+    let settings = &state.settings;
 
     let mut values = Values::new();
     values.insert(
         "language of reports".to_owned(),
-        format!("{:?}", manifest.language),
+        format!("{:?}", state.language),
     );
     values.insert("compiler".to_owned(), settings.toolchain.clone());
     values.insert("version of moulinette".to_owned(), settings.grader.clone());
-    if let Some(name) = &manifest.assignment {
+    if let Some(name) = &state.assignment {
         values.insert("assignment".to_owned(), name.clone());
     }
     for (id, digest) in &settings.exercises {
@@ -55,7 +55,7 @@ pub(super) fn of_roster_line(student: &Student, upload: &str) -> Values {
 
 /// Returns the settings in the `text` of a rubric, under dotted keys such as `late.floor`. Those
 /// that concern only other exercises or assignments, or only the term, are left out.
-pub(super) fn of_rubric(text: &str, class: &Manifest) -> Values {
+pub(super) fn of_rubric(text: &str, class: &ClassState) -> Values {
     let mut table: Table = text.parse().unwrap_or_default();
     if let Some(Value::Array(assignments)) = table.get_mut("assignment") {
         assignments.retain(|assignment| concerns_class(assignment, class));
@@ -69,7 +69,7 @@ pub(super) fn of_rubric(text: &str, class: &Manifest) -> Values {
 
 /// Returns whether `assignment` is that of `class`. A class without one takes its dates from any
 /// that has one of its exercises.
-fn concerns_class(assignment: &Value, class: &Manifest) -> bool {
+fn concerns_class(assignment: &Value, class: &ClassState) -> bool {
     if let Some(own) = &class.assignment {
         return assignment.get("name").and_then(Value::as_str) == Some(own.as_str());
     }
@@ -83,7 +83,7 @@ fn concerns_class(assignment: &Value, class: &Manifest) -> bool {
         .any(|id| is_graded(id, class))
 }
 
-fn is_for_other_exercise(key: &str, class: &Manifest) -> bool {
+fn is_for_other_exercise(key: &str, class: &ClassState) -> bool {
     let exercise = key
         .strip_prefix("weights.")
         .or(key.strip_prefix("late.exercises."));
@@ -97,7 +97,7 @@ fn is_for_term(key: &str) -> bool {
     is_in_term_table || (key.starts_with("assignment.") && has_ending)
 }
 
-fn is_graded(exercise: &str, class: &Manifest) -> bool {
+fn is_graded(exercise: &str, class: &ClassState) -> bool {
     class
         .settings
         .exercises

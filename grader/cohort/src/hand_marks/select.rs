@@ -116,7 +116,7 @@ impl HandSheet {
         }
 
         // Zero is the same out of any maximum.
-        let judgement = subject.class.manifest.judgement(&name).unwrap_or_default();
+        let judgement = subject.class.state.judgement(&name).unwrap_or_default();
         let maximum = criterion.maximum;
         if let Some(seen) = self.stated_maxima[index].or(judgement.maximum)
             && seen != maximum
@@ -186,12 +186,10 @@ impl Selection {
 impl Line {
     /// Says how to make this line's cell `name` apply to the work that counts.
     fn describe_confirmation(&self, name: &str, subject: Subject<'_>) -> &'static str {
-        let manifest = &subject.class.manifest;
-        let has_stale_number = self.attempt.is_some_and(|number| {
-            manifest
-                .named_upload(name, subject.student, number)
-                .is_none()
-        });
+        let state = &subject.class.state;
+        let has_stale_number = self
+            .attempt
+            .is_some_and(|number| state.named_upload(name, subject.student, number).is_none());
         if has_stale_number {
             return "empty the row's `attempt`, apply that with `--confirm`, and copy the one from grades.csv";
         }
@@ -209,12 +207,12 @@ impl Line {
         let exercise = Some(&criterion.exercise);
 
         if let Some(number) = self.attempt {
-            return match class.manifest.named_upload(name, subject.student, number) {
+            return match class.state.named_upload(name, subject.student, number) {
                 Some(named) => work::is_same(class, exercise, named, subject.key),
                 None => Ok(false),
             };
         }
-        match class.manifest.judgement(name) {
+        match class.state.judgement(name) {
             Some(judgement) => judgement.covers(class, exercise, subject.key),
             None => Ok(true),
         }
@@ -233,7 +231,7 @@ fn may_be_for_similar_attempt(
     let mut judged_attempts = 0;
     let mut is_counted_judged = false;
     for attempt in &subject.student.attempts {
-        let upload = class.manifest.upload_of(attempt);
+        let upload = class.state.upload_of(attempt);
         if !judgement.uploads.iter().any(|key| upload.has_key(key)) {
             continue;
         }

@@ -1,16 +1,16 @@
 //! The class as the author of a new decision could have seen it.
 
 use super::NO_UPLOAD;
-use crate::{Manifest, Student};
+use crate::{ClassState, Student};
 
 /// Two states of a class: the one whose outputs an author had, and the one that has their decision.
 #[derive(Clone, Copy)]
 pub(crate) struct View<'a> {
     /// It has no marks if the decision came with the first download.
-    pub seen: &'a Manifest,
+    pub seen: &'a ClassState,
     /// The newest state before this run. It differs from `seen` for an old copy of a file.
-    pub saved: &'a Manifest,
-    pub now: &'a Manifest,
+    pub saved: &'a ClassState,
+    pub now: &'a ClassState,
 }
 
 impl<'a> View<'a> {
@@ -61,7 +61,7 @@ impl<'a> View<'a> {
 
     /// Returns the students who were in `team`, or those who are in it if it is new.
     pub fn members(self, team: &str) -> Vec<&'a Student> {
-        let members_in = |state: &'a Manifest| -> Vec<&'a Student> {
+        let members_in = |state: &'a ClassState| -> Vec<&'a Student> {
             state
                 .everyone()
                 .filter(|student| student.team == team)
@@ -92,7 +92,7 @@ impl<'a> View<'a> {
     }
 }
 
-fn keys_of<'a>(state: &'a Manifest, student: &Student) -> Vec<&'a str> {
+fn keys_of<'a>(state: &'a ClassState, student: &Student) -> Vec<&'a str> {
     student
         .attempts
         .iter()

@@ -248,7 +248,7 @@ impl Marking {
         };
 
         let mut effects = Vec::new();
-        for student in &self.class.manifest.students {
+        for student in &self.class.state.students {
             let history = logs.history(student);
             let version = files::version(student.upload.as_ref());
             let mut standing = Standing::new(&self.class, &before, &history, &version);
@@ -306,7 +306,7 @@ impl Marking {
     fn require_upload(&self, student: &Student, version: &str) -> Result<(), CohortError> {
         let (key, _) = files::keys(version);
         let mut attempts = student.attempts.iter();
-        let is_theirs = attempts.any(|it| self.class.manifest.upload_of(it).has_key(key));
+        let is_theirs = attempts.any(|it| self.class.state.upload_of(it).has_key(key));
         require(
             is_theirs || version == NO_UPLOAD,
             "this upload is no longer the student's; open them again",
@@ -323,12 +323,7 @@ impl Marking {
         if remark.deduction.is_none() || !remark.text.is_empty() {
             require_text(&remark.text)?;
         }
-        let is_graded = self
-            .class
-            .manifest
-            .settings
-            .exercises
-            .contains_key(exercise);
+        let is_graded = self.class.state.settings.exercises.contains_key(exercise);
         require(is_graded, "the class has no such exercise")?;
 
         let Some(place) = &remark.place else {

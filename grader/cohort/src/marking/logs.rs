@@ -161,7 +161,7 @@ impl Logs {
 
     /// Describes everything in the folder of `class`, from which these were read, that has no effect.
     pub fn describe_unused(&self, class: &Class) -> io::Result<Vec<String>> {
-        let mut known: BTreeSet<String> = class.manifest.everyone().flat_map(files_of).collect();
+        let mut known: BTreeSet<String> = class.state.everyone().flat_map(files_of).collect();
         known.insert(DEDUCTIONS.to_owned());
 
         let mut notes = Vec::new();

@@ -90,7 +90,7 @@ impl Marking {
             exercises.push(describe(id, files, starter, score));
         }
 
-        let outcome = self.class.manifest.marks.get(&student.id);
+        let outcome = self.class.state.marks.get(&student.id);
         Ok(Work {
             student: student.id.clone(),
             name: student.name_or_id().to_owned(),

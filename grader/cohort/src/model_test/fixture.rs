@@ -161,7 +161,7 @@ impl Fixture {
     /// Deletes or empties the results of the upload that counts for the student `id`.
     pub fn damage(&self, id: &str, deletes: bool) {
         let class = Class::open(&self.path("class")).unwrap();
-        let student = &class.manifest.students[class.manifest.position(id, "").unwrap()];
+        let student = &class.state.students[class.state.position(id, "").unwrap()];
         let upload = student.upload.as_ref().unwrap();
 
         let path = class.dir.join(class.results_path(upload));
@@ -287,7 +287,7 @@ fn prepare(
     let reinstate = command.reinstate.map(str::to_owned);
     update
         .class
-        .manifest
+        .state
         .enrol(remove.as_slice(), reinstate.as_slice())?;
 
     update.prepare(&course, &catalog)?;
@@ -313,7 +313,7 @@ fn take_in(update: &mut Update, command: &Command, catalog: &Catalog) -> Result<
         None => None,
     };
     let roster = roster_text.map(|text| Roster::parse(text.as_bytes(), &TimeZone::UTC).unwrap());
-    update.class.manifest.take_in(download, roster);
+    update.class.state.take_in(download, roster);
 
     let regrade = command.regrade.map(|(student, _)| student.to_owned());
     update.class.discard_results(regrade.as_slice())

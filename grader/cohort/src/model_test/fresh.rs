@@ -282,7 +282,7 @@ impl Sequence {
     }
 
     fn outcome(&self, student: &str) -> &Outcome {
-        &self.class.manifest.marks[&StudentId::new(student)]
+        &self.class.state.marks[&StudentId::new(student)]
     }
 
     /// Compares the marks and the totals with those of a new class.
@@ -296,7 +296,7 @@ impl Sequence {
         for student in STUDENTS {
             let id = StudentId::new(student);
             let outcome = self.outcome(student).clone();
-            let expected = &new.manifest.marks[&id];
+            let expected = &new.state.marks[&id];
             let is_listed = !outcome.concerns.is_empty();
 
             self.count("students");

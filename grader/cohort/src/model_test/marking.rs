@@ -83,7 +83,7 @@ impl Site {
                 .push(update.class.store_upload(found, &submission)?);
         }
         if !uploads.is_empty() {
-            update.class.manifest.take_in(Some(download), None);
+            update.class.state.take_in(Some(download), None);
         }
 
         update.prepare(&course, &catalog)?;

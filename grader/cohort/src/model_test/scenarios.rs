@@ -284,14 +284,14 @@ fn edits_to_outputs_are_applied_or_kept() {
 }
 
 #[test]
-fn a_lost_manifest_is_an_error_until_it_is_restored() {
+fn a_lost_state_is_an_error_until_it_is_restored() {
     let fixture = Fixture::new();
     fixture.succeed(&cohort(&[("ada", GOOD)], ""));
-    let manifest = fixture.read("class/class.json");
+    let state = fixture.read("class/class.json");
     for (text, message) in [
         (Some(String::new()), "is damaged"),
         (
-            Some(manifest.replace("class/2", "class/3")),
+            Some(state.replace("class/2", "class/3")),
             "cannot read (moulinette.class/3)",
         ),
         (None, "is missing"),

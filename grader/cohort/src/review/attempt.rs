@@ -1,8 +1,8 @@
 //! Finds reasons to doubt the attempt that counts, or its time.
 
 use super::has_due_date;
-use crate::entry::Marker;
-use crate::{Attempt, Attention, Concern, Manifest, Student, Upload, attempts};
+use crate::entry::Scorer;
+use crate::{Attempt, Attention, ClassState, Concern, Student, Upload, attempts};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
 
@@ -14,20 +14,20 @@ struct Numbered<'a> {
 }
 
 impl<'a> Numbered<'a> {
-    fn new(manifest: &'a Manifest, student: &'a Student, number: usize) -> Self {
+    fn new(state: &'a ClassState, student: &'a Student, number: usize) -> Self {
         let attempt = student.attempt(number);
         Self {
             number,
             attempt,
-            upload: manifest.upload_of(attempt),
+            upload: state.upload_of(attempt),
         }
     }
 
     /// Returns the student's attempts whose contents differ from this one's.
-    fn alternatives(&self, manifest: &'a Manifest, student: &'a Student) -> Vec<Self> {
+    fn alternatives(&self, state: &'a ClassState, student: &'a Student) -> Vec<Self> {
         let mut alternatives = Vec::new();
         for number in 1..=student.attempts.len() {
-            let other = Self::new(manifest, student, number);
+            let other = Self::new(state, student, number);
             if other.upload.key != self.upload.key {
                 alternatives.push(other);
             }
@@ -38,27 +38,27 @@ impl<'a> Numbered<'a> {
 
 /// Reports a reason to doubt that attempt `number` is the one that should count.
 pub(super) fn review_choice(
-    marker: &Marker<'_>,
+    scorer: &Scorer<'_>,
     student: &Student,
     number: usize,
 ) -> Option<Attention> {
-    let manifest = &marker.class.manifest;
-    let counted = Numbered::new(manifest, student, number);
-    let others = counted.alternatives(manifest, student);
+    let state = &scorer.class.state;
+    let counted = Numbered::new(state, student, number);
+    let others = counted.alternatives(state, student);
 
-    let doubt = match marker.choice(student) {
+    let doubt = match scorer.choice(student) {
         Choice::Attempt(_) => describe_later_arrival(&counted, &others),
         Choice::Rule(rule @ AttemptRule::Best) => {
-            describe_unexported(manifest, student, counted.upload)
-                .or_else(|| describe_incomplete(manifest, student))
+            describe_unexported(state, student, counted.upload)
+                .or_else(|| describe_incomplete(state, student))
                 .or_else(|| describe_team_uploads(student, rule, &counted, &others))
         }
         Choice::Rule(rule @ AttemptRule::Latest) => {
-            describe_returned_attempt(manifest, &counted, &others)
+            describe_returned_attempt(state, &counted, &others)
                 .or_else(|| describe_team_uploads(student, rule, &counted, &others))
         }
     };
-    let doubt = doubt.or_else(|| describe_departure(manifest, student, counted.upload))?;
+    let doubt = doubt.or_else(|| describe_departure(state, student, counted.upload))?;
     Some(Attention::new(Concern::Attempts, doubt))
 }
 
@@ -74,12 +74,12 @@ fn describe_later_arrival(chosen: &Numbered<'_>, others: &[Numbered<'_>]) -> Opt
 }
 
 /// Warns if Gradescope lists an attempt next to `counted` whose files no download has brought.
-fn describe_unexported(manifest: &Manifest, student: &Student, counted: &Upload) -> Option<String> {
+fn describe_unexported(state: &ClassState, student: &Student, counted: &Upload) -> Option<String> {
     for &time in &counted.found.unexported {
         let is_known = student
             .attempts
             .iter()
-            .any(|attempt| manifest.upload_of(attempt).found.submitted_at == Some(time));
+            .any(|attempt| state.upload_of(attempt).found.submitted_at == Some(time));
         if !is_known {
             let text = "the best attempt counts, but Gradescope has attempts whose files it did not export; to grade \
                         one, activate it and export again";
@@ -90,10 +90,10 @@ fn describe_unexported(manifest: &Manifest, student: &Student, counted: &Upload)
 }
 
 /// Describes an attempt that was stored before an exercise was added, and so may deserve more.
-fn describe_incomplete(manifest: &Manifest, student: &Student) -> Option<String> {
+fn describe_incomplete(state: &ClassState, student: &Student) -> Option<String> {
     let exercise = student.attempts.iter().find_map(|attempt| {
-        let upload = manifest.upload_of(attempt);
-        upload.unread(manifest.settings.exercises.keys())
+        let upload = state.upload_of(attempt);
+        upload.unread(state.settings.exercises.keys())
     })?;
     Some(format!(
         "the best attempt counts, but one was stored before {exercise} was added, and earns nothing for it; \
@@ -103,14 +103,14 @@ fn describe_incomplete(manifest: &Manifest, student: &Student) -> Option<String>
 
 /// Describes joint work that is gone from the latest download, which has work of its other authors
 /// without `student`.
-fn describe_departure(manifest: &Manifest, student: &Student, counted: &Upload) -> Option<String> {
+fn describe_departure(state: &ClassState, student: &Student, counted: &Upload) -> Option<String> {
     let authors = &counted.found.authors;
-    let own = student.attempts.iter().map(|it| manifest.upload_of(it));
+    let own = student.attempts.iter().map(|it| state.upload_of(it));
     if authors.len() <= 1 || own.into_iter().any(|upload| upload.is_current) {
         return None;
     }
 
-    let successor = manifest.uploads.iter().find(|upload| {
+    let successor = state.uploads.iter().find(|upload| {
         let mut others = upload.found.authors.iter();
         upload.is_current && others.any(|other| authors.iter().any(|it| it.is_same(other)))
     })?;
@@ -122,7 +122,7 @@ fn describe_departure(manifest: &Manifest, student: &Student, counted: &Upload) 
 
 /// Describes an earlier attempt that the latest download has in place of the one that counts.
 fn describe_returned_attempt(
-    manifest: &Manifest,
+    state: &ClassState,
     counted: &Numbered<'_>,
     others: &[Numbered<'_>],
 ) -> Option<String> {
@@ -132,7 +132,7 @@ fn describe_returned_attempt(
 
     let earlier = others.iter().find(|other| {
         other.upload.is_current
-            && attempts::order(other.attempt, counted.attempt, &manifest.uploads).is_lt()
+            && attempts::order(other.attempt, counted.attempt, &state.uploads).is_lt()
     })?;
     Some(format!(
         "the latest download has the earlier attempt {}, and attempt {} still counts; a \
@@ -167,19 +167,19 @@ fn describe_team_uploads(
 
 /// Reports a time of attempt `number` that may give the wrong late deduction.
 pub(super) fn review_time(
-    marker: &Marker<'_>,
+    scorer: &Scorer<'_>,
     student: &Student,
     number: usize,
 ) -> Option<Attention> {
-    let manifest = &marker.class.manifest;
-    let counted = Numbered::new(manifest, student, number);
+    let state = &scorer.class.state;
+    let counted = Numbered::new(state, student, number);
     let time = counted.attempt.submitted_at;
 
     if time.is_none() && counted.upload.found.late {
         let text = "late according to the LMS, but nothing is deducted without `submitted_at`";
         return Some(Attention::new(Concern::Time, text));
     }
-    if !has_due_date(marker.catalog) {
+    if !has_due_date(scorer.catalog) {
         return None;
     }
     if time.is_none() {
@@ -188,10 +188,10 @@ pub(super) fn review_time(
         return Some(Attention::new(Concern::Time, text));
     }
 
-    let rules = &marker.catalog.rules;
-    let exercises = marker.catalog.packages.keys();
+    let rules = &scorer.catalog.rules;
+    let exercises = scorer.catalog.packages.keys();
     if let Some(due) = exercises.filter_map(|id| student.due_date(rules, id)).max()
-        && let Some(roster) = &manifest.roster
+        && let Some(roster) = &state.roster
         && let Some(setting) = roster.outdated_by(rules, due)
     {
         let text = format!(
@@ -201,7 +201,7 @@ pub(super) fn review_time(
     }
 
     // Different work from an earlier download with the same time suggests an outdated roster.
-    for other in counted.alternatives(manifest, student) {
+    for other in counted.alternatives(state, student) {
         let arrived_earlier = other.upload.download < counted.upload.download;
         if arrived_earlier && other.attempt.submitted_at == time {
             let text = "the attempt that counts has the time of an earlier one; give a roster with its own time";

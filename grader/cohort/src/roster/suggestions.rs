@@ -30,7 +30,7 @@ pub fn write_suggestions(
         return Ok(None);
     };
     let copy_path = class.dir.join(FILE);
-    let students = &class.manifest.students;
+    let students = &class.state.students;
 
     // Writing into the roster in use would confirm suggestions that the instructor has removed.
     let is_in_use = copy_path.canonicalize().ok() == roster_path.canonicalize().ok();

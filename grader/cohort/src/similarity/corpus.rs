@@ -149,7 +149,7 @@ pub(super) fn collect(
     }
 
     let mut unread = Vec::new();
-    for (upload, names) in counted_uploads(&class.manifest.students) {
+    for (upload, names) in counted_uploads(&class.state.students) {
         let author = Author::Upload(names.join(" + "));
         let Some(mut sources) = class.sources(upload) else {
             unread.push(author);

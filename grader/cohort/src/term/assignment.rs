@@ -48,15 +48,15 @@ impl Graded {
 
         // Use the rubrics and settings that the class was scored with, in place of the course's.
         let mut course = course.clone();
-        class.manifest.rubrics.apply_all(&mut course, dir);
+        class.state.rubrics.apply_all(&mut course, dir);
 
         let mut rules = read_rules(&course).map_err(|error| wrong_course(dir, &error))?;
         rules
             .selected_assignment
-            .clone_from(&class.manifest.assignment);
+            .clone_from(&class.state.assignment);
 
         let folder = fs_err::canonicalize(dir)?;
-        let name = match &class.manifest.assignment {
+        let name = match &class.state.assignment {
             Some(name) => name.clone(),
             None => folder.file_name().unwrap_or_default().display().to_string(),
         };
@@ -78,7 +78,7 @@ impl Graded {
     }
 
     fn due_of(&self, student: &Student) -> Option<Timestamp> {
-        let exercises = self.class.manifest.settings.exercises.keys();
+        let exercises = self.class.state.settings.exercises.keys();
         exercises
             .filter_map(|id| student.due_date(&self.rules, id))
             .max()
@@ -93,7 +93,7 @@ impl Graded {
             notes.push(self.note(Concern::Pending, &text));
         }
 
-        for student in &self.class.manifest.students {
+        for student in &self.class.state.students {
             if student.unmatched
                 && let Some(upload) = &student.upload
             {
@@ -115,16 +115,16 @@ impl Graded {
         }
 
         let adjustments = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
-        if adjustments != self.class.manifest.adjustments.as_bytes() {
+        if adjustments != self.class.state.adjustments.as_bytes() {
             files.push(ADJUSTMENTS.to_owned());
         }
 
         // Without the file, a class keeps the sheet that it has.
         let sheet = storage::read(&self.class.dir.join(HAND_MARKS))?;
-        if sheet.is_some_and(|sheet| sheet != self.class.manifest.hand_marks.as_bytes()) {
+        if sheet.is_some_and(|sheet| sheet != self.class.state.hand_marks.as_bytes()) {
             files.push(HAND_MARKS.to_owned());
         }
-        if Logs::read(&self.class.dir)? != self.class.manifest.marks_files {
+        if Logs::read(&self.class.dir)? != self.class.state.marks_files {
             files.push(format!("{MARKS}/"));
         }
         Ok(files)
@@ -139,7 +139,7 @@ impl Graded {
         let upload_key = match attempt {
             Some(number) => {
                 let upload = student.attempts[number - 1].upload;
-                &self.class.manifest.uploads[upload].key
+                &self.class.state.uploads[upload].key
             }
             None => NO_UPLOAD,
         };

@@ -7,7 +7,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{self, Component, Path, PathBuf};
 
 use super::{Term, Totals};
-use crate::layout::MANIFEST;
+use crate::layout::STATE_FILE;
 use crate::ledger::{Writer, describe_copy};
 use crate::outputs::{GRADES, PAGE};
 use crate::{Attention, CohortError, Concern, Row, Student, entry, grades, page, safe_cell};
@@ -206,7 +206,7 @@ fn create_output_dir(dir: &Path) -> Result<(), OutputDirError> {
         return Err(OutputDirError::ParentOfMissingFolder);
     }
     for folder in existing_part.ancestors() {
-        if folder.join(MANIFEST).exists() {
+        if folder.join(STATE_FILE).exists() {
             return Err(OutputDirError::InClass {
                 class: folder.to_owned(),
             });

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::{Attention, Concern, Manifest, Platform, Student, StudentId};
+use crate::{Attention, ClassState, Concern, Platform, Student, StudentId};
 
 mod linking;
 mod lookalikes;
@@ -32,7 +32,7 @@ type Records<'a> = Vec<Option<Record<'a>>>;
 
 /// Returns the students of `classes`, sorted by ID. One who was removed from the last class that
 /// has them has left the course, and gets an entry in `notes` instead.
-pub(super) fn join(classes: &[&Manifest], notes: &mut Vec<Attention>) -> Vec<Person> {
+pub(super) fn join(classes: &[&ClassState], notes: &mut Vec<Attention>) -> Vec<Person> {
     let mut enrolled = Vec::new();
 
     // `records` has an element per class: the person's record in it, if any. The `place` of a

@@ -34,7 +34,7 @@ pub(super) fn resolve(
         let mut course = edited.clone();
         graded
             .class
-            .manifest
+            .state
             .rubrics
             .apply_own(&mut course, &graded.class.dir);
         let rules = read_rules(&course).map_err(|error| CohortError::Input(error.to_string()))?;
@@ -51,7 +51,7 @@ pub(super) fn resolve(
     let rules = require_agreement(rules_by_class, assignments)?;
     for graded in assignments {
         require_category(graded, &rules)?;
-        if graded.class.manifest.assignment.is_none() {
+        if graded.class.state.assignment.is_none() {
             let text = format!(
                 "graded without `--assignment`, so no assignment's settings apply; it is named after its \
                  directory, and counts with the weight {}",
@@ -84,7 +84,7 @@ fn require_class_fits_rules(
 ) -> Result<(), CohortError> {
     let dir = graded.class.dir.display();
 
-    let names_an_assignment = graded.class.manifest.assignment.is_some();
+    let names_an_assignment = graded.class.state.assignment.is_some();
     let is_in_rules = rules
         .assignments
         .iter()
@@ -121,20 +121,20 @@ fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), CohortEr
 /// Returns the settings in the rubrics of `course` that differ from those with which the class was
 /// scored.
 fn find_unapplied_changes(graded: &Graded, course: &Course) -> Vec<Change> {
-    let manifest = &graded.class.manifest;
+    let state = &graded.class.state;
 
     let mut changes = Vec::new();
-    for (name, applied_text) in manifest.rubrics.files() {
+    for (name, applied_text) in state.rubrics.files() {
         let new_text = course.text(&format!("rubrics/{name}")).unwrap_or_default();
-        changes.extend(changes::in_rubric(name, applied_text, &new_text, manifest));
+        changes.extend(changes::in_rubric(name, applied_text, &new_text, state));
     }
     changes
 }
 
 /// Says how to apply these `changes`, which lead to `rules`, to the class.
 fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> String {
-    let manifest = &graded.class.manifest;
-    let assigned = manifest.assigned_exercises(rules);
+    let state = &graded.class.state;
+    let assigned = state.assigned_exercises(rules);
     let marked = graded.class.exercises();
     let dir = graded.class.dir.display();
 
@@ -146,7 +146,7 @@ fn describe_remedy(graded: &Graded, changes: &[Change], rules: &CourseRules) -> 
     }
 
     let drops_exercise = marked.iter().any(|id| !assigned.contains(id));
-    let undoes_change = changes.iter().any(|it| it.undoes(&manifest.superseded));
+    let undoes_change = changes.iter().any(|it| it.undoes(&state.superseded));
     if drops_exercise || undoes_change {
         return format!("run `{}`", advise!("rescore {} --apply --confirm", dir));
     }
@@ -169,7 +169,7 @@ fn report_unapplied_changes(graded: &Graded, changes: &[Change], remedy: &str) -
 
 /// Reports a class that was graded on other exercises than its assignment has now.
 fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) -> Option<Attention> {
-    let assignment = rules.assignment(graded.class.manifest.assignment.as_ref()?)?;
+    let assignment = rules.assignment(graded.class.state.assignment.as_ref()?)?;
     let mut assigned = assignment.exercises.clone();
     assigned.sort();
     let marked = graded.class.exercises();
@@ -184,7 +184,7 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) ->
     );
 
     // The instructor may have chosen some of the exercises with `-e`.
-    let mut expected = graded.class.manifest.assigned_exercises(rules);
+    let mut expected = graded.class.state.assigned_exercises(rules);
     expected.sort();
     if expected == marked {
         return Some(graded.note(Concern::Ignored, &problem));

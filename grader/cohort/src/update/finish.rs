@@ -7,8 +7,8 @@ use jiff::Timestamp;
 
 use super::{Update, encode};
 use crate::change::Change;
-use crate::entry::{Marker, stream};
-use crate::layout::MANIFEST;
+use crate::entry::{Scorer, stream};
+use crate::layout::STATE_FILE;
 use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
 use crate::{announce, history, outputs, review, storage};
 use moulinette_course::catalog::Catalog;
@@ -23,12 +23,12 @@ impl Update {
     pub fn preview(&self, catalog: &Catalog) -> Result<(String, usize), CohortError> {
         let (marks, doubts) = self.compute_marks(catalog)?;
 
-        let mut text = announce::describe(&self.class.manifest, &marks, &self.changes).details;
+        let mut text = announce::describe(&self.class.state, &marks, &self.changes).details;
         for note in &self.notes {
             text += &format!("\nNote: {}.", note.text);
         }
         if !self.undone.is_empty() {
-            let undone = announce::list(&self.undone, &self.class.manifest);
+            let undone = announce::list(&self.undone, &self.class.state);
             text += &format!("\nThese undo applied changes, so they need `--confirm`:\n{undone}");
         }
         if !self.unconverted.is_empty() {
@@ -46,7 +46,7 @@ impl Update {
     /// Returns an indented line, such as `pending: ada`, for each student whose work has no mark.
     fn describe_gaps(&self, marks: &Outcomes) -> Vec<String> {
         let mut lines = Vec::new();
-        for student in &self.class.manifest.students {
+        for student in &self.class.state.students {
             let status = marks[&student.id].status;
             if status.is_gap_for(student) {
                 // With a mark, the gap is another upload that could not be read.
@@ -95,8 +95,8 @@ impl Update {
             return Err(CohortError::Host(io::ErrorKind::Interrupted.into()));
         }
 
-        let description = announce::describe(&self.class.manifest, &marks, &self.changes);
-        let has_earlier_marks = self.class.manifest.revision.number > 0;
+        let description = announce::describe(&self.class.state, &marks, &self.changes);
+        let has_earlier_marks = self.class.state.revision.number > 0;
         if has_earlier_marks {
             announce(&description.details)?;
         }
@@ -113,18 +113,18 @@ impl Update {
         }
 
         if self.changes_work_to_mark(&marks) {
-            self.class.manifest.same_work_since = self.next_state()?;
+            self.class.state.same_work_since = self.next_state()?;
         }
 
         // Add the missing rows and columns to the sheet in which the instructor enters marks.
         self.extend_hand_marks(catalog)?;
 
         // The marks now reflect all changed settings, so none is left to announce.
-        self.class.manifest.marks = marks;
-        self.class.manifest.unannounced = None;
+        self.class.state.marks = marks;
+        self.class.state.unannounced = None;
 
         // Set each student's upload and submission time to those of the attempt that was marked.
-        self.class.manifest.select_attempts();
+        self.class.state.select_attempts();
 
         if self.has_unsaved_changes() {
             self.record_state(command, description)?;
@@ -134,24 +134,24 @@ impl Update {
 
     /// Returns whether, with these new `marks`, a marker has other uploads or points before them.
     fn changes_work_to_mark(&self, marks: &Outcomes) -> bool {
-        let manifest = &self.class.manifest;
+        let state = &self.class.state;
         let has_other_uploads = marks.iter().any(|(id, new)| {
-            let old = manifest.marks.get(id);
+            let old = state.marks.get(id);
             old.is_none_or(|old| old.upload != new.upload || old.attempts != new.attempts)
         });
         let has_other_settings = self.changes.iter().any(Change::concerns_markers);
-        has_other_uploads || has_other_settings || manifest.same_work_since == 0
+        has_other_uploads || has_other_settings || state.same_work_since == 0
     }
 
     /// Returns the number of the state that this update records.
     fn next_state(&self) -> io::Result<u32> {
         // The history is ahead of `class.json` if a run was killed between writing the two.
         let last_in_history = state_numbers(&self.class.dir)?.last().copied();
-        let recorded = self.class.manifest.revision.number;
+        let recorded = self.class.state.revision.number;
         Ok(last_in_history.unwrap_or(0).max(recorded) + 1)
     }
 
-    /// Writes the manifest as the next state of the history, and then as `class.json`.
+    /// Writes the state as the next state of the history, and then as `class.json`.
     fn record_state(
         &mut self,
         command: &str,
@@ -159,8 +159,8 @@ impl Update {
     ) -> io::Result<()> {
         let number = self.next_state()?;
         let dir = &self.class.dir;
-        let manifest = &mut self.class.manifest;
-        manifest.revision = Revision {
+        let state = &mut self.class.state;
+        state.revision = Revision {
             number,
             time: Timestamp::now(),
             command: command.to_owned(),
@@ -168,9 +168,9 @@ impl Update {
             details: description.details,
         };
 
-        let bytes = encode(manifest);
+        let bytes = encode(state);
         storage::write(&history::path(dir, number), &bytes)?;
-        storage::write(&dir.join(MANIFEST), &bytes)
+        storage::write(&dir.join(STATE_FILE), &bytes)
     }
 
     /// Scores every student, and returns their outcomes by ID. Also returns an indented line for
@@ -180,7 +180,7 @@ impl Update {
     /// now has none because its results are missing.
     fn compute_marks(&self, catalog: &Catalog) -> Result<(Outcomes, Vec<String>), CohortError> {
         let class = &self.class;
-        let marker = Marker::new(class, catalog)?;
+        let scorer = Scorer::new(class, catalog)?;
 
         let mut marks = BTreeMap::new();
         let mut doubts = Vec::new();
@@ -188,10 +188,10 @@ impl Update {
 
         // The first closure scores students in parallel, and the second gets the results in order.
         stream(
-            &class.manifest.students,
+            &class.state.students,
             |student| -> Result<_, CohortError> {
-                let mut entry = marker.mark(student)?;
-                review::review(&marker, &mut entry);
+                let mut entry = scorer.mark(student)?;
+                review::review(&scorer, &mut entry);
                 Ok((entry.outcome(class), entry.row))
             },
             |scored| -> Result<(), CohortError> {
@@ -199,15 +199,15 @@ impl Update {
                 let id = &row.student.id;
                 for item in &row.attention {
                     let is_mistake =
-                        item.concern == Concern::Awaiting && marker.has_mistakes(row.student);
+                        item.concern == Concern::Awaiting && scorer.has_mistakes(row.student);
                     if is_mistake || item.concern.is_waiting_decision() {
                         doubts.push(format!("  {}: {id}: {}", item.concern, item.text));
                     }
                 }
 
                 // A mark that lacks an added exercise is wrong, and so not worth keeping.
-                let is_unread = |number| marker.describe_unread(row.student, number).is_some();
-                if let Some(recorded) = class.manifest.marks.get(id)
+                let is_unread = |number| scorer.describe_unread(row.student, number).is_some();
+                if let Some(recorded) = class.state.marks.get(id)
                     && is_withdrawal(recorded, &outcome)
                     && !outcome.attempt.is_some_and(is_unread)
                 {

@@ -15,11 +15,11 @@ use moulinette_model::advise;
 const RESTORED: &str = "restored-hand-marks.csv";
 
 impl Update {
-    /// Reads the markers' files into the manifest. A restored state keeps its own.
+    /// Reads the markers' files into the state. A restored state keeps its own.
     pub(super) fn read_marks_files(&mut self) -> io::Result<()> {
         let on_disk = Logs::read(&self.class.dir)?;
         if self.is_restoring() {
-            if on_disk != self.class.manifest.marks_files {
+            if on_disk != self.class.state.marks_files {
                 let text = format!("the next run applies the files in {MARKS}/ again");
                 self.note(Concern::Ignored, text);
             }
@@ -29,7 +29,7 @@ impl Update {
         for text in on_disk.describe_unused(&self.class)? {
             self.note(Concern::Ignored, text);
         }
-        self.class.manifest.marks_files = on_disk;
+        self.class.state.marks_files = on_disk;
         Ok(())
     }
 
@@ -44,7 +44,7 @@ impl Update {
         Ok((update.class, sheet))
     }
 
-    /// Reads the sheet into the manifest. If the file is gone, the class keeps the applied one.
+    /// Reads the sheet into the state. If the file is gone, the class keeps the applied one.
     pub(super) fn read_hand_marks(&mut self, catalog: &Catalog) -> Result<HandSheet, CohortError> {
         if !self.is_restoring()
             && let Some(bytes) = storage::read(&self.class.dir.join(HAND_MARKS))?
@@ -53,7 +53,7 @@ impl Update {
                 let problem = Problem::Unreadable(SheetError::NotUtf8);
                 return Err(hand_marks::invalid(&self.class, &[problem]));
             };
-            self.class.manifest.hand_marks = text;
+            self.class.state.hand_marks = text;
         }
 
         let sheet = HandSheet::of(&self.class, catalog)?;
@@ -71,16 +71,16 @@ impl Update {
 
     /// Adds the rows and columns that `hand-marks.csv` lacks.
     ///
-    /// The manifest holds the text that the marks were computed from. If the file differs from that
+    /// The state holds the text that the marks were computed from. If the file differs from that
     /// text, it is left alone with a note, so that no edit of the instructor's is lost.
     pub(super) fn extend_hand_marks(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
         let sheet = HandSheet::of(&self.class, catalog)?;
-        let manifest = &self.class.manifest;
+        let state = &self.class.state;
         let on_disk = storage::read(&self.class.dir.join(HAND_MARKS))?;
 
         let differs_from_applied = on_disk
             .as_deref()
-            .is_some_and(|bytes| bytes != manifest.hand_marks.as_bytes());
+            .is_some_and(|bytes| bytes != state.hand_marks.as_bytes());
         if differs_from_applied {
             if self.is_restoring() {
                 // The restored state has an older sheet, which is written next to the instructor's.
@@ -101,14 +101,14 @@ impl Update {
         if on_disk.as_deref() != Some(extended.as_bytes()) {
             self.class.write(HAND_MARKS, extended.as_bytes())?;
         }
-        self.class.manifest.hand_marks = extended;
+        self.class.state.hand_marks = extended;
         Ok(())
     }
 
     fn extended_sheet(&self, sheet: &HandSheet) -> io::Result<String> {
-        let manifest = &self.class.manifest;
-        let state = manifest.same_work_since;
-        hand_marks::extend(&manifest.hand_marks, sheet, &manifest.students, state)
+        let state = &self.class.state;
+        let since = state.same_work_since;
+        hand_marks::extend(&state.hand_marks, sheet, &state.students, since)
     }
 
     /// Writes the `sheet` of a restored state next to the instructor's, and says how to use it.

@@ -3,7 +3,7 @@
 use super::Update;
 use crate::hand_marks::HandSheet;
 use crate::judgement::{Recorder, View};
-use crate::{CohortError, Manifest, adjustments, history, old_rules};
+use crate::{ClassState, CohortError, adjustments, history, old_rules};
 use moulinette_course::catalog::Catalog;
 
 impl Update {
@@ -14,14 +14,14 @@ impl Update {
         catalog: &Catalog,
     ) -> Result<(), CohortError> {
         let class = &self.class;
-        let nothing = Manifest::default();
+        let nothing = ClassState::default();
         let saved = match &self.saved {
-            Some(_) if self.is_restoring() => &class.manifest,
+            Some(_) if self.is_restoring() => &class.state,
             Some(saved) => saved,
             None => &nothing,
         };
 
-        let mut earlier = class.manifest.judgements.clone();
+        let mut earlier = class.state.judgements.clone();
         if saved.has_old_rules && earlier.is_empty() {
             earlier = old_rules::infer_judgements(class, saved, catalog)?;
         }
@@ -33,7 +33,7 @@ impl Update {
         let view = View {
             seen: saved,
             saved,
-            now: &class.manifest,
+            now: &class.state,
         };
         adjustments::record(&decisions, view, &mut recorder);
 
@@ -48,7 +48,7 @@ impl Update {
         };
         sheet.record(class, view_of_sheet, &saved.hand_marks, &mut recorder)?;
 
-        self.class.manifest.judgements = recorder.finish();
+        self.class.state.judgements = recorder.finish();
         Ok(())
     }
 }

@@ -7,7 +7,7 @@ use std::io;
 use super::Update;
 use crate::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
 use crate::marking::Logs;
-use crate::{Class, CohortError, Concern, Download, Manifest, Upload};
+use crate::{Class, ClassState, CohortError, Concern, Download, Upload};
 use crate::{announce, changes, hand_marks, storage};
 use moulinette_course::Course;
 
@@ -27,29 +27,28 @@ impl Update {
         }
 
         // The parts agree, so the first one speaks for all.
-        self.set_settings(first.manifest.settings.clone())?;
-        let merged = &mut self.class.manifest;
-        merged.has_named_exercises =
-            first.manifest.has_named_exercises || first.manifest.has_old_rules;
+        self.set_settings(first.state.settings.clone())?;
+        let merged = &mut self.class.state;
+        merged.has_named_exercises = first.state.has_named_exercises || first.state.has_old_rules;
         let is_new_class = self.saved.is_none();
         if is_new_class {
-            merged.language = first.manifest.language;
-            merged.removed = first.manifest.removed.clone();
+            merged.language = first.state.language;
+            merged.removed = first.state.removed.clone();
         }
 
         // Take over each part's uploads from earlier downloads, and its counts of repeated
         // gradings.
         for part in parts {
-            add_earlier_uploads(merged, &part.manifest);
-            add_regrades(merged, &part.manifest);
+            add_earlier_uploads(merged, &part.state);
+            add_regrades(merged, &part.state);
         }
 
         // The latest download and roster are the same in all parts, so they are added only once.
         let download = Download {
-            uploads: current_uploads(&first.manifest).cloned().collect(),
-            ignored: first.manifest.ignored.clone(),
+            uploads: current_uploads(&first.state).cloned().collect(),
+            ignored: first.state.ignored.clone(),
         };
-        merged.take_in(Some(download), first.manifest.latest_roster());
+        merged.take_in(Some(download), first.state.latest_roster());
 
         for part in parts {
             copy_results(part, &self.class)?;
@@ -74,13 +73,10 @@ impl Update {
             }
         }
 
-        first.manifest.rubrics.apply_own(course, &first.dir);
+        first.state.rubrics.apply_own(course, &first.dir);
         // Where the parts only followed a course, the class's own files come first.
-        self.class
-            .manifest
-            .rubrics
-            .apply_own(course, &self.class.dir);
-        first.manifest.rubrics.apply_all(course, &first.dir);
+        self.class.state.rubrics.apply_own(course, &self.class.dir);
+        first.state.rubrics.apply_all(course, &first.dir);
         Ok(())
     }
 
@@ -126,7 +122,7 @@ impl Update {
 
 /// Fails unless two parts have the same settings, assignment, latest download and latest roster.
 fn require_same_input(first: &Class, other: &Class) -> Result<(), CohortError> {
-    let Some(difference) = first_difference(&first.manifest, &other.manifest) else {
+    let Some(difference) = first_difference(&first.state, &other.state) else {
         return Ok(());
     };
     Err(CohortError::Input(format!(
@@ -137,7 +133,7 @@ fn require_same_input(first: &Class, other: &Class) -> Result<(), CohortError> {
 }
 
 /// Names the first thing in which the inputs of two parts differ.
-fn first_difference(ours: &Manifest, theirs: &Manifest) -> Option<String> {
+fn first_difference(ours: &ClassState, theirs: &ClassState) -> Option<String> {
     if let Some(setting) = ours.settings.difference(&theirs.settings) {
         return Some(setting);
     }
@@ -164,10 +160,10 @@ fn first_difference(ours: &Manifest, theirs: &Manifest) -> Option<String> {
 /// Fails if two parts differ in a rubric for which `course` has no replacement yet.
 fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result<(), CohortError> {
     let mut differences = Vec::new();
-    for (name, text) in first.manifest.rubrics.files() {
+    for (name, text) in first.state.rubrics.files() {
         if !course.has_replaced_rubric(name) {
-            let other_text = other.manifest.rubrics.text(name);
-            differences.extend(changes::in_rubric(name, text, other_text, &first.manifest));
+            let other_text = other.state.rubrics.text(name);
+            differences.extend(changes::in_rubric(name, text, other_text, &first.state));
         }
     }
     if differences.is_empty() {
@@ -179,13 +175,13 @@ fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result
     Err(CohortError::Input(format!(
         "`{first_dir}` and `{other_dir}` have different rubrics:\n{}\nNothing was changed. Give the right ones \
          with `--rubrics`, or add `--confirm` to use those of `{first_dir}`.",
-        announce::list(&differences, &first.manifest)
+        announce::list(&differences, &first.state)
     )))
 }
 
 /// Adds the uploads that `part` has from earlier downloads, unless `merged` has them. Their
 /// downloads get new numbers, after those of `merged`.
-fn add_earlier_uploads(merged: &mut Manifest, part: &Manifest) {
+fn add_earlier_uploads(merged: &mut ClassState, part: &ClassState) {
     let mut number_in_merged = merged.next_download() - 1;
     let mut number_in_part = None;
     for upload in &part.uploads {
@@ -209,7 +205,7 @@ fn add_earlier_uploads(merged: &mut Manifest, part: &Manifest) {
 }
 
 /// Makes the latest grading of each upload count, whichever of the two has it.
-fn add_regrades(merged: &mut Manifest, part: &Manifest) {
+fn add_regrades(merged: &mut ClassState, part: &ClassState) {
     for (key, &grading) in &part.regrades {
         let latest = merged.regrades.entry(key.clone()).or_default();
         *latest = grading.max(*latest);
@@ -219,7 +215,7 @@ fn add_regrades(merged: &mut Manifest, part: &Manifest) {
 /// Copies the uploads of `part`, and those of its results that are valid for `merged` and improve
 /// on what it has.
 fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
-    for upload in &part.manifest.uploads {
+    for upload in &part.state.uploads {
         if upload.error.is_some() {
             continue;
         }
@@ -235,10 +231,10 @@ fn copy_results(part: &Class, merged: &Class) -> Result<(), CohortError> {
 }
 
 /// Returns the uploads of the latest download.
-fn current_uploads(manifest: &Manifest) -> impl Iterator<Item = &Upload> {
-    manifest.uploads.iter().filter(|upload| upload.is_current)
+fn current_uploads(state: &ClassState) -> impl Iterator<Item = &Upload> {
+    state.uploads.iter().filter(|upload| upload.is_current)
 }
 
-fn has_current_upload(manifest: &Manifest, upload: &Upload) -> bool {
-    current_uploads(manifest).any(|current| current.is_same(upload))
+fn has_current_upload(state: &ClassState, upload: &Upload) -> bool {
+    current_uploads(state).any(|current| current.is_same(upload))
 }

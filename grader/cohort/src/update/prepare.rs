@@ -22,13 +22,13 @@ impl Update {
         if !self.is_restoring()
             && let Some(saved) = &self.saved
         {
-            renumbering::check(saved, &self.class.manifest, self.confirmed)?;
+            renumbering::check(saved, &self.class.state, self.confirmed)?;
         }
         self.require_same_checks(catalog)?;
         self.take_over_exercises(catalog)?;
         self.require_clear_due_dates(catalog)?;
 
-        self.class.manifest.assignment = catalog.rules.selected_assignment.clone();
+        self.class.state.assignment = catalog.rules.selected_assignment.clone();
         self.take_over_rubrics(course);
         if !self.is_restoring() {
             self.read_adjustments()?;
@@ -36,8 +36,8 @@ impl Update {
         self.read_marks_files()?;
         let sheet = self.read_hand_marks(catalog)?;
         self.record_judgements(&sheet, catalog)?;
-        if self.class.manifest.has_old_rules {
-            self.class.manifest.changed_by_new_rules = old_rules::compare(&self.class, catalog)?;
+        if self.class.state.has_old_rules {
+            self.class.state.changed_by_new_rules = old_rules::compare(&self.class, catalog)?;
         }
 
         self.compare_with_saved(course);
@@ -50,7 +50,7 @@ impl Update {
 
     /// Fails if the stored results come from other checks than those of `catalog`.
     fn require_same_checks(&self, catalog: &Catalog) -> Result<(), CohortError> {
-        let graded_with = &self.class.manifest.settings.exercises;
+        let graded_with = &self.class.state.settings.exercises;
         for (id, package) in &catalog.packages {
             let Some(graded_key) = graded_with.get(id) else {
                 return Err(CohortError::Input(format!(
@@ -83,10 +83,10 @@ impl Update {
             return Err(self.wrong_class("other exercises"));
         }
 
-        let manifest = &mut self.class.manifest;
-        if manifest.settings.exercises.len() > catalog.packages.len() {
-            let settings = &mut manifest.settings;
-            manifest.graded_with.get_or_insert_with(|| settings.clone());
+        let state = &mut self.class.state;
+        if state.settings.exercises.len() > catalog.packages.len() {
+            let settings = &mut state.settings;
+            state.graded_with.get_or_insert_with(|| settings.clone());
             let exercises = &mut settings.exercises;
             exercises.retain(|id, _| catalog.packages.contains_key(id));
         }
@@ -96,7 +96,7 @@ impl Update {
     /// Fails if an exercise has several due dates, unless no attempt has a time to compare with
     /// them.
     fn require_clear_due_dates(&self, catalog: &Catalog) -> Result<(), CohortError> {
-        let students = &self.class.manifest.students;
+        let students = &self.class.state.students;
         let mut attempts = students.iter().flat_map(|student| &student.attempts);
         let has_times = attempts.any(|attempt| attempt.submitted_at.is_some());
         if !has_times {
@@ -116,7 +116,7 @@ impl Update {
     /// effect.
     fn take_over_rubrics(&mut self, course: &Course) {
         let exercises = self.class.exercises();
-        let rubrics = &mut self.class.manifest.rubrics;
+        let rubrics = &mut self.class.state.rubrics;
         *rubrics = rubrics.succeed(course, &exercises);
 
         for name in rubrics.outdated(course) {
@@ -127,7 +127,7 @@ impl Update {
         }
     }
 
-    /// Copies the text of `adjustments.toml` into the manifest. A missing file counts as empty.
+    /// Copies the text of `adjustments.toml` into the state. A missing file counts as empty.
     fn read_adjustments(&mut self) -> Result<(), CohortError> {
         let bytes = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
         let Ok(text) = String::from_utf8(bytes) else {
@@ -135,19 +135,19 @@ impl Update {
                 "{ADJUSTMENTS} is not UTF-8; save it in that encoding"
             )));
         };
-        self.class.manifest.adjustments = text;
+        self.class.state.adjustments = text;
         Ok(())
     }
 
     /// Compares the class's new settings with those that are saved in `class.json`.
     ///
     /// Stores the changes in `self.changes`, and those that need `--confirm` in `self.undone` and
-    /// `self.unconverted`. Adds the replaced values to the manifest's `superseded`, so that a later
+    /// `self.unconverted`. Adds the replaced values to the state's `superseded`, so that a later
     /// return to one of them is noticed.
     fn compare_with_saved(&mut self, course: &Course) {
-        let manifest = &self.class.manifest;
+        let state = &self.class.state;
         let new_changes = match &self.saved {
-            Some(saved) => changes::between(saved, manifest),
+            Some(saved) => changes::between(saved, state),
             None => Vec::new(),
         };
 
@@ -155,16 +155,14 @@ impl Update {
         // example by returning to a `superseded` value, which the setting had before.
         self.undone = new_changes
             .iter()
-            .filter(|change| change.undoes(&manifest.superseded))
+            .filter(|change| change.undoes(&state.superseded))
             .cloned()
             .collect();
 
         // The second is an adjustment that keeps its number although the scale of the marks
         // changes, say from 100 to 20. A restored state brings its own scale and adjustments.
         self.unconverted = match &self.saved {
-            Some(saved) if !self.is_restoring() => {
-                changes::unconverted_adjustments(saved, manifest)
-            }
+            Some(saved) if !self.is_restoring() => changes::unconverted_adjustments(saved, state),
             _ => Vec::new(),
         };
 
@@ -173,26 +171,26 @@ impl Update {
         let changes_from_course = self.find_departures_from(course);
         for change in new_changes.iter().chain(&changes_from_course) {
             let old_value = (change.setting(), change.old.clone());
-            self.class.manifest.superseded.insert(old_value);
+            self.class.state.superseded.insert(old_value);
         }
 
         // An earlier run may have saved its changes without announcing them.
-        self.changes = self.class.manifest.unannounced.clone().unwrap_or_default();
+        self.changes = self.class.state.unannounced.clone().unwrap_or_default();
         self.changes.extend(new_changes);
     }
 
     /// Returns how the rubrics that are new to the class differ from the originals in `course`.
     fn find_departures_from(&self, course: &Course) -> Vec<Change> {
-        let manifest = &self.class.manifest;
+        let state = &self.class.state;
         let mut departures = Vec::new();
-        for (name, text) in manifest.rubrics.files() {
+        for (name, text) in state.rubrics.files() {
             let is_new = self
                 .saved
                 .as_ref()
                 .is_none_or(|saved| saved.rubrics.text(name) != text);
             if is_new {
                 let original = course.original_rubric(name);
-                departures.extend(changes::in_rubric(name, &original, text, manifest));
+                departures.extend(changes::in_rubric(name, &original, text, state));
             }
         }
         departures
@@ -228,7 +226,7 @@ impl Update {
         let mut text = format!(
             "this would undo changes that were applied to the class:\n{}\nNothing was changed. To go ahead, add \
              `--confirm`. Otherwise correct the file or the option that differs.",
-            announce::list(&shown, &self.class.manifest),
+            announce::list(&shown, &self.class.state),
         );
         if !shown.iter().all(Change::is_personal) {
             text += &format!(

@@ -4,8 +4,8 @@ use std::io;
 use std::path::Path;
 
 use super::Update;
-use crate::layout::{ADJUSTMENTS, MANIFEST};
-use crate::{Class, CohortError, Concern, Manifest, history, state_numbers, storage};
+use crate::layout::{ADJUSTMENTS, STATE_FILE};
+use crate::{Class, ClassState, CohortError, Concern, history, state_numbers, storage};
 
 impl Update {
     /// Locks the class in `dir`, and begins to return it to state `number`. This adds a state to
@@ -15,8 +15,8 @@ impl Update {
         let earlier = history::read(dir, number)?;
         let lock = Class::lock(dir, on_wait)?;
         let current = match Class::open(dir) {
-            Ok(class) => class.manifest,
-            Err(_) => recover_manifest(dir, &earlier)?,
+            Ok(class) => class.state,
+            Err(_) => recover_state(dir, &earlier)?,
         };
 
         // Take the contents of the class from the earlier state, but keep the current record of its
@@ -26,7 +26,7 @@ impl Update {
         // The sheet is not restored, so the judgements of its later cells are kept too.
         let mut judgements = current.judgements.clone();
         judgements.extend(earlier.judgements.clone());
-        let manifest = Manifest {
+        let state = ClassState {
             judgements,
             same_work_since: current.same_work_since,
             revision: current.revision.clone(),
@@ -37,7 +37,7 @@ impl Update {
         };
         let class = Class {
             dir: dir.to_owned(),
-            manifest,
+            state,
         };
         let mut update = Self::new(class, Some(current), Some(lock));
         update.restored = Some(number);
@@ -47,7 +47,7 @@ impl Update {
     /// Gives `adjustments.toml` the text of the restored state, and keeps a copy of the file.
     pub(super) fn restore_adjustments(&mut self) -> io::Result<()> {
         let dir = &self.class.dir;
-        let restored = self.class.manifest.adjustments.as_bytes();
+        let restored = self.class.state.adjustments.as_bytes();
         let on_disk = storage::read(&dir.join(ADJUSTMENTS))?;
         if on_disk.as_deref().unwrap_or_default() == restored {
             return Ok(());
@@ -68,16 +68,16 @@ impl Update {
 
 /// Returns a stand-in for a lost or damaged `class.json`: the latest readable state of the history,
 /// or else `fallback`. Keeps a copy of a damaged file.
-fn recover_manifest(dir: &Path, fallback: &Manifest) -> io::Result<Manifest> {
-    if dir.join(MANIFEST).exists() {
-        storage::keep_copy(dir, MANIFEST)?;
+fn recover_state(dir: &Path, fallback: &ClassState) -> io::Result<ClassState> {
+    if dir.join(STATE_FILE).exists() {
+        storage::keep_copy(dir, STATE_FILE)?;
     }
 
     let mut newest_first = state_numbers(dir)?.into_iter().rev();
     let latest = newest_first.find_map(|number| history::read(dir, number).ok());
-    let mut manifest = latest.unwrap_or_else(|| fallback.clone());
+    let mut state = latest.unwrap_or_else(|| fallback.clone());
 
     // No finished state has this, so finishing writes `class.json` even if nothing else changes.
-    manifest.unannounced = Some(Vec::new());
-    Ok(manifest)
+    state.unannounced = Some(Vec::new());
+    Ok(state)
 }

@@ -88,17 +88,17 @@ impl Shown {
 impl Desk {
     /// Reads the outputs of a run, in which the criterion has this `maximum`.
     pub fn look_at(&mut self, class: &Directory, maximum: u32) {
-        let manifest = &class.manifest;
+        let state = &class.state;
         self.current.text = class.fixture.read(SHEET);
         self.current.maximum = maximum;
         self.applied.clone_from(&self.current.cells);
 
-        for student in &manifest.students {
-            let uploads = student.attempts.iter().map(|it| manifest.upload_of(it));
+        for student in &state.students {
+            let uploads = student.attempts.iter().map(|it| state.upload_of(it));
             let shown = Shown {
                 team: student.team.clone(),
                 attempts: uploads.map(|upload| class.works[&upload.key]).collect(),
-                counted: manifest.marks[&student.id].attempt,
+                counted: state.marks[&student.id].attempt,
             };
             self.current.shown.insert(student.id.to_string(), shown);
         }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use super::lms::{DUE, Delivery, Work};
 use crate::model_test::fixture::{self, Fixture};
-use crate::{Class, CohortError, Concern, Download, Manifest, RosterFiles, Settings, StudentId};
+use crate::{Class, ClassState, CohortError, Concern, Download, RosterFiles, Settings, StudentId};
 use crate::{Term, Update};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
@@ -31,7 +31,7 @@ pub struct Plan {
 pub struct Directory {
     pub fixture: Fixture,
     /// The state after the last run.
-    pub manifest: Manifest,
+    pub state: ClassState,
     /// The ID of the work in each stored upload, by its key.
     pub works: BTreeMap<String, u32>,
 }
@@ -97,7 +97,7 @@ impl Directory {
     pub fn new() -> Self {
         Self {
             fixture: Fixture::new(),
-            manifest: Manifest::default(),
+            state: ClassState::default(),
             works: BTreeMap::new(),
         }
     }
@@ -122,11 +122,11 @@ impl Directory {
         is_cohort: bool,
     ) -> Result<(), CohortError> {
         let rules = &plan.catalog(&[]).rules;
-        let manifest = &update.class.manifest;
+        let state = &update.class.state;
         let exercises = if is_cohort {
-            manifest.assigned_exercises(rules)
+            state.assigned_exercises(rules)
         } else {
-            manifest.exercises_to_score(rules)
+            state.exercises_to_score(rules)
         };
         let catalog = plan.catalog(&exercises);
 
@@ -152,10 +152,10 @@ impl Directory {
 
         let class = &mut update.class;
         if delivery.needs_cohort() {
-            let earlier = class.manifest.latest_roster();
+            let earlier = class.state.latest_roster();
             let roster = files.read(earlier.as_ref(), rules, &class.exercises())?;
             let download = self.copy_in(class, delivery)?;
-            class.manifest.take_in(download, roster);
+            class.state.take_in(download, roster);
         } else {
             class.follow_worksheet(files, rules)?;
         }
@@ -165,7 +165,7 @@ impl Directory {
             fixture::grade(&update.class, None, &BTreeMap::new())?;
         }
         update.record(&catalog, "test", |_| Ok(()))?;
-        self.manifest = update.into_class().manifest;
+        self.state = update.into_class().state;
         Ok(())
     }
 

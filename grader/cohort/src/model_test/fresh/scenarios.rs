@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::lms::{Delivery, Lms, Source, Work};
 use super::runs::{Directory, Plan};
-use crate::entry::Marker;
+use crate::entry::Scorer;
 use crate::model_test::Dice;
 use crate::{Class, CohortError, Concern, Update, history, state_numbers};
 
@@ -60,7 +60,7 @@ impl Scene {
     /// Returns each student's status, followed by their kinds of attention.
     fn summary(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        for outcome in self.class.manifest.marks.values() {
+        for outcome in self.class.state.marks.values() {
             let mut words = vec![outcome.status.to_string()];
             words.extend(outcome.concerns.iter().map(ToString::to_string));
             words.dedup();
@@ -73,8 +73,8 @@ impl Scene {
     fn first_card(&self) -> String {
         let class = Class::open(&self.class.fixture.path("class")).unwrap();
         let catalog = PLAN.catalog(&[]);
-        let marker = Marker::new(&class, &catalog).unwrap();
-        let entry = marker.mark(&class.manifest.students[0]).unwrap();
+        let scorer = Scorer::new(&class, &catalog).unwrap();
+        let entry = scorer.mark(&class.state.students[0]).unwrap();
         serde_json::to_string(&entry.card).unwrap()
     }
 
@@ -274,8 +274,8 @@ fn waiting_points_are_not_called_missing() {
 
     let class = Class::open(&scene.class.fixture.path("class")).unwrap();
     let catalog = PLAN.catalog(&[]);
-    let marker = Marker::new(&class, &catalog).unwrap();
-    let row = marker.mark(&class.manifest.students[0]).unwrap().row;
+    let scorer = Scorer::new(&class, &catalog).unwrap();
+    let row = scorer.mark(&class.state.students[0]).unwrap().row;
     assert!(row.reason.contains("points that wait"), "{}", row.reason);
     assert_eq!(row.attention.len(), 1);
 }
@@ -342,7 +342,7 @@ fn later_work_on_an_added_exercise_is_another_attempt() {
     // The second of these downloads is the old one again.
     for beta in [15, 0, 15] {
         class.run(extended, &download(beta, false), true).unwrap();
-        let outcomes = Vec::from_iter(class.manifest.marks.values());
+        let outcomes = Vec::from_iter(class.state.marks.values());
         assert_eq!((outcomes[0].attempt, outcomes[0].attempts), (Some(2), 2));
         assert!(outcomes[0].concerns.contains(&Concern::Time));
         assert_eq!(outcomes[2].attempts, 1);
@@ -383,10 +383,10 @@ fn old_class_keeps_its_marks_until_it_is_graded_again() {
     scene.upload(&[0, 1]);
     scene.fill(",blue,,0,\n,red,,15,");
     scene.rescore().unwrap();
-    let current = scene.class.manifest.marks.clone();
+    let current = scene.class.state.marks.clone();
 
     // Version 1.0.0 tied the absentees' 0 to their late upload.
-    let first = scene.class.manifest.uploads[0].key.clone();
+    let first = scene.class.state.uploads[0].key.clone();
     let late = current.values().last().unwrap().upload.clone();
     scene.make_old(|state| {
         state["hand_marked_uploads"] = json!({ "team blue alpha/design 0": late });
@@ -396,9 +396,9 @@ fn old_class_keeps_its_marks_until_it_is_graded_again() {
         scene.rescore().unwrap();
         let listed = "graded adjustment";
         assert_eq!(scene.summary(), [listed, "graded", listed, listed]);
-        assert_eq!(scene.class.manifest.changed_by_new_rules.len(), 3);
+        assert_eq!(scene.class.state.changed_by_new_rules.len(), 3);
     }
 
     scene.upload(&[]);
-    assert_eq!(scene.class.manifest.marks, current);
+    assert_eq!(scene.class.state.marks, current);
 }

@@ -1,7 +1,7 @@
 //! Scores late work again from its stored results, with free late days.
 
 use super::{Graded, final_mark, is_replaced, wrong_course};
-use crate::entry::{Entry, Marker};
+use crate::entry::{Entry, Scorer};
 use crate::term::ReadCatalog;
 use crate::{Attention, CohortError, Concern, Student};
 use moulinette_course::catalog::Catalog;
@@ -19,7 +19,7 @@ impl Graded {
         read: &ReadCatalog<'_>,
         has_free_days: bool,
     ) -> Result<Option<Attention>, CohortError> {
-        let mut students = self.class.manifest.students.iter();
+        let mut students = self.class.state.students.iter();
         let is_needed = has_free_days && students.any(|student| self.may_use_free_days(student));
 
         match self.read_unchanged_exercises(read) {
@@ -34,16 +34,16 @@ impl Graded {
 
     fn read_unchanged_exercises(&self, read: &ReadCatalog<'_>) -> Result<Catalog, CohortError> {
         let dir = &self.class.dir;
-        let manifest = &self.class.manifest;
+        let state = &self.class.state;
         let mut catalog = read(&self.course, &self.class.exercises())
             .map_err(|error| wrong_course(dir, &error))?;
-        if let Some(name) = &manifest.assignment {
+        if let Some(name) = &state.assignment {
             catalog
                 .select_assignment(name)
                 .map_err(|error| wrong_course(dir, &error))?;
         }
 
-        for (id, graded_key) in &manifest.settings.exercises {
+        for (id, graded_key) in &state.settings.exercises {
             let current_key = catalog.packages.get(id).map(|package| &package.key);
             if current_key != Some(graded_key) {
                 return Err(CohortError::Input(format!(
@@ -58,16 +58,16 @@ impl Graded {
     }
 
     /// Returns the scorer of the class, if [`Self::read_exercises`] found a use for it.
-    pub fn marker(&self) -> Result<Option<Marker<'_>>, CohortError> {
+    pub fn scorer(&self) -> Result<Option<Scorer<'_>>, CohortError> {
         match &self.catalog {
-            Some(catalog) => Ok(Some(Marker::new(&self.class, catalog)?)),
+            Some(catalog) => Ok(Some(Scorer::new(&self.class, catalog)?)),
             None => Ok(None),
         }
     }
 
     /// Returns whether the attempt that counts was late, or another one could become the best.
     fn may_use_free_days(&self, student: &Student) -> bool {
-        let Some(outcome) = self.class.manifest.marks.get(&student.id) else {
+        let Some(outcome) = self.class.state.marks.get(&student.id) else {
             return false;
         };
         let personal_choice = self.decisions.choices.get(student.id.as_str()).copied();
@@ -82,12 +82,12 @@ impl Graded {
     /// If the new mark is not final, makes the work pending, and returns a remark that says why.
     pub(crate) fn spend(
         &self,
-        marker: &Marker<'_>,
+        scorer: &Scorer<'_>,
         place: usize,
         days_left: u32,
         work: &mut Work,
     ) -> Result<Option<Attention>, CohortError> {
-        let student = &self.class.manifest.students[place];
+        let student = &self.class.state.students[place];
 
         // `before` is the mark with the whole late deduction.
         let Work::Marked { before, .. } = *work else {
@@ -99,7 +99,7 @@ impl Graded {
 
         // `offered_days` is the number of free days that `entry` was scored with. The work may need
         // fewer.
-        let (entry, offered_days) = self.rescore(marker, student, days_left)?;
+        let (entry, offered_days) = self.rescore(scorer, student, days_left)?;
         let row = &entry.row;
         let Some(mark) = final_mark(row.status, row.mark, row.mark_at_most) else {
             *work = Work::Pending;
@@ -133,23 +133,23 @@ impl Graded {
     /// gives this better mark, but at least the days for which the recorded attempt lost points.
     fn rescore<'s>(
         &self,
-        marker: &Marker<'_>,
+        scorer: &Scorer<'_>,
         student: &'s Student,
         days_left: u32,
     ) -> Result<(Entry<'s>, u32), CohortError> {
-        let with_all_days = marker.mark_with_free_days(student, days_left)?;
+        let with_all_days = scorer.mark_with_free_days(student, days_left)?;
         let row_with_all_days = &with_all_days.row;
-        let recorded_attempt = self.class.manifest.marks[&student.id].attempt;
+        let recorded_attempt = self.class.state.marks[&student.id].attempt;
         if row_with_all_days.attempt == recorded_attempt {
             return Ok((with_all_days, days_left));
         }
 
         // Another attempt counts now. Find out whether fewer free days give the same mark.
-        let without_free_days = marker.mark_with_free_days(student, 0)?;
+        let without_free_days = scorer.mark_with_free_days(student, 0)?;
         let fewest_days = self.charged_days(&without_free_days)?;
         let most_days = row_with_all_days.days_late.min(days_left);
         for days in fewest_days..most_days {
-            let entry = marker.mark_with_free_days(student, days)?;
+            let entry = scorer.mark_with_free_days(student, days)?;
 
             // `mark_at_most` is the upper bound of a mark that is still provisional.
             let has_same_mark = entry.row.mark == row_with_all_days.mark

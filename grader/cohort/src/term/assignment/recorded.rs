@@ -67,7 +67,7 @@ impl Graded {
             return (entry, Some(self.note(Concern::Roster, text)));
         };
 
-        let student = &self.class.manifest.students[place];
+        let student = &self.class.state.students[place];
         entry.due = self.due_of(student);
         let remark = match self.recorded_work(student) {
             Ok(Work::Missing) => Some(self.note(Concern::Absent, "no upload, which counts as 0")),
@@ -85,7 +85,7 @@ impl Graded {
 
     /// Returns a remark if the class doubts the upload, its code, the time or the team behind a mark.
     fn repeat_doubt(&self, student: &Student) -> Option<Attention> {
-        let outcome = self.class.manifest.marks.get(&student.id)?;
+        let outcome = self.class.state.marks.get(&student.id)?;
         let doubts = [
             Concern::Conflict,
             Concern::Doubtful,
@@ -126,13 +126,13 @@ impl Graded {
     /// Returns the work of `student` as excused, missing or marked, or else the reason why its mark
     /// is not final.
     fn recorded_work(&self, student: &Student) -> Result<Work, NotFinal> {
-        let manifest = &self.class.manifest;
+        let state = &self.class.state;
         let dir = self.class.dir.clone();
         let page = dir.join(PAGE);
 
         // `unannounced` is set while a run has saved changes but not yet recorded their marks.
-        let is_run_finished = manifest.unannounced.is_none();
-        let outcome = match manifest.marks.get(&student.id) {
+        let is_run_finished = state.unannounced.is_none();
+        let outcome = match state.marks.get(&student.id) {
             Some(outcome) if is_run_finished => outcome,
             _ => return Err(NotFinal::Unfinished { dir }),
         };
@@ -158,7 +158,7 @@ impl Graded {
             if has_concern(student, Concern::Conflict) {
                 return Err(NotFinal::MissingUpload { page });
             }
-            let stage = manifest
+            let stage = state
                 .roster
                 .as_ref()
                 .and_then(|roster| roster.moodle_stage(student));
@@ -183,7 +183,7 @@ impl Graded {
         mark: Points,
     ) -> Result<Work, CohortError> {
         let adjustments = self.applied_adjustments(student, outcome.attempt)?;
-        let mut exercises = self.class.manifest.settings.exercises.keys();
+        let mut exercises = self.class.state.settings.exercises.keys();
         let is_all_replaced = exercises.all(|id| is_replaced(&adjustments, id));
         let charged_days = if is_all_replaced {
             0

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Record, Records, have_other_emails, is_numbered};
 use crate::renumbering::is_same_person;
-use crate::{Manifest, Platform, Student};
+use crate::{ClassState, Platform, Student};
 
 /// A thing that identifies a student.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -69,15 +69,15 @@ fn key_values(student: &Student) -> Vec<KeyValue> {
 ///
 /// The records of each class are linked to the people of the earlier classes, by one key after the
 /// other. Each record that is left over is a new person.
-pub(super) fn link<'a>(classes: &[&'a Manifest]) -> Vec<Records<'a>> {
+pub(super) fn link<'a>(classes: &[&'a ClassState]) -> Vec<Records<'a>> {
     let mut linker = Linker {
         people: Vec::new(),
         person_by_value: BTreeMap::new(),
         ambiguous: ambiguous_values(classes),
     };
 
-    for (class, manifest) in classes.iter().enumerate() {
-        let mut unlinked = records_of(manifest);
+    for (class, state) in classes.iter().enumerate() {
+        let mut unlinked = records_of(state);
         for key in KEYS {
             unlinked = linker.link_by(key, class, unlinked);
         }
@@ -94,7 +94,7 @@ pub(super) fn link<'a>(classes: &[&'a Manifest]) -> Vec<Records<'a>> {
 
 /// Returns the current and the removed students of a class, without the authors of unmatched
 /// uploads.
-fn records_of(class: &Manifest) -> Vec<Record<'_>> {
+fn records_of(class: &ClassState) -> Vec<Record<'_>> {
     let mut records = Vec::new();
     for (place, student) in class.students.iter().enumerate() {
         records.push(Record {
@@ -113,7 +113,7 @@ fn records_of(class: &Manifest) -> Vec<Record<'_>> {
 }
 
 /// Returns the values that two students of one class share. These identify nobody.
-fn ambiguous_values(classes: &[&Manifest]) -> BTreeSet<KeyValue> {
+fn ambiguous_values(classes: &[&ClassState]) -> BTreeSet<KeyValue> {
     let mut ambiguous = BTreeSet::new();
     for class in classes {
         let mut seen = BTreeSet::new();

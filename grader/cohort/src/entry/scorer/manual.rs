@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::Marker;
+use super::Scorer;
 use crate::entry::Entry;
 use crate::judgement::NO_UPLOAD;
 use crate::layout::HAND_MARKS;
@@ -15,7 +15,7 @@ use moulinette_model::advise;
 use moulinette_model::rules::CourseRules;
 use moulinette_score::scorecard::Scorecard;
 
-impl Marker<'_> {
+impl Scorer<'_> {
     /// Completes `automatic`, the entry that the checks alone give, with the points that the
     /// instructor entered in `hand-marks.csv`, and the points and comments in `marks/`.
     ///
@@ -29,7 +29,7 @@ impl Marker<'_> {
         let student = automatic.row.student;
         let attempt = automatic.row.attempt;
         let is_absent = automatic.row.status == Status::Absent;
-        let history = self.class.manifest.marks_files.history(student);
+        let history = self.class.state.marks_files.history(student);
         let is_marked_by_hand = self.sheet.has_criteria() || !history.is_empty();
         let needs_hand_marks = automatic.card.is_some() && is_marked_by_hand;
         if !is_absent && !needs_hand_marks {
@@ -38,7 +38,7 @@ impl Marker<'_> {
 
         // Select the hand marks and adjustments that were given for the upload that counts.
         // Each selection also returns remarks for the instructor on entries that are in doubt.
-        let upload = attempt.map(|number| self.class.manifest.upload_of(student.attempt(number)));
+        let upload = attempt.map(|number| self.class.state.upload_of(student.attempt(number)));
         let upload_key = upload.map_or(NO_UPLOAD, |upload| &upload.key);
         let standing = Standing::new(self.class, &self.marking, &history, &files::version(upload));
         let selection = self
@@ -109,7 +109,7 @@ impl Marker<'_> {
             .attempt
             .expect("an automatic mark comes from an attempt");
         let attempt = row.student.attempt(number);
-        let upload = self.class.manifest.upload_of(attempt);
+        let upload = self.class.state.upload_of(attempt);
 
         // The results were usable a moment ago, but other processes share the directory.
         let Some(Record::Graded(grading)) = self.class.record(upload)? else {
@@ -136,7 +136,7 @@ impl Marker<'_> {
         marks: HandMarks,
         adjustments: &[Adjustment],
     ) -> Entry<'s> {
-        let settings = &self.class.manifest.settings;
+        let settings = &self.class.state.settings;
         let grading = Grading::of_nothing(self.catalog, settings.seed, &settings.toolchain);
         let card = self.score(rules, None, grading, Some(marks), adjustments);
 

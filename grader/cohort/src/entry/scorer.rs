@@ -16,7 +16,7 @@ use moulinette_score::scorecard::Scorecard;
 mod manual;
 
 /// Scores the students of a class. Nothing is compiled or written.
-pub(crate) struct Marker<'a> {
+pub(crate) struct Scorer<'a> {
     pub class: &'a Class,
     pub catalog: &'a Catalog,
     decisions: Decisions,
@@ -24,7 +24,7 @@ pub(crate) struct Marker<'a> {
     marking: Rules,
 }
 
-impl<'a> Marker<'a> {
+impl<'a> Scorer<'a> {
     /// Fails if the adjustments or the hand marks of `class` are invalid.
     pub fn new(class: &'a Class, catalog: &'a Catalog) -> Result<Self, CohortError> {
         Ok(Self {
@@ -32,13 +32,13 @@ impl<'a> Marker<'a> {
             catalog,
             decisions: adjustments::parse(class, catalog.rules.scale)?,
             sheet: HandSheet::of(class, catalog)?,
-            marking: Rules::new(catalog, &class.manifest.marks_files),
+            marking: Rules::new(catalog, &class.state.marks_files),
         })
     }
 
     /// Returns the instructor's choice for `student`, or else the course's rule.
     pub(crate) fn choice(&self, student: &Student) -> Choice {
-        let own = adjustments::choice(&self.class.manifest, &self.decisions, student);
+        let own = adjustments::choice(&self.class.state, &self.decisions, student);
         own.unwrap_or(Choice::Rule(self.catalog.rules.attempts))
     }
 
@@ -107,7 +107,7 @@ impl<'a> Marker<'a> {
         match choice {
             Choice::Attempt(number) => vec![number],
             Choice::Rule(AttemptRule::Latest) => {
-                attempts::latest(&student.attempts, &self.class.manifest.uploads)
+                attempts::latest(&student.attempts, &self.class.state.uploads)
             }
             Choice::Rule(AttemptRule::Best) => (1..=student.attempts.len()).collect(),
         }
@@ -122,7 +122,7 @@ impl<'a> Marker<'a> {
         rules: &CourseRules,
     ) -> Result<Entry<'s>, CohortError> {
         let attempt = student.attempt(number);
-        let upload = self.class.manifest.upload_of(attempt);
+        let upload = self.class.state.upload_of(attempt);
         let record = self.class.record(upload)?;
 
         let mut entry = if let Some(reason) = self.describe_unread(student, number) {
@@ -150,11 +150,11 @@ impl<'a> Marker<'a> {
     /// An attempt that a later one follows may be gone from the LMS. When the best one is sought, it
     /// therefore counts with the exercises that it has.
     pub(crate) fn describe_unread(&self, student: &Student, number: usize) -> Option<String> {
-        let manifest = &self.class.manifest;
-        let upload = manifest.upload_of(student.attempt(number));
+        let state = &self.class.state;
+        let upload = state.upload_of(student.attempt(number));
         let exercise = upload.unread(self.catalog.packages.keys())?;
 
-        let is_latest = attempts::latest(&student.attempts, &manifest.uploads).contains(&number);
+        let is_latest = attempts::latest(&student.attempts, &state.uploads).contains(&number);
         if !is_latest && self.choice(student) == Choice::Rule(AttemptRule::Best) {
             return None;
         }
@@ -172,7 +172,7 @@ impl<'a> Marker<'a> {
             }
         }
         rules.late.free_days = free_days;
-        rules.late.includes_last_second = !self.class.manifest.has_old_rules;
+        rules.late.includes_last_second = !self.class.state.has_old_rules;
         rules
     }
 
@@ -200,7 +200,7 @@ impl<'a> Marker<'a> {
         let mut options = Vec::new();
         for Entry { row, .. } in candidates {
             if let (Some(number), Some(mark)) = (row.attempt, row.mark) {
-                let upload = self.class.manifest.upload_of(student.attempt(number));
+                let upload = self.class.state.upload_of(student.attempt(number));
                 options.push(format!(
                     "attempt {number} (`{}`, mark {})",
                     upload.label(),
