@@ -356,7 +356,7 @@ fn require_fixed_tests(catalog: &Catalog) -> Result<(), CliError> {
 }
 
 /// Returns `--seed`, or else the seed of the existing class, or else a random one.
-fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CohortError> {
+fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, CliError> {
     if let Some(seed) = args.seed {
         return Ok(seed);
     }
@@ -364,12 +364,11 @@ fn choose_seed(args: &CohortArgs, earlier: Option<&Class>) -> Result<u64, Cohort
         return Ok(class.state.settings.seed);
     }
     if args.partition.is_some() {
-        return Err(CohortError::Input(
-            "all parts need the same seed; give each the same private number with `--seed`"
-                .to_owned(),
+        return Err(CliError::usage(
+            "all parts need the same seed; give each the same private number with `--seed`",
         ));
     }
-    Ok(cohort::random_seed()?)
+    Ok(cohort::random_seed().map_err(CohortError::Host)?)
 }
 
 /// A Moodle worksheet completes the roster if it describes the uploads, and is not only filled in.

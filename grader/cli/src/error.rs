@@ -100,9 +100,10 @@ impl From<GradeError> for CliError {
 
 impl From<CohortError> for CliError {
     fn from(error: CohortError) -> Self {
-        match error {
-            CohortError::Input(message) => Self::Usage(message),
-            CohortError::Stored(_) | CohortError::Host(_) => Self::Failed(error.to_string()),
+        if error.is_invalid_input() {
+            Self::Usage(error.to_string())
+        } else {
+            Self::Failed(error.to_string())
         }
     }
 }

@@ -1,5 +1,6 @@
 //! `moulinette mark`: serves a graded class to a marker's browser.
 
+use std::error::Error;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -7,7 +8,7 @@ use nix::unistd::{Uid, User};
 
 use super::{CliError, Common, Exit, class_course, output, update};
 use moulinette_cohort::marking::{MarkerName, Marking};
-use moulinette_cohort::{Class, CohortError, Update};
+use moulinette_cohort::{Class, Update};
 use moulinette_host::{scheduler, signals};
 use moulinette_mark::{Options, Server, Session};
 use moulinette_model::advise;
@@ -72,9 +73,9 @@ fn open(class: Class, common: &Common) -> Result<Marking, CliError> {
     Ok(Marking::open(preview.into_class(), &course, catalog)?)
 }
 
-fn reopen(dir: &Path, common: &Common) -> Result<Marking, CohortError> {
+fn reopen(dir: &Path, common: &Common) -> Result<Marking, Box<dyn Error + Send + Sync>> {
     let marking = open(Class::open(dir)?, common);
-    marking.map_err(|error| CohortError::Input(error.message().to_owned()))
+    marking.map_err(|error| error.message().into())
 }
 
 fn login() -> Result<MarkerName, CliError> {

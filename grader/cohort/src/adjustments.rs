@@ -17,6 +17,15 @@ mod conversion;
 
 pub(super) use conversion::follow_conversions;
 
+/// The reason why `adjustments.toml` cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum AdjustmentsError {
+    #[error("{ADJUSTMENTS} is not UTF-8; save it in that encoding")]
+    NotUtf8,
+    #[error(transparent)]
+    Invalid(Invalid),
+}
+
 /// Parses the text of `adjustments.toml` that the state holds, and validates it against the
 /// students and exercises of the class. `scale` is the mark for full points.
 pub(super) fn parse(class: &Class, scale: Scale) -> Result<Decisions, CohortError> {
@@ -46,7 +55,7 @@ fn parse_state(dir: &Path, state: &ClassState, scale: Scale) -> Result<Decisions
         &exercises,
         scale,
     )
-    .map_err(|problems| CohortError::Input(Invalid(problems).to_string()))
+    .map_err(|problems| AdjustmentsError::Invalid(Invalid(problems)).into())
 }
 
 /// Gives each new adjustment and choice a judgement of the work that `view` shows.

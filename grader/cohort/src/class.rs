@@ -4,7 +4,6 @@
 //! inputs. Processes can therefore share the directory, and can be killed at any time.
 
 use std::collections::BTreeMap;
-use std::fmt::Display;
 use std::fs::{DirBuilder, File, TryLockError};
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
@@ -15,14 +14,17 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::layout::{HISTORY, STATE_FILE};
-use super::storage::{self, Format};
+use super::storage::{self, Format, Remedy, StorageError};
 use super::{ClassState, CohortError, Upload};
 use moulinette_engine::grade::Grading;
 use moulinette_host::signals;
-use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::run_results::RunResults;
 use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
+
+mod error;
+
+pub(super) use error::{ClassError, ResultsError};
 
 const LOCK: &str = ".moulinette-class.lock";
 /// The folder of raw results, which are named by [`Class::results_key`].
@@ -80,18 +82,19 @@ impl Class {
     pub fn open(dir: &Path) -> Result<Self, CohortError> {
         let access = File::open(dir.join(STATE_FILE));
         if access.is_err_and(|error| error.kind() == io::ErrorKind::PermissionDenied) {
-            return Err(CohortError::Input(format!(
-                "you may not read `{}`; ask its owner to share it with a group of yours",
-                dir.display()
-            )));
+            return Err(ClassError::PermissionDenied {
+                dir: dir.to_owned(),
+            }
+            .into());
         }
 
-        Self::open_if_present(dir)?.ok_or_else(|| {
-            CohortError::Input(format!(
-                "`{}` has no {STATE_FILE}; give the `--output` of `cohort`",
-                dir.display()
-            ))
-        })
+        match Self::open_if_present(dir)? {
+            Some(class) => Ok(class),
+            None => Err(ClassError::NotAClass {
+                dir: dir.to_owned(),
+            }
+            .into()),
+        }
     }
 
     /// Opens the class in `dir`, or returns `None` if the directory never held one.
@@ -100,22 +103,18 @@ impl Class {
     /// recorded.
     pub fn open_if_present(dir: &Path) -> Result<Option<Self>, CohortError> {
         let path = dir.join(STATE_FILE);
-        let remedy = format!(
-            "`{}` lists the states to restore",
-            advise!("history {}", dir.display())
-        );
+        let remedy = Remedy::RestoreState {
+            class: dir.to_owned(),
+        };
         if !path.exists() {
             let has_history = !state_numbers(dir)?.is_empty();
             if has_history {
-                return Err(CohortError::Stored(format!(
-                    "`{}` is missing; {remedy}",
-                    path.display()
-                )));
+                return Err(StorageError::Missing { path, remedy }.into());
             }
             return Ok(None);
         }
 
-        let Some(state) = read_state(&path, &remedy)? else {
+        let Some(state) = read_state(&path, remedy)? else {
             return Ok(None);
         };
         Ok(Some(Self {
@@ -128,7 +127,10 @@ impl Class {
     /// Calls `on_wait` first if another process holds the lock.
     pub(super) fn lock(dir: &Path, on_wait: impl FnOnce()) -> Result<File, CohortError> {
         refuse_foreign_directory(dir)?;
-        let file = create_lock_file(dir).map_err(|error| unusable(dir, error))?;
+        let file = create_lock_file(dir).map_err(|source| ClassError::CannotLock {
+            dir: dir.to_owned(),
+            source,
+        })?;
 
         if !try_lock(&file) {
             on_wait();
@@ -156,9 +158,10 @@ impl Class {
     ///
     /// Fails if the results exist and cannot be read.
     pub fn record(&self, upload: &Upload) -> Result<Option<Record>, CohortError> {
-        let command = advise!("cohort --output {}", self.dir.display());
-        let remedy = format!("no grade was changed, and `{command}` grades it again");
-        self.read(RESULTS, &self.results_key(upload), &remedy)
+        let remedy = Remedy::GradeAgain {
+            class: self.dir.clone(),
+        };
+        Ok(self.read(RESULTS, &self.results_key(upload), remedy)?)
     }
 
     /// Replaces the results of `upload`.
@@ -226,11 +229,12 @@ impl Class {
     }
 
     fn read_copy<T: DeserializeOwned>(&self, key: &str) -> Result<T, CohortError> {
-        let remedy = "grade a download that has this upload into the class";
-        self.read(SUBMISSIONS, key, remedy)?.ok_or_else(|| {
+        let remedy = Remedy::GiveDownloadAgain;
+        let Some(contents) = self.read(SUBMISSIONS, key, remedy.clone())? else {
             let path = self.dir.join(file_of(SUBMISSIONS, key));
-            CohortError::Stored(format!("`{}` is missing; {remedy}", path.display()))
-        })
+            return Err(StorageError::Missing { path, remedy }.into());
+        };
+        Ok(contents)
     }
 
     /// Reads the submitted Rust files: text by path, for each exercise. Returns `None` if the
@@ -260,18 +264,15 @@ impl Class {
         &self,
         folder: &str,
         key: &str,
-        remedy: &str,
-    ) -> Result<Option<T>, CohortError> {
+        remedy: Remedy,
+    ) -> Result<Option<T>, StorageError> {
         let path = self.dir.join(file_of(folder, key));
-        let Some(stored) = storage::read_json::<Stored<T>>(&path, remedy)? else {
+        let Some(stored) = storage::read_json::<Stored<T>>(&path, remedy.clone())? else {
             return Ok(None);
         };
 
         if stored.key != key {
-            return Err(CohortError::Stored(format!(
-                "`{}` belongs to another upload; {remedy}",
-                path.display()
-            )));
+            return Err(StorageError::Misplaced { path, remedy });
         }
         Ok(Some(stored.contents))
     }
@@ -280,7 +281,7 @@ impl Class {
 /// Fails if `dir` never held a class, but has a file that a class's outputs would overwrite.
 fn refuse_foreign_directory(dir: &Path) -> Result<(), CohortError> {
     let outputs = ["grades.csv", "index.html", "reports", "scorecards"];
-    let Some(name) = outputs.into_iter().find(|name| dir.join(name).exists()) else {
+    let Some(file) = outputs.into_iter().find(|name| dir.join(name).exists()) else {
         return Ok(());
     };
 
@@ -288,15 +289,11 @@ fn refuse_foreign_directory(dir: &Path) -> Result<(), CohortError> {
     if is_class {
         return Ok(());
     }
-    let reason = format!("it is not a class directory, and its `{name}` would be overwritten");
-    Err(unusable(dir, reason))
-}
-
-fn unusable(dir: &Path, reason: impl Display) -> CohortError {
-    CohortError::Input(format!(
-        "cannot use `{}`: {reason}; give another `--output`",
-        dir.display()
-    ))
+    Err(ClassError::ForeignDirectory {
+        dir: dir.to_owned(),
+        file,
+    }
+    .into())
 }
 
 fn create_lock_file(dir: &Path) -> io::Result<File> {
@@ -313,23 +310,20 @@ fn try_lock(file: &File) -> bool {
 }
 
 /// Reads `class.json` or a copy of it in the history.
-pub(super) fn read_state(path: &Path, remedy: &str) -> Result<Option<ClassState>, CohortError> {
-    let Some(state) = storage::read_json::<ClassState>(path, remedy)? else {
+pub(super) fn read_state(path: &Path, remedy: Remedy) -> Result<Option<ClassState>, StorageError> {
+    let Some(state) = storage::read_json::<ClassState>(path, remedy.clone())? else {
         return Ok(None);
     };
 
     // The rest of the crate indexes the uploads without checking.
     let upload_count = state.uploads.len();
     for student in state.everyone() {
-        if student
-            .attempts
-            .iter()
-            .any(|attempt| attempt.upload >= upload_count)
-        {
-            return Err(CohortError::Stored(format!(
-                "`{}` is damaged (an attempt has no upload); {remedy}",
-                path.display()
-            )));
+        let mut attempts = student.attempts.iter();
+        if attempts.any(|attempt| attempt.upload >= upload_count) {
+            return Err(StorageError::AttemptWithoutUpload {
+                path: path.to_owned(),
+                remedy,
+            });
         }
     }
     Ok(Some(state))

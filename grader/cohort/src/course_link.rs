@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::CohortError;
-use super::storage::{self, Format};
+use super::class::ClassError;
+use super::storage::{self, Format, Remedy};
 
 const FILE: &str = ".course.json";
 
@@ -32,7 +33,7 @@ impl CourseLink {
         if !path.is_file() {
             return Ok(None);
         }
-        storage::read_json(&path, "give `--course`")
+        Ok(storage::read_json(&path, Remedy::GiveCourse)?)
     }
 
     /// Makes the class in `dir` remember the folder `course`.
@@ -63,11 +64,11 @@ impl CourseLink {
                 return Ok(fs_err::canonicalize(candidate)?);
             }
         }
-        Err(CohortError::Input(format!(
-            "`{}` was graded with the course in `{}`, which is no longer there; give its new place with `--course`",
-            dir.display(),
-            self.course.display()
-        )))
+        Err(ClassError::CourseMoved {
+            dir: dir.to_owned(),
+            course: self.course.clone(),
+        }
+        .into())
     }
 
     /// Returns whether `dir` is the directory in which the link was written, and not a copy.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::class::ClassError;
 use super::roster::Line;
 use super::{ClassState, CohortError, Roster, Student, StudentId, matching};
 
@@ -46,18 +47,15 @@ impl ClassState {
         Ok(())
     }
 
-    /// Finds the student whom `option` names.
-    pub(super) fn position(&self, id: &str, option: &str) -> Result<usize, CohortError> {
-        match self
-            .students
-            .iter()
-            .position(|student| student.id.as_str() == id)
-        {
-            Some(position) => Ok(position),
-            None => Err(CohortError::Input(format!(
-                "the class has no student `{id}`; give `{option}` an `id` from grades.csv"
-            ))),
-        }
+    /// Returns the index of the student `id` in `self.students`. An error names `option`, the
+    /// command-line option that gave the ID.
+    pub(super) fn position(&self, id: &str, option: &'static str) -> Result<usize, ClassError> {
+        let mut students = self.students.iter();
+        let position = students.position(|student| student.id.as_str() == id);
+        position.ok_or_else(|| ClassError::UnknownStudent {
+            id: id.to_owned(),
+            option,
+        })
     }
 
     /// Replaces all students with newly matched ones. Those who were removed stay removed.

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
+use std::path::PathBuf;
 
 use super::layout::HAND_MARKS;
 use super::marking::ManualCriterion;
@@ -71,7 +72,7 @@ impl HandSheet {
         let criteria = ManualCriterion::list(catalog);
         let students: Vec<&Student> = class.state.everyone().collect();
         parse::parse(&class.state.hand_marks, criteria, &students)
-            .map_err(|problems| invalid(class, &problems))
+            .map_err(|problems| invalid(class, problems))
     }
 
     /// Returns whether any criterion is marked by hand.
@@ -124,12 +125,19 @@ impl Line {
     }
 }
 
+/// A sheet that cannot be applied.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "invalid hand marks in `{path}`:\n  {}\nNo mark was changed, and the sheet is as you left it.",
+    Vec::from_iter(problems.iter().map(Problem::to_string)).join("\n  ")
+)]
+pub struct InvalidSheet {
+    path: PathBuf,
+    problems: Vec<Problem>,
+}
+
 /// Returns the error for a sheet that has these `problems`.
-pub(super) fn invalid(class: &Class, problems: &[Problem]) -> CohortError {
-    let lines: Vec<String> = problems.iter().map(Problem::to_string).collect();
-    CohortError::Input(format!(
-        "invalid hand marks in `{}`:\n  {}\nNo mark was changed, and the sheet is as you left it.",
-        class.dir.join(HAND_MARKS).display(),
-        lines.join("\n  ")
-    ))
+pub(super) fn invalid(class: &Class, problems: Vec<Problem>) -> CohortError {
+    let path = class.dir.join(HAND_MARKS);
+    InvalidSheet { path, problems }.into()
 }

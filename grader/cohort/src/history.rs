@@ -2,19 +2,20 @@
 
 use std::path::{Path, PathBuf};
 
-use super::class::read_state;
+use super::class::{ClassError, read_state};
 use super::layout::HISTORY;
+use super::storage::Remedy;
 use super::{ClassState, CohortError};
-use moulinette_model::advise;
 
 /// Reads one recorded state.
 pub fn read(dir: &Path, number: u32) -> Result<ClassState, CohortError> {
-    match read_state(&path(dir, number), "choose another state")? {
+    match read_state(&path(dir, number), Remedy::ChooseAnotherState)? {
         Some(state) => Ok(state),
-        None => Err(CohortError::Input(format!(
-            "the class has no state {number}; `{}` lists them",
-            advise!("history {}", dir.display())
-        ))),
+        None => Err(ClassError::UnknownState {
+            dir: dir.to_owned(),
+            number,
+        }
+        .into()),
     }
 }
 

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::io;
+use std::path::PathBuf;
 
 use jiff::tz::TimeZone;
 
 use super::found::Part;
+use super::roster::RosterError;
 use super::{Author, CohortError, Found, PANICKED, Platform, Roster, Student};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
@@ -25,6 +27,20 @@ mod tree;
 #[cfg(test)]
 pub(super) use entry_names::parse as parse_name;
 use tree::Tree;
+
+/// The reason why a download cannot be read as a whole.
+#[derive(Debug, thiserror::Error)]
+pub enum DownloadError {
+    #[error(transparent)]
+    Unreadable(io::Error),
+    #[error("cannot read a class from `{path}`: {source}")]
+    Layout {
+        path: PathBuf,
+        source: Box<discovery::LayoutError>,
+    },
+    #[error("invalid {file}: {0}", file = classroom50::SCORES)]
+    InvalidScores(RosterError),
+}
 
 /// The uploads of a class.
 pub struct Input {
@@ -109,16 +125,10 @@ impl Input {
         let Some(scores) = &self.scores else {
             return Ok(None);
         };
-        match Roster::parse(scores.as_bytes(), &TimeZone::UTC) {
-            Ok(mut roster) => {
-                roster.is_from_download = true;
-                Ok(Some(roster))
-            }
-            Err(reason) => Err(CohortError::Input(format!(
-                "invalid {}: {reason}",
-                classroom50::SCORES
-            ))),
-        }
+        let mut roster = Roster::parse(scores.as_bytes(), &TimeZone::UTC)
+            .map_err(DownloadError::InvalidScores)?;
+        roster.is_from_download = true;
+        Ok(Some(roster))
     }
 
     /// Loads the attempts in one upload, oldest first. There is at least one.

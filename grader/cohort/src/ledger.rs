@@ -39,10 +39,10 @@ impl Ledger {
     }
 
     fn read_file(path: &Path) -> Self {
-        match storage::read_json(path, "") {
-            Ok(Some(ledger)) => ledger,
-            Ok(None) | Err(_) => Self::default(),
-        }
+        let Ok(Some(bytes)) = storage::read(path) else {
+            return Self::default();
+        };
+        serde_json::from_slice(&bytes).unwrap_or_default()
     }
 
     /// Returns whether moulinette wrote the file, which now has this digest.

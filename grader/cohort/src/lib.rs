@@ -24,6 +24,8 @@
 
 use std::io;
 
+use moulinette_course::translation::TranslationError;
+
 mod adjustments;
 mod announce;
 mod attempts;
@@ -97,16 +99,51 @@ pub use update::Update;
 /// The reason recorded for an upload that made the grader panic.
 const PANICKED: &str = "moulinette failed on this upload; please report this as a bug";
 
-/// A failure that concerns the whole class.
+/// A failure that concerns the whole class. Each variant wraps the errors of one subject.
 #[derive(Debug, thiserror::Error)]
 pub enum CohortError {
-    /// A file or option given by the user is wrong.
-    #[error("{0}")]
-    Input(String),
-    /// Stored data is damaged or missing. Nothing was deleted.
-    #[error("{0}")]
-    Stored(String),
+    /// An argument names a class, a state or a student that cannot be used.
+    #[error(transparent)]
+    Class(#[from] class::ClassError),
+    /// The download cannot be read.
+    #[error(transparent)]
+    Download(#[from] input::DownloadError),
+    /// The roster or the Moodle worksheet cannot be read.
+    #[error(transparent)]
+    Roster(#[from] roster::RosterFileError),
+    /// The input of a run does not fit the class.
+    #[error(transparent)]
+    Update(#[from] update::UpdateError),
+    /// `adjustments.toml` is invalid.
+    #[error(transparent)]
+    Adjustments(#[from] adjustments::AdjustmentsError),
+    /// `hand-marks.csv` is invalid.
+    #[error(transparent)]
+    HandMarks(#[from] hand_marks::InvalidSheet),
+    /// A marker's request is invalid.
+    #[error(transparent)]
+    Marking(#[from] marking::RequestError),
+    /// The translation of a starter is invalid.
+    #[error(transparent)]
+    Translation(#[from] TranslationError),
+    /// The classes and files of a term do not fit together.
+    #[error(transparent)]
+    Term(#[from] term::TermError),
+    /// A stored file is damaged or missing. Nothing was deleted.
+    #[error(transparent)]
+    Storage(#[from] storage::StorageError),
+    /// Results that existed earlier are gone.
+    #[error(transparent)]
+    Results(#[from] class::ResultsError),
     /// The host failed, for example because the disk is full.
     #[error("{0}; finished work is kept, so fix this and run the same command again")]
     Host(#[from] io::Error),
+}
+
+impl CohortError {
+    /// Returns whether the cause is a file or an option that the user gave. The other causes are
+    /// the stored data and the host.
+    pub fn is_invalid_input(&self) -> bool {
+        !matches!(self, Self::Storage(_) | Self::Results(_) | Self::Host(_))
+    }
 }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use futures_util::{FutureExt, StreamExt, stream};
 
+use super::class::ClassError;
 use super::{Class, CohortError, Record, Upload, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_engine::grade::{Grader, Request};
@@ -122,9 +123,8 @@ impl Class {
         for id in ids {
             let student = &state.students[state.position(id, "--regrade")?];
             if student.attempts.is_empty() {
-                return Err(CohortError::Input(format!(
-                    "`{id}` has no upload to grade again; leave out `--regrade {id}`"
-                )));
+                let id = student.id.clone();
+                return Err(ClassError::NothingToRegrade { id }.into());
             }
             for attempt in &student.attempts {
                 uploads.push(state.upload_of(attempt).clone());

@@ -30,6 +30,7 @@ mod deductions;
 mod earlier;
 mod edit;
 mod entry;
+mod error;
 mod lines;
 mod logs;
 mod scoring;
@@ -40,6 +41,7 @@ mod work;
 
 pub use edit::{DeductionEdit, Edit};
 pub use entry::{InvalidName, MarkerName};
+pub use error::RequestError;
 pub(super) use logs::Logs;
 pub use moulinette_model::comment::Place;
 pub use moulinette_report::notes::{Note, NoteKind};
@@ -175,15 +177,18 @@ impl Marking {
         let students = &self.class.state.students;
         match students.binary_search_by(|student| student.id.as_str().cmp(id)) {
             Ok(index) => Ok(&students[index]),
-            Err(_) => Err(CohortError::Input(format!(
-                "the class has no student `{id}`"
-            ))),
+            Err(_) => Err(RequestError::UnknownStudent { id: id.to_owned() }.into()),
         }
     }
 
     fn criterion(&self, name: &str) -> Result<&ManualCriterion, CohortError> {
         let found = self.criteria.iter().find(|it| it.name == name);
-        found.ok_or_else(|| CohortError::Input(format!("`{name}` is not marked by hand")))
+        found.ok_or_else(|| {
+            RequestError::UnknownCriterion {
+                name: name.to_owned(),
+            }
+            .into()
+        })
     }
 
     /// Returns the points in `hand-marks.csv` that apply to the student's work.

@@ -266,7 +266,7 @@ impl Sequence {
         let Some(next) = expected else {
             assert!(
                 is_killed
-                    || matches!(&result, Err(CohortError::Input(text)) if text.contains("--confirm")),
+                    || matches!(&result, Err(error) if error.is_invalid_input() && error.to_string().contains("--confirm")),
                 "{result:?}"
             );
             assert!(!is_saved, "a refused command changed the class");
@@ -336,7 +336,13 @@ impl Sequence {
         let (result, _) = self
             .fixture
             .run(&Command::named("rescore"), &BTreeMap::new(), None);
-        assert!(matches!(result, Err(CohortError::Stored(_))), "{result:?}");
+        assert!(
+            matches!(
+                result,
+                Err(CohortError::Storage(_) | CohortError::Results(_))
+            ),
+            "{result:?}"
+        );
         self.check_files();
         self.fixture.check_reports(&self.model.marks);
 

@@ -2,8 +2,32 @@
 //!
 //! Uploads, times and adjustments are filed under IDs, so they would silently pass to that person.
 
-use super::{ClassState, CohortError, Student};
+use super::{ClassState, Student};
 use moulinette_report::escape;
+
+/// A roster gives IDs that have uploads to other people.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "the roster gives IDs that have uploads to other people:\n{}\nNothing was changed. {}",
+    self.lines.join("\n"),
+    self.remedy()
+)]
+pub struct ReassignedIds {
+    /// An indented line for each ID, with the earlier person and the new person.
+    lines: Vec<String>,
+    /// Whether one of the earlier people is on the new roster under another ID.
+    is_renumbered: bool,
+}
+
+impl ReassignedIds {
+    fn remedy(&self) -> &'static str {
+        if self.is_renumbered {
+            "Keep each student's `id`, and give newcomers unused ones."
+        } else {
+            "Give newcomers unused IDs. If these are the same people under new names, add `--confirm`."
+        }
+    }
+}
 
 /// Fails if an ID that had uploads in `saved` names another person in `new`.
 ///
@@ -13,7 +37,7 @@ pub(super) fn check(
     saved: &ClassState,
     new: &ClassState,
     confirmed: bool,
-) -> Result<(), CohortError> {
+) -> Result<(), ReassignedIds> {
     let mut reassigned_ids = Vec::new();
     let mut is_renumbered = false;
     for old in on_roster(saved) {
@@ -38,15 +62,10 @@ pub(super) fn check(
         return Ok(());
     }
 
-    let remedy = if is_renumbered {
-        "Keep each student's `id`, and give newcomers unused ones."
-    } else {
-        "Give newcomers unused IDs. If these are the same people under new names, add `--confirm`."
-    };
-    Err(CohortError::Input(format!(
-        "the roster gives IDs that have uploads to other people:\n{}\nNothing was changed. {remedy}",
-        reassigned_ids.join("\n")
-    )))
+    Err(ReassignedIds {
+        lines: reassigned_ids,
+        is_renumbered,
+    })
 }
 
 fn on_roster(state: &ClassState) -> impl Iterator<Item = &Student> {

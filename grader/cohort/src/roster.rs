@@ -1,7 +1,8 @@
 //! Reads a roster: our own CSV columns, a Moodle worksheet, a Canvas gradebook or a Classroom 50
 //! list.
 
-use std::path::Path;
+use std::io;
+use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -9,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::moodle::{GROUP, Stage, Status};
 use super::sheet::{Sheet, SheetError};
-use super::{CohortError, Student};
+use super::{Student, StudentId};
 
 mod columns;
 mod deadlines;
@@ -25,6 +26,25 @@ pub use files::RosterFiles;
 use parsing::LineError;
 pub(super) use parsing::{parse_each_line, parse_lines};
 pub use suggestions::write_suggestions;
+
+/// The reason why the roster or the worksheet of a run cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum RosterFileError {
+    #[error(transparent)]
+    Unreadable(io::Error),
+    #[error("invalid roster `{path}`: {source}")]
+    Invalid { path: PathBuf, source: RosterError },
+    #[error(
+        "`{path}` has a time without a UTC offset for `{student}`, and the course has no time \
+         zone; set `time_zone` at the top of `rubrics/course.toml`, or give `--time-zone`, with a \
+         name such as `Europe/Paris`"
+    )]
+    TimeWithoutZone { path: PathBuf, student: StudentId },
+    #[error("`--time-zone` applies to the times in a file; give `--roster` too")]
+    ZoneWithoutFile,
+    #[error("unknown time zone `{name}`; give `--time-zone` an IANA name such as `Europe/Paris`")]
+    UnknownZone { name: String },
+}
 
 /// The reason why a file is no roster, with its remedy.
 #[derive(Debug, thiserror::Error)]
@@ -78,10 +98,11 @@ pub(super) struct Line {
 
 impl Roster {
     /// Reads a CSV file. Times without an offset are in `zone`.
-    fn read(path: &Path, zone: &TimeZone) -> Result<Self, CohortError> {
-        let bytes = fs_err::read(path).map_err(|error| CohortError::Input(error.to_string()))?;
-        Self::parse(&bytes, zone).map_err(|reason| {
-            CohortError::Input(format!("invalid roster `{}`: {reason}", path.display()))
+    fn read(path: &Path, zone: &TimeZone) -> Result<Self, RosterFileError> {
+        let bytes = fs_err::read(path).map_err(RosterFileError::Unreadable)?;
+        Self::parse(&bytes, zone).map_err(|source| RosterFileError::Invalid {
+            path: path.to_owned(),
+            source,
         })
     }
 

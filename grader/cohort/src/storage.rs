@@ -9,7 +9,9 @@ use fs_err as fs;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::CohortError;
+mod error;
+
+pub(super) use error::{Remedy, StorageError};
 
 /// The start of the names of files that are being written.
 pub(super) const TEMPORARY: &str = ".moulinette-tmp";
@@ -109,32 +111,30 @@ pub(super) fn read(path: &Path) -> io::Result<Option<Vec<u8>>> {
     }
 }
 
-/// Reads a JSON file that has a [`Format`], if it exists. `remedy` says what to do if it is
-/// damaged.
+/// Reads a JSON file that has a [`Format`], if the file exists. An error ends with `remedy`.
 pub(super) fn read_json<T: DeserializeOwned>(
     path: &Path,
-    remedy: &str,
-) -> Result<Option<T>, CohortError> {
+    remedy: Remedy,
+) -> Result<Option<T>, StorageError> {
     let bytes = match read(path) {
         Ok(Some(bytes)) => bytes,
         Ok(None) => return Ok(None),
-        Err(error) => return Err(CohortError::Stored(format!("{error}; {remedy}"))),
+        Err(source) => return Err(StorageError::Unreadable { source, remedy }),
     };
 
-    let error = match serde_json::from_slice(&bytes) {
+    let source = match serde_json::from_slice(&bytes) {
         Ok(contents) => return Ok(Some(contents)),
         Err(error) => error,
     };
-    let problem = match foreign_format(&bytes) {
-        Some(format) => format!(
-            "has a format that this version cannot read ({format}); use the version of moulinette that wrote it"
-        ),
-        None => format!("is damaged ({error}); {remedy}"),
-    };
-    Err(CohortError::Stored(format!(
-        "`{}` {problem}",
-        path.display()
-    )))
+    let path = path.to_owned();
+    match foreign_format(&bytes) {
+        Some(format) => Err(StorageError::ForeignFormat { path, format }),
+        None => Err(StorageError::Damaged {
+            path,
+            source,
+            remedy,
+        }),
+    }
 }
 
 /// Names the format of a file that is well-formed JSON, but was not written in our [`Format`].

@@ -18,17 +18,20 @@ use moulinette_report::class::term::TermAssignment;
 use moulinette_score as score;
 
 mod assignment;
+mod error;
 mod external;
 mod outputs;
 mod people;
 mod settings;
 
 use assignment::Graded;
+pub(super) use error::TermError;
 use external::ExternalMarks;
 use people::Person;
 
 /// Reads these exercises of a course as they are graded, or says what is wrong with them.
-pub type ReadCatalog<'a> = dyn Fn(&Course, &[ExerciseId]) -> Result<Catalog, Box<dyn Error>> + 'a;
+pub type ReadCatalog<'a> =
+    dyn Fn(&Course, &[ExerciseId]) -> Result<Catalog, Box<dyn Error + Send + Sync>> + 'a;
 
 /// The classes of a term, with each student found in all of them.
 pub struct Term {
@@ -97,7 +100,8 @@ impl Term {
             .map(|graded| &graded.class.state)
             .collect();
         let people = people::join(&states, &mut notes);
-        let external = external::read(&files, &rules, &people, &mut notes)?;
+        let external =
+            external::read(&files, &rules, &people, &mut notes).map_err(TermError::from)?;
         let language = states.last().map(|last| last.language).unwrap_or_default();
         let mut term = Self {
             rules,

@@ -14,12 +14,15 @@ use super::{
 };
 use moulinette_course::Course;
 
+mod error;
 mod finish;
 mod hand_marks;
 mod judgements;
 mod merge;
 mod prepare;
 mod restore;
+
+pub(super) use error::UpdateError;
 
 /// A change to a class that is under way.
 pub struct Update {
@@ -122,7 +125,8 @@ impl Update {
     pub fn set_settings(&mut self, settings: Settings) -> Result<(), CohortError> {
         let saved_seed = self.saved.as_ref().map(|saved| saved.settings.seed);
         if saved_seed.is_some_and(|seed| seed != settings.seed) {
-            return Err(self.wrong_class("another seed"));
+            let dir = self.class.dir.clone();
+            return Err(UpdateError::OtherSeed { dir }.into());
         }
 
         self.class.complete_uploads();
@@ -157,15 +161,6 @@ impl Update {
     /// Ends the update without recording marks, and releases the lock.
     pub fn into_class(self) -> Class {
         self.class
-    }
-
-    /// Returns the error for a run that is meant for another class than one graded with this
-    /// `difference`.
-    fn wrong_class(&self, difference: &str) -> CohortError {
-        CohortError::Input(format!(
-            "`{}` holds a class that was graded with {difference}; give another `--output`",
-            self.class.dir.display(),
-        ))
     }
 
     fn is_restoring(&self) -> bool {

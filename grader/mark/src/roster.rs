@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, HashMap};
 use serde::Serialize;
 
 use moulinette_cohort::CohortError;
+use moulinette_cohort::marking::RequestError;
 use moulinette_cohort::marking::{Progress, Stage};
 use moulinette_report::escape;
 
@@ -63,7 +64,7 @@ impl Keys {
     /// Returns the students who have `key`: one student, or the members of a team.
     pub(crate) fn members(&self, key: &str) -> Result<&[Member], CohortError> {
         let members = self.members_by_key.get(key).map(Vec::as_slice);
-        members.ok_or_else(|| CohortError::Input("the class has no such student".to_owned()))
+        members.ok_or(RequestError::UnknownStudentKey.into())
     }
 
     /// Returns the ID of the student who has `key`. For a team, returns the ID of the first member,

@@ -21,7 +21,10 @@ pub struct Options {
     pub hides_names: bool,
 }
 
-type Open = dyn Fn() -> Result<Marking, CohortError> + Send + Sync;
+type Open = dyn Fn() -> Result<Marking, OpenError> + Send + Sync;
+
+/// The reason why the class or its course cannot be read again.
+type OpenError = Box<dyn std::error::Error + Send + Sync>;
 
 /// One marker's view of a class. The session reads the class again whenever it has been graded or
 /// scored again.
@@ -82,7 +85,7 @@ enum CallError {
     #[error("this server is for another class or marker than the one that this tab was opened for")]
     OtherOwner,
     #[error("{0}")]
-    Reopening(CohortError),
+    Reopening(OpenError),
     #[error("{0}")]
     Class(#[from] CohortError),
 }
@@ -90,7 +93,8 @@ enum CallError {
 impl CallError {
     fn status(&self) -> StatusCode {
         match self {
-            Self::Malformed(_) | Self::Class(CohortError::Input(_)) => StatusCode::BAD_REQUEST,
+            Self::Malformed(_) => StatusCode::BAD_REQUEST,
+            Self::Class(error) if error.is_invalid_input() => StatusCode::BAD_REQUEST,
             Self::OtherOwner => StatusCode::CONFLICT,
             Self::Reopening(_) | Self::Class(_) => StatusCode::INTERNAL_SERVER_ERROR,
         }
@@ -102,7 +106,7 @@ impl Session {
     /// the class again whenever the class has changed.
     pub fn new(
         marking: Marking,
-        open: impl Fn() -> Result<Marking, CohortError> + Send + Sync + 'static,
+        open: impl Fn() -> Result<Marking, OpenError> + Send + Sync + 'static,
         options: Options,
     ) -> Result<Self, CohortError> {
         let dir = fs_err::canonicalize(&marking.class().dir)?;
@@ -167,7 +171,7 @@ impl Session {
     }
 
     /// Returns the class, after reading it again if it has changed.
-    fn refresh(&self) -> Result<Arc<OpenClass>, CohortError> {
+    fn refresh(&self) -> Result<Arc<OpenClass>, OpenError> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.marking.is_outdated() {
             let class = OpenClass::new((self.open)()?, current.version + 1, &self.options)?;

@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::Dispute;
-use crate::storage::{self, Format};
+use crate::storage::{self, Format, Remedy};
 use crate::{CohortError, sheet};
 
 /// The exports of one class or term to one LMS.
@@ -97,8 +97,8 @@ impl Shown {
 impl History {
     /// Reads the history of the export `file` in `dir`, or returns `None` if there is none.
     pub(super) fn read(dir: &Path, file: &str) -> Result<Option<Self>, CohortError> {
-        let remedy = "delete it, and the LMS's grades count as given by hand";
-        storage::read_json(&dir.join(Self::name(file)), remedy)
+        let path = dir.join(Self::name(file));
+        Ok(storage::read_json(&path, Remedy::ForgetExports)?)
     }
 
     /// Stores this as the history of the export `file` in `dir`.

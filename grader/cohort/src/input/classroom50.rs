@@ -19,7 +19,7 @@ pub(super) const SCORES: &str = "scores.csv";
 
 /// The reason why a download of Classroom 50 cannot be used, with its remedy.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum ClassroomError {
+pub enum ClassroomError {
     #[error("{SCORES}: {0}; download it again")]
     Scores(#[from] ScoresError),
     #[error(

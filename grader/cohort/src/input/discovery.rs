@@ -8,7 +8,7 @@ use std::path::Path;
 use super::classroom50::{self, ClassroomError};
 use super::gradescope::{self, MetadataError};
 use super::tree::{Entries, Tree};
-use super::{Found, Input, entry_names};
+use super::{DownloadError, Found, Input, entry_names};
 use crate::{CohortError, Platform};
 use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
@@ -17,7 +17,7 @@ use moulinette_submission::archive::ArchiveError;
 
 /// The reason why no class can be read from a folder or an archive, with its remedy.
 #[derive(Debug, thiserror::Error)]
-enum LayoutError {
+pub enum LayoutError {
     #[error(transparent)]
     Archive(ArchiveError),
     #[error("it looks like one submission; use `{0}`, or insist with `--from folders`")]
@@ -34,10 +34,9 @@ enum LayoutError {
 
 impl LayoutError {
     fn at(self, path: &Path) -> CohortError {
-        CohortError::Input(format!(
-            "cannot read a class from `{}`: {self}",
-            path.display()
-        ))
+        let path = path.to_owned();
+        let source = Box::new(self);
+        DownloadError::Layout { path, source }.into()
     }
 }
 
@@ -105,7 +104,7 @@ impl Input {
 
 fn open_tree(path: &Path, output: &Path) -> Result<Tree, CohortError> {
     // A path that cannot be opened is the user's mistake, and no failure of the host.
-    fs_err::File::open(path).map_err(|error| CohortError::Input(error.to_string()))?;
+    fs_err::File::open(path).map_err(DownloadError::Unreadable)?;
 
     match Tree::open(path, output) {
         Ok(tree) => Ok(tree),

@@ -14,7 +14,7 @@ pub(super) const METADATA: &str = "submission_metadata.yml";
 
 /// The reason why [`METADATA`] cannot be used.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum MetadataError {
+pub enum MetadataError {
     #[error(transparent)]
     Io(#[from] io::Error),
     #[error(transparent)]

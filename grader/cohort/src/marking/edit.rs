@@ -7,7 +7,7 @@ use super::entry::{Action, Definition, Entry, MAX_NAME_BYTES, MarkerName, Remark
 use super::logs::{self, DEDUCTIONS, History, Logs};
 use super::standing::Standing;
 use super::tally::Rules;
-use super::{Effect, ManualCriterion, Marking};
+use super::{Effect, ManualCriterion, Marking, RequestError};
 use crate::judgement::NO_UPLOAD;
 use crate::{CohortError, Student, files};
 use moulinette_model::comment::Place;
@@ -97,7 +97,7 @@ impl Marking {
     ///
     /// # Errors
     ///
-    /// Fails with [`CohortError::Input`] if the edit is invalid. Nothing is saved then.
+    /// Fails with [`CohortError::Marking`] if the edit is invalid. Nothing is saved then.
     pub fn save(
         &self,
         marker: &MarkerName,
@@ -149,7 +149,7 @@ impl Marking {
                 };
                 let criterion = criterion.map(|name| self.criterion(name)).transpose()?;
                 let is_of_exercise = criterion.is_none_or(|it| it.exercise == *exercise);
-                require(is_of_exercise, "the criterion is of another exercise")?;
+                require(is_of_exercise, RequestError::CriterionOfOtherExercise)?;
 
                 let remark = Remark {
                     comment: comment.clone(),
@@ -199,7 +199,7 @@ impl Marking {
             }
             Edit::Reopen { dismissal } => {
                 let review = history.find(marker, dismissal);
-                let review = review.ok_or_else(|| invalid("there is nothing to take back"))?;
+                let review = review.ok_or(RequestError::NothingToTakeBack)?;
                 vec![Entry {
                     replaces: vec![review.reference()],
                     ..new_entry(&review.exercise, Action::Reopen)
@@ -284,10 +284,7 @@ impl Marking {
         require_at_most(edit.points, edit.maximum)?;
         let earlier = known.get(&edit.deduction);
         let keeps_criterion = earlier.is_none_or(|it| it.criterion == edit.criterion);
-        require(
-            keeps_criterion,
-            "a deduction cannot move to another criterion",
-        )?;
+        require(keeps_criterion, RequestError::MovedDeduction)?;
 
         let action = Action::Deduction(Definition {
             deduction: edit.deduction,
@@ -309,7 +306,7 @@ impl Marking {
         let is_theirs = attempts.any(|it| self.class.state.upload_of(it).has_key(key));
         require(
             is_theirs || version == NO_UPLOAD,
-            "this upload is no longer the student's; open them again",
+            RequestError::ForeignUpload,
         )
     }
 
@@ -324,7 +321,7 @@ impl Marking {
             require_text(&remark.text)?;
         }
         let is_graded = self.class.state.settings.exercises.contains_key(exercise);
-        require(is_graded, "the class has no such exercise")?;
+        require(is_graded, RequestError::UnknownExercise)?;
 
         let Some(place) = &remark.place else {
             return Ok(());
@@ -335,15 +332,13 @@ impl Marking {
         let is_range = (1..=place.end_line).contains(&place.line);
         require(
             is_range && place.end_line as usize <= line_count,
-            "the upload has no such lines",
+            RequestError::UnknownLines,
         )
     }
 }
 
 fn criterion_of<'a>(id: &str, deductions: &'a Deductions) -> Result<&'a str, CohortError> {
-    let deduction = deductions
-        .get(id)
-        .ok_or_else(|| invalid("there is no such deduction"))?;
+    let deduction = deductions.get(id).ok_or(RequestError::UnknownDeduction)?;
     Ok(&deduction.criterion)
 }
 
@@ -360,7 +355,7 @@ fn keep_author(
             && remark.comment == id
             && remark.author.is_some()
         {
-            require(remark.text == text, "another marker wrote this comment")?;
+            require(remark.text == text, RequestError::EditOfForeignComment)?;
             return Ok(remark.author.clone());
         }
     }
@@ -375,7 +370,7 @@ fn find_comment<'a>(
 ) -> Result<&'a ExerciseId, CohortError> {
     let mut comments = standing.current.values().flat_map(|tally| tally.comments());
     let found = comments.find(|(entry, remark)| entry.marker == *marker && remark.comment == id);
-    let (entry, _) = found.ok_or_else(|| invalid("only its author can remove a comment"))?;
+    let (entry, _) = found.ok_or(RequestError::RemovalOfForeignComment)?;
     Ok(&entry.exercise)
 }
 
@@ -389,10 +384,7 @@ fn list_overruled(
     let mut verdicts = tally
         .map(|it| it.verdicts(&criterion.id))
         .unwrap_or_default();
-    require(
-        verdicts.remove(marker).is_some(),
-        "give points of your own first",
-    )?;
+    require(verdicts.remove(marker).is_some(), RequestError::NoOwnPoints)?;
 
     let entries = verdicts.values().flat_map(|verdict| &verdict.entries);
     Ok(entries.map(|entry| entry.reference()).collect())
@@ -407,7 +399,7 @@ fn list_earlier(
     for group in standing.earlier.iter().filter(|it| it.exercise == exercise) {
         references.extend(group.tally.entries.iter().map(|entry| entry.reference()));
     }
-    require(!references.is_empty(), "there are no marks on earlier work")?;
+    require(!references.is_empty(), RequestError::NoEarlierMarks)?;
     Ok(references)
 }
 
@@ -415,34 +407,31 @@ fn require_id(id: &str) -> Result<(), CohortError> {
     let is_plain = id
         .chars()
         .all(|c| c.is_ascii_alphanumeric() || "-_".contains(c));
-    let problem = format!("an ID has 1 to {MAX_NAME_BYTES} letters, digits, `-` and `_`");
+    let problem = RequestError::InvalidId {
+        max_bytes: MAX_NAME_BYTES,
+    };
     require(
         is_plain && (1..=MAX_NAME_BYTES).contains(&id.len()),
-        &problem,
+        problem,
     )
 }
 
 fn require_text(text: &str) -> Result<(), CohortError> {
-    require(!text.trim().is_empty(), "the text is empty")?;
-    let problem = format!("the text is longer than {MAX_TEXT_BYTES} bytes; split it");
-    require(text.len() <= MAX_TEXT_BYTES, &problem)
+    require(!text.trim().is_empty(), RequestError::EmptyText)?;
+    let problem = RequestError::LongText {
+        max_bytes: MAX_TEXT_BYTES,
+    };
+    require(text.len() <= MAX_TEXT_BYTES, problem)
 }
 
 fn require_at_most(points: Points, maximum: Points) -> Result<(), CohortError> {
-    require(
-        points <= maximum,
-        &format!("give points from 0 to {maximum}"),
-    )
+    require(points <= maximum, RequestError::TooManyPoints { maximum })
 }
 
-fn require(condition: bool, problem: &str) -> Result<(), CohortError> {
+fn require(condition: bool, problem: RequestError) -> Result<(), CohortError> {
     if condition {
         Ok(())
     } else {
-        Err(invalid(problem))
+        Err(problem.into())
     }
-}
-
-fn invalid(problem: &str) -> CohortError {
-    CohortError::Input(problem.to_owned())
 }

@@ -155,8 +155,7 @@ pub(super) fn read_starter(course: &Course, exercise: &ExerciseId) -> Result<Sta
 
     let mut starter = Starter::new();
     for language in Language::ALL {
-        let translation = Translation::read(course, exercise.as_str(), language)
-            .map_err(|error| CohortError::Input(error.to_string()))?;
+        let translation = Translation::read(course, exercise.as_str(), language)?;
         for (path, text) in translation.apply_all(original.clone()) {
             let texts = starter.entry(path).or_default();
             texts.push(text);

@@ -257,7 +257,12 @@ impl Sequence {
         let mut result = self
             .class
             .run(self.plan, &delivery, delivery.needs_cohort());
-        if matches!(&result, Err(CohortError::Input(text)) if text.contains("is now part of")) {
+        if matches!(
+            &result,
+            Err(CohortError::Update(
+                crate::update::UpdateError::AddedExercise { .. }
+            ))
+        ) {
             self.count("rescore stopped");
             result = self.class.run(self.plan, &delivery, true);
         }

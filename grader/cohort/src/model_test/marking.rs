@@ -375,6 +375,6 @@ fn invalid_edits_are_rejected() {
         json!({ "kind": "remove", "comment": "a" }),
     ] {
         let result = site.try_save("eve", "1", "ada", edit);
-        assert!(matches!(result, Err(CohortError::Input(_))), "{result:?}");
+        assert!(matches!(result, Err(CohortError::Marking(_))), "{result:?}");
     }
 }

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::deadlines::TOLERANCE;
-use super::{Line, Roster};
+use super::{Line, Roster, RosterFileError};
 use crate::{Attention, CohortError, Concern, Platform, Student, StudentId, matching};
 use moulinette_model::dates;
 use moulinette_model::ids::ExerciseId;
@@ -46,10 +46,11 @@ impl RosterFiles<'_> {
         let mut uses_course_zone = false;
         for path in [self.roster, self.worksheet].into_iter().flatten() {
             if zone_name.is_none()
-                && let Some(id) = find_local_time(path)?
+                && let Some(student) = find_local_time(path)?
             {
                 if needs_offsets {
-                    return Err(lacks_offset(path, &id));
+                    let path = path.to_owned();
+                    return Err(RosterFileError::TimeWithoutZone { path, student }.into());
                 }
                 uses_course_zone = true;
             }
@@ -59,9 +60,7 @@ impl RosterFiles<'_> {
         let worksheet = read_if_given(self.worksheet, &zone)?;
         let Some(mut roster) = combine(given_roster, worksheet, earlier) else {
             if self.time_zone.is_some() {
-                return Err(CohortError::Input(
-                    "`--time-zone` applies to the times in a file; give `--roster` too".to_owned(),
-                ));
+                return Err(RosterFileError::ZoneWithoutFile.into());
             }
             return Ok(None);
         };
@@ -75,7 +74,7 @@ impl RosterFiles<'_> {
     }
 }
 
-fn read_if_given(path: Option<&Path>, zone: &TimeZone) -> Result<Option<Roster>, CohortError> {
+fn read_if_given(path: Option<&Path>, zone: &TimeZone) -> Result<Option<Roster>, RosterFileError> {
     path.map(|path| Roster::read(path, zone)).transpose()
 }
 
@@ -112,7 +111,7 @@ fn combine(
 }
 
 /// Returns a student for whom the file has a time that depends on the zone in which it is read.
-fn find_local_time(path: &Path) -> Result<Option<StudentId>, CohortError> {
+fn find_local_time(path: &Path) -> Result<Option<StudentId>, RosterFileError> {
     let in_utc = Roster::read(path, &TimeZone::UTC)?;
     let in_other_zone = Roster::read(path, &TimeZone::fixed(jiff::tz::offset(1)))?;
 
@@ -121,23 +120,13 @@ fn find_local_time(path: &Path) -> Result<Option<StudentId>, CohortError> {
     Ok(local.map(|(line, _)| line.student.id))
 }
 
-fn lacks_offset(path: &Path, id: &StudentId) -> CohortError {
-    CohortError::Input(format!(
-        "`{}` has a time without a UTC offset for `{id}`, and the course has no time zone; set `time_zone` at \
-         the top of `rubrics/course.toml`, or give `--time-zone`, with a name such as `Europe/Paris`",
-        path.display()
-    ))
-}
-
 fn name_zone(zone: &TimeZone) -> &str {
     zone.iana_name().unwrap_or("UTC")
 }
 
-fn find_zone(name: &str) -> Result<TimeZone, CohortError> {
-    dates::find_zone(name).ok_or_else(|| {
-        CohortError::Input(format!(
-            "unknown time zone `{name}`; give `--time-zone` an IANA name such as `Europe/Paris`"
-        ))
+fn find_zone(name: &str) -> Result<TimeZone, RosterFileError> {
+    dates::find_zone(name).ok_or_else(|| RosterFileError::UnknownZone {
+        name: name.to_owned(),
     })
 }
 

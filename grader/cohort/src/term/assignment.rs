@@ -1,11 +1,12 @@
 //! One class as a part of a term: its recorded marks, and what free late days do to them.
 
-use std::fmt::Display;
+use std::error::Error;
 use std::io;
 use std::path::Path;
 
 use jiff::Timestamp;
 
+use super::TermError;
 use crate::adjustments;
 use crate::export::Dispute;
 use crate::judgement::NO_UPLOAD;
@@ -50,7 +51,7 @@ impl Graded {
         let mut course = course.clone();
         class.state.rubrics.apply_all(&mut course, dir);
 
-        let mut rules = read_rules(&course).map_err(|error| wrong_course(dir, &error))?;
+        let mut rules = read_rules(&course).map_err(|error| wrong_course(dir, error))?;
         rules
             .selected_assignment
             .clone_from(&class.state.assignment);
@@ -177,9 +178,9 @@ fn final_mark(status: Status, mark: Option<Points>, at_most: Option<Points>) -> 
     mark
 }
 
-fn wrong_course(dir: &Path, error: &dyn Display) -> CohortError {
-    CohortError::Input(format!(
-        "the rubrics of `{}` do not fit this course; give the `--course` that it was graded with\n\n{error}",
-        dir.display()
-    ))
+fn wrong_course(dir: &Path, source: impl Into<Box<dyn Error + Send + Sync>>) -> TermError {
+    TermError::WrongCourse {
+        dir: dir.to_owned(),
+        source: source.into(),
+    }
 }

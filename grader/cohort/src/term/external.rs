@@ -4,10 +4,11 @@ use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
 
+use super::error::ExternalError;
 use super::people::Person;
 use crate::roster::{self, Line, RosterError};
 use crate::sheet::{self, Sheet, is_one_of};
-use crate::{Attention, CohortError, Concern, Student, matching};
+use crate::{Attention, Concern, Student, matching};
 use moulinette_model::points::Points;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
@@ -65,7 +66,7 @@ pub(super) fn read(
     rules: &CourseRules,
     people: &[Person],
     notes: &mut Vec<Attention>,
-) -> Result<Vec<ExternalMarks>, CohortError> {
+) -> Result<Vec<ExternalMarks>, ExternalError> {
     let declared = &rules.term.external;
 
     let mut files = Vec::new();
@@ -89,12 +90,11 @@ pub(super) fn read(
             continue;
         };
         if let Some((other, _)) = columns.next() {
-            return Err(CohortError::Input(format!(
-                "`{}` and `{}` both have marks for `{}`; give one file with all students",
-                file.path.display(),
-                other.path.display(),
-                external.name
-            )));
+            return Err(ExternalError::InTwoFiles {
+                first: file.path.to_owned(),
+                second: other.path.to_owned(),
+                name: external.name.clone(),
+            });
         }
         file.require_unique_heading(column)?;
         all_marks.push(file.marks(external, column, rules.scale));
@@ -102,20 +102,16 @@ pub(super) fn read(
     Ok(all_marks)
 }
 
-fn lacks_marks(path: &Path, declared: &[External]) -> CohortError {
-    let names: Vec<&str> = declared.iter().map(|it| it.name.as_str()).collect();
-    let remedy = if names.is_empty() {
-        "add a `[[term.external]]` to course.toml, with the heading of its column as `name`, and `out_of`".to_owned()
-    } else {
-        format!(
-            "head their column `{}`, as in `[[term.external]]`",
-            names.join("` or `")
-        )
-    };
-    CohortError::Input(format!(
-        "`{}` has no marks that the term counts; {remedy}",
-        path.display()
-    ))
+fn lacks_marks(path: &Path, declared: &[External]) -> ExternalError {
+    let path = path.to_owned();
+    if declared.is_empty() {
+        return ExternalError::NoneDeclared { path };
+    }
+    let declared = declared
+        .iter()
+        .map(|external| external.name.clone())
+        .collect();
+    ExternalError::NoDeclaredColumn { path, declared }
 }
 
 impl<'a> MarkFile<'a> {
@@ -123,10 +119,11 @@ impl<'a> MarkFile<'a> {
         path: &'a Path,
         people: &[Person],
         notes: &mut Vec<Attention>,
-    ) -> Result<Self, CohortError> {
-        let bytes = fs_err::read(path).map_err(|error| CohortError::Input(error.to_string()))?;
-        let invalid = |error: RosterError| {
-            CohortError::Input(format!("invalid marks in `{}`: {error}", path.display()))
+    ) -> Result<Self, ExternalError> {
+        let bytes = fs_err::read(path).map_err(ExternalError::Unreadable)?;
+        let invalid = |source: RosterError| ExternalError::Invalid {
+            path: path.to_owned(),
+            source,
         };
         let sheet = Sheet::parse_leniently(&bytes).map_err(|error| invalid(error.into()))?;
 
@@ -177,14 +174,14 @@ impl<'a> MarkFile<'a> {
         self.sheet.column(&[&external.name]).or(general_column)
     }
 
-    fn require_unique_heading(&self, column: usize) -> Result<(), CohortError> {
+    fn require_unique_heading(&self, column: usize) -> Result<(), ExternalError> {
         let heading = self.sheet.header[column].trim();
         let later = &self.sheet.header[column + 1..];
         if later.iter().any(|other| is_one_of(other, &[heading])) {
-            return Err(CohortError::Input(format!(
-                "`{}` has several columns headed `{heading}`; keep one",
-                self.path.display()
-            )));
+            return Err(ExternalError::RepeatedColumn {
+                path: self.path.to_owned(),
+                heading: heading.to_owned(),
+            });
         }
         Ok(())
     }

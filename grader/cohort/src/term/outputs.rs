@@ -6,7 +6,8 @@ use std::io;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{self, Component, Path, PathBuf};
 
-use super::{Term, Totals};
+use super::error::OutputDirError;
+use super::{Term, TermError, Totals};
 use crate::layout::STATE_FILE;
 use crate::ledger::{Writer, describe_copy};
 use crate::outputs::{GRADES, PAGE};
@@ -30,19 +31,6 @@ const TRAILING_HEADINGS: [&str; 5] = [
     "notes",
 ];
 
-/// The reason why a directory cannot take the outputs.
-#[derive(Debug, thiserror::Error)]
-enum OutputDirError {
-    #[error(transparent)]
-    Io(#[from] io::Error),
-    #[error("none of its folders can be read")]
-    Unreadable,
-    #[error("`..` follows a folder that does not exist")]
-    ParentOfMissingFolder,
-    #[error("it would change the class in `{class}`")]
-    InClass { class: PathBuf },
-}
-
 impl Term {
     /// Replaces the outputs in `dir`. Adds the files of the instructor's that were in the way to
     /// the attention of `totals`.
@@ -51,11 +39,9 @@ impl Term {
     ///
     /// Fails without writing if `dir` is a class directory or lies in one.
     pub fn publish(&self, totals: &mut Totals<'_>, dir: &Path) -> Result<(), CohortError> {
-        create_output_dir(dir).map_err(|reason| {
-            CohortError::Input(format!(
-                "cannot use `{}`: {reason}; give another `--output`",
-                dir.display()
-            ))
+        create_output_dir(dir).map_err(|source| TermError::OutputDir {
+            dir: dir.to_owned(),
+            source,
         })?;
 
         let mut planned = BTreeSet::from([GRADES, PAGE].map(str::to_owned));

@@ -1,8 +1,9 @@
 //! Finds the `course.toml` of a term, and compares it with those of the classes.
 
+use super::TermError;
 use super::assignment::Graded;
 use crate::change::Change;
-use crate::{Attention, CohortError, Concern, changes};
+use crate::{Attention, Concern, changes};
 use moulinette_course::Course;
 use moulinette_course::catalog::read_rules;
 use moulinette_model::advise;
@@ -24,7 +25,7 @@ const PATH: &str = "rubrics/course.toml";
 pub(super) fn resolve(
     assignments: &[Graded],
     edited: &Course,
-) -> Result<(CourseRules, Vec<Attention>), CohortError> {
+) -> Result<(CourseRules, Vec<Attention>), TermError> {
     let mut rules_by_class = Vec::new();
     let mut notes = Vec::new();
     for (index, graded) in assignments.iter().enumerate() {
@@ -37,7 +38,7 @@ pub(super) fn resolve(
             .state
             .rubrics
             .apply_own(&mut course, &graded.class.dir);
-        let rules = read_rules(&course).map_err(|error| CohortError::Input(error.to_string()))?;
+        let rules = read_rules(&course)?;
         let course_toml_label = course.label(PATH);
         require_class_fits_rules(graded, &rules, &course_toml_label)?;
 
@@ -64,16 +65,15 @@ pub(super) fn resolve(
 }
 
 /// Fails if one of the `earlier` classes is for the same assignment.
-fn require_new_assignment(graded: &Graded, earlier: &[Graded]) -> Result<(), CohortError> {
+fn require_new_assignment(graded: &Graded, earlier: &[Graded]) -> Result<(), TermError> {
     let Some(other) = earlier.iter().find(|other| other.name == graded.name) else {
         return Ok(());
     };
-    Err(CohortError::Input(format!(
-        "`{}` and `{}` both hold `{}`; give one class per assignment, with all its students",
-        other.class.dir.display(),
-        graded.class.dir.display(),
-        graded.name
-    )))
+    Err(TermError::RepeatedAssignment {
+        first: other.class.dir.clone(),
+        second: graded.class.dir.clone(),
+        assignment: graded.name.clone(),
+    })
 }
 
 /// Fails if the marks of a class cannot enter a total with these `rules`, which come from `file`.
@@ -81,41 +81,40 @@ fn require_class_fits_rules(
     graded: &Graded,
     rules: &CourseRules,
     file: &str,
-) -> Result<(), CohortError> {
-    let dir = graded.class.dir.display();
-
+) -> Result<(), TermError> {
     let names_an_assignment = graded.class.state.assignment.is_some();
     let is_in_rules = rules
         .assignments
         .iter()
         .any(|known| known.name == graded.name);
     if names_an_assignment && !is_in_rules {
-        return Err(CohortError::Input(format!(
-            "`{dir}` holds the assignment `{}`, which `{file}` lacks; add it there",
-            graded.name
-        )));
+        return Err(TermError::UnknownAssignment {
+            dir: graded.class.dir.clone(),
+            assignment: graded.name.clone(),
+            file: file.to_owned(),
+        });
     }
 
     if graded.rules.scale != rules.scale {
-        return Err(CohortError::Input(format!(
-            "`{dir}` has marks out of {}, but `{file}` has `scale = {}`; apply that file with `{}`",
-            graded.rules.scale,
-            rules.scale,
-            advise!("rescore {} --apply", dir)
-        )));
+        return Err(TermError::OtherScale {
+            dir: graded.class.dir.clone(),
+            class_scale: graded.rules.scale,
+            file: file.to_owned(),
+            file_scale: rules.scale,
+        });
     }
     Ok(())
 }
 
 /// Fails if the term has categories, and the assignment of a class is in none.
-fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), CohortError> {
+fn require_category(graded: &Graded, rules: &CourseRules) -> Result<(), TermError> {
     let name = &graded.name;
     if rules.term.categories.is_empty() || rules.assignment_category(name).is_some() {
         return Ok(());
     }
-    Err(CohortError::Input(format!(
-        "`{name}` is in none of the term's categories; in {FILE}, give the `[[assignment]]` of that name a `category`"
-    )))
+    Err(TermError::NoCategory {
+        assignment: name.clone(),
+    })
 }
 
 /// Returns the settings in the rubrics of `course` that differ from those with which the class was
@@ -199,19 +198,19 @@ fn report_other_exercises(graded: &Graded, rules: &CourseRules, remedy: &str) ->
 fn require_agreement(
     mut rules_by_class: Vec<CourseRules>,
     assignments: &[Graded],
-) -> Result<CourseRules, CohortError> {
+) -> Result<CourseRules, TermError> {
     let Some(last_rules) = rules_by_class.pop() else {
-        return Err(CohortError::Input("give at least one class".to_owned()));
+        return Err(TermError::NoClasses);
     };
     let last_class = &assignments[assignments.len() - 1].class;
 
     for (rules, graded) in rules_by_class.iter().zip(assignments) {
-        if let Some(setting) = first_difference(&last_rules, rules, assignments) {
-            return Err(CohortError::Input(format!(
-                "`{}` and `{}` were graded with different {setting}; give the {FILE} of the term with `--rubrics`",
-                graded.class.dir.display(),
-                last_class.dir.display(),
-            )));
+        if let Some(settings) = first_difference(&last_rules, rules, assignments) {
+            return Err(TermError::SettingsDiffer {
+                first: graded.class.dir.clone(),
+                second: last_class.dir.clone(),
+                settings,
+            });
         }
     }
     Ok(last_rules)

@@ -7,13 +7,13 @@ use jiff::Timestamp;
 
 use super::{Update, encode};
 use crate::change::Change;
+use crate::class::ResultsError;
 use crate::entry::{Scorer, stream};
 use crate::layout::STATE_FILE;
 use crate::{CohortError, Concern, Outcome, Published, Revision, Status, StudentId, state_numbers};
 use crate::{announce, history, outputs, review, storage};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::signals;
-use moulinette_model::advise;
 
 type Outcomes = BTreeMap<StudentId, Outcome>;
 
@@ -211,7 +211,7 @@ impl Update {
                     && is_withdrawal(recorded, &outcome)
                     && !outcome.attempt.is_some_and(is_unread)
                 {
-                    withdrawn.push(format!("  {id}: {}", row.reason));
+                    withdrawn.push((id.clone(), row.reason));
                 }
                 marks.insert(id.clone(), outcome);
                 Ok(())
@@ -221,12 +221,11 @@ impl Update {
         if withdrawn.is_empty() || self.confirmed {
             return Ok((marks, doubts));
         }
-        Err(CohortError::Stored(format!(
-            "these students would lose their marks, because their uploads lack results:\n{}\nNo grade was changed. \
-             Run `{}` to grade them, or add `--confirm` to withdraw the marks.",
-            withdrawn.join("\n"),
-            advise!("cohort --output {}", class.dir.display())
-        )))
+        Err(ResultsError::MarksWouldBeLost {
+            dir: class.dir.clone(),
+            students: withdrawn,
+        }
+        .into())
     }
 }
 

@@ -51,7 +51,7 @@ impl Update {
         {
             let Ok(text) = String::from_utf8(bytes) else {
                 let problem = Problem::Unreadable(SheetError::NotUtf8);
-                return Err(hand_marks::invalid(&self.class, &[problem]));
+                return Err(hand_marks::invalid(&self.class, vec![problem]));
             };
             self.class.state.hand_marks = text;
         }

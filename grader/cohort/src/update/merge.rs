@@ -4,7 +4,7 @@
 
 use std::io;
 
-use super::Update;
+use super::{Update, UpdateError};
 use crate::layout::{ADJUSTMENTS, HAND_MARKS, MARKS};
 use crate::marking::Logs;
 use crate::{Class, ClassState, CohortError, Concern, Download, Upload};
@@ -121,15 +121,15 @@ impl Update {
 }
 
 /// Fails unless two parts have the same settings, assignment, latest download and latest roster.
-fn require_same_input(first: &Class, other: &Class) -> Result<(), CohortError> {
+fn require_same_input(first: &Class, other: &Class) -> Result<(), UpdateError> {
     let Some(difference) = first_difference(&first.state, &other.state) else {
         return Ok(());
     };
-    Err(CohortError::Input(format!(
-        "`{}` and `{}` differ in {difference}; grade all parts with the same program, input and options",
-        first.dir.display(),
-        other.dir.display()
-    )))
+    Err(UpdateError::PartsDiffer {
+        first: first.dir.clone(),
+        other: other.dir.clone(),
+        difference,
+    })
 }
 
 /// Names the first thing in which the inputs of two parts differ.
@@ -158,7 +158,7 @@ fn first_difference(ours: &ClassState, theirs: &ClassState) -> Option<String> {
 }
 
 /// Fails if two parts differ in a rubric for which `course` has no replacement yet.
-fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result<(), CohortError> {
+fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result<(), UpdateError> {
     let mut differences = Vec::new();
     for (name, text) in first.state.rubrics.files() {
         if !course.has_replaced_rubric(name) {
@@ -170,13 +170,11 @@ fn require_same_rubrics(first: &Class, other: &Class, course: &Course) -> Result
         return Ok(());
     }
 
-    let first_dir = first.dir.display();
-    let other_dir = other.dir.display();
-    Err(CohortError::Input(format!(
-        "`{first_dir}` and `{other_dir}` have different rubrics:\n{}\nNothing was changed. Give the right ones \
-         with `--rubrics`, or add `--confirm` to use those of `{first_dir}`.",
-        announce::list(&differences, &first.state)
-    )))
+    Err(UpdateError::RubricsOfPartsDiffer {
+        first: first.dir.clone(),
+        other: other.dir.clone(),
+        changes: announce::list(&differences, &first.state),
+    })
 }
 
 /// Adds the uploads that `part` has from earlier downloads, unless `merged` has them. Their

@@ -2,12 +2,13 @@
 //! safe.
 
 use super::Update;
+use super::error::{Unconfirmed, UpdateError};
+use crate::adjustments::AdjustmentsError;
 use crate::change::Change;
 use crate::layout::{ADJUSTMENTS, APPLIED_RUBRICS};
 use crate::{Attention, CohortError, Concern, announce, changes, old_rules, renumbering, storage};
 use moulinette_course::Course;
 use moulinette_course::catalog::Catalog;
-use moulinette_model::advise;
 
 impl Update {
     /// Takes over the rubrics of `course`, the assignment of `catalog`, the adjustments and the
@@ -22,7 +23,8 @@ impl Update {
         if !self.is_restoring()
             && let Some(saved) = &self.saved
         {
-            renumbering::check(saved, &self.class.state, self.confirmed)?;
+            renumbering::check(saved, &self.class.state, self.confirmed)
+                .map_err(UpdateError::from)?;
         }
         self.require_same_checks(catalog)?;
         self.take_over_exercises(catalog)?;
@@ -45,27 +47,24 @@ impl Update {
         if self.confirmed || self.is_restoring() || is_preview {
             return Ok(());
         }
-        self.refuse_unconfirmed_changes()
+        Ok(self.refuse_unconfirmed_changes()?)
     }
 
     /// Fails if the stored results come from other checks than those of `catalog`.
-    fn require_same_checks(&self, catalog: &Catalog) -> Result<(), CohortError> {
-        let graded_with = &self.class.state.settings.exercises;
+    fn require_same_checks(&self, catalog: &Catalog) -> Result<(), UpdateError> {
+        let graded_keys = &self.class.state.settings.exercises;
         for (id, package) in &catalog.packages {
-            let Some(graded_key) = graded_with.get(id) else {
-                return Err(CohortError::Input(format!(
-                    "{id} is now part of the assignment, but the class has not stored or graded it; give the \
-                     whole download to `cohort` again, with `{}` as its `--output`",
-                    self.class.dir.display()
-                )));
-            };
-            if *graded_key != package.key {
-                return Err(CohortError::Input(format!(
-                    "the class was graded with other checks for {id}; use the same program, `--course`, \
-                     `extensions` setting and `tests` of the assignment, or grade again with `{}`",
-                    advise!("cohort --output {}", self.class.dir.display())
-                )));
+            let graded_key = graded_keys.get(id);
+            if graded_key == Some(&package.key) {
+                continue;
             }
+
+            let dir = self.class.dir.clone();
+            let exercise = id.clone();
+            return Err(match graded_key {
+                None => UpdateError::AddedExercise { dir, exercise },
+                Some(_) => UpdateError::OtherChecks { dir, exercise },
+            });
         }
         Ok(())
     }
@@ -73,14 +72,15 @@ impl Update {
     /// Takes the exercises that `catalog` lacks out of the class. The stored results stay valid.
     ///
     /// Fails if the assignment changes along with the exercises, which suggests a wrong directory.
-    fn take_over_exercises(&mut self, catalog: &Catalog) -> Result<(), CohortError> {
+    fn take_over_exercises(&mut self, catalog: &Catalog) -> Result<(), UpdateError> {
         if let Some(saved) = &self.saved
             && !self.is_restoring()
             && saved.assignment.is_some()
             && saved.assignment != catalog.rules.selected_assignment
             && !saved.settings.exercises.keys().eq(catalog.packages.keys())
         {
-            return Err(self.wrong_class("other exercises"));
+            let dir = self.class.dir.clone();
+            return Err(UpdateError::OtherExercises { dir });
         }
 
         let state = &mut self.class.state;
@@ -95,7 +95,7 @@ impl Update {
 
     /// Fails if an exercise has several due dates, unless no attempt has a time to compare with
     /// them.
-    fn require_clear_due_dates(&self, catalog: &Catalog) -> Result<(), CohortError> {
+    fn require_clear_due_dates(&self, catalog: &Catalog) -> Result<(), UpdateError> {
         let students = &self.class.state.students;
         let mut attempts = students.iter().flat_map(|student| &student.attempts);
         let has_times = attempts.any(|attempt| attempt.submitted_at.is_some());
@@ -104,10 +104,7 @@ impl Update {
         }
 
         for id in self.class.exercises() {
-            if let Err(error) = catalog.rules.require_one_due_date(&id) {
-                // The message ends with the name of an option, which this completes.
-                return Err(CohortError::Input(format!("{error} of `cohort`")));
-            }
+            catalog.rules.require_one_due_date(&id)?;
         }
         Ok(())
     }
@@ -131,9 +128,7 @@ impl Update {
     fn read_adjustments(&mut self) -> Result<(), CohortError> {
         let bytes = storage::read(&self.class.dir.join(ADJUSTMENTS))?.unwrap_or_default();
         let Ok(text) = String::from_utf8(bytes) else {
-            return Err(CohortError::Input(format!(
-                "{ADJUSTMENTS} is not UTF-8; save it in that encoding"
-            )));
+            return Err(AdjustmentsError::NotUtf8.into());
         };
         self.class.state.adjustments = text;
         Ok(())
@@ -197,7 +192,7 @@ impl Update {
     }
 
     /// Fails with a list of the changes that need `--confirm`, if there are any.
-    fn refuse_unconfirmed_changes(&self) -> Result<(), CohortError> {
+    fn refuse_unconfirmed_changes(&self) -> Result<(), UpdateError> {
         let mut problems = Vec::new();
         if !self.unconverted.is_empty() {
             problems.push(self.describe_unconverted());
@@ -209,10 +204,10 @@ impl Update {
         if problems.is_empty() {
             return Ok(());
         }
-        Err(CohortError::Input(problems.join("\n")))
+        Err(UpdateError::Unconfirmed(problems))
     }
 
-    fn describe_undone(&self) -> String {
+    fn describe_undone(&self) -> Unconfirmed {
         let mut shown = Vec::new();
         for undone in &self.undone {
             let moves = self.changes.iter().filter(|it| it.is_move_behind(undone));
@@ -223,25 +218,16 @@ impl Update {
             }
         }
 
-        let mut text = format!(
-            "this would undo changes that were applied to the class:\n{}\nNothing was changed. To go ahead, add \
-             `--confirm`. Otherwise correct the file or the option that differs.",
-            announce::list(&shown, &self.class.state),
-        );
-        if !shown.iter().all(Change::is_personal) {
-            text += &format!(
-                " The rubrics in force are in `{}`. Another assignment needs another `--output`.",
-                self.class.dir.join(APPLIED_RUBRICS).display()
-            );
+        let concerns_rubrics = !shown.iter().all(Change::is_personal);
+        Unconfirmed::Undo {
+            changes: announce::list(&shown, &self.class.state),
+            applied_rubrics: concerns_rubrics.then(|| self.class.dir.join(APPLIED_RUBRICS)),
         }
-        text
     }
 
-    pub(super) fn describe_unconverted(&self) -> String {
-        format!(
-            "`scale` changes, but these numbers in {ADJUSTMENTS} do not:\n{}\nConvert them to the new scale, or \
-             add `--confirm` to use them as they are.",
-            self.unconverted.join("\n")
-        )
+    pub(super) fn describe_unconverted(&self) -> Unconfirmed {
+        Unconfirmed::NewScale {
+            adjustments: self.unconverted.clone(),
+        }
     }
 }

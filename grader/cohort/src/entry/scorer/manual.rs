@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::Scorer;
+use crate::class::ResultsError;
 use crate::entry::Entry;
 use crate::judgement::NO_UPLOAD;
 use crate::layout::HAND_MARKS;
@@ -113,10 +114,8 @@ impl Scorer<'_> {
 
         // The results were usable a moment ago, but other processes share the directory.
         let Some(Record::Graded(grading)) = self.class.record(upload)? else {
-            return Err(CohortError::Stored(format!(
-                "the results of {} changed; run this again",
-                row.student.id
-            )));
+            let student = row.student.id.clone();
+            return Err(ResultsError::Changed { student }.into());
         };
         Ok(self.score(
             rules,

@@ -2,11 +2,10 @@
 
 use super::{Graded, final_mark, is_replaced, wrong_course};
 use crate::entry::{Entry, Scorer};
-use crate::term::ReadCatalog;
+use crate::term::{ReadCatalog, TermError};
 use crate::{Attention, CohortError, Concern, Student};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Choice;
-use moulinette_model::advise;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::term::Work;
 
@@ -27,31 +26,29 @@ impl Graded {
                 self.catalog = is_needed.then_some(catalog);
                 Ok(None)
             }
-            Err(error) if is_needed => Err(error),
+            Err(error) if is_needed => Err(error.into()),
             Err(error) => Ok(Some(self.note(Concern::Pending, &error.to_string()))),
         }
     }
 
-    fn read_unchanged_exercises(&self, read: &ReadCatalog<'_>) -> Result<Catalog, CohortError> {
+    fn read_unchanged_exercises(&self, read: &ReadCatalog<'_>) -> Result<Catalog, TermError> {
         let dir = &self.class.dir;
         let state = &self.class.state;
         let mut catalog = read(&self.course, &self.class.exercises())
-            .map_err(|error| wrong_course(dir, &error))?;
+            .map_err(|error| wrong_course(dir, error))?;
         if let Some(name) = &state.assignment {
             catalog
                 .select_assignment(name)
-                .map_err(|error| wrong_course(dir, &error))?;
+                .map_err(|error| wrong_course(dir, error))?;
         }
 
         for (id, graded_key) in &state.settings.exercises {
             let current_key = catalog.packages.get(id).map(|package| &package.key);
             if current_key != Some(graded_key) {
-                return Err(CohortError::Input(format!(
-                    "`{}` was graded with other checks for {id}; use the same program and `--course`, or grade \
-                     again with `{}`",
-                    dir.display(),
-                    advise!("cohort --output {}", dir.display())
-                )));
+                return Err(TermError::OtherChecks {
+                    dir: dir.clone(),
+                    exercise: id.clone(),
+                });
             }
         }
         Ok(catalog)

@@ -1,0 +1,45 @@
+//! The reasons for which a marker's request is refused.
+
+use moulinette_model::points::Points;
+
+/// A marker's request is invalid, so nothing was saved. The page shows the message.
+#[derive(Debug, thiserror::Error)]
+#[expect(missing_docs, reason = "each message describes its variant")]
+pub enum RequestError {
+    #[error("the class has no student `{id}`")]
+    UnknownStudent { id: String },
+    #[error("the class has no such student")]
+    UnknownStudentKey,
+    #[error("the class has no such exercise")]
+    UnknownExercise,
+    #[error("`{name}` is not marked by hand")]
+    UnknownCriterion { name: String },
+    #[error("there is no such deduction")]
+    UnknownDeduction,
+    #[error("the upload has no such lines")]
+    UnknownLines,
+    #[error("this upload is no longer the student's; open them again")]
+    ForeignUpload,
+    #[error("the criterion is of another exercise")]
+    CriterionOfOtherExercise,
+    #[error("a deduction cannot move to another criterion")]
+    MovedDeduction,
+    #[error("another marker wrote this comment")]
+    EditOfForeignComment,
+    #[error("only its author can remove a comment")]
+    RemovalOfForeignComment,
+    #[error("give points of your own first")]
+    NoOwnPoints,
+    #[error("there are no marks on earlier work")]
+    NoEarlierMarks,
+    #[error("there is nothing to take back")]
+    NothingToTakeBack,
+    #[error("an ID has 1 to {max_bytes} letters, digits, `-` and `_`")]
+    InvalidId { max_bytes: usize },
+    #[error("the text is empty")]
+    EmptyText,
+    #[error("the text is longer than {max_bytes} bytes; split it")]
+    LongText { max_bytes: usize },
+    #[error("give points from 0 to {maximum}")]
+    TooManyPoints { maximum: Points },
+}

@@ -1,0 +1,56 @@
+//! The ways in which a stored file can be unusable, and the remedies.
+
+use std::io;
+use std::path::PathBuf;
+
+use moulinette_model::advise;
+
+/// A file of a class directory is damaged or missing. Nothing was deleted.
+#[derive(Debug, thiserror::Error)]
+pub enum StorageError {
+    #[error("`{path}` is missing; {remedy}")]
+    Missing { path: PathBuf, remedy: Remedy },
+    #[error("{source}; {remedy}")]
+    Unreadable { source: io::Error, remedy: Remedy },
+    #[error("`{path}` is damaged ({source}); {remedy}")]
+    Damaged {
+        path: PathBuf,
+        source: serde_json::Error,
+        remedy: Remedy,
+    },
+    #[error("`{path}` is damaged (an attempt has no upload); {remedy}")]
+    AttemptWithoutUpload { path: PathBuf, remedy: Remedy },
+    #[error("`{path}` belongs to another upload; {remedy}")]
+    Misplaced { path: PathBuf, remedy: Remedy },
+    #[error(
+        "`{path}` has a format that this version cannot read ({format}); use the version of \
+         moulinette that wrote it"
+    )]
+    ForeignFormat { path: PathBuf, format: String },
+}
+
+/// The way to replace an unusable file. The remedy depends on the kind of file.
+#[derive(Debug, Clone, derive_more::Display)]
+pub enum Remedy {
+    /// For `class.json`.
+    #[display("`{}` lists the states to restore", advise!("history {}", class.display()))]
+    RestoreState { class: PathBuf },
+    /// For a state in the history.
+    #[display("choose another state")]
+    ChooseAnotherState,
+    /// For the results of an upload.
+    #[display(
+        "no grade was changed, and `{}` grades it again",
+        advise!("cohort --output {}", class.display())
+    )]
+    GradeAgain { class: PathBuf },
+    /// For the copy of an upload.
+    #[display("grade a download that has this upload into the class")]
+    GiveDownloadAgain,
+    /// For the file that says where the course is.
+    #[display("give `--course`")]
+    GiveCourse,
+    /// For the record of exported grades.
+    #[display("delete it, and the LMS's grades count as given by hand")]
+    ForgetExports,
+}

@@ -1,0 +1,94 @@
+//! The reasons for which an update is refused. The class is then left as it was.
+
+use std::path::PathBuf;
+
+use crate::layout::ADJUSTMENTS;
+use crate::renumbering::ReassignedIds;
+use moulinette_model::advise;
+use moulinette_model::dates::AmbiguousDueDate;
+use moulinette_model::ids::ExerciseId;
+
+/// The input of a run does not fit the class that the run would change.
+#[derive(Debug, thiserror::Error)]
+pub enum UpdateError {
+    #[error("`{dir}` holds a class that was graded with another seed; give another `--output`")]
+    OtherSeed { dir: PathBuf },
+    #[error("`{dir}` holds a class that was graded with other exercises; give another `--output`")]
+    OtherExercises { dir: PathBuf },
+    #[error(
+        "{exercise} is now part of the assignment, but the class has not stored or graded it; give \
+         the whole download to `cohort` again, with `{dir}` as its `--output`"
+    )]
+    AddedExercise { dir: PathBuf, exercise: ExerciseId },
+    #[error(
+        "the class was graded with other checks for {exercise}; use the same program, `--course`, \
+         `extensions` setting and `tests` of the assignment, or grade again with `{command}`",
+        command = advise!("cohort --output {}", dir.display())
+    )]
+    OtherChecks { dir: PathBuf, exercise: ExerciseId },
+    // The inner message ends with the name of an option, which only `cohort` has.
+    #[error("{0} of `cohort`")]
+    AmbiguousDueDate(#[from] AmbiguousDueDate),
+    #[error(transparent)]
+    ReassignedIds(#[from] ReassignedIds),
+    #[error("{}", join_lines(.0))]
+    Unconfirmed(Vec<Unconfirmed>),
+    /// `difference` names the first setting or input in which two parts of a merge differ.
+    #[error(
+        "`{first}` and `{other}` differ in {difference}; grade all parts with the same program, \
+         input and options"
+    )]
+    PartsDiffer {
+        first: PathBuf,
+        other: PathBuf,
+        difference: String,
+    },
+    /// `changes` has an indented line for each setting in which the rubrics differ.
+    #[error(
+        "`{first}` and `{other}` have different rubrics:\n{changes}\nNothing was changed. Give the \
+         right ones with `--rubrics`, or add `--confirm` to use those of `{first}`."
+    )]
+    RubricsOfPartsDiffer {
+        first: PathBuf,
+        other: PathBuf,
+        changes: String,
+    },
+}
+
+/// A change that is applied only with `--confirm`.
+#[derive(Debug, thiserror::Error)]
+pub enum Unconfirmed {
+    /// `adjustments` has an indented line for each adjustment that keeps its number.
+    #[error(
+        "`scale` changes, but these numbers in {ADJUSTMENTS} do not:\n{lines}\nConvert them to the \
+         new scale, or add `--confirm` to use them as they are.",
+        lines = adjustments.join("\n")
+    )]
+    NewScale { adjustments: Vec<String> },
+    /// `changes` has an indented line for each change that undoes an applied change.
+    #[error(
+        "this would undo changes that were applied to the class:\n{changes}\nNothing was changed. \
+         To go ahead, add `--confirm`. Otherwise correct the file or the option that differs.{hint}",
+        hint = point_to_rubrics(applied_rubrics)
+    )]
+    Undo {
+        changes: String,
+        /// The folder of the rubrics in force, unless all changes concern single students.
+        applied_rubrics: Option<PathBuf>,
+    },
+}
+
+fn join_lines(changes: &[Unconfirmed]) -> String {
+    let lines: Vec<String> = changes.iter().map(Unconfirmed::to_string).collect();
+    lines.join("\n")
+}
+
+fn point_to_rubrics(applied_rubrics: &Option<PathBuf>) -> String {
+    let Some(folder) = applied_rubrics else {
+        return String::new();
+    };
+    format!(
+        " The rubrics in force are in `{}`. Another assignment needs another `--output`.",
+        folder.display()
+    )
+}
