@@ -20,8 +20,8 @@ EX26 = {0: "perfect", 1: "as-printed"}
 MARKUP_NAME = "<i>Zoé</i> & Example"
 
 
-def moulinette(*args, status=0):
-    done = subprocess.run([os.environ["MOULINETTE"], *args], capture_output=True, text=True)
+def moulinette(*args, status=0, env=None):
+    done = subprocess.run([os.environ["MOULINETTE"], *args], capture_output=True, text=True, env=env)
     assert done.returncode == status, done
     return done
 
@@ -192,8 +192,8 @@ class Pages(unittest.TestCase):
 
     def test_a_missing_tool_gets_an_install_hint(self):
         venv.create(self.root / "bare", symlinks=True)
-        for python in [self.root / "bare/bin/python3", self.root / "nothing"]:
-            done = moulinette("similarity", self.out, "--python", python, status=70)
+        for folder in [self.root / "bare/bin", self.root / "nothing"]:
+            done = moulinette("similarity", self.out, status=70, env={**os.environ, "PATH": str(folder)})
             self.assertIn("pipx install copydetect", done.stderr)
         self.assertTrue((self.out / "similarity/index.html").is_file())
 

@@ -63,6 +63,7 @@ pub fn command_with_cache(cache: &Path) -> Command {
     command
         .arg0("moulinette")
         .env("MOULINETTE_CACHE", cache)
+        .env_remove("CLICOLOR_FORCE")
         .env_remove("NO_COLOR")
         .env_remove("RUSTC")
         .env("COLUMNS", "100")

@@ -37,7 +37,7 @@ pub(super) fn run(args: &ExplainArgs, common: &Common) -> Result<Exit, CliError>
     let card = read_scorecard(file, common)?;
     let (exercise, check) = classify_subjects(&subjects, args.exercise.clone(), &card)?;
 
-    let mut options = for_stdout(Options::default(), common);
+    let mut options = for_stdout(Options::default());
     options.card_file = file.map(|path| path.display().to_string());
     let text = explain(&card, exercise.as_ref(), check, &options).map_err(CliError::usage)?;
     output::print(&text)?;

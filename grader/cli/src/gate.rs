@@ -20,9 +20,6 @@ pub(super) struct GateArgs {
     /// Exit with status 1 if the mark is below this percentage, or below the course's `pass-mark`
     #[arg(long, value_name = "PCT|pass-mark", value_parser = parse_threshold, overrides_with = "fail_under")]
     fail_under: Option<Threshold>,
-    /// Exit with status 1 if any single exercise is below this percentage
-    #[arg(long, value_name = "PCT|pass-mark", value_parser = parse_threshold, overrides_with = "fail_under_each")]
-    fail_under_each: Option<Threshold>,
     /// Exit with status 1 if a critical check does not pass, whatever the mark
     #[arg(long, overrides_with = "fail_on_critical")]
     fail_on_critical: bool,
@@ -88,16 +85,13 @@ impl GateArgs {
             return Vec::new();
         }
 
-        let percentage = |threshold| match threshold {
-            Threshold::Percentage(number) => number,
-            Threshold::PassMark => catalog.rules.pass_mark.number(),
-        };
         let mut results = Vec::new();
         if let Some(threshold) = self.fail_under {
-            results.push(gates::fail_under(card, percentage(threshold)));
-        }
-        if let Some(threshold) = self.fail_under_each {
-            results.push(gates::fail_under_each(card, percentage(threshold)));
+            let percentage = match threshold {
+                Threshold::Percentage(number) => number,
+                Threshold::PassMark => catalog.rules.pass_mark.number(),
+            };
+            results.push(gates::fail_under(card, percentage));
         }
         if self.fail_on_critical {
             // The rubric of each exercise says which of its checks are critical.

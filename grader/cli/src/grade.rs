@@ -109,7 +109,7 @@ pub(super) fn run(args: &GradeArgs, common: &Common) -> Result<Exit, CliError> {
 
     // `reports` gets the full scorecard, because it does its own redaction for each format.
     let is_report_on_stderr = reports.reach_standard_error();
-    reports.write(full_card, common)?;
+    reports.write(full_card)?;
     for file in writable.baseline_outputs {
         file.save(&render(&redacted, Format::Json, &Options::default()))?;
     }

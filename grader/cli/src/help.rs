@@ -209,14 +209,14 @@ mod tests {
     #[test]
     fn a_global_option_is_read_before_within_and_after_a_command() {
         for line in [
-            "moulinette --course c --color never kit build",
-            "moulinette kit --course c --color never build",
-            "moulinette kit build --course c --color never",
+            "moulinette --course c --quiet kit build",
+            "moulinette kit --course c --quiet build",
+            "moulinette kit build --course c --quiet",
         ] {
             let matches = lay_out_commands(command_line()).get_matches_from(line.split(' '));
             let common = Cli::from_arg_matches(&matches).unwrap().common;
             assert_eq!(common.course, Some("c".into()), "{line}");
-            assert_eq!(common.color, crate::Color::Never, "{line}");
+            assert!(common.quiet, "{line}");
         }
     }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use fs_err as fs;
 use futures_util::future::try_join_all;
 use sandbox::SandboxMode;
@@ -22,6 +22,9 @@ use moulinette_engine::run::result_cache::ResultCache;
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_host::cache;
 
+/// `kit prune` removes the cached results that are older than this.
+const MAX_RESULT_AGE: Duration = Duration::from_hours(30 * 24);
+
 /// The subcommands of `moulinette kit`.
 #[derive(Debug, Subcommand)]
 pub enum KitAction {
@@ -29,21 +32,10 @@ pub enum KitAction {
     Build(selection::Named),
     /// List the exercises that are built
     Status,
-    /// Remove old results, and the kits of other toolchains and other versions of the course
-    Prune(PruneArgs),
+    /// Remove results older than 30 days, and the kits of other toolchains and other versions of the course
+    Prune,
     /// Remove all kits; the next grading rebuilds the parts that it needs
     Clean,
-}
-
-/// The arguments of `moulinette kit prune`.
-#[derive(Debug, Args)]
-pub struct PruneArgs {
-    /// Keep the cached results of the last N days
-    #[arg(long, value_name = "N", default_value_t = 30)]
-    keep_days: u16,
-    /// List the paths without removing them
-    #[arg(long)]
-    dry_run: bool,
 }
 
 /// Runs `moulinette kit`.
@@ -60,13 +52,13 @@ pub(super) fn run(action: &KitAction, common: &Common) -> Result<Exit, CliError>
             )
         }
         KitAction::Status => status(&course, common)?,
-        KitAction::Prune(args) => {
+        KitAction::Prune => {
             // An empty list of exercises selects all. Their lists of tests must be current before
             // the catalog can be read.
             let (listed_course, _) = selection::with_listings(&course, &[], common)?;
             let catalog = Catalog::read(&listed_course, &[])?;
             let machine = Machine::new(common, SandboxMode::Auto)?;
-            prune(args, &machine, &course, &catalog).map_err(CliError::failed)?
+            prune(&machine, &course, &catalog).map_err(CliError::failed)?
         }
         KitAction::Clean => clean(common)?,
     };
@@ -136,20 +128,13 @@ pub(super) fn build(
 
 /// Removes from the cache the unused parts of the kit (the course's precompiled files), unused
 /// toolchains and old grading results. Returns the text to print.
-fn prune(
-    args: &PruneArgs,
-    machine: &Machine,
-    course: &Course,
-    catalog: &Catalog,
-) -> io::Result<String> {
+fn prune(machine: &Machine, course: &Course, catalog: &Catalog) -> io::Result<String> {
     let kit = machine.kit(course);
 
     // Wait for running builds, whose intermediate files would count as unused.
     let mut locks = Vec::new();
-    if !args.dry_run {
-        for directory in kit.directories() {
-            locks.push(cache::lock(&directory.join("lock"))?);
-        }
+    for directory in kit.directories() {
+        locks.push(cache::lock(&directory.join("lock"))?);
     }
 
     let mut keys_in_use = Vec::new();
@@ -167,15 +152,11 @@ fn prune(
     unused.extend(unused_toolchains(machine));
 
     // `refresh` only matters when a result is looked up, which does not happen here.
-    let max_age = Duration::from_hours(24 * u64::from(args.keep_days));
     let refresh = false;
-    let old_results = ResultCache::new(&machine.cache, refresh).older_than(max_age);
+    let old_results = ResultCache::new(&machine.cache, refresh).older_than(MAX_RESULT_AGE);
 
-    let mut text = String::new();
     for path in unused.iter().chain(&old_results) {
-        if args.dry_run {
-            text += &format!("{}\n", path.display());
-        } else if path.is_dir() {
+        if path.is_dir() {
             fs::remove_dir_all(path)?;
         } else {
             fs::remove_file(path)?;
@@ -183,13 +164,8 @@ fn prune(
     }
     drop(locks);
 
-    let verb = if args.dry_run {
-        "would remove"
-    } else {
-        "removed"
-    };
     Ok(format!(
-        "{text}{verb} {} unused kit entries and {} cached results",
+        "removed {} unused kit entries and {} cached results",
         unused.len(),
         old_results.len()
     ))

@@ -47,9 +47,6 @@ pub struct Common {
         overrides_with = "lang"
     )]
     pub(crate) lang: Option<Language>,
-    /// When to use colours; `auto` uses them on a terminal unless NO_COLOR is set
-    #[arg(long, global = true, value_name = "WHEN", default_value = "auto")]
-    pub(crate) color: Color,
     /// Do not print progress or warnings
     #[arg(long, short, global = true)]
     pub(crate) quiet: bool,
@@ -63,17 +60,6 @@ impl Common {
     pub(crate) fn language(&self) -> Language {
         self.lang.unwrap_or_else(locale::from_env)
     }
-}
-
-/// When to use colours.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum Color {
-    /// On a terminal, unless NO_COLOR is set.
-    Auto,
-    /// Always.
-    Always,
-    /// Never.
-    Never,
 }
 
 /// The requested level of isolation.

@@ -1,12 +1,13 @@
 //! Writes to standard output and standard error.
 
+use std::env;
 use std::fs::{self, File};
 use std::io::{self, IsTerminal, Write};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-use super::{CliError, Color, Common};
+use super::{CliError, Common};
 use moulinette_report::sanitize;
 
 /// Prints `text` to standard output. A closed pipe, as with `| head`, is not an error.
@@ -55,23 +56,21 @@ pub(super) fn progress(message: &str) {
     let _ = writeln!(io::stderr().lock(), "{}", sanitize(message));
 }
 
-/// Returns whether to use colours on standard output.
-pub(super) fn colours(common: &Common) -> bool {
-    match common.color {
-        Color::Always => true,
-        Color::Never => false,
-        Color::Auto => {
-            io::stdout().is_terminal()
-                && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty())
-        }
+/// Returns whether to use colours on standard output. A terminal gets colours, unless `NO_COLOR` is
+/// set. A pipe or a file gets colours only if `CLICOLOR_FORCE` is set.
+pub(super) fn colours() -> bool {
+    let is_set = |name| env::var_os(name).is_some_and(|value| !value.is_empty());
+    if is_set("NO_COLOR") {
+        return false;
     }
+    is_set("CLICOLOR_FORCE") || io::stdout().is_terminal()
 }
 
 /// Returns the width of the terminal on standard output, or else the value of `COLUMNS`.
 pub(super) fn width() -> Option<usize> {
     match terminal_size::terminal_size_of(io::stdout()) {
         Some((width, _)) => Some(width.0.into()),
-        None => std::env::var("COLUMNS").ok()?.parse().ok(),
+        None => env::var("COLUMNS").ok()?.parse().ok(),
     }
 }
 

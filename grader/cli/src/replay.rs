@@ -106,7 +106,7 @@ pub(super) fn run(args: &ReplayArgs, common: &Common) -> Result<Exit, CliError> 
         LoadOutcome::Malformed(findings) => Err(RunResults::Refused { findings }),
     };
 
-    let options = for_stdout(Options::default(), common);
+    let options = for_stdout(Options::default());
     let replay = match replay_or_reason {
         Ok(replay) => replay,
         Err(RunResults::Unfinished { reason }) => return Err(CliError::Failed(reason.text)),

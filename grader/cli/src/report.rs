@@ -47,9 +47,6 @@ pub struct ReportArgs {
     scorecard: Option<PathBuf>,
     #[command(flatten)]
     output: OutputArgs,
-    /// The folder that was graded, for file paths in the `github` and `junit` formats
-    #[arg(long, value_name = "DIR")]
-    submission: Option<PathBuf>,
     /// Replace the seed by 0, so that a student can be given the scorecard for `replay`
     #[arg(long)]
     hide_seed: bool,
@@ -227,7 +224,7 @@ impl Reports {
 
     /// Redacts `card` and writes every report, even if an earlier one fails. Returns the first
     /// error.
-    pub(super) fn write(self, card: Scorecard, common: &Common) -> Result<(), CliError> {
+    pub(super) fn write(self, card: Scorecard) -> Result<(), CliError> {
         let official = card.clone().for_platform(self.audience);
         let shown = card.for_audience(self.audience);
         let card_for = |format| match format {
@@ -236,7 +233,7 @@ impl Reports {
             _ => &shown,
         };
 
-        let stdout_options = for_stdout(self.options.clone(), common);
+        let stdout_options = for_stdout(self.options.clone());
         let mut result =
             output::print(&render(card_for(self.format), self.format, &stdout_options));
         for (format, destination) in self.files {
@@ -276,7 +273,7 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
         );
     }
 
-    let mut reports = args.output.open(args.submission.as_deref(), common)?;
+    let mut reports = args.output.open(None, common)?;
     if let Some(path) = &args.scorecard {
         if reports.files.iter().any(|(_, file)| file.replaces(path)) {
             return Err(CliError::Usage(format!(
@@ -286,7 +283,7 @@ pub(super) fn run(args: &ReportArgs, common: &Common) -> Result<Exit, CliError> 
         }
         reports.options.card_file = Some(path.display().to_string());
     }
-    reports.write(card, common)?;
+    reports.write(card)?;
     Ok(Exit::Done)
 }
 
@@ -318,9 +315,9 @@ pub(super) fn read_scorecard(given: Option<&Path>, common: &Common) -> Result<Sc
     })
 }
 
-pub(super) fn for_stdout(options: Options, common: &Common) -> Options {
+pub(super) fn for_stdout(options: Options) -> Options {
     Options {
-        colors: output::colours(common),
+        colors: output::colours(),
         width: output::width().unwrap_or(options.width),
         ..options
     }

@@ -20,9 +20,6 @@ pub struct SimilarityArgs {
     /// The number of pairs to show per exercise
     #[arg(long, value_name = "N", default_value_t = 20, value_parser = clap::value_parser!(u16).range(1..))]
     pairs: u16,
-    /// A Python that has copydetect [default: that of the `copydetect` on PATH, or python3]
-    #[arg(long, value_name = "PROGRAM")]
-    python: Option<PathBuf>,
 }
 
 /// Compares the stored sources and writes the report.
@@ -51,7 +48,6 @@ pub(super) fn run(args: &SimilarityArgs, common: &Common) -> Result<Exit, CliErr
     let options = Options {
         exercises: &validated_exercises,
         pairs: args.pairs,
-        python: args.python.as_deref(),
     };
     let progress = |line: &str| {
         if !common.quiet {

@@ -36,9 +36,6 @@ pub struct WatchArgs {
     /// Seed for generated test cases
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
-    /// Number of parallel jobs [default: the number of CPUs]
-    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
-    jobs: Option<u16>,
     /// How to isolate the submission
     #[arg(long, value_name = "MODE", default_value = "auto")]
     sandbox: SandboxArg,
@@ -68,7 +65,7 @@ pub(super) fn run(args: &WatchArgs, common: &Common) -> Result<Exit, CliError> {
     };
     let machine = session::Machine::new(common, args.sandbox.into())?;
     let no_cache = false;
-    let mut grader = machine.into_grader(course, common, args.jobs, options, no_cache);
+    let mut grader = machine.into_grader(course, common, None, options, no_cache);
     session::warn_of_weak_isolation(&grader, common);
 
     // Show the grader's progress in the status line.
@@ -141,7 +138,7 @@ fn show_update(
         _ => {}
     }
 
-    let text = log.render(update, &report::for_stdout(Options::default(), common));
+    let text = log.render(update, &report::for_stdout(Options::default()));
     status.set(log.status());
     if text.is_empty() {
         return Ok(());

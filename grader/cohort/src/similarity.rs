@@ -25,8 +25,8 @@ use corpus::{Author, Corpus};
 pub enum SimilarityError {
     /// Python or copydetect is not installed.
     #[error(
-        "cannot run copydetect with `{}`: {error}; install it with `pipx install copydetect==0.5.0`, or name a \
-         Python that has it with `--python`",
+        "cannot run copydetect with `{}`: {error}; install it with `pipx install copydetect==0.5.0`, or put a \
+         `python3` that has it on PATH",
         python.display()
     )]
     Missing {
@@ -58,8 +58,6 @@ pub struct Options<'a> {
     pub exercises: &'a [ExerciseId],
     /// The maximum number of pairs per exercise.
     pub pairs: u16,
-    /// The interpreter that has copydetect; `None` searches `PATH`.
-    pub python: Option<&'a Path>,
 }
 
 /// The results for one exercise.
@@ -111,7 +109,7 @@ pub fn write_report(
     let scratch = tempfile::Builder::new()
         .prefix(".similarity-")
         .tempdir_in(&class.dir)?;
-    let copydetect = Copydetect::locate(options.python, scratch.path())?;
+    let copydetect = Copydetect::locate(scratch.path())?;
     let sources = scratch.path().join("sources");
 
     // A corpus holds the distinct sources of one exercise. `unread` lists the uploads whose sources

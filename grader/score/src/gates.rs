@@ -34,20 +34,6 @@ pub fn fail_under(card: &Scorecard, threshold: f64) -> GateResult {
     }
 }
 
-/// Requires every exercise to reach `threshold`, a percentage.
-pub fn fail_under_each(card: &Scorecard, threshold: f64) -> GateResult {
-    let mut parts = Vec::new();
-    for exercise in &card.exercises {
-        let (mark, at_most) = card.marks_of(exercise);
-        parts.push(Part {
-            outcome: reaches(mark, at_most, card.scale.gate_threshold(threshold)),
-            exercise: &exercise.id,
-            check: None,
-        });
-    }
-    combine(Gate::FailUnderEach(threshold), parts)
-}
-
 /// Requires every critical check to pass, whether or not the cap lowers the mark. A missing
 /// exercise fails those of its rubric, so that removing faulty work does not help.
 pub fn fail_on_critical<'r>(

@@ -47,10 +47,6 @@ fn assignments_decide_which_exercises_count_and_when_they_are_due() {
         (&card["assignment"], &card["mark"]),
         (&json!("one"), &json!(45.0))
     );
-    let errors = run("--assignment one --fail-under-each 90")
-        .expect(1)
-        .stderr;
-    assert!(errors.contains("below 90: ex01 (not submitted)\n"));
     let released = run("").expect(0).stdout;
     // JUnit reports need the IDs of their checks, which take half of this.
     assert!(

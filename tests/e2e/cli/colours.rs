@@ -51,11 +51,16 @@ fn a_pipe_gets_colours_only_if_asked() {
     let sample = Sample::named("ex00", "does-not-compile");
     let plain = grade(&sample, [""; 0]).expect(0).stdout;
     assert!(!plain.contains(ESCAPE), "{plain:?}");
-    let coloured = grade(&sample, ["--color", "always"]).expect(0).stdout;
+
+    let forced = |format| {
+        let mut grade = command();
+        grade.args(["grade", "--exercise", "ex00", "--format", format]);
+        grade.arg(sample.directory()).env("CLICOLOR_FORCE", "1");
+        finish(grade).expect(0).stdout
+    };
+    let coloured = forced("terminal");
     assert!(coloured.contains(ESCAPE), "{coloured:?}");
-    let json = grade(&sample, ["--color", "always", "--format", "json"])
-        .expect(0)
-        .stdout;
+    let json = forced("json");
     assert!(
         !json.contains(ESCAPE),
         "colours are for reports that people read"
@@ -70,7 +75,6 @@ fn a_terminal_gets_colours_unless_told_not_to() {
         on_a_terminal(|command| command.env("NO_COLOR", "")).contains(ESCAPE),
         "empty means unset"
     );
-    assert!(!on_a_terminal(|command| command.args(["--color", "never"])).contains(ESCAPE));
 }
 
 /// Runs the program with standard output on a pseudo-terminal, and returns that output.

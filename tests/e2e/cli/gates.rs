@@ -25,11 +25,7 @@ fn run(directory: &Path, arguments: &str) -> Outcome {
 
 #[test]
 fn the_last_line_names_the_failed_gate() {
-    for gate in [
-        "--fail-under 71.5",
-        "--fail-under-each 71.5",
-        "--fail-on-critical",
-    ] {
+    for gate in ["--fail-under 71.5", "--fail-on-critical"] {
         for (options, passed) in [("--lang en", "passed"), ("--lang fr -q", "validé")] {
             let outcome = grade(&capped(), format!("{gate} {options}").split(' ')).expect(1);
             for line in [last_line(&outcome.stdout), last_line(&outcome.stderr)] {

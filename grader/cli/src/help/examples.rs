@@ -32,7 +32,7 @@ const EXAMPLES: &[&str] = &[
     "rubric show stack --course my-course",
     "kit build --course my-course",
     "kit status --course my-course",
-    "kit prune --dry-run",
+    "kit prune --course my-course",
     "kit clean",
     "new course my-course --starters starters --solutions solutions",
     "new exercise stack --course my-course",

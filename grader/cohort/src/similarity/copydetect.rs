@@ -58,11 +58,9 @@ pub(super) struct Copydetect {
 
 impl Copydetect {
     /// Writes the script into `scratch`, and checks that it can import copydetect.
-    pub fn locate(python: Option<&Path>, scratch: &Path) -> Result<Self, SimilarityError> {
-        let python = match python {
-            Some(python) => python.to_owned(),
-            None => default_python(),
-        };
+    pub fn locate(scratch: &Path) -> Result<Self, SimilarityError> {
+        let python = find_python();
+
         // With `python -c`, modules would be imported from the working directory.
         let script = scratch.join("compare.py");
         fs_err::write(&script, include_str!("compare.py"))?;
@@ -120,7 +118,7 @@ impl Copydetect {
 
 /// Returns the interpreter next to the `copydetect` program, where pipx and virtual environments
 /// put it, or else `python3`.
-fn default_python() -> PathBuf {
+fn find_python() -> PathBuf {
     let search_path = env::var_os("PATH").unwrap_or_default();
     for folder in env::split_paths(&search_path) {
         let Ok(program) = folder.join("copydetect").canonicalize() else {

@@ -17,9 +17,6 @@ use moulinette_model::ids::CheckId;
 /// The number of scripts that a check generates, unless it sets `cases`.
 const DEFAULT_CASES: u32 = 256;
 
-/// The maximum number of operations in a script, unless the check sets `length`.
-const DEFAULT_LENGTH: u32 = 30;
-
 /// The values of the option `errors`. The first value is the default.
 const ERRORS: [(&str, Errors); 3] = [
     ("any", Errors::Any),
@@ -48,8 +45,6 @@ pub(super) struct Check {
     pub accept: Option<Expr>,
     /// The number of scripts to generate.
     pub cases: u32,
-    /// The maximum number of operations in a script.
-    pub length: u32,
     /// Whether an input on which the reference panics is skipped. Otherwise it is an error.
     pub skips_panics: bool,
 }
@@ -100,10 +95,9 @@ impl Check {
         // The other options depend on whether the check constructs an object.
         let object = all_operations.constructed_by(&function.output_type());
         let mut accept = None;
-        let mut length = None;
         let mut methods = Vec::new();
         if let Some(object) = &object {
-            length = settings.take_number("length", 1..=1000)?;
+            settings.refuse_removed("length", "remove it; a sequence has up to 30 operations")?;
             methods = all_operations.select(object, settings.take("operations").as_ref())?;
         } else {
             accept = settings.take("accept");
@@ -133,7 +127,6 @@ impl Check {
             object,
             accept,
             cases: cases.unwrap_or(default_cases),
-            length: length.unwrap_or(DEFAULT_LENGTH),
             skips_panics,
         })
     }

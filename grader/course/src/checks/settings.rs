@@ -126,6 +126,17 @@ impl Settings {
         ))
     }
 
+    /// Fails with `remedy` if the attribute sets `name`, an option that version 2.0 removed.
+    pub fn refuse_removed(&self, name: &str, remedy: &str) -> Result<(), Mistake> {
+        let mut given_names = self.pairs.iter().flat_map(|pair| &pair.names);
+        let Some(given) = given_names.find(|given| *given == name) else {
+            return Ok(());
+        };
+
+        let message = format!("`{name}` was removed in version 2.0");
+        Err(Mistake::new(given, message, remedy))
+    }
+
     /// Fails if a pair is left, since its name is then neither an argument nor an option.
     pub fn finish(self) -> Result<(), Mistake> {
         let Some(name) = self.pairs.iter().flat_map(|pair| &pair.names).next() else {

@@ -72,7 +72,7 @@ fn mistake_is_reported_at_its_place() {
     let stack = "#[operations] impl Opaque { fn pop(&mut self); }";
     let with_stack = |check: &str| format!("{check} {stack}");
 
-    let mistakes: [(&str, &str, &str); 13] = [
+    let mistakes: [(&str, &str, &str); 14] = [
         ("#[check] fn f(n: u8) {}", "n", "has no generator"),
         (
             "#[check(case = 3)] fn f() {}",
@@ -107,6 +107,11 @@ fn mistake_is_reported_at_its_place() {
             &with_stack("#[check(operations = [top])] fn f() -> Opaque {}"),
             "top",
             "unknown operation",
+        ),
+        (
+            &with_stack("#[check(length = 50)] fn f() -> Opaque {}"),
+            "length",
+            "was removed",
         ),
         (
             "#[budget(size = 9)] fn f() -> u8 {}",

@@ -64,10 +64,8 @@ fn marks_are_shown_and_judged_on_the_scale() {
         gradescope(&card, Some(Points::FULL))["tests"][0]["score"],
         50.0
     );
-    for gate in [gates::fail_under, gates::fail_under_each] {
-        let outcomes = [50.0, 50.05].map(|percent| gate(&card, percent).outcome);
-        assert_eq!(outcomes, [GateOutcome::Met, GateOutcome::Failed]);
-    }
+    let outcomes = [50.0, 50.05].map(|percent| gates::fail_under(&card, percent).outcome);
+    assert_eq!(outcomes, [GateOutcome::Met, GateOutcome::Failed]);
 
     let adjustment = Adjustment {
         exercise: None,

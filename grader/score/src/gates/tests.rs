@@ -39,11 +39,6 @@ fn thresholds_are_undecided_only_inside_the_range_of_the_mark() {
         (75.01, Failed),
     ] {
         assert_eq!(fail_under(&card, threshold).outcome, outcome, "{threshold}");
-        assert_eq!(
-            fail_under_each(&card, threshold).outcome,
-            outcome,
-            "{threshold}"
-        );
     }
 }
 

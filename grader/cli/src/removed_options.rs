@@ -1,0 +1,70 @@
+//! Tells a user of version 1 what replaces an option that no longer exists.
+
+use clap::error::{ContextKind, ErrorKind};
+
+/// An option that version 2.0 removed.
+struct RemovedOption {
+    /// The command that had the option, or `None` for a global option.
+    command: Option<&'static str>,
+    /// The long name, followed by the short name if the option had one.
+    names: &'static [&'static str],
+    /// Says what to do instead.
+    remedy: &'static str,
+}
+
+const REMOVED_OPTIONS: &[RemovedOption] = &[
+    RemovedOption {
+        command: None,
+        names: &["--color"],
+        remedy: "set NO_COLOR=1 to turn colours off, or CLICOLOR_FORCE=1 to turn them on",
+    },
+    RemovedOption {
+        command: Some("grade"),
+        names: &["--fail-under-each"],
+        remedy: "grade one exercise at a time, with `--exercise ID --fail-under PCT`",
+    },
+    RemovedOption {
+        command: Some("kit"),
+        names: &["--dry-run"],
+        remedy: "leave it out; pruning removes only files that grading can make again",
+    },
+    RemovedOption {
+        command: Some("kit"),
+        names: &["--keep-days"],
+        remedy: "leave it out; the results of the last 30 days are kept",
+    },
+    RemovedOption {
+        command: Some("report"),
+        names: &["--submission"],
+        remedy: "to get paths within the repository, write the report while grading, with \
+                 `--report FORMAT=FILE`",
+    },
+    RemovedOption {
+        command: Some("similarity"),
+        names: &["--python"],
+        remedy: "put the folder of that Python first on PATH",
+    },
+    RemovedOption {
+        command: Some("watch"),
+        names: &["--jobs", "-j"],
+        remedy: "leave it out; to use fewer CPUs, start the program with `taskset`",
+    },
+];
+
+/// Returns the message to print in place of clap's `error`, if the error is about a removed option.
+/// `command` is the name of the command that was given, such as `grade`.
+pub(crate) fn explain(error: &clap::Error, command: Option<&str>) -> Option<String> {
+    if error.kind() != ErrorKind::UnknownArgument {
+        return None;
+    }
+    let name = error.get(ContextKind::InvalidArg)?.to_string();
+
+    for option in REMOVED_OPTIONS {
+        let is_in_command = option.command.is_none() || option.command == command;
+        if is_in_command && option.names.contains(&name.as_str()) {
+            let remedy = option.remedy;
+            return Some(format!("`{name}` was removed in version 2.0; {remedy}"));
+        }
+    }
+    None
+}
