@@ -1,7 +1,7 @@
 //! Lets tests start the submission's programs with `cargo run`.
 //!
 //! Cargo cannot build in the sandbox, and the programs are built already. Tests therefore find a
-//! script of that name, which only starts one of them.
+//! shell script named `cargo`, which only starts one of the programs.
 
 use std::fs::Permissions;
 use std::io;
@@ -11,7 +11,8 @@ use std::path::PathBuf;
 use super::rustc::Crates;
 use moulinette_host::permissions;
 
-/// The script. `@PROGRAMS@` stands for the branches that start each program.
+/// The template of the script. `@PROGRAMS@` is replaced by a branch of a shell `case` for each
+/// program.
 const SCRIPT: &str = include_str!("cargo_run.sh.in");
 
 impl Crates {
@@ -21,8 +22,10 @@ impl Crates {
         Some(programs_folder.with_file_name("tools").join("cargo"))
     }
 
-    /// Writes that script. Without `--bin`, it starts the only program, or else the one that is
-    /// named after the `package`.
+    /// Writes the script that stands in for cargo.
+    ///
+    /// If a test passes no `--bin`, the script starts the submission's only program. If there are
+    /// several, it starts the program that is named after the `package`.
     pub(crate) fn write_cargo(&self, package: &str) -> io::Result<()> {
         let Some(path) = self.cargo() else {
             return Ok(());
@@ -45,7 +48,7 @@ impl Crates {
     }
 }
 
-/// Returns `text` as one word of the shell.
+/// Quotes `text`, so that a shell reads it as a single word.
 fn quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }

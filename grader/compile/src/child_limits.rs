@@ -1,6 +1,9 @@
-//! An object file in each program of a submission, which reports a limit that the program reaches.
+//! Builds an object file that is linked into each program of a submission.
 //!
-//! `child_limits.rs.in` explains how. CPU time needs no report, because the sandbox adds it up.
+//! When a test starts such a program and the program reaches the memory or process limit, the
+//! object reports that with a signal. `child_limits.rs.in` explains how. CPU time needs no report,
+//! because the sandbox adds up the time of all processes.
+//!
 //! The object also fixes the keys of hash maps, if [`SEED_VARIABLE`] is set.
 
 use std::ffi::OsString;
@@ -12,7 +15,7 @@ use nix::libc::{SIGPWR, SIGSTKFLT};
 use sandbox::{Resource, Termination};
 
 use crate::harness::HarnessError;
-use crate::kit::ExerciseKit;
+
 use moulinette_host::toolchain::Toolchain;
 
 /// The source of the object.
@@ -27,7 +30,7 @@ pub const SEED_VARIABLE: &str = "MOULINETTE_SEED";
 /// The file name of the object, which every kit has among its dependencies.
 const OBJECT: &str = "moulinette_child_limits.o";
 
-/// Redirects the calls in which a limit shows.
+/// The flag that redirects to the object the library calls in which a program meets a limit.
 const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=abort,--wrap=pthread_create,--wrap=posix_spawnp";
 
 /// Compiles the object into `directory`, and returns its path.
@@ -58,16 +61,18 @@ pub(crate) fn compile(toolchain: &Toolchain, directory: &Path) -> Result<PathBuf
     Ok(object)
 }
 
-/// Returns the compiler flags that link the object into a program.
-pub(crate) fn flags(kit: &ExerciseKit) -> [OsString; 2] {
+/// Returns the compiler flags that link the object into a program. `dependencies` is the kit's
+/// folder of libraries, which holds the object.
+pub(crate) fn flags(dependencies: &Path) -> [OsString; 2] {
     let mut object = OsString::from("-Clink-arg=");
-    object.push(kit.dependencies.join(OBJECT));
+    object.push(dependencies.join(OBJECT));
     [LINKER_FLAG.into(), object]
 }
 
-/// Replaces the signal with which a program has ended its test by the limit that it stands for.
+/// Translates a signal that the object file sends into the limit that the program has reached. Any
+/// other `termination` is returned unchanged.
 ///
-/// The sandbox already knows the signal for a file that is too large.
+/// The disk limit needs no translation, because the sandbox knows the kernel's signal for it.
 pub fn interpret(termination: Termination) -> Termination {
     match termination {
         Termination::Signalled(SIGSTKFLT) => Termination::Exhausted(Resource::Memory),

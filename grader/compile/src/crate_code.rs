@@ -29,8 +29,9 @@ impl CrateCode {
         let features: Vec<&str> = suite.features.iter().map(String::as_str).collect();
         let cfg = Cfg::new(&host_triple(), &features, true).with_options(&suite.cargo.cfg);
 
+        // Find the test items in the modules of the library and the programs. `cuts_by_file` gets
+        // an entry for each file with ordinary code, even if the file has no tests to cut out.
         let mut split = Self::default();
-        // This has an entry for each file with code, even if it has no tests to cut out.
         let mut cuts_by_file: BTreeMap<String, Vec<Patch>> = BTreeMap::new();
         let roots = suite.library().into_iter().chain(suite.programs());
         for module in roots.flat_map(|target| modules::read(&texts, &target.path, &cfg)) {
@@ -47,12 +48,15 @@ impl CrateCode {
             }
         }
 
+        // Sort each file into code or tests.
         for (path, text) in texts {
             if let Some(cuts) = cuts_by_file.remove(&path) {
                 split.code.insert(path, patch(&text, cuts));
             } else if split.modules.contains(&path) {
+                // The whole file is a test module.
                 split.tests.push(text);
             } else {
+                // No crate has this file as a module, but a macro may include it.
                 split.code.insert(path, text);
             }
         }

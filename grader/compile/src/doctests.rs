@@ -23,7 +23,8 @@ pub use rustdoc_output::parse;
 /// The name of the test function that is added to each example.
 pub const TEST: &str = "doctest";
 
-/// The stack of a main thread on Linux, where rustdoc runs an example. A test has a quarter of it.
+/// The stack size of a main thread on Linux, in bytes. rustdoc runs an example on a main thread,
+/// whereas the thread of a test has only a quarter of this size.
 const MAIN_STACK_BYTES: usize = 8 << 20;
 
 /// The errors for a name that is missing or private. See the Rust error codes index.
@@ -33,8 +34,8 @@ const UNRESOLVED: &[&str] = &[
     "E0609", "E0616", "E0624",
 ];
 
-/// Returns the command that prints the examples of `library`, whose package is in `root`, for
-/// [`parse`].
+/// Returns the rustdoc command that prints the doctests of `library`, in the format that [`parse`]
+/// reads. `root` is the folder of the library's package.
 pub(crate) fn listing_command(toolchain: &Toolchain, library: &Target, root: &Path) -> Command {
     let mut command = Command::new(toolchain.trusted_rustc().with_file_name("rustdoc"));
     command
@@ -62,14 +63,15 @@ fn has_indented_documentation(line: &str) -> bool {
     comment.contains("    ") || comment.contains('\t')
 }
 
-/// Returns the path of an example's file in the crate, such as `doc/List.push.1.rs`. Messages name
-/// it.
+/// Returns the path of an example's file in the generated crate, such as `doc/List.push.1.rs`.
+/// Compiler errors and panics show this path.
 pub fn file(example: &Example) -> String {
     let stem = example.name.trim_start_matches("doc::").replace("::", ".");
     format!("doc/{stem}.rs")
 }
 
-/// Returns a test function with these further attributes and this body.
+/// Returns the code of a `#[test]` function with this `body` and these further `attributes`.
+/// `alias` is the name under which the program imports the harness.
 pub fn test_function(attributes: &str, body: &str, alias: &str) -> String {
     // The only further attribute is `#[should_panic]`, whose test must return `()`.
     let output = if attributes.is_empty() {
@@ -117,11 +119,11 @@ pub(crate) fn runnable(example: &Example, alias: &str) -> String {
     format!("{code}\n{test}")
 }
 
-/// Returns an expression that calls `main` with the stack of a main thread, and gives its
-/// `ExitCode`. `std` is the path of the standard library.
+/// Returns an expression that calls an example's `main` on a thread with a large stack, and gives
+/// its `ExitCode`. `std` is the path of the standard library.
 ///
-/// The thread takes the test's name, by which the harness knows the test's own panics. A failure to
-/// start it aborts, because a panic would satisfy `should_panic`.
+/// The thread takes the test's name, by which the harness recognises the test's own panics. If the
+/// thread cannot be started, the process aborts, because a panic would satisfy `should_panic`.
 fn call_main(std: &str) -> String {
     format!(
         "{std}::thread::Builder::new()

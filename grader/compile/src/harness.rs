@@ -24,8 +24,10 @@ pub const LIBRARY: &str = "libmoulinette_harness.rlib";
 /// Redirects the start and the end of a test program, and the start of its threads, to the harness.
 pub const LINKER_FLAG: &str = "-Clink-arg=-Wl,--wrap=main,--wrap=exit,--wrap=pthread_create";
 
-/// The line that the harness adds to standard error when a thread cannot be started. A submission
-/// can print it too, so it only puts a failure in doubt, like an abort.
+/// The line that the harness adds to standard error when a thread cannot be started.
+///
+/// A submission can print this line too. The line therefore excuses no failure, and only causes the
+/// test to be repeated.
 pub const THREAD_NOTICE: &str = "\u{1e}a thread was refused\n";
 
 /// The environment variable with the name of the test to report on.
@@ -40,9 +42,9 @@ pub enum HarnessError {
     /// The compiler failed.
     #[error("cannot compile the test harness: {status}\n{log}")]
     Compiler {
-        /// How it ended.
+        /// The compiler's exit status.
         status: ExitStatus,
-        /// Its standard error.
+        /// The compiler's standard error.
         log: String,
     },
 }
@@ -101,11 +103,11 @@ pub fn alias(sources: &Sources) -> String {
 /// How a test ended, according to the harness.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TestResult {
-    /// libtest counted it as passed.
+    /// libtest counted the test as passed.
     Passed,
-    /// libtest counted it as failed.
+    /// libtest counted the test as failed.
     Failed,
-    /// It reached code that does not compile with the submission.
+    /// The test reached code that was disabled, because it does not compile with the submission.
     Unavailable,
 }
 
@@ -118,7 +120,8 @@ pub struct Reply {
     pub cpu_us: u64,
     /// The place of the most relevant panic, such as `src/lib.rs:12`. May be empty.
     pub place: String,
-    /// The message of that panic, or the compiler's for [`TestResult::Unavailable`]. May be empty.
+    /// The message of the panic at `place`. For [`TestResult::Unavailable`], this is the compiler's
+    /// error. May be empty.
     pub message: String,
 }
 
@@ -146,7 +149,8 @@ pub fn listed_tests(printed: &[u8]) -> Vec<String> {
         .collect()
 }
 
-/// Returns the input for the harness of one process.
+/// Returns the message that the harness of one process reads at startup: the `token`, and the exit
+/// statuses for a passed and a failed test.
 pub fn request(token: u64) -> Vec<u8> {
     let passed = status(token, true);
     let failed = status(token, false);

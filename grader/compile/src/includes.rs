@@ -13,11 +13,11 @@ use super::rustc::{Builder, Emit};
 use moulinette_model::scope::Scope;
 use moulinette_submission::sources::normalize;
 
-/// The inputs of some calls of the compiler, from its dep-info output.
+/// The files and variables that some compiler calls have read, according to their dep-info output.
 #[derive(Debug, Clone, Default)]
 pub struct Includes {
-    /// The root files, the modules and the arguments of `include!` and its like, by path in the
-    /// crate.
+    /// The paths in the crate of the root files, the modules, and the files that macros such as
+    /// `include_str!` read.
     pub files: BTreeSet<String>,
     /// The outputs of the build script, by path in `OUT_DIR`.
     pub generated: BTreeSet<String>,
@@ -31,14 +31,15 @@ pub struct Built {
     pub programs: Programs,
     /// The inputs of the library and the programs.
     pub solution: Includes,
-    /// Those of the public tests. Unit tests are compiled with the solution, so they have its
-    /// inputs too.
+    /// The inputs of the public tests. Unit tests are compiled together with the solution, so they
+    /// add the solution's inputs too.
     pub public: Includes,
-    /// Those of the secret tests.
+    /// The inputs of the secret tests.
     pub secret: Includes,
 }
 
-/// Builds all tests of the context's package with the reference.
+/// Builds all tests of the exercise with the reference, and records what the compiler reads for the
+/// solution, the public tests and the secret tests.
 ///
 /// # Errors
 ///
@@ -48,6 +49,7 @@ pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
     let sources = reference::sources(&context.env.course, package);
     let solution = reference::admit(&package.exercise, sources)?;
 
+    // Build as in grading, but through a sandbox that records the inputs of each compiler call.
     let workdir = Arc::new(context.build_dir()?);
     let recorder = Recorder::new(context, workdir.path());
     let builder = Builder {
@@ -57,7 +59,8 @@ pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
     let programs = programs::build_checks(context, &builder, &workdir, &solution, &Scope::All)?
         .map_err(|rejected| reference::rejection(&package.exercise, &rejected))?;
 
-    // Public and secret tests are compiled in different copies of the package.
+    // The solution, the public tests and the secret tests are compiled in different copies of the
+    // package, so the copy tells what a call has compiled.
     let suite = &package.suite;
     let mut is_secret_by_copy = BTreeMap::new();
     for (index, program) in programs.tests.iter().flat_map(|tests| &tests.programs) {
@@ -83,7 +86,8 @@ pub fn of_reference(context: &Context) -> Result<Built, PrepareError> {
     Ok(built)
 }
 
-/// Returns the inputs of the starter's library and programs, which need not compile.
+/// Returns what the compiler reads for the starter's library and programs. The starter need not
+/// compile. If it is missing or refused, the result is empty.
 pub fn of_starter(context: &Context) -> Result<Includes, PrepareError> {
     let package = &context.package;
     let mut all = Includes::default();
@@ -118,12 +122,12 @@ impl Includes {
     }
 }
 
-/// Runs jobs in the context's sandbox, and asks each call of the compiler for its inputs.
+/// A wrapper around the context's sandbox that records the inputs of each compiler call.
 struct Recorder<'a> {
     context: &'a Context,
-    /// The working directory. Each copy of the package is a folder directly in it.
+    /// The working directory. Each copy of the package is a direct subfolder.
     directory: &'a Path,
-    /// The inputs of each call, after the copy that it compiled.
+    /// For each compiler call, the folder of the copy that it compiled, and its inputs.
     calls: Mutex<Vec<(PathBuf, Includes)>>,
 }
 
@@ -141,8 +145,8 @@ impl<'a> Recorder<'a> {
         calls.unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Records the `dep_info` of one call. It is a Makefile with a rule `PATH:` for each file, and a
-    /// comment `# env-dep:NAME=VALUE` for each variable.
+    /// Records the inputs of one compiler call. `dep_info` is a Makefile with a rule `PATH:` for
+    /// each file, and a comment `# env-dep:NAME=VALUE` for each variable.
     fn record(&self, dep_info: &str) {
         let out_dir = self.context.kit.generated.as_deref();
         let mut copy = None;
@@ -157,6 +161,8 @@ impl<'a> Recorder<'a> {
                 continue;
             };
 
+            // A file is either an output of the build script, or in a copy of the package. Files
+            // elsewhere, such as libraries, are ignored.
             let path = escaped.replace("\\ ", " ");
             if let Some(inside) = out_dir.and_then(|folder| relative_to(folder, &path)) {
                 includes.generated.insert(inside);
@@ -168,8 +174,10 @@ impl<'a> Recorder<'a> {
             }
         }
 
-        let mut calls = self.calls.lock().unwrap_or_else(PoisonError::into_inner);
-        calls.extend(copy.map(|copy| (copy, includes)));
+        if let Some(copy) = copy {
+            let mut calls = self.calls.lock().unwrap_or_else(PoisonError::into_inner);
+            calls.push((copy, includes));
+        }
     }
 }
 
@@ -197,7 +205,8 @@ impl Sandbox for Recorder<'_> {
     }
 }
 
-/// Returns a compiler job that also prints dep-info.
+/// Returns a copy of a compiler `job` that also prints its dep-info, the list of its inputs, to
+/// standard output.
 fn with_dep_info(job: &Job) -> Job {
     let has_flag = |start: &str| {
         let mut arguments = job.args.iter();

@@ -1,12 +1,11 @@
-//! Finds the public items of a submission that give the tests one of the student's own types, where
-//! the starter's give another type.
+//! Finds the public items whose type a student has replaced with a type of their own.
 //!
 //! A function that should return `u32` can return a type that equals every number, and so pass any
-//! test. The compiler finds such items, in a *probe*: a crate that uses each item of the submission
-//! as the starter declares it, and requires the result to have the starter's type. Aliases, macros
-//! and re-exports therefore hide nothing.
+//! test. Such a type can *decide* a test. The compiler finds these items in a *probe*: a crate that
+//! uses each item of the submission as the starter declares it, and requires the result to have the
+//! starter's type. Aliases, macros and re-exports therefore hide nothing.
 //!
-//! The result is a note for the instructor. It never changes a verdict.
+//! The result is a note for the instructor. A note never changes a verdict.
 
 use std::collections::BTreeSet;
 
@@ -27,14 +26,18 @@ mod probe;
 use mirror::Mirror;
 use probe::{Mismatch, Probe};
 
-/// The traits through which a type decides an assertion, even behind `impl` or `dyn`.
+/// The name under which a probe imports the submission's library.
+const SUBMISSION: &str = "moulinette_submission";
+
+/// The traits that assertions use. Even behind `impl` or `dyn`, a type with one of these traits can
+/// decide whether an assertion holds.
 const DECIDING_TRAITS: [&str; 3] = ["PartialEq", "PartialOrd", "Not"];
 
-/// Returns a note for each item of the submission's library, in `crates`, whose own type can decide
-/// a test.
+/// Returns a note for each public item whose type the student has changed in a way that can decide
+/// a test. `crates` holds the submission's compiled library.
 ///
-/// Items are compared with the starter's, or with the reference's if the starter lacks them. Those
-/// that no test names are left out, and so are the [`changed_signatures`].
+/// An item is compared with the starter's item, or with the reference's if the starter lacks it.
+/// Items that no test names are left out, and so are the [`changed_signatures`].
 pub(crate) fn compare(
     context: &Context,
     builder: &Builder<'_>,
@@ -44,7 +47,7 @@ pub(crate) fn compare(
     let package = &context.package;
     let mirrors = Mirrors::read(course, package);
 
-    // A handout has no reference, so it records the result.
+    // A handout has no reference to compare the starter with, so it lists the changed signatures.
     let published = course
         .handout()
         .and_then(|handout| handout.index.exercises.get(&package.exercise.id));
@@ -53,6 +56,7 @@ pub(crate) fn compare(
         None => mirrors.changed_signatures(),
     };
 
+    // One probe has the starter's items, and another has the items that only the reference has.
     let test_words = test_words(package);
     let crate_name = &package.suite.crate_name;
     let starter_probe = Probe::new(&mirrors.starter, crate_name, |item| {
@@ -68,12 +72,12 @@ pub(crate) fn compare(
 }
 
 /// Returns the names of the items whose type differs between the starter and the reference.
-/// Changing it is part of the task.
+/// Students are expected to change the types of these items.
 pub fn changed_signatures(course: &Course, package: &Package) -> BTreeSet<String> {
     Mirrors::read(course, package).changed_signatures()
 }
 
-/// The public items of an exercise's two crates.
+/// The public items of an exercise's starter and of its reference.
 struct Mirrors {
     starter: Mirror,
     reference: Mirror,
@@ -102,10 +106,11 @@ impl Mirrors {
     }
 }
 
-/// Returns the words in the sources of the tests. The listing holds the unit tests and doctests.
+/// Returns every word in the source code of the exercise's tests.
 fn test_words(package: &Package) -> BTreeSet<String> {
     let suite = &package.suite;
 
+    // The listing holds the code of the unit tests and the doctests.
     let mut found: BTreeSet<String> = words(&suite.listing.to_toml()).map(str::to_owned).collect();
     for (path, bytes) in &suite.files {
         if path.ends_with(".rs") {
@@ -124,31 +129,31 @@ fn run_probe(
     if probe.is_empty() {
         return Ok(Vec::new());
     }
-    let compile = |names: &BTreeSet<&str>| -> Result<Option<Vec<Mismatch>>, BuildError> {
-        let source = probe.source(names);
-        Ok(probe.mismatches(&builder.check_probe(&source, crates)?))
+    let find_mismatches = |decoys: &BTreeSet<&str>| -> Result<_, BuildError> {
+        let messages = builder.check_probe(&probe.source(decoys), crates)?;
+        Ok(probe.mismatches(&messages))
     };
-    let unfinished = || Ok(vec![note(msg!("signature-not-compared"))]);
+    let not_compared = || Ok(vec![note(msg!("signature-not-compared"))]);
 
-    let Some(mismatches) = compile(&BTreeSet::new())? else {
-        return unfinished();
+    let Some(mismatches) = find_mismatches(&BTreeSet::new())? else {
+        return not_compared();
     };
     if mismatches.is_empty() {
         return Ok(Vec::new());
     }
 
-    // The compiler prints a type without its crate if no other has that name. With a second type of
-    // each name, it prints whole paths, which show whose types they are.
-    let mut names = BTreeSet::new();
+    // The compiler prints a type without its path if no other type has that name. Compile again
+    // with a decoy type of each name, so that the paths show which crate each type is from.
+    let mut decoys = BTreeSet::new();
     for mismatch in &mismatches {
-        names.extend(words(&mismatch.found));
-        names.extend(words(&mismatch.expected));
+        decoys.extend(words(&mismatch.found));
+        decoys.extend(words(&mismatch.expected));
     }
-    let Some(with_paths) = compile(&names)? else {
-        return unfinished();
+    let Some(with_paths) = find_mismatches(&decoys)? else {
+        return not_compared();
     };
 
-    // An item may be compared in several ways, and gets one note.
+    // An item may be compared in several ways, but gets only one note.
     let mut noted = BTreeSet::new();
     let mut notes = Vec::new();
     for (mismatch, whole) in mismatches.iter().zip(&with_paths) {
@@ -164,8 +169,10 @@ fn run_probe(
     Ok(notes)
 }
 
-/// Returns whether the type that was found has more of a type of the crate `submission`, or of a
-/// deciding trait, than the expected one. The types must be written with whole paths.
+/// Returns whether the student's type in `mismatch` can decide a test.
+///
+/// That is so if it mentions a type of the crate `submission`, or one of the [`DECIDING_TRAITS`],
+/// more often than the expected type does. Both types must be written with whole paths.
 fn can_decide(mismatch: &Mismatch, submission: &str) -> bool {
     let count = |text: &str, path: &str| paths(text).filter(|other| *other == path).count();
 

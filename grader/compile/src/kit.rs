@@ -44,6 +44,7 @@ mod error;
 mod files;
 mod first_error;
 mod judge_build;
+mod package_graph;
 mod prune;
 pub mod published;
 mod repair;
@@ -96,7 +97,8 @@ impl Kit {
         }
     }
 
-    /// Chooses how [`Self::prepare`] compiles judges. The key stays the same, as do all verdicts.
+    /// Chooses whether [`Self::prepare`] optimises judges. The choice changes neither the kit's key
+    /// nor any verdict.
     #[must_use]
     pub fn with_judges(self, judge_build: JudgeBuild) -> Self {
         Self {

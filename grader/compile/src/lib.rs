@@ -15,6 +15,7 @@
 //! [`interface`] compares the submission's signatures with the starter's, and [`lints`] runs clippy
 //! and rustfmt.
 
+mod artifact;
 mod cargo_run;
 pub mod child_limits;
 pub mod context;

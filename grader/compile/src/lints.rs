@@ -1,12 +1,13 @@
 //! Runs the lints of an exercise: clippy, rustfmt, and the rules that forbid items and loops.
 //!
-//! One run of [`clippy`] serves all lints, since it also resolves the forbidden paths. The tools
-//! get a copy of the submission in which its attributes hide nothing. Their findings then count if
-//! they are in the student's own [`code`], and in the [`scope`] of their lint.
+//! One run of [`clippy`] serves all lints, since clippy also finds the uses of forbidden paths. The
+//! tools get a [`copy`] of the submission in which attributes such as `#[allow]` are disabled. A
+//! finding counts if it is in the student's own [`code`], and in the [`scope`] of its lint.
 
 use sandbox::{Outcome, Resource, Termination};
 
 use crate::context::{Context, PrepareError};
+use crate::diagnostics::{self, Message};
 use crate::reference::is_reference;
 use crate::rustc::Builder;
 use moulinette_course::listing::TargetKind;
@@ -22,6 +23,7 @@ mod calls;
 mod clippy;
 mod code;
 mod copy;
+mod files;
 mod helpers;
 mod names;
 mod rustfmt;
@@ -30,21 +32,24 @@ mod starter;
 mod suggestion;
 mod validate;
 
+use calls::Call;
+use clippy::Report;
 use code::Code;
 use scope::Scope;
 
-/// A lint with more findings earns nothing, whatever each would cost.
+/// The most findings that are kept for one lint. A lint with more findings earns no points, however
+/// little each finding would cost.
 const MAX_FINDINGS: usize = 500;
 
-/// The number of characters of a tool's complaint that are quoted.
+/// The most characters of a tool's error that a message quotes.
 const MAX_QUOTED_CHARS: usize = 300;
 
 /// The result of one lint.
 #[derive(Debug)]
 pub struct Linted {
-    /// Its check.
+    /// The ID of the lint's check.
     pub id: CheckId,
-    /// `Failed` if the code was checked and has findings.
+    /// The verdict, which is `Failed` if the code was checked and has findings.
     pub verdict: Verdict,
     /// The reason for a verdict that has no findings; may be empty.
     pub detail: String,
@@ -85,7 +90,7 @@ pub fn run(
         linter.validate(lints)?;
     }
 
-    // Lints that students may suppress need another copy of the sources.
+    // The lints that students may suppress run separately, on a copy that keeps their attributes.
     let mut results = Vec::new();
     for may_suppress in [false, true] {
         let mut group = lints.to_vec();
@@ -107,8 +112,7 @@ impl Linter<'_> {
         if let Some(failure) = &report.checked.failure {
             return Ok(lints.iter().map(|lint| unchecked(lint, failure)).collect());
         }
-        let compiled = &report.checked.files;
-
+        // A lint that is limited to some functions also covers the helpers that they call.
         let mut calls = Ok(Vec::new());
         if lints.iter().any(|lint| !lint.functions.is_empty()) {
             calls = self.find_calls()?;
@@ -116,39 +120,58 @@ impl Linter<'_> {
 
         let mut results = Vec::new();
         for lint in lints {
-            if let Err(failure) = &calls
-                && !lint.functions.is_empty()
-            {
-                results.push(unchecked(lint, failure));
-                continue;
-            }
-
-            let calls = calls.as_deref().unwrap_or_default();
-            let scope = Scope::of(lint, &self.code, compiled, calls);
-            if !scope.has_work() {
-                results.push(self.untouched(lint));
-                continue;
-            }
-
-            let findings = if lint.rustfmt {
-                self.run_rustfmt(lint, &scope, compiled)?
-            } else {
-                let mut findings = self.select_findings(lint, &scope, &report);
-                findings.extend(scope.forbidden_loops(lint));
-                Ok(findings)
-            };
-            results.push(match findings {
-                Ok(findings) if findings.is_empty() => self.pass_unless_hidden(lint, &scope),
-                Ok(findings) => fail(lint, findings),
-                Err(failure) => unchecked(lint, &failure),
+            results.push(match &calls {
+                Ok(calls) => self.run_lint(lint, &report, calls)?,
+                Err(_) if lint.functions.is_empty() => self.run_lint(lint, &report, &[])?,
+                Err(failure) => unchecked(lint, failure),
             });
         }
         Ok(results)
     }
 
-    /// Returns the result of a lint without findings. Like `cargo clippy`, it has seen the code of
-    /// one build. A forbidden call in another would still earn the points of that build's checks.
+    /// Returns the result of one lint. `report` comes from the run of clippy that all lints share,
+    /// and `calls` are the uses of the functions that the student has added.
+    fn run_lint(
+        &self,
+        lint: &Lint,
+        report: &Report,
+        calls: &[Call<'_>],
+    ) -> Result<Linted, PrepareError> {
+        let compiled = &report.checked.files;
+        let scope = Scope::of(lint, &self.code, compiled, calls);
+        if !scope.has_work() {
+            return Ok(self.untouched(lint));
+        }
+
+        let findings = if lint.rustfmt {
+            match self.run_rustfmt(lint, &scope, compiled)? {
+                Ok(findings) => findings,
+                Err(failure) => return Ok(unchecked(lint, &failure)),
+            }
+        } else {
+            let mut findings = self.select_findings(lint, &scope, report);
+            findings.extend(scope.forbidden_loops(lint));
+            findings
+        };
+
+        if findings.is_empty() {
+            Ok(self.pass_unless_hidden(lint, &scope))
+        } else {
+            Ok(fail(lint, findings))
+        }
+    }
+
+    /// Returns the result of a lint without findings: `Passed`, or `Inconclusive` if a `cfg` may
+    /// hide a forbidden call.
+    ///
+    /// Like `cargo clippy`, the lint has seen the code of only one build. Unit tests and budgets
+    /// are built with other conditions, so a forbidden call under `#[cfg(test)]`, for example,
+    /// would earn their points unnoticed.
     fn pass_unless_hidden(&self, lint: &Lint, scope: &Scope<'_>) -> Linted {
+        if lint.forbid.is_empty() {
+            return Linted::new(lint, Verdict::Passed);
+        }
+
         let mut programs = self.builder.suite.listing.programs.iter();
         let has_unit_tests = programs.any(|program| {
             !matches!(program.kind, TargetKind::Test | TargetKind::Doc) && !program.tests.is_empty()
@@ -160,10 +183,7 @@ impl Linter<'_> {
             (OtherBuild::Budgets, has_budgets, "budgets"),
         ];
         for (build, is_graded, checks) in builds {
-            if is_graded
-                && !lint.forbid.is_empty()
-                && let Some((path, line)) = scope.find_switch(build)
-            {
+            if is_graded && let Some((path, line)) = scope.find_switch(build) {
                 let detail = format!(
                     "{path}:{line}: the {checks} run other code than was checked; remove this `cfg`"
                 );
@@ -177,7 +197,8 @@ impl Linter<'_> {
         Linted::new(lint, Verdict::Passed)
     }
 
-    /// Returns the result of a lint that has no code of the student's to check.
+    /// Returns the result of a lint whose scope has no code that the student wrote. The verdict is
+    /// `NotRun`, with a finding that says why.
     fn untouched(&self, lint: &Lint) -> Linted {
         let entry = self.admitted.targets().entry.as_deref().unwrap_or_default();
         let finding = self
@@ -217,7 +238,8 @@ fn fail(lint: &Lint, mut findings: Vec<LintFinding>) -> Linted {
     Linted { findings, ..linted }
 }
 
-/// Returns the result of a lint whose tool has failed repeatedly, on a host that works.
+/// Returns the result of a lint whose tool could not check the code. The tool has ended with
+/// `failure` repeatedly although the control passed, so the host is not at fault.
 fn unchecked(lint: &Lint, failure: &Outcome) -> Linted {
     let (verdict, resource) = match failure.termination {
         Termination::TimedOut(_) => (Verdict::TimedOut, None),
@@ -230,11 +252,9 @@ fn unchecked(lint: &Lint, failure: &Outcome) -> Linted {
         "the code could not be checked: the tool {}",
         failure.termination
     );
-    let messages = crate::diagnostics::read(&failure.stderr);
-    if let Some(error) = messages
-        .iter()
-        .find(|it| it.is_error() && !it.code.is_empty())
-    {
+    let messages = diagnostics::read(&failure.stderr);
+    let is_coded_error = |message: &&Message| message.is_error() && !message.code.is_empty();
+    if let Some(error) = messages.iter().find(is_coded_error) {
         detail += &format!(": {}", plain(&error.text, MAX_QUOTED_CHARS));
     }
 

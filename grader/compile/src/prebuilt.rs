@@ -44,8 +44,11 @@ pub fn runner(context: &Context) -> Result<Option<Program>, PrepareError> {
     }))
 }
 
-/// Returns the reference's test program with this index in the listing, and builds it if needed
-/// and `may_build` is set. A handout may have none.
+/// Returns the path of the reference's test program at `index` in the listing. A missing program is
+/// built if `may_build` is set.
+///
+/// Returns `None` if the program is missing and may not be built, or if the course is a handout
+/// that lacks it.
 pub fn test_program(
     context: &Context,
     index: usize,
@@ -69,8 +72,10 @@ pub fn test_program(
     build_once(context, &name, Purpose::Checking, build).map(Some)
 }
 
-/// Returns the reference's own program `name`, and builds it if needed and `may_build` is set. A
-/// handout has none.
+/// Returns the path of the reference's executable `name`. A missing executable is built if
+/// `may_build` is set.
+///
+/// Returns `None` if the executable is missing and may not be built, or if the course is a handout.
 pub fn program(
     context: &Context,
     name: &str,
@@ -162,7 +167,8 @@ fn build_once(
     Ok(path)
 }
 
-/// Returns the place of the program `name` for this version of the exercise, kit and flags.
+/// Returns the path at which the kit stores the program `name`. The path depends on the version of
+/// the exercise, on the kit and on the compiler flags.
 fn stored_path(context: &Context, name: &str) -> PathBuf {
     let Package { exercise, key, .. } = &*context.package;
     let kit = &context.env.kit;

@@ -35,12 +35,12 @@ pub type Built<T> = Result<T, RunResults>;
 /// The programs built from a submission. Each is absent if no selected check needs it.
 #[derive(Debug, Clone, Default)]
 pub struct Programs {
-    /// Run the public checks.
+    /// The test programs, which run the public checks.
     pub tests: Option<Arc<Tests>>,
-    /// Runs the hidden checks.
+    /// The runner, which executes the scripts of the hidden checks.
     pub runner: Option<Arc<Executable>>,
-    /// Runs the workloads of budgets, and is usually the same program as `runner`. Holds the
-    /// compiler's first error if it does not compile.
+    /// The bench, which runs the workloads of budgets, or the reason why it does not compile. The
+    /// bench is usually the same program as `runner`.
     pub bench: Option<Result<Arc<Executable>, NotCompiled>>,
     /// The findings of the policy and the compiler.
     pub findings: Vec<Finding>,
@@ -115,6 +115,7 @@ fn build_all(
         }
     };
 
+    // Add a note for each signature that the student has changed in a way that can fool a test.
     if let Some(tests) = &programs.tests
         && !is_reference(context, admitted)
     {

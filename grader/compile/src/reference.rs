@@ -19,7 +19,8 @@ const SKIPPED_ENTRIES: [&str; 4] = ["Cargo.lock", "benches", "build.rs", "exampl
 pub fn sources(course: &Course, package: &Package) -> Sources {
     let mut sources = sources_below(course, package, "reference");
 
-    // Unit tests are compiled next to these files, and must not depend on a secret one.
+    // Leave out the files in `tests/` that the exercise lists as secret. Unit tests are compiled
+    // next to the remaining files, and must not depend on a secret file.
     let suite = &package.suite;
     let observed = &suite.listing.files.secret;
     sources.assets.retain(|path, _| {
@@ -34,8 +35,8 @@ pub fn starter(course: &Course, package: &Package) -> Sources {
     sources_below(course, package, "templates")
 }
 
-/// Returns the course's crate in the folder `PART/ID` as a submission.
-/// The files in `tests/` are not its code, but it may include them.
+/// Returns the course's crate in the folder `PART/ID` as a submission. The files in `tests/` count
+/// as data and not as code, so that the crate can still include them.
 fn sources_below(course: &Course, package: &Package, part: &str) -> Sources {
     let root = format!("{part}/{}/", package.exercise.id);
     let mut sources = Sources::default();
@@ -95,7 +96,8 @@ pub(super) fn crates(
     Ok((admitted, crates))
 }
 
-/// Returns the error for known-good sources that got these results instead of being built.
+/// Returns the error for known-good sources that were refused or do not compile. `rejected` holds
+/// the findings or the compiler's errors.
 pub(super) fn rejection(exercise: &Exercise, rejected: &RunResults) -> BuildError {
     invalid(exercise, describe_rejection(rejected).join("\n  "))
 }

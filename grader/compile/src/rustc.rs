@@ -10,6 +10,7 @@ use std::sync::OnceLock;
 
 use sandbox::{Job, Outcome, Profile, Sandbox};
 
+use crate::artifact;
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use crate::kit::{ExerciseKit, Library};
 use moulinette_course::suite::Suite;
@@ -21,7 +22,6 @@ use moulinette_model::repetition::Repetition;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::student_manifest::StudentManifest;
 
-pub(crate) mod artifact;
 mod causes;
 mod doctests;
 mod error;
@@ -87,7 +87,8 @@ pub struct Builder<'a> {
     pub has_debug_info: bool,
     /// The control for a call that fails without evidence. With `None`, such a call is not repeated.
     pub control: Option<&'a dyn Control>,
-    /// Receives the first call that reaches a limit. Later calls then end alike, without running.
+    /// Stores the outcome of the first compiler call that reaches a limit. Later calls return that
+    /// outcome without running. With `None`, every call runs.
     pub exhausted: Option<&'a OnceLock<Outcome>>,
 }
 
@@ -171,7 +172,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Returns the options for `cfg` of a submission's build with these `features`.
+    /// Returns the conditions that `#[cfg]` sees when a submission is built with these `features`.
     fn cfg(&self, manifest: &StudentManifest, features: &[&str]) -> Cfg {
         let debug_assertions = manifest_settings::has_debug_assertions(manifest);
         Cfg::new(self.toolchain.host(), features, debug_assertions)
@@ -257,10 +258,11 @@ impl Builder<'_> {
         Ok(outcome)
     }
 
-    /// Calls `call_compiler`, and repeats it between runs of the control until its outcome `is_final`.
+    /// Calls `call_compiler`, and repeats the call until its outcome `is_final` or the same failure
+    /// recurs. The control runs before each repetition.
     ///
     /// The same sources always compile in the same way. A failure that does not recur was therefore
-    /// the host's, even if its cause is unknown.
+    /// the host's fault, even if its cause is unknown.
     fn with_retries(
         &self,
         call_compiler: impl Fn() -> Result<Outcome, BuildError>,

@@ -27,8 +27,10 @@ pub struct Tests {
     pub workdir: Arc<Workdir>,
 }
 
-/// Returns the indices of the programs that have a test in `scope`. With all tests, that includes
-/// the programs that only have to compile.
+/// Returns the indices in the listing of the test programs that have a test in `scope`.
+///
+/// If `scope` has all tests, the result also has the programs without tests, because `cargo test`
+/// requires them to compile.
 pub(super) fn selected(suite: &Suite, scope: &Scope) -> BTreeSet<usize> {
     let tests = suite.tests.iter().filter(|test| scope.contains(&test.id));
     let mut indices: BTreeSet<_> = tests.filter_map(|test| test.program).collect();
@@ -244,9 +246,11 @@ fn list_target(
     Ok(listing_entry)
 }
 
-/// Fails if a part of the reference's `program` was disabled that may have been the source of
-/// further tests, or that no test runs. A test that does not compile, or whose helper does not, is
-/// still listed, and can be skipped.
+/// Fails if code of the reference's test `program` was disabled because it does not compile, and
+/// that code may define further tests or is a compile-time assertion.
+///
+/// A single test or helper that does not compile is no error here. The test is still listed, and
+/// the instructor can skip it.
 fn check_no_test_is_lost(solution: &Admitted, program: &TestProgram) -> Result<(), BuildError> {
     let mut parts = program.lost.parts.iter();
     let Some(disabled) = parts.find(|part| part.may_hide_tests || part.is_assertion) else {

@@ -51,11 +51,12 @@ pub struct RunOptions {
     pub env: Vec<(OsString, OsString)>,
 }
 
-/// Runs the checks in `scope`: public ones, then hidden ones, then budgets. Lints need no
+/// Runs the checks in `scope`: public checks, then hidden checks, then budgets. Lints need no
 /// programs, and are left to [`lints`].
 ///
-/// Public checks are cargo's tests and the cases of programs, hidden checks are decided by the exercise's
-/// judge program, and budgets limit performance. The first two kinds are called functional.
+/// Public checks are cargo's tests and the cases of programs. Hidden checks are decided by the
+/// exercise's judge. Both are called *functional* checks, in contrast to budgets, which limit
+/// performance.
 pub async fn run_checks(
     context: &Context,
     programs: &Programs,

@@ -1,14 +1,17 @@
 //! Repeats steps whose result the host may have caused.
 //!
-//! A run is void if the grader *observed* trouble, such as a pause or a signal from outside.
-//! The step is then repeated while all other jobs of this process wait, so they cannot starve it.
+//! A *step* is one check or one compiler call, and a *run* is one execution of a step.
 //!
-//! Other failures, such as an abort, may be the host's or the submission's. They are repeated too,
-//! but beside the other jobs, since a submission can cause them at will. Such a failure counts if it
-//! recurs. If it does not, the caller learns that the runs disagree.
+//! A run is discarded if the grader *observed* trouble, such as a pause or a signal from outside.
+//! The step is then repeated while all other jobs of this process wait, so that they cannot take
+//! the memory or the threads that the step needs.
 //!
-//! A *control* runs before each repetition: known-good code that needs as much from the host.
-//! Trouble that lasts from one run to the next also meets the control between them.
+//! Other failures, such as an abort, may be the fault of the host or of the submission. They are
+//! repeated too, but beside the other jobs, since a submission can cause them at will. Such a
+//! failure counts if it recurs. If it does not recur, the caller learns that the runs disagree.
+//!
+//! A *control* runs before each repetition: known-good code that needs as much from the host as the
+//! step does. Trouble that lasts from one run to the next also makes the control fail.
 
 use nix::libc::{SIGHUP, SIGINT, SIGKILL, SIGQUIT, SIGTERM, SIGXCPU};
 use sandbox::{Outcome, Termination};
@@ -25,14 +28,20 @@ pub use crowding::is_crowded;
 use history::History;
 pub use history::{Discarded, Run, Settled};
 
-/// The most repetitions of one step.
+/// The maximum number of times that one step is repeated.
 const RETRIES: usize = 2;
 
-/// The signals that no bug raises. A process gets them only if they are sent, or at a limit of the
-/// host: the sandbox ends a job before it reaches its own CPU limit in the kernel.
+/// The signals that no bug in a program raises.
+///
+/// A process gets one of these signals only from another process, or at a limit of the host. That
+/// includes `SIGXCPU`, because the sandbox ends a job before the job reaches its own CPU limit in
+/// the kernel.
 pub const SENT_SIGNALS: [i32; 6] = [SIGHUP, SIGINT, SIGQUIT, SIGKILL, SIGTERM, SIGXCPU];
 
-/// Returns the trouble that the sandbox observed for a job that failed, or else `Unknown`.
+/// Returns the trouble on the host that the sandbox observed while a job failed, or
+/// [`Cause::Unknown`] if the sandbox observed none.
+///
+/// If the job `may_signal_itself`, a signal does not count as trouble.
 pub fn cause_of_failure(outcome: &Outcome, may_signal_itself: bool) -> Cause {
     match outcome.termination {
         Termination::Suspended => Cause::Paused,
@@ -44,17 +53,24 @@ pub fn cause_of_failure(outcome: &Outcome, may_signal_itself: bool) -> Cause {
     }
 }
 
-/// Runs `count` steps, and repeats those whose run is in doubt. Returns their results in order.
+/// Runs `count` steps, and repeats each step whose result is in doubt. Returns the runs of each
+/// step, in the order of the steps.
 ///
-/// `run` makes one run of each of the steps with the given positions. If `is_crowded` says that
-/// the grader's own jobs may take from each other, every repetition runs alone. A step that is in
-/// doubt to the end keeps its last run, provided that `control` passes after that too.
+/// - `run` runs the steps at the given positions once, and returns a result for each.
+/// - `control` runs known-good code, and fails if the host cannot run it.
+/// - `is_crowded` returns whether the grader's jobs may starve each other on this host. If so,
+///   every repetition runs while the other jobs wait.
 ///
-/// Repetitions must not wait for another job of this process, for example through a lock file.
+/// A step that is still in doubt after the last repetition keeps its last result, provided that
+/// `control` passes once more.
+///
+/// A repetition must not wait for another job of this process, for example through a lock file,
+/// because that job may be paused.
 ///
 /// # Errors
 ///
-/// Returns the error of `control`, or else that of the last call of `run`.
+/// Returns the error of `control`. If `control` passes, returns the error of the last call of
+/// `run`.
 pub fn settle<R: Run, E>(
     count: usize,
     mut run: impl FnMut(&[usize]) -> Result<Vec<R>, E>,
@@ -70,6 +86,7 @@ pub fn settle<R: Run, E>(
             break;
         }
 
+        // A submission can fail for an unknown cause at will, so that must not stop other jobs.
         if !history.has_seen_trouble() && !is_crowded() {
             if control().is_ok() {
                 tracing::debug!("retrying a failure of unknown cause, beside the other jobs");
@@ -94,7 +111,8 @@ pub fn settle<R: Run, E>(
         }
     }
 
-    // The trouble may have begun during the last run.
+    // Trouble may have begun during the last run. The control may also fail because of the other
+    // jobs, so it gets a second chance without them.
     if !history.is_settled() && !scheduler::is_cancelled() && control().is_err() {
         exclusion::run_alone(&control)?;
     }

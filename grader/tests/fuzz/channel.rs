@@ -59,7 +59,7 @@ fn verdict(channel: Vec<u8>, status: i32) -> Verdict {
         ..Outcome::silent(Termination::Exited(status))
     };
     Execution::new(outcome, TOKEN, None)
-        .record("spec/a".parse().unwrap())
+        .record("spec/a".parse().unwrap(), "the test")
         .verdict
 }
 

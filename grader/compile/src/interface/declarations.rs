@@ -1,4 +1,8 @@
-//! Turns a declaration of the course into code that gets the same value from the submission.
+//! Turns a declaration of the starter or the reference into code that uses the submission's item of
+//! the same name.
+//!
+//! For `pub fn pop(&mut self) -> Option<T>` in `impl<T> Stack<T>`, that code is a call of
+//! `<Stack<T>>::pop`, and its expected type is `Option<T>`.
 
 use proc_macro2::{Group, TokenStream, TokenTree};
 use quote::{ToTokens as _, format_ident, quote};
@@ -7,41 +11,45 @@ use syn::{
     ReceiverKind, ReturnType, Signature, Type, TypeParamBound, Visibility,
 };
 
-use super::mirror::SUBMISSION;
+use super::SUBMISSION;
 
 /// A public function, constant, field or associated type.
 #[derive(Debug)]
 pub(super) struct Item {
-    /// Its name in reports, such as `Stack::pop`.
+    /// The item's name in reports, such as `Stack::pop`.
     pub name: String,
     /// The word that a test contains if it uses the item.
     pub keyword: String,
-    /// The type that it should give, such as `Option<T>`.
+    /// The type that the item should have or return, such as `Option<T>`.
     pub expected: String,
     /// The generics, parameters and `where` clause of a function in which `value` is valid.
     pub header: String,
-    /// An expression that refers to a value of the type that the submission gives.
+    /// An expression that uses the submission's item, and gives a reference to the resulting value.
     pub value: String,
     /// Whether `value` awaits a future.
     pub is_async: bool,
 }
 
-/// The `impl` block or struct around a declaration. The default is none.
+/// The module, struct or `impl` block that contains a declaration.
 #[derive(Clone, Default)]
 struct Owner {
-    /// The start of its items' names, such as `Stack::`.
+    /// The start of the names of the owner's items, such as `Stack::`.
     prefix: String,
     generics: Generics,
     /// The meaning of `Self`, such as `Stack<T>`.
     self_type: TokenStream,
     /// The path before the name of an item, such as `<Stack<T> as Iterator>`.
     path: TokenStream,
-    /// Imports with `*`, if items are looked up as a test would: through the submission's traits,
-    /// and methods also through `Deref`.
+    /// Glob imports of the submission's items, or `None` to name each item by its exact `path`.
+    ///
+    /// With the imports, an item is looked up as in a test: also through the submission's traits,
+    /// and through `Deref` for a method.
     imports: Option<TokenStream>,
 }
 
-/// Returns the public items that `declaration` has, in the module `public_path` of the submission.
+/// Returns the public items in `declaration`: a function, a constant, the fields of a struct or the
+/// members of an `impl` block. `public_path` is the module in which the submission should export
+/// them.
 pub(super) fn read(declaration: &syn::Item, public_path: &str) -> Vec<Item> {
     let module = format!("crate::{SUBMISSION}::{public_path}");
     let module = Owner {
@@ -64,6 +72,7 @@ pub(super) fn read(declaration: &syn::Item, public_path: &str) -> Vec<Item> {
     }
 }
 
+/// Returns an item for each public field of a struct.
 fn read_fields(definition: &ItemStruct, public_path: &str) -> Vec<Item> {
     let name = &definition.ident;
     let (_, arguments, _) = definition.generics.split_for_impl();
@@ -87,6 +96,7 @@ fn read_fields(definition: &ItemStruct, public_path: &str) -> Vec<Item> {
     items
 }
 
+/// Returns the items for the public methods, constants and associated types of an `impl` block.
 fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
     let self_type = block.self_ty.to_token_stream();
     let type_name = match &*block.self_ty {
@@ -104,7 +114,8 @@ fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
         imports: None,
     };
 
-    // A test may find another item of that name than the inherent one, so both are compared.
+    // In a test, a trait of the submission may take precedence over an inherent item of the same
+    // name. So an inherent item is compared twice: by its exact path, and as a test would find it.
     let mut owners = vec![owner.clone()];
     if block.trait_.is_none() {
         owners.push(Owner {
@@ -113,16 +124,20 @@ fn read_impl(block: &ItemImpl, public_path: &str) -> Vec<Item> {
         });
     }
 
+    // The members of a trait's `impl` are public without `pub`.
     let is_visible = |visibility| block.trait_.is_some() || is_public(visibility);
     let mut items = Vec::new();
     for member in &block.items {
         match member {
             ImplItem::Fn(method) if is_visible(&method.vis) => {
-                items.extend(owners.iter().filter_map(|it| it.function(&method.sig)));
+                for owner in &owners {
+                    items.extend(owner.function(&method.sig));
+                }
             }
             ImplItem::Const(constant) if is_visible(&constant.vis) => {
-                let read = |owner: &Owner| owner.constant(&constant.ident, &constant.ty);
-                items.extend(owners.iter().map(read));
+                for owner in &owners {
+                    items.push(owner.constant(&constant.ident, &constant.ty));
+                }
             }
             ImplItem::Type(associated) => {
                 let name = &associated.ident;
@@ -147,6 +162,7 @@ fn import_all(public_path: &str) -> TokenStream {
 }
 
 impl Owner {
+    /// Returns the item for a constant or a static of the type `expected`.
     fn constant(&self, name: &syn::Ident, expected: &Type) -> Item {
         let path = &self.path;
         let header = header(&self.generics, &[]);
@@ -155,12 +171,14 @@ impl Owner {
         self.item(name.to_string(), expected, header, value)
     }
 
-    /// Returns the item for a function, unless it returns nothing that can be compared.
+    /// Returns the item for a function. Returns `None` if the function has no return type, or
+    /// returns an `impl Trait` without an associated type.
     fn function(&self, signature: &Signature) -> Option<Item> {
         let ReturnType::Type(_, returned) = &signature.output else {
             return None;
         };
 
+        // The probe's function takes the same parameters, and passes them on.
         let mut arguments = Vec::new();
         let mut parameters = Vec::new();
         for (index, input) in signature.inputs.iter().enumerate() {
@@ -175,7 +193,8 @@ impl Owner {
         let mut call = quote!(#path::#name(#(#arguments),*));
         if let Some(imports) = &self.imports {
             if signature.receiver().is_some() {
-                // With an owned receiver, a trait's method that takes `self` comes first.
+                // Call the method on an owned value, as a test would. A trait's method that takes
+                // `self` then wins over an inherent method that takes `&self`.
                 parameters[0] = quote!(mut argument_0: Self);
                 let others = &arguments[1..];
                 call = quote!(argument_0.#name(#(#others),*));
@@ -205,6 +224,7 @@ impl Owner {
         })
     }
 
+    /// Returns the owner's item called `name`, with `Self` spelled out in its type and `header`.
     fn item(&self, name: String, expected: &Type, header: TokenStream, value: TokenStream) -> Item {
         Item {
             name: format!("{}{name}", self.prefix),
@@ -216,7 +236,8 @@ impl Owner {
         }
     }
 
-    /// Replaces `Self`, because a probe's functions are outside the `impl` block.
+    /// Replaces `Self` in `tokens` by the owner's type, because a probe's functions are outside the
+    /// `impl` block.
     fn replace_self(&self, tokens: TokenStream) -> TokenStream {
         let mut replaced = TokenStream::new();
         let mut tokens = tokens.into_iter().peekable();
@@ -280,7 +301,8 @@ fn merge(outer: &Generics, inner: &Generics) -> Generics {
     merged
 }
 
-/// Returns the part of a function between its name and its body.
+/// Returns the part of a function between its name and its body: the generics, the `parameters` and
+/// the `where` clause.
 fn header(generics: &Generics, parameters: &[TokenStream]) -> TokenStream {
     let (generics, _, where_clause) = generics.split_for_impl();
     quote!(#generics(#(#parameters),*) #where_clause)

@@ -1,8 +1,9 @@
-//! Reads the public items of one of the course's crates, with the names that their types use.
+//! Reads the public items of the starter or the reference, with the names that their types use.
 //!
-//! A *mirror* has the modules, imports and aliases of that crate. In place of each public type, it
-//! imports the submission's. A signature therefore means in the mirror what it should mean in the
-//! submission, and a student's own `Option` or `String` is not taken for the standard one.
+//! A *mirror* has the modules, imports and type aliases of that crate. In place of each public
+//! type, the mirror imports the submission's type of the same name. A signature therefore means in
+//! the mirror what it should mean in the submission, and a student's own `Option` or `String` is
+//! not taken for the standard type.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +11,7 @@ use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 use quote::ToTokens as _;
 use syn::Visibility;
 
+use super::SUBMISSION;
 use super::declarations::{self, Item};
 use moulinette_course::suite::Suite;
 use moulinette_submission::cfg::Cfg;
@@ -17,17 +19,14 @@ use moulinette_submission::modules;
 use moulinette_submission::sources::Sources;
 use moulinette_submission::tokens::with_lexer;
 
-/// The name under which a probe imports the submission's library.
-pub(super) const SUBMISSION: &str = "moulinette_submission";
-
-/// One module of the crate, or its root.
+/// The mirror of one module of a crate, or of the crate's root.
 #[derive(Debug, Default)]
 pub(super) struct Mirror {
-    /// Its imports and aliases, as Rust code.
+    /// The module's imports and type aliases, as Rust code.
     pub scope: Vec<String>,
-    /// Its public items.
+    /// The public items that the module itself declares.
     pub own_items: Vec<Item>,
-    /// Its submodules, by name.
+    /// The mirrors of the submodules, by name.
     pub modules: BTreeMap<String, Mirror>,
 }
 
@@ -57,7 +56,8 @@ impl Mirror {
         })
     }
 
-    /// Returns the mirror of a module. Its path and its `public_path` are empty or end with `::`.
+    /// Returns the mirror of the module at `path`. `public_path` is the module from which other
+    /// crates import its items. Both paths are empty or end with `::`.
     fn of_module(parsed: &Parsed, path: &str, public_path: &str) -> Self {
         let mut mirror = Self::default();
         let items = parsed.get(path.trim_end_matches("::"));
@@ -84,7 +84,7 @@ impl Mirror {
         mirror
     }
 
-    /// Returns the public items of this module and of all below it.
+    /// Returns the public items of this module and of all its submodules.
     pub fn items(&self) -> Box<dyn Iterator<Item = &Item> + '_> {
         let below = self.modules.values().flat_map(Self::items);
         Box::new(self.own_items.iter().chain(below))
@@ -96,7 +96,11 @@ impl Mirror {
     }
 }
 
-/// Returns the code that gives the mirror the names that `item` gives its module, if there are any.
+/// Returns the line of a mirror that defines the same names as `item`, or `None` if signatures
+/// cannot need those names.
+///
+/// An import or a type alias is copied. A public type, trait or constant is imported from the
+/// submission's module `public_path`.
 fn scope_entry(item: &syn::Item, public_path: &str) -> Option<String> {
     let (visibility, name) = match item {
         syn::Item::Use(import) => {
@@ -128,7 +132,8 @@ fn parse_item(text: &str) -> Option<syn::Item> {
     syn::parse2(empty_bodies(tokens)).ok()
 }
 
-/// Empties the body of each function, and of each inline module, whose items are read on their own.
+/// Removes the contents of each function body and each inline module in `tokens`. The items of an
+/// inline module are read separately.
 fn empty_bodies(tokens: TokenStream) -> TokenStream {
     let mut kept = Vec::new();
     let mut awaits_body = false;

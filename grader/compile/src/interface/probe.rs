@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use super::SUBMISSION;
 use super::declarations::Item;
-use super::mirror::{Mirror, SUBMISSION};
+use super::mirror::Mirror;
 use crate::diagnostics::Message;
 
-/// The start of every probe. `compare` fails to compile unless both types are the same, and the
-/// error has our own format, so nothing depends on the compiler's wording.
+/// The start of every probe. A call of `moulinette_compare` compiles only if both types are the
+/// same. The error has a format of our own, so nothing depends on the compiler's wording.
 const PRELUDE: &str = r#"
 #[diagnostic::on_unimplemented(message = "mismatch|{NUMBER}|{Expected}|{Self}")]
 pub trait MoulinetteSame<Expected: ?Sized, const NUMBER: usize> {}
@@ -19,8 +20,8 @@ where
 {}
 "#;
 
-/// The last function of every probe. Its comparison always fails, which shows that the compiler has
-/// checked the others.
+/// The last function of every probe. Its comparison has the number 0 and always fails. That error
+/// proves that the compiler got as far as comparing types.
 const CONTROL: &str = "fn moulinette_control() { moulinette_compare::<u8, _, 0>(&0_u16); }";
 
 /// The words that cannot name a struct, even as raw identifiers.
@@ -31,7 +32,7 @@ pub(super) struct Probe<'a> {
     mirror: &'a Mirror,
     /// The name of the submission's library.
     crate_name: &'a str,
-    /// The items to compare. Their numbers start at 1.
+    /// The items to compare. In the probe, they are numbered from 1.
     items: Vec<&'a Item>,
 }
 
@@ -43,6 +44,7 @@ pub(super) struct Mismatch {
 }
 
 impl<'a> Probe<'a> {
+    /// Creates a probe for the items of `mirror` that `is_compared` accepts.
     pub fn new(
         mirror: &'a Mirror,
         crate_name: &'a str,
@@ -59,13 +61,16 @@ impl<'a> Probe<'a> {
         self.items.is_empty()
     }
 
-    /// Returns the source, which also declares a struct for each of `names`.
-    pub fn source(&self, names: &BTreeSet<&str>) -> String {
+    /// Returns the source code of the probe.
+    ///
+    /// The probe declares an unused struct for each of the `decoys`. The compiler then prints the
+    /// whole path of every other type with such a name.
+    pub fn source(&self, decoys: &BTreeSet<&str>) -> String {
         let crate_name = self.crate_name;
         let mut source = format!("extern crate {crate_name} as {SUBMISSION};\n{PRELUDE}");
 
         source += "pub mod moulinette_names {\n";
-        for name in names {
+        for name in decoys {
             let is_number = name.starts_with(|first: char| first.is_numeric());
             if !is_number && !RESERVED.contains(name) {
                 source += &format!("pub struct r#{name} {{}}\n");
@@ -77,6 +82,7 @@ impl<'a> Probe<'a> {
         source + CONTROL
     }
 
+    /// Appends the imports, the comparisons and the submodules of `module` to `source`.
     fn write_module(&self, module: &Mirror, source: &mut String) {
         for entry in &module.scope {
             *source += &format!("{entry}\n");
@@ -106,6 +112,7 @@ impl<'a> Probe<'a> {
     pub fn mismatches(&self, messages: &[Message]) -> Option<Vec<Mismatch>> {
         let mut reported: Vec<_> = messages.iter().filter_map(parse_error).collect();
         reported.sort_unstable();
+        // The comparison of `CONTROL` has the number 0, and must have failed.
         let Some(((0, _, _), others)) = reported.split_first() else {
             return None;
         };

@@ -12,7 +12,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{Id, WaitPidFlag, waitid};
 use nix::unistd::Pid;
 
-use super::{JudgeBuild, KitError, PROFILE, cargo, collect, first_error, judge_build};
+use super::{JudgeBuild, KitError, PROFILE, cargo, first_error, judge_build, package_graph};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use moulinette_course::Course;
 use moulinette_host::scheduler;
@@ -21,8 +21,10 @@ use moulinette_model::cargo_config::CargoConfig;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::progress::{Event, Observer};
 
-/// The dependencies of the judge's runtime that some exercises link into a student's process too.
-/// They are optimised in all kits, or else each combination would compile the runtime again.
+/// The crates that every judge depends on, and that some exercises also allow in submissions.
+///
+/// They are optimised in all kits. Otherwise, cargo would compile the judge's runtime again for
+/// each combination of optimised and unoptimised dependencies.
 const OFTEN_ALLOWED: [&str; 6] = [
     "bitflags",
     "cfg-if",
@@ -38,7 +40,8 @@ pub(super) struct Build<'a> {
     pub target: &'a Path,
     /// The destination of the libraries that submissions are compiled with.
     pub libraries: &'a Path,
-    /// The destination of the judge. In cargo's target, all versions of it have the same path.
+    /// The folder that the judge is copied to. The judge cannot stay in cargo's target, where all
+    /// its versions have the same path.
     pub judges: &'a Path,
     /// The destination of the reference's generated code, if the exercise has any.
     pub generated: Option<PathBuf>,
@@ -97,12 +100,14 @@ impl Build<'_> {
         Some(&reference.id)
     }
 
-    /// Returns the packages whose speed can change a verdict: all that a student's process links,
-    /// and the reference, whose time sets the limits after a hang. Adds [`OFTEN_ALLOWED`] if other
-    /// kits can share them.
+    /// Returns the packages that are optimised even if the judge is not, because their speed can
+    /// change a verdict.
+    ///
+    /// These are the packages that a student's process links, and the reference, whose time sets
+    /// the limits after a hang. If the course has other judges, [`OFTEN_ALLOWED`] are added.
     fn always_optimised<'m>(&self, metadata: &'m Metadata) -> BTreeSet<&'m PackageId> {
         let id = self.exercise;
-        let names = [
+        let student_packages = [
             format!("{id}-allowed"),
             format!("{id}-dev"),
             judge_build::protocol_package(id),
@@ -113,11 +118,12 @@ impl Build<'_> {
         for package in &metadata.packages {
             let name = package.name.as_str();
             let is_shared = has_other_judges && OFTEN_ALLOWED.contains(&name);
-            if is_shared || names.iter().any(|it| it == name) {
+            let is_linked_by_students = student_packages.iter().any(|linked| linked == name);
+            if is_shared || is_linked_by_students {
                 roots.push(&package.id);
             }
         }
-        collect::with_dependencies(metadata, roots)
+        package_graph::with_dependencies(metadata, roots)
     }
 
     /// Returns whether another exercise of the course has a judge.
@@ -180,8 +186,8 @@ impl Build<'_> {
         Ok(artifacts)
     }
 
-    /// Returns the command that builds the allowed crates, those of the tests, and either the judge
-    /// or the reference if the workspace has one.
+    /// Returns the command that builds the crates which submissions and tests may use. The command
+    /// also builds the judge if there is one, and otherwise the reference if the workspace has it.
     fn build_command(&self, metadata: &Metadata) -> Command {
         let mut command = self.cargo();
         command.args(["build", "--profile", PROFILE, "--lib", "--bins"]);
@@ -268,17 +274,19 @@ impl Build<'_> {
         let exercise = self.exercise.clone();
         let mut log = cargo::end_of_log(stderr);
 
-        // Of cargo's own output, only the line that names the crate adds to a compiler's error.
+        // If the compiler has reported an error, show that error. Of cargo's own output, keep only
+        // the line that names the crate.
         if let Some(error) = first_error {
             let error = first_error::describe(error, self.course, self.exercise);
             let summary = log.lines().find(|line| line.contains("could not compile"));
             log = format!("{error}\n{}", summary.unwrap_or_default());
         }
 
-        // The protocol is compiled from a copy of the author's files.
+        // The protocol is compiled from a copy, so show the paths of the author's own files.
         let copy = format!("{}/", judge_build::protocol_folder(&exercise));
         let log = log.replace(&copy, &format!("exercises/{exercise}/"));
 
+        // Cargo names the crate that failed. The exercise's own crates start with its ID.
         if log.contains(&format!("could not compile `{exercise}")) {
             KitError::Exercise { exercise, log }
         } else {

@@ -13,7 +13,8 @@ use moulinette_host::cache;
 use moulinette_host::toolchain::Toolchain;
 use moulinette_model::exercise::TestKind;
 
-/// The tests that cargo lists for the graded kinds, and their results.
+/// The tests that cargo lists for a reference, and their results. Only the kinds of tests that the
+/// exercise grades are included.
 #[derive(Debug, Default)]
 pub struct CargoTests {
     /// The paths of the integration and unit tests, ignored ones included.
@@ -22,8 +23,8 @@ pub struct CargoTests {
     pub doctests: Vec<String>,
     /// The tests that failed.
     pub failed: Vec<String>,
-    /// The indices in the listing of the programs that have a skipped test and do not compile.
-    /// Cargo can neither list nor run their other tests.
+    /// The test programs that have a skipped test and do not compile, as indices in the listing.
+    /// Cargo can neither list nor run the other tests of such a program.
     pub uncompiled: Vec<usize>,
     /// The end of cargo's output, if it did not succeed.
     pub error: Option<String>,
@@ -75,8 +76,8 @@ impl Kit {
     }
 }
 
-/// Returns cargo's flags that select the graded unit and integration tests, apart from those of the
-/// `uncompiled` programs. There may be none.
+/// Returns cargo's flags that select the graded unit and integration tests. The programs whose
+/// indices are in `uncompiled` are left out, so the result may be empty.
 fn select_tests(package: &Package, uncompiled: &[usize]) -> Vec<String> {
     let kinds = &package.exercise.tests.kinds;
     let has_both_kinds = kinds.contains(&TestKind::Unit) && kinds.contains(&TestKind::Integration);
@@ -113,8 +114,10 @@ pub(super) fn example<'s>(suite: &'s Suite, test: &Test) -> Option<&'s Example> 
     examples.iter().find(|example| example.test == test.name)
 }
 
-/// Returns a filter that matches a doctest, and few others. rustdoc splits its arguments at spaces,
-/// so this is only the last word of the name, such as `12)` for `src/lib.rs - push (line 12)`.
+/// Returns a test filter that matches the doctest of `example`, and few other doctests.
+///
+/// rustdoc splits its arguments at spaces, so the filter is only the last word of the name, such as
+/// `12)` for `src/lib.rs - push (line 12)`.
 pub(super) fn doctest_filter(example: &Example) -> &str {
     example.rustdoc_name.rsplit(' ').next().unwrap_or_default()
 }
@@ -142,6 +145,7 @@ impl CargoTest<'_> {
             ..CargoTests::default()
         };
 
+        // Tests and doctests run separately, each without the tests that the exercise skips.
         let mut test_arguments = vec!["--test-threads=1", "--exact"];
         if package.exercise.tests.ignored {
             test_arguments.push("--include-ignored");
@@ -167,7 +171,8 @@ impl CargoTest<'_> {
         Ok(results)
     }
 
-    /// Returns the programs for [`CargoTests::uncompiled`].
+    /// Returns the indices of the test programs that have a skipped test and that cargo cannot
+    /// build.
     fn find_uncompiled(&self, suite: &Suite) -> Result<Vec<usize>, KitError> {
         let mut uncompiled = Vec::new();
         for (index, listed) in suite.listing.programs.iter().enumerate() {
@@ -179,7 +184,8 @@ impl CargoTest<'_> {
         Ok(uncompiled)
     }
 
-    /// Returns cargo's first error, if it cannot build a test program and list its tests.
+    /// Builds the test program `listed` and lists its tests. Returns cargo's first error with its
+    /// place, or `None` if cargo succeeds.
     pub fn build_error(&self, listed: &Listed) -> Result<Option<String>, KitError> {
         let selection = [select_program(listed.kind, &listed.target)];
         let output = self.run(&selection, &["--list"])?;
@@ -241,7 +247,8 @@ impl CargoTest<'_> {
     }
 }
 
-/// Returns the middle of each printed line that starts with `prefix` and ends with `suffix`.
+/// Returns the text between `prefix` and `suffix` in each line of standard output that has both.
+/// libtest prints the names of tests in such lines, as in `test NAME ... ok`.
 pub(super) fn names_between(output: &Output, prefix: &str, suffix: &str) -> Vec<String> {
     String::from_utf8_lossy(&output.stdout)
         .lines()

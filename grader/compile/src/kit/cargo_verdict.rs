@@ -16,15 +16,17 @@ use moulinette_model::ids::CheckId;
 /// The outcome of one test under `cargo test`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CargoVerdict {
-    /// It passes on its own.
+    /// The test passes when it runs alone.
     Passed,
-    /// It fails on its own, but passes in one process with the other tests of its program.
+    /// The test fails when it runs alone, but passes in one process with the other tests of its
+    /// program.
     PassedWithOthers,
-    /// It fails.
+    /// The test fails.
     Failed,
-    /// It was stopped after [`Self::TIMEOUT`].
+    /// The test was stopped after [`Self::TIMEOUT`].
     TimedOut,
-    /// Its program does not compile, perhaps because of another test. This is cargo's first error.
+    /// The test's program does not compile, perhaps because of another test. The text is cargo's
+    /// first error.
     NotCompiled(String),
 }
 
@@ -34,9 +36,11 @@ impl CargoVerdict {
 }
 
 impl Kit {
-    /// Runs the tests `ids` of an exercise's reference with cargo, outside the sandbox. A check that
-    /// is not a test gets no verdict. Other tests may run too, but never the `avoided` or the skipped
-    /// ones.
+    /// Runs the tests `ids` of an exercise's reference with cargo, outside the sandbox, and returns
+    /// their verdicts. An ID that is not a cargo test gets no verdict.
+    ///
+    /// A test that fails alone is run again with the other tests of its program, except for the
+    /// `avoided` tests and the tests that the exercise skips.
     pub fn cargo_verdicts(
         &self,
         course: &Course,
@@ -69,6 +73,7 @@ fn judge_program(
     tests: &[&Test],
     avoided: &[CheckId],
 ) -> Result<BTreeMap<CheckId, CargoVerdict>, KitError> {
+    // First run each test in a process of its own, as the grader does.
     let error = cargo.build_error(listed)?;
 
     let mut verdicts = BTreeMap::new();
@@ -80,7 +85,8 @@ fn judge_program(
         verdicts.insert(test.id.clone(), verdict);
     }
 
-    // Doctests share no process, and a test that hangs would hold up the whole program.
+    // A failed test may depend on another test of its process. That cannot be so for doctests,
+    // which share no process, and cannot be tried if a test would hang the whole program.
     let has_verdict = |wanted| verdicts.values().any(|verdict| *verdict == wanted);
     let may_pass_with_others = listed.examples.is_empty()
         && has_verdict(CargoVerdict::Failed)
@@ -89,6 +95,7 @@ fn judge_program(
         return Ok(verdicts);
     }
 
+    // Run the whole program, and see which of the failed tests now pass.
     let mut arguments = vec!["--test-threads=1", "--exact"];
     let avoided_tests = suite.tests.iter().filter(|test| avoided.contains(&test.id));
     for test in avoided_tests.chain(&suite.skipped) {
@@ -105,7 +112,8 @@ fn judge_program(
     Ok(verdicts)
 }
 
-/// Runs one test of a program that is compiled already.
+/// Runs `test` without the other tests of its program `listed`, and returns its verdict. The
+/// program must be compiled already, since the time of the run tells a timeout from a failure.
 fn judge_alone(
     cargo: &CargoTest<'_>,
     suite: &Suite,
@@ -117,7 +125,8 @@ fn judge_alone(
         Some(example) => {
             let arguments = ["--include-ignored", doctest_filter(example)];
             let output = run_with_timeout(cargo, listed, &arguments)?;
-            // The filter may match other examples. Cargo's names have a longer path.
+            // The filter may match other doctests too, so look for this one among the passed. Cargo
+            // prints its name with a longer path.
             let passed = names_between(&output, "test ", " ... ok");
             passed
                 .iter()
@@ -140,7 +149,8 @@ fn judge_alone(
     }
 }
 
-/// Runs a test program under `timeout`, which also ends the processes that the tests start.
+/// Runs the test program `listed` with `arguments`, and kills it after [`CargoVerdict::TIMEOUT`].
+/// This uses the command `timeout`, which also ends the processes that the tests start.
 fn run_with_timeout(
     cargo: &CargoTest<'_>,
     listed: &Listed,

@@ -11,8 +11,9 @@ use cargo_metadata::{Metadata, NodeDep, PackageId};
 use fs_err as fs;
 
 use super::cargo_build::{Artifacts, Build, Output};
+use super::package_graph::{dependencies, with_dependencies};
 use super::{ExerciseKit, Judged, KitError, Library, file_error, judge_build};
-use crate::rustc::artifact;
+use crate::artifact;
 use moulinette_host::cache;
 
 /// Links or copies the files that cargo produced to the folders that `build` names, and returns the
@@ -80,7 +81,7 @@ struct Collector<'a> {
     build: &'a Build<'a>,
     metadata: &'a Metadata,
     artifacts: &'a Artifacts,
-    /// The libraries that are in their destination, by package.
+    /// The path of each library that has been linked into the kit so far, by package.
     linked: BTreeMap<PackageId, PathBuf>,
 }
 
@@ -244,27 +245,4 @@ fn copy_tree(from: &Path, to: &Path) -> Result<Vec<PathBuf>, KitError> {
         }
     }
     Ok(copies)
-}
-
-/// Returns the direct dependencies of a package.
-fn dependencies<'m>(metadata: &'m Metadata, id: &PackageId) -> &'m [NodeDep] {
-    let mut nodes = metadata.resolve.iter().flat_map(|resolve| &resolve.nodes);
-    nodes
-        .find(|node| node.id == *id)
-        .map_or(&[], |node| &node.deps)
-}
-
-/// Returns the packages in `pending` and their transitive dependencies.
-pub(super) fn with_dependencies<'m>(
-    metadata: &'m Metadata,
-    mut pending: Vec<&'m PackageId>,
-) -> BTreeSet<&'m PackageId> {
-    let mut reached = BTreeSet::new();
-    while let Some(package) = pending.pop() {
-        if reached.insert(package) {
-            let direct = dependencies(metadata, package);
-            pending.extend(direct.iter().map(|dependency| &dependency.pkg));
-        }
-    }
-    reached
 }

@@ -31,7 +31,7 @@ pub struct ExerciseKit {
     /// The `rustc-cfg` values that the reference's build script printed.
     #[serde(default)]
     pub script_cfgs: Vec<String>,
-    /// The `rustc-env` variables that it printed.
+    /// The `rustc-env` variables that the reference's build script printed.
     #[serde(default)]
     pub script_env: Vec<(String, String)>,
     /// Whether the libraries call the runner at each atomic operation. Otherwise the toolchain
@@ -63,12 +63,12 @@ pub struct Judged {
 /// A compiled crate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Library {
-    /// The name it is imported by.
+    /// The name by which code imports the crate.
     pub name: String,
     /// The name of its package, with `_` in place of `-`.
     #[serde(default)]
     pub package: String,
-    /// Whether the course takes it from somewhere else than crates.io, such as a path.
+    /// Whether the course takes the crate from another source than crates.io, such as a path.
     #[serde(default)]
     pub has_own_source: bool,
     /// The compiled file.

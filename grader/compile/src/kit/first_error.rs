@@ -1,4 +1,5 @@
-//! Describes the first error in the sources of an exercise. Later errors often follow from it.
+//! Describes the first compiler error in the sources of an exercise. Later errors are left out,
+//! because they often follow from the first.
 
 use cargo_metadata::diagnostic::{Diagnostic, DiagnosticLevel, DiagnosticSpan};
 
@@ -6,7 +7,8 @@ use moulinette_course::Course;
 use moulinette_course::checks::{CompilerError, Highlight};
 use moulinette_model::ids::ExerciseId;
 
-/// Returns the whole text of `error`. One in code that was generated from `checks.rs` is shown there.
+/// Returns the whole text of a compiler `error`. An error in code that was generated from
+/// `checks.rs` is shown at the corresponding place in `checks.rs`.
 pub(super) fn describe(error: &Diagnostic, course: &Course, id: &ExerciseId) -> String {
     let in_checks = convert(error).render_in_checks(course, id);
     let text = in_checks.or_else(|| error.rendered.clone());
@@ -16,6 +18,7 @@ pub(super) fn describe(error: &Diagnostic, course: &Course, id: &ExerciseId) -> 
         .to_owned()
 }
 
+/// Converts an error from cargo's type to the type that can be shown in `checks.rs`.
 fn convert(error: &Diagnostic) -> CompilerError {
     let mut converted = CompilerError {
         message: error.message.clone(),
@@ -35,6 +38,7 @@ fn convert(error: &Diagnostic) -> CompilerError {
     converted
 }
 
+/// Returns the code that an error's `span` underlines, with its label.
 fn highlight(span: &DiagnosticSpan) -> Highlight {
     // An error inside a macro of another crate is shown at the macro's call.
     let mut place = span;
@@ -52,7 +56,8 @@ fn highlight(span: &DiagnosticSpan) -> Highlight {
     }
 }
 
-/// Returns a note or a suggestion, with the code that it suggests or its place in the reference.
+/// Returns the text of a note or a suggestion that belongs to an error. The suggested code is
+/// appended, or the place that the note points to if that is in the reference.
 fn describe_child(child: &Diagnostic) -> String {
     let mut details = Vec::new();
     for span in &child.spans {

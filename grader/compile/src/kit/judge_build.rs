@@ -1,9 +1,11 @@
 //! Builds a judge with or without optimisation.
 //!
-//! Optimising takes most of a judge's build time, and only pays off over many gradings. It must not
-//! change a verdict, so the choice affects only crates that never enter a student's process. Cargo
-//! chooses per package, and an exercise has its judge and its protocol in one. The kit therefore
-//! moves the protocol into a package of its own.
+//! Optimising takes most of a judge's build time, and only pays off over many gradings. The choice
+//! must not change a verdict, so it affects only crates that never enter a student's process.
+//!
+//! The protocol does enter that process. Cargo chooses the optimisation per package, and an
+//! exercise has its judge and its protocol in one package. The kit therefore moves the protocol
+//! into a package of its own.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +19,8 @@ use moulinette_model::ids::ExerciseId;
 /// The dependencies of an exercise's checks that its protocol must not use, besides the reference.
 const JUDGE_DEPENDENCIES: [&str; 2] = ["judge", "proptest"];
 
-/// The way in which judges are compiled. An optimised judge serves every purpose.
+/// Whether judges are compiled with optimisation. An optimised judge can also be used where an
+/// unoptimised judge is asked for.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum JudgeBuild {
@@ -28,14 +31,14 @@ pub enum JudgeBuild {
     Optimised,
 }
 
-/// The manifests that replace that of an exercise's checks.
+/// The manifests of the two packages into which the package of an exercise's checks is split.
 pub(super) struct Manifests {
     pub judge: Manifest,
     pub protocol: Manifest,
 }
 
-/// Returns the folder of the protocol's package in the workspace. It is as deep as the folder of
-/// the checks, so that the paths of dependencies stay valid.
+/// Returns the folder of the protocol's package in the workspace. The folder is as deep as the
+/// folder of the checks, so that the relative paths of dependencies stay valid.
 pub(super) fn protocol_folder(id: &ExerciseId) -> String {
     format!("protocols/{id}")
 }
@@ -45,10 +48,12 @@ pub(super) fn protocol_package(id: &ExerciseId) -> String {
     format!("{id}-protocol")
 }
 
-/// Splits the manifest of the checks of exercise `id`, whose library is the protocol.
+/// Splits `checks`, the manifest of the checks of exercise `id`, into one manifest for its program
+/// (the judge) and one for its library (the protocol).
 pub(super) fn split(id: &ExerciseId, checks: Manifest) -> Manifests {
     let package = protocol_package(id);
 
+    // The protocol's package has only the library, and depends on neither judge nor reference.
     let mut protocol = checks.clone();
     protocol.remove("bin");
     protocol
@@ -66,6 +71,7 @@ pub(super) fn split(id: &ExerciseId, checks: Manifest) -> Manifests {
         dependency.kind != DependencyKind::Normal || !is_only_for_judge
     });
 
+    // The judge's package has only the program, and depends on the protocol's package.
     let mut judge = checks;
     judge.remove("lib");
     judge

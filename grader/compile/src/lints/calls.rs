@@ -1,7 +1,8 @@
 //! Asks the compiler where the functions that a student has added are used.
 //!
-//! A name does not tell: `len` may be a variable, or a method of any type. But the compiler reports
-//! each use of a deprecated function, so it gets a copy in which all of them are deprecated.
+//! Searching for a name is not enough: `len` may be a variable, or a method of any type. But the
+//! compiler reports each use of a deprecated function, so it gets a copy of the submission in which
+//! all added functions are deprecated.
 
 use std::collections::BTreeMap;
 
@@ -12,69 +13,94 @@ use crate::diagnostics::Span;
 use crate::rustc::BuildError;
 use moulinette_submission::outline::Definition;
 
-/// Starts the note of a deprecation. The number of the function follows.
+/// The start of the note in each inserted `deprecated` attribute. The number of the function
+/// follows.
 const NOTE: &str = "moulinette-function-";
 
 /// One use of a function, as a call or as a value.
 pub(super) struct Call<'a> {
-    /// The definition that has the use, unless it is outside all of them.
+    /// The definition that contains the use, or `None` if the use is outside all definitions.
     pub caller: Option<&'a Definition>,
+    /// The function that is used.
     pub callee: &'a Definition,
 }
 
 /// The offsets in one file at which a [`deprecation`] was inserted, in ascending order.
 type Insertions = Vec<usize>;
 
-impl Linter<'_> {
-    /// Returns the uses of the added functions that belong to no trait, or else the outcome with
-    /// which the compiler has failed.
-    pub(super) fn find_calls(&self) -> Result<Result<Vec<Call<'_>>, Outcome>, BuildError> {
-        let mut texts = self.prepare_copy(true).texts;
-        let mut functions = Vec::new();
-        let mut insertions: BTreeMap<&str, Insertions> = BTreeMap::new();
-        for (path, file) in &self.code.files {
-            let original = texts.remove(path).unwrap_or_default();
-            let mut text = String::new();
-            let mut copied = 0;
-            for definition in &file.outline.definitions {
-                if let Some(body) = definition.body
-                    && !self.code.starter.declares(&definition.path())
-                {
-                    text += &original[copied..body];
-                    text += &deprecation(functions.len());
-                    copied = body;
+/// A copy of the submission in which each function that the student has added is deprecated.
+struct DeprecatedCopy<'a> {
+    /// The text of each file, by path.
+    texts: BTreeMap<String, String>,
+    /// The deprecated functions. The note of each has its index in this list.
+    functions: Vec<&'a Definition>,
+    /// The places of the inserted attributes, by path.
+    insertions: BTreeMap<&'a str, Insertions>,
+}
 
-                    functions.push(definition);
-                    insertions.entry(path).or_default().push(body);
-                }
-            }
-            texts.insert(path.clone(), text + &original[copied..]);
-        }
-        if functions.is_empty() {
+impl Linter<'_> {
+    /// Returns the uses of the functions that the student has added, except for methods of traits.
+    /// The inner error is the outcome of a compiler call that has failed.
+    pub(super) fn find_calls(&self) -> Result<Result<Vec<Call<'_>>, Outcome>, BuildError> {
+        let copy = self.deprecate_added_functions();
+        if copy.functions.is_empty() {
             return Ok(Ok(Vec::new()));
         }
 
-        self.write_files(&texts)?;
+        self.write_files(&copy.texts)?;
         let checked = self.builder.check_crates(self.admitted, None)?;
         if let Some(failure) = checked.failure {
             return Ok(Err(failure));
         }
 
+        // A warning points to the caller, and ends with the note that has the callee's number.
         let mut calls = Vec::new();
         for message in &checked.messages {
-            let (_, number) = message.text.rsplit_once(NOTE).unwrap_or_default();
-            if let Ok(number) = number.parse::<usize>()
-                && let Some(&callee) = functions.get(number)
+            if let Some((_, number)) = message.text.rsplit_once(NOTE)
+                && let Ok(number) = number.parse::<usize>()
+                && let Some(&callee) = copy.functions.get(number)
                 && let Some(span) = message.spans.iter().find(|span| span.primary)
             {
-                let callers = self.find_callers(span, &insertions).into_iter();
-                calls.extend(callers.map(|caller| Call { caller, callee }));
+                for caller in self.find_callers(span, &copy.insertions) {
+                    calls.push(Call { caller, callee });
+                }
             }
         }
         Ok(Ok(calls))
     }
 
-    /// Returns the definition around `span`, and those around the macro calls that produced it.
+    /// Inserts a [`deprecation`] at the start of the body of each function that the starter lacks.
+    fn deprecate_added_functions(&self) -> DeprecatedCopy<'_> {
+        let mut copy = DeprecatedCopy {
+            texts: self.prepare_copy(true).texts,
+            functions: Vec::new(),
+            insertions: BTreeMap::new(),
+        };
+
+        for (path, file) in &self.code.files {
+            let original = copy.texts.remove(path).unwrap_or_default();
+            let mut text = String::new();
+            let mut copied_up_to = 0;
+            for definition in &file.outline.definitions {
+                if let Some(body_start) = definition.body
+                    && !self.code.starter.declares(&definition.path())
+                {
+                    text += &original[copied_up_to..body_start];
+                    text += &deprecation(copy.functions.len());
+                    copied_up_to = body_start;
+
+                    copy.functions.push(definition);
+                    copy.insertions.entry(path).or_default().push(body_start);
+                }
+            }
+            text += &original[copied_up_to..];
+            copy.texts.insert(path.clone(), text);
+        }
+        copy
+    }
+
+    /// Returns the definition that contains `span`, and the definition around each macro call that
+    /// produced the code at `span`. An entry is `None` for a place outside all definitions.
     fn find_callers(
         &self,
         span: &Span,
@@ -92,12 +118,13 @@ impl Linter<'_> {
     }
 }
 
-/// Returns the attribute that deprecates the function with this `number`. All have the same length.
+/// Returns the attribute that deprecates the function with this `number`. The attribute has the
+/// same length for every number.
 fn deprecation(number: usize) -> String {
     format!("#![deprecated = \"{NOTE}{number:08}\"]")
 }
 
-/// Converts an `offset` in the copy of a file into one in the file itself.
+/// Converts a byte `offset` in the deprecated copy of a file to the offset in the submitted file.
 fn original_offset(mut offset: usize, insertions: &[usize]) -> usize {
     let length = deprecation(0).len();
     for inserted_at in insertions {

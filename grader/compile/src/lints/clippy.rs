@@ -1,4 +1,4 @@
-//! Runs clippy once for several lints, and gives each its findings.
+//! Runs clippy once for several lints of an exercise, and selects the findings of each lint.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -13,7 +13,8 @@ use moulinette_course::lints::{self, DISALLOWING_LINTS};
 use moulinette_model::lint::{Lint, LintFinding, Tool};
 use moulinette_model::locale::msg;
 
-/// The lints that judge the body of a function, but point to its signature.
+/// The lints of clippy that judge the body of a function, although their message points to the
+/// signature.
 const LINTS_OF_BODIES: [&str; 4] = [
     "cognitive_complexity",
     "missing_panics_doc",
@@ -21,9 +22,10 @@ const LINTS_OF_BODIES: [&str; 4] = [
     "too_many_lines",
 ];
 
-/// The outcome of one run.
+/// The result of one run of clippy, with what is needed to assign its messages to lints.
 pub(super) struct Report {
     pub checked: Checked,
+    /// The lints and groups of the installed clippy. Empty if only the compiler was run.
     names: Names,
     /// The paths that any of the lints forbids.
     forbidden: Vec<String>,
@@ -54,6 +56,7 @@ impl Linter<'_> {
         if Tool::needed_by(lints).contains(&Tool::Clippy) {
             names = Names::parse(&self.builder.toolchain.clippy_help()?);
 
+            // Enable every lint of clippy that one of the exercise's lints needs.
             let mut enabled = BTreeSet::new();
             for lint in lints {
                 enabled.extend(names.selected_by(lint));
@@ -65,7 +68,8 @@ impl Linter<'_> {
                 enabled = &enabled - &self.allowed_by_manifest(&names);
             }
 
-            // Forcing is the last resort, since it also overrides the macros of other crates.
+            // `force-warn` overrides the suppressions that the copy could not disable. It is the
+            // last resort, since it also overrides the `#[allow]` in macros of other crates.
             let level = if copy.has_suppressions {
                 "force-warn"
             } else {
@@ -89,12 +93,12 @@ impl Linter<'_> {
         })
     }
 
-    /// Returns the course's settings of `tool`.
+    /// Returns the text of the course's settings file for `tool`, which is empty if there is none.
     pub(super) fn settings(&self, tool: Tool) -> String {
         lints::settings(&self.context.env.course, self.builder.exercise, tool)
     }
 
-    /// Returns the paths that any of `lints` forbids, as clippy wants them.
+    /// Returns the paths that any of the `lints` forbids, as absolute paths for clippy's settings.
     pub(super) fn forbidden_paths(&self, lints: &[Lint]) -> Vec<String> {
         let written = lints.iter().flat_map(Lint::forbidden_paths);
         let crate_name = &self.builder.suite.crate_name;
@@ -119,7 +123,8 @@ impl Linter<'_> {
         allowed
     }
 
-    /// Returns the messages of `report` that count for `lint`.
+    /// Returns a finding for each of clippy's messages in `report` that `lint` asks for, and that
+    /// is about the student's own code in `scope`.
     pub(super) fn select_findings(
         &self,
         lint: &Lint,
@@ -130,9 +135,10 @@ impl Linter<'_> {
 
         let mut findings = Vec::new();
         for message in &report.checked.messages {
-            let name = message.code.strip_prefix("clippy::");
-            let primary = message.spans.iter().find(|span| span.primary);
-            let (Some(name), Some(span)) = (name, primary) else {
+            let Some(name) = message.code.strip_prefix("clippy::") else {
+                continue;
+            };
+            let Some(span) = message.spans.iter().find(|span| span.primary) else {
                 continue;
             };
 
@@ -141,17 +147,20 @@ impl Linter<'_> {
             let Some(place) = places.first() else {
                 continue;
             };
-            let is_in_scope = places.iter().any(|it| scope.contains(it.file, &it.bytes));
+            let is_in_scope = places
+                .iter()
+                .any(|place| scope.contains(place.file, &place.bytes));
             if !is_in_scope || self.is_excused(name, place, report) {
                 continue;
             }
 
-            match disallowed_path(name, message, &report.forbidden) {
-                Some(path) if self.is_written(span, place) => {
+            // A message reports either the use of a forbidden path, or an ordinary lint of clippy.
+            if let Some(path) = disallowed_path(name, message, &report.forbidden) {
+                if self.is_written(span, place) {
                     findings.extend(self.forbidden_finding(lint, path, place));
                 }
-                None if selected.contains(name) => findings.push(self.finding(message, place)),
-                _ => {}
+            } else if selected.contains(name) {
+                findings.push(self.finding(message, place));
             }
         }
         findings
@@ -179,11 +188,13 @@ impl Linter<'_> {
     /// Returns whether a finding of the lint `name` is about code that the student did not write.
     fn is_excused(&self, name: &str, place: &Place<'_>, report: &Report) -> bool {
         let Place { path, file, bytes } = place;
+        // The finding may be about the grader's own edit of an attribute.
         let mut disabled = report.disabled[*path].iter();
         if disabled.any(|attribute| attribute.contains(&bytes.start)) {
             return true;
         }
 
+        // For these lints, the starter must have supplied the whole function.
         if LINTS_OF_BODIES.contains(&name) {
             let function = file.outline.definition_at(bytes);
             return file.is_supplied(function.map_or(bytes, |function| &function.bytes));
@@ -191,8 +202,9 @@ impl Linter<'_> {
         file.is_supplied(bytes) || file.has_supplied_signature(bytes)
     }
 
-    /// Returns whether the code at `span` is in the student's text, and does not come from a derive
-    /// or from the macro of another crate. `place` is its first place in the submission.
+    /// Returns whether the student wrote the code at `span`, in contrast to code that a derive or a
+    /// macro of another crate has generated. `place` is the first place of `span` in the
+    /// submission.
     fn is_written(&self, span: &Span, place: &Place<'_>) -> bool {
         if self.own_file(&span.file).is_none() {
             return false;
@@ -200,7 +212,8 @@ impl Linter<'_> {
 
         // A macro that is defined in a function has no definition of its own in the outline.
         let definition = place.file.outline.definition_at(&place.bytes);
-        let may_be_in_own_macro = definition.is_some_and(|it| it.mentions.contains("macro_rules"));
+        let may_be_in_own_macro =
+            definition.is_some_and(|definition| definition.mentions.contains("macro_rules"));
         span.expanded_at.is_empty() || may_be_in_own_macro
     }
 
@@ -218,7 +231,8 @@ impl Linter<'_> {
         )
     }
 
-    /// Converts a message of one of clippy's own lints.
+    /// Converts a message of one of clippy's own lints to a finding at `place`, with clippy's
+    /// advice and suggested edit.
     fn finding(&self, message: &Message, place: &Place<'_>) -> LintFinding {
         let text = message.text.as_str().into();
         let mut finding = self
@@ -245,8 +259,11 @@ impl Linter<'_> {
     }
 }
 
-/// Returns the one of the `forbidden` paths that a message of the lint `name` reports, if any. The
-/// course's clippy.toml may disallow further paths.
+/// Returns the path among `forbidden` whose use `message` reports. `name` is the lint of clippy
+/// that gave the message.
+///
+/// Returns `None` for any other message, including one about a path that only the course's
+/// `clippy.toml` disallows.
 fn disallowed_path<'p>(name: &str, message: &Message, forbidden: &'p [String]) -> Option<&'p str> {
     if !DISALLOWING_LINTS.contains(&name) {
         return None;
@@ -255,8 +272,8 @@ fn disallowed_path<'p>(name: &str, message: &Message, forbidden: &'p [String]) -
     paths.find(|path| message.text.contains(&format!("`{path}`")))
 }
 
-/// Returns whether two paths are equal, apart from the crate of the standard library that they
-/// start with. Clippy reports an item under only one of its paths.
+/// Returns whether two paths name the same item, where `core::`, `alloc::` and `std::` count as
+/// equal. Clippy reports an item under only one of its paths.
 fn is_same_item(first: &str, second: &str) -> bool {
     let in_std = |path: &str| match path.split_once("::") {
         Some(("core" | "alloc", rest)) => format!("std::{rest}"),

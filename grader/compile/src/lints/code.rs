@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use super::files::outline_files;
 use super::starter::Starter;
 use crate::context::Context;
 use moulinette_model::lint::LintFinding;
@@ -10,7 +11,6 @@ use moulinette_model::message::Message;
 use moulinette_submission::cfg::Cfg;
 use moulinette_submission::outline::{FragmentKind, Outline};
 use moulinette_submission::policy::Admitted;
-use moulinette_submission::sources::Sources;
 
 /// The code of a submission.
 pub(super) struct Code {
@@ -23,18 +23,20 @@ pub(super) struct Code {
 pub(super) struct File {
     pub text: String,
     pub outline: Outline,
-    /// For each fragment of the outline, whether the starter supplied it.
+    /// For each fragment of the outline, whether the starter supplied it. A fragment is a small
+    /// piece of code, such as a statement or a signature.
     is_supplied: Vec<bool>,
     /// The offset at which each line starts.
     line_starts: Vec<usize>,
 }
 
 impl Code {
-    /// Reads a submission, as a build with `cfg` has it, and compares it with the starter.
+    /// Reads the files of a submission, and finds the parts that the starter supplied. Code that
+    /// `cfg` disables is ignored.
     pub fn read(context: &Context, admitted: &Admitted, cfg: &Cfg) -> Self {
         let starter = Starter::read(context, cfg);
 
-        // A statement that the starter has once excuses only one copy of it.
+        // If the starter has a statement once, only one copy in the submission counts as supplied.
         let mut unmatched = starter.counts.clone();
         let mut files = BTreeMap::new();
         for (path, (text, outline)) in outline_files(admitted.sources(), cfg) {
@@ -71,14 +73,19 @@ impl Code {
 }
 
 impl File {
-    /// Returns a file whose fragments use up those of the starter that are still `unmatched`.
+    /// Creates a file, and determines which of its fragments the starter supplied.
+    ///
+    /// `unmatched` counts the starter's fragments that have no copy in the submission yet, by key.
+    /// Each supplied fragment of this file lowers its count by one.
     fn new(text: &str, outline: Outline, unmatched: &mut BTreeMap<String, usize>) -> Self {
         let mut is_supplied = Vec::new();
         for fragment in &outline.fragments {
-            let count = unmatched.get_mut(&fragment.key).filter(|count| **count > 0);
-            is_supplied.push(count.is_some());
-            if let Some(count) = count {
-                *count -= 1;
+            match unmatched.get_mut(&fragment.key) {
+                Some(count) if *count > 0 => {
+                    *count -= 1;
+                    is_supplied.push(true);
+                }
+                _ => is_supplied.push(false),
             }
         }
 
@@ -108,8 +115,8 @@ impl File {
     /// Returns the indices of the fragments that overlap `bytes`.
     fn fragments_at(&self, bytes: &Range<usize>) -> Range<usize> {
         let fragments = &self.outline.fragments;
-        let first = fragments.partition_point(|it| it.bytes.end <= bytes.start);
-        let end = fragments.partition_point(|it| it.bytes.start < bytes.end);
+        let first = fragments.partition_point(|fragment| fragment.bytes.end <= bytes.start);
+        let end = fragments.partition_point(|fragment| fragment.bytes.start < bytes.end);
         first..end.max(first)
     }
 
@@ -117,43 +124,17 @@ impl File {
     pub fn position(&self, offset: usize) -> (u32, u32) {
         let offset = self.text.floor_char_boundary(offset);
         let line = self.line_starts.partition_point(|start| *start <= offset);
-        let column = self.text[self.line_starts[line - 1]..offset]
-            .chars()
-            .count()
-            + 1;
+        let line_start = self.line_starts[line - 1];
+        let column = self.text[line_start..offset].chars().count() + 1;
         (line as u32, column as u32)
     }
 
-    /// Returns the bytes of a line, from 1, without its line break. Beyond the end, they are empty.
+    /// Returns the byte range of the line `number`, without its line break. Lines count from 1. For
+    /// a line beyond the end of the file, the range is empty.
     pub fn line(&self, number: usize) -> Range<usize> {
         let length = self.text.len();
         let start = self.line_starts.get(number.saturating_sub(1));
         let end = self.line_starts.get(number.max(1)).map(|next| next - 1);
         start.copied().unwrap_or(length)..end.unwrap_or(length)
     }
-}
-
-/// Returns the text and the outline of each Rust file, and of each other file that one includes as
-/// code, by path.
-pub(super) fn outline_files<'s>(
-    sources: &'s Sources,
-    cfg: &Cfg,
-) -> BTreeMap<&'s str, (&'s str, Outline)> {
-    let mut others = Vec::new();
-    for (path, bytes) in &sources.assets {
-        if let Ok(text) = str::from_utf8(bytes) {
-            others.push((path, text));
-        }
-    }
-
-    let mut files = BTreeMap::new();
-    let mut pending = Vec::from_iter(sources.files.iter().map(|(path, text)| (path, &**text)));
-    while let Some((path, text)) = pending.pop() {
-        let outline = Outline::read(text, cfg);
-        for inclusion in &outline.inclusions {
-            pending.extend(others.extract_if(.., |(other, _)| inclusion.may_read(other)));
-        }
-        files.insert(path.as_str(), (text, outline));
-    }
-    files
 }

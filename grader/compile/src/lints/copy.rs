@@ -7,20 +7,21 @@ use super::Linter;
 use crate::rustc::{BuildError, CRATE, write};
 use moulinette_submission::suppressions;
 
-/// The code of a submission, with every token at its original offset.
+/// The code of a submission with its suppressions, such as `#[allow]`, disabled. Every token keeps
+/// its byte offset, so the places of findings need no conversion.
 #[derive(Default)]
 pub(super) struct SourceCopy {
     /// The text of each file, by path.
     pub texts: BTreeMap<String, String>,
     /// The bytes of the attributes that were disabled, by path.
     pub disabled: BTreeMap<String, Vec<Range<usize>>>,
-    /// Whether it may have suppressions that could not be disabled.
+    /// Whether the copy may still have suppressions that could not be disabled.
     pub has_suppressions: bool,
 }
 
 impl Linter<'_> {
-    /// Returns the copy. Unless the student `may_suppress` findings, only the starter's attributes
-    /// stay in force.
+    /// Returns the copy of the submission for clippy. If the student `may_suppress` findings, all
+    /// attributes stay in force. Otherwise, only the attributes that the starter supplied do.
     pub(super) fn prepare_copy(&self, may_suppress: bool) -> SourceCopy {
         let mut files = self.code.files.values();
         let has_macros = !may_suppress && files.any(|file| suppressions::has_macros(&file.text));
@@ -37,7 +38,8 @@ impl Linter<'_> {
         copy
     }
 
-    /// Writes the submission's data files, and `texts` as its code.
+    /// Writes a copy of the submission into the working directory: its data files, and `texts` in
+    /// place of its code.
     pub(super) fn write_files(&self, texts: &BTreeMap<String, String>) -> Result<(), BuildError> {
         let root = self.builder.directory.join(CRATE);
         for (path, bytes) in &self.admitted.sources().assets {

@@ -1,21 +1,24 @@
-//! Finds the code that the student has added and that some functions may use.
+//! Finds the *helpers* of the functions that a lint is limited to: the code that the student has
+//! added, and that those functions may use. The functions and their helpers are the *covered* code.
 //!
-//! The compiler reports the [calls](super::calls) of plain functions. It does not report those of a
-//! trait's methods, and macros are not expanded. Such code counts unless it is clearly out of reach.
+//! The compiler reports the [calls](super::calls) of plain functions. It does not report the calls
+//! of a trait's methods, and macros are not expanded. Such code counts as a helper unless the
+//! covered code clearly cannot reach it.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::calls::Call;
 use super::code::File;
-use super::scope::is_named;
+
 use super::starter::Starter;
 use moulinette_submission::outline::{Definition, Invocation, TypeDeclaration};
 
 /// The longest chain of helpers and types that is followed.
 const MAX_DEPTH: usize = 64;
 
-/// Code that has none of these words formats a value only when it panics.
+/// The words that show that code formats values. Code without these words calls an `impl` of
+/// `Display` or `Debug` only when it panics.
 const FORMATTING: [&str; 12] = [
     "fmt",
     "to_string",
@@ -31,19 +34,21 @@ const FORMATTING: [&str; 12] = [
     "catch_unwind",
 ];
 
-/// Some functions and their helpers.
+/// The code that a lint with `functions` applies to: those functions and their helpers.
 #[derive(Default)]
 pub(super) struct Covered {
-    /// The paths of their definitions.
+    /// The paths of the covered definitions, such as `Stack::push`.
     paths: BTreeSet<String>,
-    /// Whether one of them has an `include!`, whose code is outside all definitions.
+    /// Whether a covered definition has an `include!`. Included code lies outside all definitions,
+    /// so all such code is then covered.
     has_included_code: bool,
 }
 
 /// The names that a submission declares, and those that the covered code can reach.
 #[derive(Default)]
 struct Reach<'a> {
-    /// The words of the covered code, without dots, and those of the types that it names.
+    /// The words in the covered code and in the declarations of the types that it names. A method's
+    /// name has no leading dot here.
     words: BTreeSet<&'a str>,
     /// The traits that the student has added.
     own_traits: BTreeSet<&'a str>,
@@ -54,25 +59,31 @@ struct Reach<'a> {
 }
 
 impl Covered {
-    /// Returns the `functions`, and the definitions that they may use and that the student has
-    /// added. Otherwise, moving a call into a helper would get around the lint.
+    /// Finds the `functions` in `files`, and every definition that the student has added and that
+    /// they may use, directly or through other helpers.
+    ///
+    /// Without the helpers, a student could get around the lint by moving a call into a new
+    /// function.
     pub fn find(
         functions: &[String],
         files: &[&File],
         starter: &Starter,
         calls: &[Call<'_>],
     ) -> Self {
-        let mut added = Vec::new();
-        let mut helpers = Vec::new();
+        // Start with the named functions. Every other definition that the student has added is a
+        // candidate for being a helper.
+        let mut newly_covered = Vec::new();
+        let mut candidates = Vec::new();
         for definition in files.iter().flat_map(|file| &file.outline.definitions) {
             if functions.iter().any(|name| is_named(definition, name)) {
-                added.push(definition);
+                newly_covered.push(definition);
             } else if !starter.declares(&definition.path()) {
-                helpers.push(definition);
+                candidates.push(definition);
             }
         }
 
-        // A macro may define any function, even one of `functions`.
+        // The student's macro calls outside definitions are always covered, since a macro may
+        // define any function, even one of `functions`.
         let mut reach = Reach::new(files, starter);
         let mut has_invocations = false;
         for invocation in files.iter().flat_map(|file| own_invocations(file, starter)) {
@@ -80,10 +91,11 @@ impl Covered {
             has_invocations = true;
         }
 
+        // Each round covers the candidates that the code covered so far may use.
         let mut types = Vec::from_iter(files.iter().flat_map(|file| &file.outline.types));
         let mut covered = Self::default();
         for _ in 0..MAX_DEPTH {
-            for definition in &added {
+            for definition in &newly_covered {
                 covered.paths.insert(definition.path());
                 covered.has_included_code |= definition.mentions.contains("include");
                 reach.add(&definition.mentions);
@@ -91,27 +103,39 @@ impl Covered {
             }
             let has_new_types = reach.add_named_types(&mut types);
 
-            let is_covered = |call: &&Call<'_>| {
-                covered.has_definition(call.caller) || (call.caller.is_none() && has_invocations)
-            };
-            let covered_calls = calls.iter().filter(is_covered);
-            let called = BTreeSet::from_iter(covered_calls.map(|call| call.callee.path()));
-            let is_used = |helper: &mut &Definition| match helper.body {
+            let called = covered.callees(calls, has_invocations);
+            let is_used = |candidate: &mut &Definition| match candidate.body {
                 // An `impl` applies everywhere, even if nothing uses the item around it.
-                _ if helper.has_impl => true,
-                Some(_) => called.contains(&helper.path()),
-                None => reach.may_use(helper, starter),
+                _ if candidate.has_impl => true,
+                // The compiler has reported every use of a plain function.
+                Some(_) => called.contains(&candidate.path()),
+                None => reach.may_use(candidate, starter),
             };
 
-            added = helpers.extract_if(.., is_used).collect();
-            if added.is_empty() && !has_new_types {
+            newly_covered = candidates.extract_if(.., is_used).collect();
+            if newly_covered.is_empty() && !has_new_types {
                 break;
             }
         }
         covered
     }
 
-    /// Returns whether it has these `bytes` of `file`.
+    /// Returns the paths of the functions that the covered code uses, according to `calls`.
+    ///
+    /// If the student `has_invocations` of macros, each use outside all definitions counts too.
+    fn callees(&self, calls: &[Call<'_>], has_invocations: bool) -> BTreeSet<String> {
+        let mut paths = BTreeSet::new();
+        for call in calls {
+            let may_be_in_macro = call.caller.is_none() && has_invocations;
+            if self.has_definition(call.caller) || may_be_in_macro {
+                paths.insert(call.callee.path());
+            }
+        }
+        paths
+    }
+
+    /// Returns whether these `bytes` of `file` are in a covered definition, or in a macro call that
+    /// the student has added outside all definitions.
     pub fn contains(&self, file: &File, bytes: &Range<usize>, starter: &Starter) -> bool {
         let definition = file.outline.definition_at(bytes);
         if self.has_definition(definition) {
@@ -119,10 +143,11 @@ impl Covered {
         }
 
         let invocation = file.outline.invocation_at(bytes);
-        definition.is_none() && invocation.is_some_and(|it| is_own(it, file, starter))
+        definition.is_none()
+            && invocation.is_some_and(|invocation| is_own(invocation, file, starter))
     }
 
-    /// Returns whether it has the code of `definition`, or all code outside definitions.
+    /// Returns whether `definition` is covered. `None` stands for the code outside all definitions.
     fn has_definition(&self, definition: Option<&Definition>) -> bool {
         match definition {
             Some(definition) => self.paths.contains(&definition.path()),
@@ -137,7 +162,9 @@ impl<'a> Reach<'a> {
         for outline in files.iter().map(|file| &file.outline) {
             let traits = outline.traits.iter().filter(|name| !starter.declares(name));
             reach.own_traits.extend(traits.map(String::as_str));
-            reach.types.extend(outline.types.iter().map(|it| &*it.name));
+            reach
+                .types
+                .extend(outline.types.iter().map(|declared| &*declared.name));
 
             for definition in &outline.definitions {
                 if definition.owner.is_none() && definition.body.is_none() {
@@ -153,8 +180,8 @@ impl<'a> Reach<'a> {
         self.words.extend(words);
     }
 
-    /// Takes the `types` that are named, and adds the words of their fields. Returns whether there
-    /// were any.
+    /// Removes from `types` each type that the covered code names, directly or by a variant, and
+    /// adds the words of its declaration. Returns whether any type was removed.
     fn add_named_types(&mut self, types: &mut Vec<&'a TypeDeclaration>) -> bool {
         let is_named = |declared: &mut &TypeDeclaration| {
             let mut names = declared.variants.iter().chain([&declared.name]);
@@ -172,9 +199,11 @@ impl<'a> Reach<'a> {
     fn may_use(&self, helper: &Definition, starter: &Starter) -> bool {
         let has_name = self.words.contains(helper.name.as_str());
         match (helper.trait_name.as_deref(), &helper.owner) {
+            // Macros, aliases and the methods of the student's own traits are used by name.
             (None, _) => has_name,
             (Some(name), _) if self.own_traits.contains(name) => has_name,
-            // Every method of a list would count its `drop`, which often needs a loop.
+            // The `drop` of a starter's type is exempt. In a linked list it often needs a loop, which
+            // would otherwise count against every method.
             (Some("Drop"), Some(owner)) if starter.has_type(owner) => false,
             (Some("Display" | "Debug"), _) if !self.may_format() => false,
             // Operators and the standard library call methods without their names.
@@ -186,7 +215,11 @@ impl<'a> Reach<'a> {
         FORMATTING.iter().any(|word| self.words.contains(word))
     }
 
-    /// Returns `false` if the `impl` of `method` is for types that the covered code cannot have.
+    /// Returns whether the covered code may have a value of the type that `method` is implemented
+    /// for.
+    ///
+    /// The answer is `false` only if the header of the `impl` names types of the submission, and
+    /// the covered code reaches none of them.
     fn may_have_type_of(&self, method: &Definition) -> bool {
         let mut has_other_type = false;
         for word in method.header.iter().map(String::as_str) {
@@ -200,6 +233,16 @@ impl<'a> Reach<'a> {
     }
 }
 
+/// Returns whether `name`, an entry of a lint's `functions`, names `definition`. An entry has the
+/// form `push`, `Stack::push` or `Iterator::next`.
+pub(super) fn is_named(definition: &Definition, name: &str) -> bool {
+    let of_trait = definition.trait_name.as_ref();
+    definition.name == name
+        || definition.path() == name
+        || of_trait.is_some_and(|owner| format!("{owner}::{}", definition.name) == name)
+}
+
+/// Returns the macro calls outside definitions that the student has added to `file`.
 fn own_invocations<'f>(
     file: &'f File,
     starter: &'f Starter,
@@ -208,6 +251,7 @@ fn own_invocations<'f>(
     invocations.filter(move |invocation| is_own(invocation, file, starter))
 }
 
+/// Returns whether the student wrote a macro call, because the starter lacks its text.
 fn is_own(invocation: &Invocation, file: &File, starter: &Starter) -> bool {
     !starter.has_text(&file.text[invocation.bytes.clone()])
 }

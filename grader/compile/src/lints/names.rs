@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use moulinette_course::lints::clippy_name;
 use moulinette_model::lint::Lint;
 
-/// The lints that each name stands for. Names have no `clippy::`.
+/// Maps the name of each lint or group of clippy to its lints. A lint maps to itself. Names lack
+/// the prefix `clippy::`.
 #[derive(Debug, Default)]
 pub(super) struct Names(BTreeMap<String, Vec<String>>);
 
@@ -31,7 +32,8 @@ impl Names {
         Self(names)
     }
 
-    /// Returns the lints that `name` stands for, which are none if it is unknown.
+    /// Returns the lints of the group `name`, or the single lint `name`. The result is empty if
+    /// clippy does not know the name.
     pub fn expand(&self, name: &str) -> &[String] {
         self.0.get(&clippy_name(name)).map_or(&[], Vec::as_slice)
     }
@@ -48,7 +50,7 @@ impl Names {
         selected
     }
 
-    /// Returns all names.
+    /// Returns the names of all lints and groups.
     pub fn all(&self) -> impl Iterator<Item = &String> {
         self.0.keys()
     }

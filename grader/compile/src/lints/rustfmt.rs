@@ -15,7 +15,7 @@ use moulinette_model::text::plain;
 use moulinette_submission::modules;
 use moulinette_submission::suppressions::{self, DISABLED_RUSTFMT};
 
-/// One "Diff in" of rustfmt's output.
+/// One section of rustfmt's output, which starts with `Diff in` and the place of the differences.
 #[derive(Debug, PartialEq, Eq)]
 struct Hunk<'a> {
     path: &'a str,
@@ -25,46 +25,39 @@ struct Hunk<'a> {
 /// Consecutive lines of a hunk that start with `-` or `+`.
 #[derive(Debug, PartialEq, Eq)]
 struct Change<'a> {
-    /// The numbers of the lines that it removes, from 1. If it only adds some, the range is empty.
+    /// The numbers of the lines that the change removes, counted from 1. If the change only adds
+    /// lines, this is an empty range at their place.
     removed: Range<usize>,
+    /// The removed and added lines, each with its sign.
     lines: Vec<&'a str>,
 }
 
 impl Linter<'_> {
-    /// Returns the findings of `lint`, or else the outcome with which rustfmt has failed.
-    /// `compiled` are the files that the compiler read.
+    /// Runs rustfmt, and returns the findings of `lint`. The inner error is the outcome of a
+    /// rustfmt that has failed. `compiled` are the files that the compiler read.
     pub(super) fn run_rustfmt(
         &self,
         lint: &Lint,
         scope: &Scope<'_>,
         compiled: &BTreeSet<String>,
     ) -> Result<Result<Vec<LintFinding>, Outcome>, BuildError> {
-        // `cargo fmt` would also see the modules of tests, but no file that a macro adds.
+        // Check the modules that `cargo fmt` would see, which include those of tests. Also check
+        // the files that only the compiler finds, because a macro adds them.
         let modules = self.module_files();
-        let root = self.builder.directory.join(CRATE);
-        let mut paths = BTreeSet::new();
-        for (path, file) in &self.code.files {
-            if modules.contains(path) || compiled.contains(path) {
-                let is_permitted =
-                    |bytes: &Range<usize>| lint.may_suppress || file.is_supplied(bytes);
-                write(
-                    &root.join(path),
-                    suppressions::for_rustfmt(&file.text, &is_permitted),
-                )?;
-                paths.insert(path.clone());
-            }
-        }
+        let paths = self.write_for_rustfmt(lint, &(&modules | compiled))?;
 
         let settings = self.settings(Tool::Rustfmt);
         let outcome = self
             .builder
             .check_format(self.admitted, &paths, &settings)?;
-        let prefix = format!("{}/", root.display());
+        // rustfmt prints differences to standard output, and errors to standard error.
+        let prefix = format!("{}/", self.builder.directory.join(CRATE).display());
         let printed = String::from_utf8_lossy(&outcome.stdout);
         let complaints = String::from_utf8_lossy(&outcome.stderr);
         let hunks = parse_hunks(&printed, &prefix);
         let errors = parse_errors(&complaints, &prefix);
 
+        // A failure that is explained by neither differences nor errors is rustfmt's own.
         let is_explained = match outcome.termination {
             Termination::Exited(1) => !hunks.is_empty() || !errors.is_empty(),
             termination => termination.success(),
@@ -84,7 +77,29 @@ impl Linter<'_> {
         Ok(Ok(findings))
     }
 
-    /// Returns the files of the modules of all crates, with their tests.
+    /// Writes the submission's code files that are among `wanted`, and returns their paths. The
+    /// student's `rustfmt::skip` attributes are disabled, unless `lint` allows them.
+    fn write_for_rustfmt(
+        &self,
+        lint: &Lint,
+        wanted: &BTreeSet<String>,
+    ) -> Result<BTreeSet<String>, BuildError> {
+        let root = self.builder.directory.join(CRATE);
+        let mut paths = BTreeSet::new();
+        for (path, file) in &self.code.files {
+            if !wanted.contains(path) {
+                continue;
+            }
+
+            let is_permitted = |bytes: &Range<usize>| lint.may_suppress || file.is_supplied(bytes);
+            let text = suppressions::for_rustfmt(&file.text, &is_permitted);
+            write(&root.join(path), text)?;
+            paths.insert(path.clone());
+        }
+        Ok(paths)
+    }
+
+    /// Returns the files of the modules of all crates, including the modules of unit tests.
     fn module_files(&self) -> BTreeSet<String> {
         let targets = self.admitted.targets();
         let programs = targets.programs.iter().map(|program| &program.path);
@@ -124,11 +139,13 @@ impl Linter<'_> {
         })
     }
 
-    /// Returns whether a change only concerns lines that the starter has, with the same layout.
+    /// Returns whether a change only reformats lines that the starter has with the same layout. The
+    /// student is not to blame for such lines.
     fn is_of_starter(&self, change: &Change<'_>, file: &File) -> bool {
         let starter = &self.code.starter;
 
-        // A change that removes no code may be the new place of a line that another one removes.
+        // Judge by the removed lines that have code. If there are none, judge by the added lines,
+        // since rustfmt may move a line here that another change removes.
         for sign in ['-', '+'] {
             let signed = change
                 .lines
@@ -142,13 +159,20 @@ impl Linter<'_> {
             }
         }
 
-        // Every starter has blank lines and brackets, so the lines around them must agree too.
+        // The change has only blank lines and brackets. Every starter has such lines, so compare
+        // the whole passage, with the line before and the line after it.
         let before = file.line(change.removed.start.saturating_sub(1));
         let after = file.line(change.removed.end);
         let passage = &file.text[before.start..after.end];
+        if !starter.has_text(passage) {
+            return false;
+        }
+
+        // The student may have removed the line break at the end of the file.
         let lacks_last_line_break = after.end == file.text.len() && !file.text.ends_with('\n');
-        starter.has_text(passage)
-            && !(lacks_last_line_break && starter.has_text(&format!("{passage}\n")))
+        let has_removed_line_break =
+            lacks_last_line_break && starter.has_text(&format!("{passage}\n"));
+        !has_removed_line_break
     }
 
     /// Returns the finding for an error of rustfmt, unless it is in a line of the starter.
@@ -171,7 +195,8 @@ impl Linter<'_> {
 }
 
 impl Change<'_> {
-    /// Returns the bytes of the lines that it removes, or else of the line before its additions.
+    /// Returns the byte range in `file` of the lines that the change removes. If the change only
+    /// adds lines, returns the range of the line before them.
     fn bytes(&self, file: &File) -> Range<usize> {
         let last = self.removed.end.saturating_sub(1);
         file.line(self.removed.start.min(last)).start..file.line(last).end
@@ -185,18 +210,19 @@ struct FormatError<'a> {
     reason: &'a str,
 }
 
-/// Parses the standard output of `rustfmt --check`. Its paths start with `prefix`.
+/// Parses the standard output of `rustfmt --check`. `prefix` is the folder that is removed from the
+/// start of each path.
 fn parse_hunks<'a>(printed: &'a str, prefix: &str) -> Vec<Hunk<'a>> {
     let mut hunks: Vec<Hunk<'a>> = Vec::new();
-    // The number in the file of the next line that is unchanged or removed.
-    let mut number = 0;
+    // The line of the submitted file that the diff has reached.
+    let mut line_number = 0;
     let mut is_in_change = false;
 
     for line in printed.lines() {
         if let Some((path, start)) = parse_header(line, prefix) {
             let changes = Vec::new();
             hunks.push(Hunk { path, changes });
-            number = start;
+            line_number = start;
             is_in_change = false;
             continue;
         }
@@ -204,28 +230,31 @@ fn parse_hunks<'a>(printed: &'a str, prefix: &str) -> Vec<Hunk<'a>> {
             continue;
         };
 
+        // A line with a sign starts a new change, unless it follows another such line.
         let is_changed = line.starts_with(['-', '+']);
         if is_changed && !is_in_change {
             hunk.changes.push(Change {
-                removed: number..number,
+                removed: line_number..line_number,
                 lines: Vec::new(),
             });
         }
         is_in_change = is_changed;
+
+        // An added line is not in the submitted file.
         if !line.starts_with('+') {
-            number += 1;
+            line_number += 1;
         }
 
         if is_changed && let Some(change) = hunk.changes.last_mut() {
-            change.removed.end = number;
+            change.removed.end = line_number;
             change.lines.push(line);
         }
     }
     hunks
 }
 
-/// Returns the path and the line of a header such as `Diff in PREFIX/src/lib.rs:12:`. All other
-/// lines start with a sign or a space.
+/// Returns the path and the line number in a header such as `Diff in PREFIX/src/lib.rs:12:`.
+/// Returns `None` for the other lines of a diff, which start with a sign or a space.
 fn parse_header<'a>(line: &'a str, prefix: &str) -> Option<(&'a str, usize)> {
     if line.starts_with([' ', '-', '+']) {
         return None;
@@ -240,10 +269,10 @@ fn parse_header<'a>(line: &'a str, prefix: &str) -> Option<(&'a str, usize)> {
 fn parse_errors<'a>(printed: &'a str, prefix: &str) -> Vec<FormatError<'a>> {
     let mut errors = Vec::new();
     for (first, second) in printed.lines().zip(printed.lines().skip(1)) {
-        let location = second.trim_start().strip_prefix("--> ");
         if first.starts_with("error")
             && let Some((_, reason)) = first.split_once(": ")
-            && let Some(location) = location.and_then(|it| it.strip_prefix(prefix))
+            && let Some(location) = second.trim_start().strip_prefix("--> ")
+            && let Some(location) = location.strip_prefix(prefix)
             && let [path, line, ..] = location.split(':').collect::<Vec<_>>()[..]
             && let Ok(line) = line.parse()
         {

@@ -8,14 +8,15 @@ use super::code::{Code, File};
 use super::helpers::Covered;
 use moulinette_model::lint::{Lint, LintFinding};
 use moulinette_model::locale::msg;
-use moulinette_submission::outline::{Definition, OtherBuild};
+use moulinette_submission::outline::OtherBuild;
 
 /// The code that one lint applies to.
 pub(super) struct Scope<'a> {
     code: &'a Code,
     /// The compiled files, by path.
     files: Vec<(&'a str, &'a File)>,
-    /// The code that it is limited to, if it is.
+    /// The functions and helpers that the lint is limited to, or `None` if it applies to all
+    /// compiled code.
     covered: Option<Covered>,
 }
 
@@ -53,7 +54,7 @@ impl<'a> Scope<'a> {
         covered.is_none_or(|covered| covered.contains(file, bytes, &self.code.starter))
     }
 
-    /// Returns whether the student has written any of this code.
+    /// Returns whether the student has written any of the code that the lint applies to.
     pub fn has_work(&self) -> bool {
         self.files.iter().any(|(_, file)| {
             file.outline.fragments.iter().any(|fragment| {
@@ -62,7 +63,8 @@ impl<'a> Scope<'a> {
         })
     }
 
-    /// Returns the file and the line of a `cfg` by which the student gives `build` other code.
+    /// Returns the file and the line of the first `cfg` that the student has added, and that gives
+    /// `build` other code than the lints have seen.
     pub fn find_switch(&self, build: OtherBuild) -> Option<(&str, u32)> {
         for (path, file) in &self.files {
             for switch in &file.outline.switches {
@@ -91,12 +93,4 @@ impl<'a> Scope<'a> {
         }
         findings
     }
-}
-
-/// Returns whether `name`, an entry of `functions`, names `definition`.
-pub(super) fn is_named(definition: &Definition, name: &str) -> bool {
-    let of_trait = definition.trait_name.as_ref();
-    definition.name == name
-        || definition.path() == name
-        || of_trait.is_some_and(|owner| format!("{owner}::{}", definition.name) == name)
 }

@@ -2,32 +2,38 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::code::outline_files;
+use super::files::outline_files;
 use crate::context::Context;
 use crate::reference;
 use moulinette_course::translation::Translation;
 use moulinette_model::language::Language;
 use moulinette_submission::cfg::Cfg;
-use moulinette_submission::outline::{Fragment, FragmentKind, Outline};
+use moulinette_submission::outline::{Definition, Fragment, FragmentKind, Outline};
 use moulinette_submission::student_manifest::StudentManifest;
 
-/// The code of a starter, in all its languages. It does not matter which file a part is in.
+/// The code of a starter, including its translations. Code is recognised whichever file the student
+/// has moved it to.
 #[derive(Debug, Default)]
 pub(super) struct Starter {
-    /// The number of fragments with each key.
+    /// How many fragments the starter has with each key. A fragment is a small piece of code, such
+    /// as a statement or a signature.
     pub counts: BTreeMap<String, usize>,
-    /// The `rust-version` of its manifest; may be empty.
+    /// The `rust-version` in the starter's manifest; may be empty.
     pub rust_version: String,
+    /// The exact form of each fragment, which tells whether the student has changed it.
     exact: BTreeSet<String>,
-    /// The paths of its definitions, and the names of its traits.
+    /// The paths of the starter's definitions, and the names of its traits.
     names: BTreeSet<String>,
+    /// The names of the starter's structs, enums and unions.
     types: BTreeSet<String>,
+    /// The text of each file, in each language.
     texts: Vec<String>,
+    /// Every line of `texts`.
     lines: BTreeSet<String>,
 }
 
 impl Starter {
-    /// Reads the starter of an exercise. It is empty if there is none.
+    /// Reads the starter of an exercise. The result is empty if the exercise has no starter.
     pub fn read(context: &Context, cfg: &Cfg) -> Self {
         let course = &context.env.course;
         let sources = reference::starter(course, &context.package);
@@ -44,6 +50,7 @@ impl Starter {
         }
         starter.add_version(files.values().map(ToString::to_string).collect(), cfg);
 
+        // A student may have started from a translated starter.
         for language in Language::ALL {
             // `verify` reports an invalid translation.
             let id = context.package.exercise.id.as_str();
@@ -65,10 +72,10 @@ impl Starter {
         for text in &texts {
             let outline = Outline::read(text, cfg);
             self.names
-                .extend(outline.definitions.iter().map(|it| it.path()));
+                .extend(outline.definitions.iter().map(Definition::path));
             self.names.extend(outline.traits);
             self.types
-                .extend(outline.types.into_iter().map(|it| it.name));
+                .extend(outline.types.into_iter().map(|declared| declared.name));
             self.lines.extend(text.lines().map(str::to_owned));
 
             for fragment in outline.fragments {
@@ -81,18 +88,19 @@ impl Starter {
         self.texts.extend(texts);
     }
 
-    /// Returns whether it has a definition with this path, or a trait with this name.
+    /// Returns whether the starter has a definition with this path, or a trait with this name.
     pub fn declares(&self, name: &str) -> bool {
         self.names.contains(name)
     }
 
-    /// Returns whether it has a struct, an enum or a union with this name.
+    /// Returns whether the starter has a struct, an enum or a union with this name.
     pub fn has_type(&self, name: &str) -> bool {
         self.types.contains(name)
     }
 
-    /// Returns whether a fragment of a submission is work on the exercise. Comments, attributes,
-    /// imports and new functions without a body are none.
+    /// Returns whether a fragment of a submission counts as work on the exercise: new code, or a
+    /// changed signature of one of the starter's functions. Attributes, imports and placeholders
+    /// such as `todo!()` do not count.
     pub fn is_work(&self, fragment: &Fragment) -> bool {
         let is_new = !self.exact.contains(&fragment.exact);
         match fragment.kind {
@@ -102,12 +110,13 @@ impl Starter {
         }
     }
 
-    /// Returns whether it has this line, with the same layout.
+    /// Returns whether the starter has exactly this line, including its white space.
     pub fn has_line(&self, line: &str) -> bool {
         self.lines.contains(line)
     }
 
-    /// Returns whether it has this text, with the same layout.
+    /// Returns whether a file of the starter contains exactly this `passage`, including its white
+    /// space.
     pub fn has_text(&self, passage: &str) -> bool {
         self.texts.iter().any(|text| text.contains(passage))
     }

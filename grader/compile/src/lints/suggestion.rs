@@ -5,21 +5,24 @@ use std::ops::Range;
 use super::code::File;
 use moulinette_model::text::plain;
 
-/// The most lines of a suggestion.
+/// The most lines that a suggestion shows.
 const MAX_LINES: usize = 16;
 
-/// The most characters of each.
+/// The most characters that a suggestion shows of each line.
 const MAX_LINE_CHARS: usize = 200;
 
-/// Returns the diff for replacing some bytes of `file`. Without edits, it has no lines.
+/// Returns the lines of a diff that shows the `edits` of `file`. Each edit is a byte range and its
+/// replacement. Without edits, the diff has no lines.
 pub(super) fn of_edits(file: &File, mut edits: Vec<(Range<usize>, &str)>) -> Vec<String> {
     edits.sort_by_key(|(bytes, _)| bytes.start);
     let Some(last_byte) = edits.iter().map(|(bytes, _)| bytes.end).max() else {
         return Vec::new();
     };
+    // The diff covers whole lines, from the first edit to the last.
     let line_at = |offset| file.line(file.position(offset).0 as usize);
     let old_lines = line_at(edits[0].0.start).start..line_at(last_byte).end;
 
+    // Apply the edits to these lines.
     let mut new = String::new();
     let mut copied = old_lines.start;
     for (bytes, replacement) in edits {
@@ -32,6 +35,7 @@ pub(super) fn of_edits(file: &File, mut edits: Vec<(Range<usize>, &str)>) -> Vec
     }
     new += file.text.get(copied..old_lines.end).unwrap_or_default();
 
+    // Show the old lines, then the new lines. The old lines get at most half of the room.
     let old = &file.text[old_lines];
     let removed = old
         .lines()
@@ -45,7 +49,7 @@ pub(super) fn of_edits(file: &File, mut edits: Vec<(Range<usize>, &str)>) -> Vec
     shorten(lines.iter().map(String::as_str))
 }
 
-/// Returns the first lines of a diff, made safe to store.
+/// Returns the first lines of a diff, each shortened and without control characters.
 pub(super) fn shorten<'l>(lines: impl Iterator<Item = &'l str>) -> Vec<String> {
     let mut shortened = Vec::new();
     for line in lines {

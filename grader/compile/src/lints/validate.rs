@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::names::Names;
-use super::{Linter, MAX_QUOTED_CHARS, scope};
+use super::{Linter, MAX_QUOTED_CHARS, helpers};
 use crate::diagnostics::Message;
 use crate::rustc::{BuildError, CRATE, ClippyOptions, write};
 use moulinette_course::config::suggest;
@@ -17,7 +17,11 @@ use moulinette_model::text::plain;
 const ABSENT_ITEM: &str = "moulinette_absent_item";
 
 impl Linter<'_> {
-    /// Validates `lints`, with the reference as the submission.
+    /// Checks the names and the settings that `lints` use. The submission must be the reference.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`BuildError::Lints`] with every problem that was found.
     pub(super) fn validate(&self, lints: &[Lint]) -> Result<(), BuildError> {
         let tools = Tool::needed_by(lints);
         let mut problems = Vec::new();
@@ -44,6 +48,7 @@ impl Linter<'_> {
         Err(BuildError::Lints { exercise, problems })
     }
 
+    /// Returns a problem if clippy rejects the course's `clippy.toml`.
     fn validate_clippy_settings(&self) -> Result<Option<String>, BuildError> {
         let options = ClippyOptions {
             settings: self.settings(Tool::Clippy),
@@ -58,6 +63,7 @@ impl Linter<'_> {
         Ok(error.map(|error| self.describe_invalid(Tool::Clippy, &error.text)))
     }
 
+    /// Returns a problem if rustfmt rejects the course's `rustfmt.toml`.
     fn validate_rustfmt_settings(&self) -> Result<Option<String>, BuildError> {
         let settings = self.settings(Tool::Rustfmt);
         if settings.is_empty() {
@@ -90,13 +96,17 @@ impl Linter<'_> {
         )
     }
 
+    /// Returns a problem for each entry of the lint's `functions` that the reference lacks.
     fn validate_functions(&self, lint: &Lint) -> Vec<String> {
         let files = self.code.files.values();
         let definitions = Vec::from_iter(files.flat_map(|file| &file.outline.definitions));
 
         let mut problems = Vec::new();
         for name in &lint.functions {
-            if !definitions.iter().any(|it| scope::is_named(it, name)) {
+            let exists = definitions
+                .iter()
+                .any(|definition| helpers::is_named(definition, name));
+            if !exists {
                 let known = definitions.iter().map(|definition| definition.path());
                 let remedy = suggest(name, known, "correct it in `functions`");
                 let id = lint.check_id();
@@ -110,6 +120,7 @@ impl Linter<'_> {
 
     /// Returns a problem for each forbidden path that names no function, type or macro.
     fn validate_paths(&self, lints: &[Lint]) -> Result<Vec<String>, BuildError> {
+        // Clippy needs a separate run for each first segment of the paths, such as `std`.
         let mut paths_by_root: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for path in self.forbidden_paths(lints) {
             let root = path.split("::").next().unwrap_or_default().to_owned();
@@ -135,11 +146,17 @@ impl Linter<'_> {
         Ok(problems)
     }
 
-    /// Returns those of `paths` that clippy finds in none of its three lists. All start with `root`.
+    /// Returns the `paths` that name no function, type or macro. Every path must start with the
+    /// segment `root`.
+    ///
+    /// Clippy has a list of disallowed items for each of these three kinds, and warns about an
+    /// entry that is not of that kind. Every path is put into all lists, so an unknown path gets
+    /// three warnings.
     fn find_unknown(&self, root: &str, mut paths: Vec<String>) -> Result<Vec<String>, BuildError> {
-        // This path shows whether clippy reports unknown ones at all.
+        // This path is known not to exist, and shows whether clippy reports unknown paths at all.
         paths.push(format!("{root}::{ABSENT_ITEM}"));
 
+        // Write a `clippy.toml` with one path per line. Lines count from 1, so index 0 is unused.
         let mut settings = String::new();
         let mut path_by_line = vec![None];
         for lint in DISALLOWING_LINTS {
@@ -167,14 +184,20 @@ impl Linter<'_> {
             reports.count() == DISALLOWING_LINTS.len()
         };
 
-        let is_trustworthy = paths.last().is_some_and(is_unknown);
-        let unknown = paths
+        // If clippy misses even the absent item, it has resolved nothing below `root`.
+        let has_resolved_root = paths.last().is_some_and(is_unknown);
+        if !has_resolved_root {
+            return Ok(paths);
+        }
+        Ok(paths
             .iter()
-            .filter(|path| !is_trustworthy || is_unknown(path));
-        Ok(unknown.cloned().collect())
+            .filter(|path| is_unknown(path))
+            .cloned()
+            .collect())
     }
 
-    /// Returns clippy's messages about `settings` whose paths start with `root`.
+    /// Runs clippy with `settings`, which disallow paths that start with `root`, and returns its
+    /// messages.
     fn resolve_paths(&self, root: &str, settings: String) -> Result<Vec<Message>, BuildError> {
         let flags = DISALLOWING_LINTS.map(|name| format!("--warn=clippy::{name}"));
         let options = ClippyOptions {
@@ -183,6 +206,7 @@ impl Linter<'_> {
             ..ClippyOptions::default()
         };
 
+        // A path into the exercise's own crate is resolved in the reference.
         if root == self.builder.suite.crate_name {
             self.write_files(&self.prepare_copy(true).texts)?;
             return Ok(self
@@ -210,11 +234,8 @@ fn validate_names(lint: &Lint, names: &Names) -> Vec<String> {
     }
 
     let selected = names.selected_by(lint);
-    if let Some(name) = names
-        .expand("cargo")
-        .iter()
-        .find(|it| selected.contains(*it))
-    {
+    let cargo_lints = names.expand("cargo");
+    if let Some(name) = cargo_lints.iter().find(|name| selected.contains(*name)) {
         problems.push(format!(
             "`{id}`: `{name}` needs cargo, which does not run on submissions; remove the lints of the group `cargo`"
         ));

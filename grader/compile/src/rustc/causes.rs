@@ -1,7 +1,8 @@
-//! Explains why a crate that builds with cargo has failed to build here.
+//! Explains why a crate that builds with cargo has failed to build in the grader.
 //!
-//! A difference from cargo is only reported as the cause of an error that is about it. A manifest
-//! that asks for another version of a crate does not explain a misspelled variable.
+//! A *cause* is a difference from cargo, such as a build script that is not run. A cause is
+//! reported only if a compiler error is about it. A manifest that asks for another version of a
+//! crate does not explain a misspelled variable.
 
 use super::manifest_settings::find_prebuilt;
 use crate::diagnostics::Message;
@@ -19,11 +20,12 @@ const MAX_MESSAGE: usize = 600;
 /// The errors for an import, a path or an `extern crate` that cannot be resolved.
 const UNRESOLVED: [&str; 3] = ["E0432", "E0433", "E0463"];
 
-/// Returns the `shown` errors, which are the first ones among `messages`, with each cause inserted
-/// before the first error that it explains.
+/// Returns the `shown` errors, with each known cause inserted before the first error that the cause
+/// explains.
 ///
-/// `allowed` are the prebuilt crates that the submission may use, and the target `triple` selects
-/// its platform-specific dependencies.
+/// `shown` are the first errors among the compiler's `messages`, in the same order. `allowed` are
+/// the prebuilt crates that the submission may use, and the target `triple` selects its
+/// platform-specific dependencies.
 pub(super) fn insert(
     shown: Vec<CompileError>,
     messages: &[Message],
@@ -37,13 +39,17 @@ pub(super) fn insert(
 
     let mut explained = Vec::new();
     for shown_error in shown {
-        let found = errors.next().and_then(|error| {
-            skipped_file(admitted, error)
+        if let Some(error) = errors.next() {
+            let found = skipped_file(admitted, error)
                 .or_else(|| build_script(admitted, error))
                 .or_else(|| mismatched_dependency(admitted, &dependencies, allowed, error))
-                .or_else(|| missing_workspace(admitted, error))
-        });
-        explained.extend(found.filter(|cause| !explained.contains(cause)));
+                .or_else(|| missing_workspace(admitted, error));
+            if let Some(cause) = found
+                && !explained.contains(&cause)
+            {
+                explained.push(cause);
+            }
+        }
         explained.push(shown_error);
     }
     explained
@@ -129,8 +135,10 @@ fn is_unresolved(error: &Message, name: &str) -> bool {
         && quoted(&error.text).any(|code| starts_at(code, name))
 }
 
-/// Returns whether the error is about an item of `library`, which is imported as `name`: it names
-/// the crate, points into its source, or has a note on a line that imports from it.
+/// Returns whether the error is about an item of `library`, which the submission imports as `name`.
+///
+/// That is so if the error names the crate, points into the crate's source, or has a note on a line
+/// that imports from the crate.
 fn concerns(error: &Message, name: &str, library: &Library, sources: &Sources) -> bool {
     let prefix = format!("{name}::");
     let mut code = statements(error).flat_map(|text| quoted(text));
@@ -206,7 +214,8 @@ fn describe_unavailable(package: &str, allowed: &[Library]) -> String {
     )
 }
 
-/// Names the features that `dependency` asks for and `library` lacks, with advice.
+/// Returns the end of a message about the features that `dependency` asks for and `library` lacks:
+/// their names, and what to write instead. Returns `None` if no feature is missing.
 fn missing_features(dependency: &ActiveDependency<'_>, library: &Library) -> Option<String> {
     let is_disabled = |feature: &str| library.disabled_features.iter().any(|name| name == feature);
 

@@ -26,7 +26,7 @@ const NOT_FOUND: &str = "E0463";
 /// The crates that come with the toolchain.
 const BUILT_IN_CRATES: [&str; 5] = ["std", "core", "alloc", "test", "proc_macro"];
 
-/// One compiler call, or one listing of tests.
+/// One run of the compiler or of another tool of the build, and whether its failure is in doubt.
 pub(super) struct Call {
     pub outcome: Outcome,
     doubt: Option<RepetitionCause>,
@@ -50,8 +50,8 @@ impl retry::Run for Call {
     }
 }
 
-/// Returns whether a failed compiler call shows that the code is at fault: by errors that point
-/// into it, or by reaching one of the limits of its `job`.
+/// Returns whether a failed compiler call shows that the code is at fault. It does if all its
+/// errors point into the code, or if the call has reached one of the limits of its `job`.
 pub(super) fn has_evidence(outcome: &Outcome, job: &Job, sandbox: &dyn Sandbox) -> bool {
     match outcome.termination {
         Termination::Exited(1) => {
@@ -82,7 +82,8 @@ fn is_in_code(error: &Message, job: &Job) -> bool {
     !is_system_error || is_own_text
 }
 
-/// Returns whether an error is about one crate, which the job was never given.
+/// Returns whether an error says that a crate cannot be found, and the job was indeed never given
+/// that crate. The code then asks for a crate that is not available.
 fn names_absent_crate(error: &Message, job: &Job) -> bool {
     let [_, name, _] = error.text.split('`').collect::<Vec<_>>()[..] else {
         return false;
@@ -101,7 +102,8 @@ pub(super) fn error_messages(outcome: &Outcome) -> Vec<Message> {
     messages
 }
 
-/// Returns the compiler's errors or, if it printed none, how it terminated, as an error in `entry`.
+/// Returns the errors among the compiler's `messages`, in the form that students see. If there are
+/// none, returns one error in the file `entry` that says how the compiler ended.
 pub(super) fn errors(
     messages: &[Message],
     outcome: &Outcome,

@@ -245,6 +245,7 @@ fn example(expects: Expectation, statements: &str) -> Example {
     }
 }
 
+/// Returns the name of the module that holds the known test at `index`.
 fn module(index: usize) -> String {
     format!("case_{index}")
 }

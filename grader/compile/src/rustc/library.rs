@@ -205,6 +205,7 @@ impl Builder<'_> {
             return Ok(Ok(findings));
         }
 
+        // The crate does not compile. Explain the errors that are due to a difference from cargo.
         let mut reasons = errors(&messages, &outcome, root, entry);
         if self.is_due_to_edition(admitted, unit, crates, &messages)? {
             reasons.insert(0, causes::unset_edition(admitted, self.course_edition()));
@@ -226,8 +227,10 @@ impl Builder<'_> {
     ) -> Result<bool, BuildError> {
         let manifest = admitted.manifest();
         let is_unset = manifest.has_package() && manifest.line(&["package", "edition"]) == 0;
-        let first_error = messages.iter().find(|message| message.is_error());
-        let (true, Some(first_error)) = (is_unset, first_error) else {
+        if !is_unset {
+            return Ok(false);
+        }
+        let Some(first_error) = messages.iter().find(|message| message.is_error()) else {
             return Ok(false);
         };
 
@@ -248,8 +251,9 @@ impl Builder<'_> {
         Ok(!errors.any(|error| line_of(error) == line_of(first_error)))
     }
 
-    /// Returns the unsafe code that the compiler reported or, if there is none, the findings of a
-    /// scan of the files that it read.
+    /// Returns the policy's findings for one compiled crate. If the compiler has reported unsafe
+    /// code, returns only those findings. Otherwise scans `files_read`, the files that the compiler
+    /// read.
     fn policy_findings(
         &self,
         admitted: &Admitted,
@@ -341,7 +345,8 @@ impl Builder<'_> {
         }
 
         if !is_library {
-            job.args.extend(crate::child_limits::flags(self.kit));
+            job.args
+                .extend(crate::child_limits::flags(&self.kit.dependencies));
         }
 
         let crate_type = if is_library { "lib" } else { "bin" };

@@ -1,7 +1,7 @@
 //! The limits that span several compiler calls of one submission.
 //!
-//! Generic code and statics of a submission are compiled again into every test program. A limit per
-//! call would therefore let it take as many times the time and the space as there are programs.
+//! Generic code and statics of a submission are compiled again into every test program. With only a
+//! limit per call, a submission could use the whole time and disk space once for each program.
 
 use judge::disk;
 use sandbox::{Outcome, Resource, Termination};
@@ -16,20 +16,22 @@ const OUT_OF_DISK: Termination = Termination::Exhausted(Resource::Disk);
 impl Builder<'_> {
     /// Turns `outcome` into a failure if the outputs of all calls so far are too large.
     pub(super) fn limit_total_output(&self, outcome: &mut Outcome) {
-        // The tests are not listed yet while the reference is built for that purpose.
+        // The listing is empty while the reference is built to list its tests. The number of targets
+        // then stands in for the number of programs.
         let programs = self.suite.listing.programs.len();
         let program_count = programs.max(self.suite.targets.len()) as u64;
         let limit = self.limits.disk + program_count * BYTES_PER_PROGRAM;
 
-        // The state of incremental builds is large, and on the student's own machine.
+        // Incremental builds are exempt. Their state is large, and is on the student's own machine.
         if self.incremental.is_none() && disk::usage(&self.out()) >= limit {
             outcome.termination = OUT_OF_DISK;
             outcome.stderr.clear();
         }
     }
 
-    /// Returns whether a call was ended for its files, and they really reach its limit. The host
-    /// may have a lower limit of its own.
+    /// Returns whether a compiler call was ended for lack of disk space, and the outputs really
+    /// reach the build's disk limit. If they do not, the call may have met a lower limit of the
+    /// host.
     pub(super) fn has_filled_disk(&self, outcome: &Outcome) -> bool {
         outcome.termination == OUT_OF_DISK && disk::usage(&self.out()) >= self.limits.disk
     }

@@ -15,10 +15,12 @@ use moulinette_submission::policy::Admitted;
 /// The folder of a working directory that holds the submission.
 pub(crate) const CRATE: &str = "crate";
 
-/// The folder that holds the course's settings. No tool looks for the submission's own.
+/// The folder of a working directory that holds the course's `clippy.toml` and `rustfmt.toml`. The
+/// tools ignore the submission's own settings.
 const SETTINGS: &str = "settings";
 
-/// The variable by which cargo tells clippy the oldest Rust that its suggestions may need.
+/// The variable by which cargo tells clippy the package's `rust-version`. Clippy suggests nothing
+/// that needs a newer Rust.
 const RUST_VERSION: &str = "CARGO_PKG_RUST_VERSION";
 
 /// The settings of one run of clippy.
@@ -26,7 +28,7 @@ const RUST_VERSION: &str = "CARGO_PKG_RUST_VERSION";
 pub(crate) struct ClippyOptions {
     /// The text of clippy.toml.
     pub settings: String,
-    /// The flags that enable its lints.
+    /// The flags that enable clippy's lints, such as `--warn=clippy::len_zero`.
     pub flags: Vec<String>,
     /// The `rust-version` of the package; may be empty.
     pub rust_version: String,
@@ -44,14 +46,17 @@ pub(crate) struct Checked {
 }
 
 impl Builder<'_> {
-    /// Returns the options for `cfg` with which `admitted` is checked.
+    /// Returns the conditions that `#[cfg]` sees when the lints check the submission.
     pub(crate) fn cfg_of(&self, admitted: &Admitted) -> Cfg {
         let manifest = admitted.manifest();
         self.cfg(manifest, &self.features(manifest))
     }
 
-    /// Type-checks the sources in [`CRATE`] with clippy, or with the compiler if there are no
-    /// `options`. The compiler reports every use of a deprecated item.
+    /// Type-checks the library and the programs in the folder [`CRATE`], and stops at the first
+    /// crate that fails.
+    ///
+    /// With `options`, this runs clippy. Without, it runs the compiler, which then reports every
+    /// use of a deprecated item.
     pub(crate) fn check_crates(
         &self,
         admitted: &Admitted,
@@ -62,23 +67,19 @@ impl Builder<'_> {
         let mut checked = Checked::default();
 
         for mut unit in self.units(admitted, &root, Emit::Metadata) {
+            // `units` asks for the code of a library that the student has added. Lints need none.
             unit.emit = Emit::Metadata;
             let mut job = self.unit_job(admitted, unit, &crates);
-            job.args.retain(|argument| argument != flags::MISSING_DOCS);
-            // The build has reported the compiler's own lints.
-            job.args
-                .extend(["--cap-lints=warn", "--allow=unused"].map(OsString::from));
-            match options {
-                Some(options) => self.use_clippy(&mut job, options)?,
-                None => job.args.push("--force-warn=deprecated".into()),
-            }
+            self.configure_lints(&mut job, options)?;
 
+            // Findings would be lost if the messages are too many or too long to read.
             let mut outcome = self.run(&job, &self.output(unit))?;
             if diagnostics::exceeds_limits(&outcome.stderr) {
                 outcome.termination = Termination::Exhausted(sandbox::Resource::Output);
             }
 
-            // Clippy also reads its settings. Messages could quote any other file, so they go.
+            // The tool may read the submission and its own settings. If it has read a file outside
+            // the working directory, its messages could quote that file, and are dropped.
             let Some(files) = self.files_read(&outcome, self.directory) else {
                 checked.failure = Some(Outcome::silent(Termination::Exited(1)));
                 break;
@@ -93,6 +94,7 @@ impl Builder<'_> {
                 checked.failure = Some(outcome);
                 break;
             }
+            // The programs that follow may import the library.
             if unit.program.is_none() {
                 crates.library = Some(self.output(unit));
             }
@@ -100,7 +102,27 @@ impl Builder<'_> {
         Ok(checked)
     }
 
-    /// Runs clippy on an empty crate called `name` that loads all allowed crates.
+    /// Makes a compiler job report clippy's lints if there are `options`, and otherwise the uses of
+    /// deprecated items.
+    fn configure_lints(
+        &self,
+        job: &mut Job,
+        options: Option<&ClippyOptions>,
+    ) -> Result<(), BuildError> {
+        // The build stage has already reported the compiler's own warnings.
+        job.args.retain(|argument| argument != flags::MISSING_DOCS);
+        job.args
+            .extend(["--cap-lints=warn", "--allow=unused"].map(OsString::from));
+
+        match options {
+            Some(options) => self.use_clippy(job, options)?,
+            None => job.args.push("--force-warn=deprecated".into()),
+        }
+        Ok(())
+    }
+
+    /// Runs clippy on an empty crate called `name` that loads all allowed crates, and returns
+    /// clippy's messages. They can only be about the settings in `options`.
     pub(crate) fn check_empty_crate(
         &self,
         name: &str,
@@ -139,7 +161,7 @@ impl Builder<'_> {
         })
     }
 
-    /// Turns a job of the compiler into one of clippy.
+    /// Changes a compiler job to run clippy, with only the lints and settings in `options`.
     fn use_clippy(&self, job: &mut Job, options: &ClippyOptions) -> Result<(), BuildError> {
         self.write_settings(Tool::Clippy, &options.settings)?;
         let folder = self.directory.join(SETTINGS);
@@ -148,6 +170,7 @@ impl Builder<'_> {
         job.args.push("--allow=clippy::all".into());
         job.args.extend(options.flags.iter().map(OsString::from));
 
+        // Replace the variables by which a manifest or a cargo configuration could affect clippy.
         job.env.retain(|(name, _)| {
             name != RUST_VERSION && !name.as_encoded_bytes().starts_with(b"CLIPPY_")
         });
@@ -158,7 +181,8 @@ impl Builder<'_> {
         Ok(())
     }
 
-    /// Runs `rustfmt --check` on exactly these `files` of [`CRATE`].
+    /// Runs `rustfmt --check` on `files`, which are paths in the folder [`CRATE`]. rustfmt does not
+    /// follow their `mod` items. `settings` is the text of the course's `rustfmt.toml`.
     pub(crate) fn check_format(
         &self,
         admitted: &Admitted,
@@ -184,8 +208,8 @@ impl Builder<'_> {
         job.reads = vec![root, self.directory.join(SETTINGS)];
         job.reads.extend(self.toolchain.readable());
 
-        // With status 1 and no complaint, it has only found differences. It warns about settings
-        // that need a nightly release.
+        // The run is not repeated if rustfmt succeeds, or if it exits with status 1 and has only
+        // printed differences. A warning about a setting that needs a nightly release is harmless.
         let is_final = |outcome: &Outcome| {
             let printed = String::from_utf8_lossy(&outcome.stderr);
             let has_complaint = printed.lines().any(|line| !line.starts_with("Warning"));

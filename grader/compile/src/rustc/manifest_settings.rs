@@ -12,8 +12,9 @@ use moulinette_submission::student_manifest::{self, ActiveDependency, StudentMan
 const STANDARD_CRATES: [&str; 5] = ["alloc", "core", "proc_macro", "std", "test"];
 
 impl Builder<'_> {
-    /// Returns the edition of the submission's library, or else of the program whose root file is
-    /// `program`. If the manifest does not tell, that is the course's edition.
+    /// Returns the edition of the submission's program whose root file is `program`, or of its
+    /// library if `program` is `None`. Falls back on the course's edition if the manifest does not
+    /// tell.
     pub(super) fn edition(&self, manifest: &StudentManifest, program: Option<&str>) -> String {
         match manifest.edition_of(program) {
             Some(edition) => edition.to_string(),
@@ -26,7 +27,8 @@ impl Builder<'_> {
         first.map_or("2024", |target| &target.edition)
     }
 
-    /// Returns the features of the submission, or those of the course if it has no manifest.
+    /// Returns the features that the submission is built with. A submission without a manifest gets
+    /// the course's features.
     pub(super) fn features<'f>(&'f self, manifest: &'f StudentManifest) -> Vec<&'f str> {
         if manifest.has_package() {
             manifest.features()
@@ -73,7 +75,8 @@ impl Builder<'_> {
         }
     }
 
-    /// Returns the name that the submission gives its library, unless another crate has it.
+    /// Returns the name that the submission gives its library. Returns `None` if a standard or
+    /// prebuilt crate already has that name.
     pub(super) fn own_library_name(&self, manifest: &StudentManifest) -> Option<String> {
         let default_name = || self.suite.package.replace('-', "_");
         let name = manifest.library_name().unwrap_or_else(default_name);
@@ -138,12 +141,13 @@ pub(super) fn add_program_variables(job: &mut Job, name: &str) {
     job.env.push(("CARGO_BIN_NAME".into(), name.into()));
 }
 
-/// Returns the crate among `allowed` that a dependency asks for. Either side may have renamed it.
+/// Returns the crate among `allowed` that a dependency asks for. Both the course and the submission
+/// may have renamed the package, so a crate matches by its package or by its name.
 pub(super) fn find_prebuilt<'l>(
     dependency: &ActiveDependency<'_>,
     allowed: &'l [Library],
 ) -> Option<&'l Library> {
-    // A course may have two versions of a package, which only their names tell apart.
+    // A match of the package ranks first. The name decides between two versions of one package.
     let resemblance = |library: &Library| {
         let is_same_package = [&library.package, &library.name].contains(&&dependency.package);
         (is_same_package, library.name == dependency.name)

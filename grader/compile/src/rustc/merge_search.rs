@@ -1,8 +1,9 @@
-//! Finds the way of merging the course's unit tests into a submission that loses the fewest.
+//! Finds the way of merging the course's unit tests into a submission that loses the fewest tests.
 //!
-//! Most submissions need one merge, with the tests where the reference has them and none of the
-//! student's test code. If a part of the tests does not compile, further merges keep the
-//! student's test helpers, and put the tests where the student has moved their own copy.
+//! A test is *lost* if it does not compile or has no module to go into. For most submissions the
+//! first merge loses nothing: it puts the tests where the reference has them, and removes all of
+//! the student's test code. Otherwise, further merges keep the student's test helpers, and put the
+//! tests where the student has moved their own copy.
 
 use std::collections::BTreeSet;
 
@@ -15,12 +16,13 @@ use moulinette_course::suite::Target;
 use moulinette_submission::modules;
 use moulinette_submission::policy::Admitted;
 
-/// The merges to build one program of unit tests.
+/// The search for the best merge of one program of unit tests.
 struct MergeSearch<'a> {
     builder: &'a Builder<'a>,
-    /// The root file and the sources of each merge so far.
+    /// The root file and the merged sources of each merge that was compiled so far.
     tried: Vec<(String, Merged)>,
-    /// The program that has lost the least, or else the latest error.
+    /// The program that has lost the fewest tests. Until a merge compiles, this is the latest
+    /// error.
     best: Result<TestProgram, BuildError>,
 }
 
@@ -60,11 +62,13 @@ impl Builder<'_> {
             best: Err(self.checks_error(&missing, Vec::new())),
         };
 
+        // First put the tests into the modules that have them in the reference.
         let unchanged = Placement::unchanged(&listed.unit_tests, &listed.tests);
         if let Some(entry) = own_root {
             search.try_placement(subject(entry), &unchanged)?;
         }
 
+        // If tests are lost, put them into the modules that have the student's copy of them.
         let cfg = self.unit_cfg(admitted);
         for entry in own_root.into_iter().chain(added_library) {
             if search.is_complete() {
@@ -86,8 +90,8 @@ impl MergeSearch<'_> {
         best.is_ok_and(|program| count_losses(program) == 0)
     }
 
-    /// Compiles the tests at `placement` without the submission's own test code, and then with its
-    /// test helpers if anything is lost.
+    /// Compiles the course's tests in the modules that `placement` gives, without the submission's
+    /// own test code. If a test is lost, compiles them again with the submission's test helpers.
     fn try_placement(
         &mut self,
         subject: Subject<'_>,
@@ -119,6 +123,7 @@ impl MergeSearch<'_> {
                 break;
             }
 
+            // Rename the course's test modules whose names the submission uses for other code.
             let placement =
                 placement.avoid_clashes(&original.modules(keep_helpers), original.alias);
             let merge = Merge {
@@ -126,6 +131,7 @@ impl MergeSearch<'_> {
                 ..original
             };
             let candidate = (entry.to_owned(), merge.apply(keep_helpers));
+            // Different choices often give the same sources, which need only one build.
             if self.tried.contains(&candidate) {
                 continue;
             }
@@ -141,8 +147,8 @@ impl MergeSearch<'_> {
         Ok(())
     }
 
-    /// If a `#![cfg]` removes the whole crate, the only error is the linker's about a missing
-    /// `main`. Returns the real cause in its place, and any other error as it is.
+    /// Replaces a compile error by its real cause if a `#![cfg]` removes the whole crate. The only
+    /// error is then the linker's, about a missing `main`. Any other error is returned unchanged.
     fn explain(&self, error: BuildError, merge: &Merge<'_>) -> BuildError {
         let entry = merge.entry;
         let is_compile_error = matches!(error, BuildError::Checks { .. });
@@ -159,28 +165,33 @@ impl MergeSearch<'_> {
     ///
     /// # Errors
     ///
-    /// Passes on a fault of the host, and a refusal unless a merge without the refused code has
-    /// produced a program.
+    /// Returns a fault of the host. Also returns a refusal by the policy, unless an earlier merge
+    /// has produced a program without the refused code.
     fn record(&mut self, built: Result<TestProgram, BuildError>) -> Result<(), BuildError> {
-        match (built, &self.best) {
-            (Ok(program), Ok(best)) if count_losses(&program) >= count_losses(best) => {}
-            (Err(BuildError::Checks { .. } | BuildError::Refused(_)), Ok(_)) => {}
-            (built @ (Ok(_) | Err(BuildError::Checks { .. })), _) => self.best = built,
-            (Err(error), _) => return Err(error),
+        let is_better = match (&built, &self.best) {
+            (Ok(program), Ok(best)) => count_losses(program) < count_losses(best),
+            (Err(BuildError::Checks { .. } | BuildError::Refused(_)), Ok(_)) => false,
+            (Ok(_) | Err(BuildError::Checks { .. }), Err(_)) => true,
+            (Err(_), _) => return built.map(drop),
+        };
+        if is_better {
+            self.best = built;
         }
         Ok(())
     }
 }
 
-/// Counts the tests and other parts that a program lacks. A lost import alone counts as one.
+/// Returns the number of tests and other parts that a program lacks. Any compile error adds one, so
+/// that a program which has lost only an import does not count as complete.
 fn count_losses(program: &TestProgram) -> usize {
     let has_error = program.lost.first.is_some();
     program.absent.len() + program.lost.parts.len() + usize::from(has_error)
 }
 
-/// Makes `program` list its tests by their paths in the reference, and records as absent those
-/// whose module the submission lacks.
+/// Makes `program` list its tests by their paths in the reference. A test whose module the
+/// submission lacks is recorded as absent instead.
 fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -> TestProgram {
+    // `test` is the path of a test in the reference, and `path` is its path in this program.
     let mut present = BTreeSet::new();
     for (test, path) in &placement.paths {
         if let Some(module) = units::missing_module(&placement.tests, path, &program.listed, alias)
@@ -198,8 +209,8 @@ fn restore_paths(mut program: TestProgram, placement: &Placement, alias: &str) -
         }
     }
 
-    // Tests that the course does not list stay, which shows a listing that is out of date. The
-    // empty tests named `alias` only proved that their modules exist.
+    // Replace the course's tests by the ones that are present, and drop the sentinel tests named
+    // `alias`. Any other test stays in the list, where it reveals that `tests.lock` is out of date.
     program.listed.retain(|path| {
         let is_course_test = placement.paths.contains_key(path);
         !is_course_test && !path.contains(alias)

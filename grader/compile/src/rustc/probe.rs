@@ -3,7 +3,8 @@
 use super::{BuildError, Builder, Crates, flag, write};
 use crate::diagnostics::{self, Message};
 
-/// The flag that sets the width of messages. The compiler shortens types to fit it.
+/// The flag that sets the width of the compiler's messages. The compiler shortens long types to fit
+/// that width.
 const WIDTH_FLAG: &str = "--diagnostic-width=";
 
 impl Builder<'_> {
@@ -18,6 +19,7 @@ impl Builder<'_> {
         let entry = root.join("lib.rs");
         write(&entry, source)?;
 
+        // The usual width of messages is replaced below, so that no type is shortened.
         let mut job = self.job("moulinette_probe", &root);
         job.args
             .retain(|argument| !argument.to_string_lossy().starts_with(WIDTH_FLAG));

@@ -18,13 +18,15 @@ use moulinette_submission::policy::Admitted;
 pub struct TestProgram {
     /// The executable.
     pub path: PathBuf,
-    /// The folder that it was compiled in, which its tests may read.
+    /// The copy of the package that the program was compiled in. Its tests may read this folder.
     pub root: PathBuf,
-    /// The tests that it has.
+    /// The paths of the tests that the program has.
     pub listed: BTreeSet<String>,
-    /// The paths of the unit tests that it has in another module than the reference, by test.
+    /// For each unit test that is in another module than in the reference, its path in this
+    /// program, by its path in the reference.
     pub moved: BTreeMap<String, String>,
-    /// The reason why it lacks a unit test whose module is missing, by test.
+    /// For each unit test whose module the submission lacks, a message that says so, by the test's
+    /// path in the reference.
     pub absent: BTreeMap<String, String>,
     /// The items that were disabled because they did not compile.
     pub lost: Losses,
@@ -40,7 +42,7 @@ pub struct Crates {
 }
 
 impl TestProgram {
-    /// Returns the path by which the program runs the test `name`.
+    /// Returns the path in this program of the test that the reference calls `name`.
     pub fn path_of<'n>(&'n self, name: &'n str) -> &'n str {
         self.moved.get(name).map_or(name, String::as_str)
     }
@@ -254,8 +256,10 @@ impl Crates {
     }
 }
 
-/// Returns whether the course's file at `path` replaces a submitted one. That is so for the data of
-/// tests, and for snapshots wherever they are, but not for the student's work.
+/// Returns whether the course's file at `path` replaces a submitted file at that path.
+///
+/// The course's version is used for files in `tests/`, for the exercise's `data` and for snapshots.
+/// A file in `own_files` is the student's work, and is replaced only if `data` names it too.
 pub(super) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
     let settings = &admitted.exercise().tests;
     let is_among = |paths: &[String]| paths.iter().any(|other| other == path);
@@ -270,8 +274,10 @@ pub(super) fn is_test_data(admitted: &Admitted, path: &str) -> bool {
     is_snapshot || data.chain(["tests"]).any(|place| path.starts_with(place))
 }
 
-/// Returns the files that tests see: the submission's in `src/` unless they are data of the tests,
-/// and otherwise those of the course.
+/// Returns the contents of the files that tests see, by path.
+///
+/// These are the course's files, `given`, overlaid with the submission's files in `src/` and with
+/// the submitted versions of the exercise's `own_files`. The data of tests is never overlaid.
 pub fn test_files<'a>(
     admitted: &'a Admitted,
     given: impl Iterator<Item = (&'a str, &'a [u8])>,
@@ -290,7 +296,8 @@ pub fn test_files<'a>(
         }
     }
 
-    // These are the student's work, or files that the solution opens of its own accord.
+    // `own_files` are the student's work outside `src/`, and the files that the solution opens of
+    // its own accord.
     let settings = &admitted.exercise().tests;
     for path in &settings.own_files {
         let is_given = settings.data.contains(path) && files.contains_key(path.as_str());

@@ -84,8 +84,10 @@ struct Additions {
 }
 
 impl Merge<'_> {
-    /// Returns the submission's modules. With `keep_helpers`, one that is merely named `tests`
-    /// counts as library code, since it may have an `impl` or a macro that the library needs.
+    /// Returns the submission's modules.
+    ///
+    /// With `keep_helpers`, a module that is named `tests` but lacks `#[cfg(test)]` counts as
+    /// library code, since it may have an `impl` or a macro that the library needs.
     pub fn modules(&self, keep_helpers: bool) -> Vec<Module> {
         if keep_helpers {
             modules::read_by_attributes(self.files, self.entry, self.cfg)
@@ -94,8 +96,10 @@ impl Merge<'_> {
         }
     }
 
-    /// Merges the sources. With `keep_helpers`, the submission's `#[cfg(test)]` items stay, unless
-    /// they are tests or the course has them too, and so do the imports of its test modules.
+    /// Returns the submission's sources with the course's tests in place of its own.
+    ///
+    /// With `keep_helpers`, the submission keeps the imports of its test modules, and its
+    /// `#[cfg(test)]` items that are neither tests nor duplicates of the course's items.
     pub fn apply(&self, keep_helpers: bool) -> Merged {
         // Find the macros of the submission that could replace those that the course's tests call.
         let macro_plan = self.plan_macros();
@@ -350,11 +354,12 @@ fn is_duplicate(item: &Item, text: &str, course_item: &TestItem) -> bool {
     }
 }
 
-/// Returns the module of the submission that `test` needs, unless the program, whose tests are
-/// `listed`, proves that the course's code is in it.
+/// Returns the path of the module that `test` belongs in, if the course's code was not compiled
+/// into that module. `listed` are the tests that the compiled program lists.
 ///
-/// The proof is the sentinel test that a merge adds to the module. Without it, a macro could define a
-/// module and tests of the expected names.
+/// A merge adds a sentinel test to each module, and only that sentinel proves that the module has
+/// the course's code. Otherwise, a student's macro could define a module with tests of the expected
+/// names.
 pub fn missing_module<'u>(
     tests: &'u UnitTests,
     test: &str,

@@ -18,8 +18,11 @@ use moulinette_course::item_path::join;
 use moulinette_submission::modules::Module;
 
 impl Merge<'_> {
-    /// Returns the code that keeps the imports of those among the submission's `modules` that the
-    /// `course_items` replace. It is empty if the student has added none.
+    /// Returns code that keeps the imports which the student has added to their test modules. The
+    /// code is empty if there are no such imports.
+    ///
+    /// `modules` are all modules of the submission. Only the test modules that one of the
+    /// `course_items` replaces are searched.
     pub(super) fn own_imports(&self, modules: &[Module], course_items: &[&TestItem]) -> String {
         let mut imports = String::new();
         for course_item in course_items {
@@ -47,8 +50,9 @@ impl Merge<'_> {
         format!("mod {name} {{ {imports}}} use self::{name}::*; ")
     }
 
-    /// Returns whether the item `text` imports from the submission, and is not the course's own.
-    /// Imports from other crates stay behind, since the course may not have those.
+    /// Returns whether `text` is a `use` item that the student has added, and that imports from the
+    /// submission itself. Imports from other crates are not kept, since the course may lack those
+    /// crates.
     fn imports_own_item(&self, text: &str) -> bool {
         let Some((start, _)) = text.split_once("::") else {
             return false;
@@ -59,6 +63,7 @@ impl Merge<'_> {
 
         let is_own = ["crate", "super", self.library_name].contains(&origin.trim());
         let is_from_course = texts(self.tests).any(|(_, code)| code.contains(text));
+        // The import is moved onto one line, where a `//` comment would swallow the code after it.
         let has_line_comment = text.contains("//");
         is_own && !is_from_course && !has_line_comment
     }

@@ -26,7 +26,8 @@ pub struct Placement {
 }
 
 impl Placement {
-    /// Leaves the `tests`, whose paths are `listed`, where the reference has them.
+    /// Returns the placement that leaves all `tests` in the modules that have them in the
+    /// reference. `listed` are the paths of the tests.
     pub fn unchanged(tests: &UnitTests, listed: &[String]) -> Self {
         let paths = listed.iter().map(|path| (path.clone(), path.clone()));
         Self {
@@ -35,12 +36,15 @@ impl Placement {
         }
     }
 
-    /// Moves the tests of each module to the one among `modules` that has the submission's copy of
-    /// them. Returns `None` if these modules have no copy of any test.
+    /// Returns a placement that moves the course's tests to wherever the student has moved their
+    /// own copy of them. The tests of one module of the reference move together.
+    ///
+    /// Returns `None` if the submission's `modules` have no copy of any test.
     pub fn follow(&self, modules: &[Module]) -> Option<Self> {
         let submitted = test_functions(modules);
 
-        // The tests of each module of the reference, with their paths below it.
+        // Group the tests by their module in the reference. Each test has its whole path and its
+        // *tail*, the path below that module: `parser::tests::empty` has the tail `tests::empty`.
         let mut groups: BTreeMap<&str, Vec<(&String, String)>> = BTreeMap::new();
         for path in self.paths.keys() {
             if let Some(item) = item_of(&self.tests, path) {
@@ -63,6 +67,7 @@ impl Placement {
                 continue;
             }
 
+            // Move both the paths of the tests and their code.
             for (path, tail) in &group {
                 moved.paths.insert((*path).clone(), join(destination, tail));
             }
@@ -75,8 +80,11 @@ impl Placement {
         has_copy.then_some(moved)
     }
 
-    /// Returns the module with most of the `submitted` test functions whose paths end like those of
-    /// the course's tests in `module`, which are `tails`.
+    /// Returns the module of the submission that has the most copies of the course's tests in
+    /// `module`, or `None` if there is no copy. In a tie, `module` itself wins.
+    ///
+    /// `tails` are the paths of these tests below `module`, and `submitted` are the paths of the
+    /// submission's test functions. A function is a copy if its path ends with one of the tails.
     fn find_copy<'s>(
         &self,
         module: &str,
@@ -86,6 +94,7 @@ impl Placement {
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
         for function in submitted {
             for tail in tails {
+                // The owner is the module before the tail, and is empty for the crate's root.
                 let owner = match function.strip_suffix(tail) {
                     Some("") => Some(""),
                     Some(start) => start.strip_suffix("::"),
@@ -106,8 +115,9 @@ impl Placement {
         Some(owner)
     }
 
-    /// Appends `_` and the `alias` to the names of the test modules that the submission's `modules`
-    /// already use for library code.
+    /// Returns a placement in which no test module of the course has the path of one of the
+    /// submission's ordinary `modules`. A test module that would clash gets `_` and the `alias`
+    /// appended to its name.
     pub fn avoid_clashes(&self, modules: &[Module], alias: &str) -> Self {
         let mut library_modules = BTreeSet::new();
         for module in modules.iter().filter(|module| !module.is_test) {
@@ -134,8 +144,8 @@ impl Placement {
     fn rename_modules(&mut self, name: &str, alias: &str) {
         let new_name = format!("{name}_{alias}");
 
-        // The start of a path, up to the test's item, consists of the submission's modules. Its end
-        // is a function.
+        // Rename the module in the path of each test. The first `depth` segments are modules of the
+        // submission and the last segment is the function, so they keep their names.
         for path in self.paths.values_mut() {
             let Some(item) = item_of(&self.tests, path) else {
                 continue;
@@ -151,6 +161,7 @@ impl Placement {
             *path = segments.join("::");
         }
 
+        // Rename the module in the course's code.
         for item in &mut self.tests.items {
             if item.name == name && declares_module(&item.text, name) {
                 item.name.clone_from(&new_name);
@@ -183,7 +194,8 @@ fn declares_module(text: &str, name: &str) -> bool {
     })
 }
 
-/// Appends `_` and the `alias` to `name` wherever it is declared as a module or leads a path on.
+/// Appends `_` and the `alias` to each occurrence of `name` in `text` that follows `mod` or
+/// precedes `::`.
 fn rename_in(text: &str, name: &str, alias: &str) -> String {
     let patches = with_lexer(|| {
         let tokens = Tokens::read(text);

@@ -20,8 +20,10 @@ use moulinette_model::ids::ExerciseId;
 mod file_use;
 mod paths;
 
-/// Returns those of the `wanted` exercises (all, if empty) whose `tests.lock` is out of date, as
-/// packages without tests. Invalid exercises are left for the catalog to report.
+/// Returns the exercises whose `tests.lock` is out of date, as packages without tests.
+///
+/// Only the `wanted` exercises are examined, or all exercises if `wanted` is empty. An invalid
+/// exercise is skipped, because reading the catalog reports it.
 pub fn stale(course: &Course, wanted: &[ExerciseId]) -> Vec<Package> {
     if course.handout().is_some() {
         return Vec::new();
@@ -56,8 +58,8 @@ pub async fn complete(
     Ok(())
 }
 
-/// Returns the text of `tests.lock` for a package from [`Package::unlisted`]. It is kept in the
-/// kit.
+/// Returns the text of `tests.lock` for a package from [`Package::unlisted`]. The text is cached in
+/// the kit.
 pub async fn list(grader: &Grader, package: &Package) -> Result<String, RunError> {
     let env = &grader.env;
     if let Some(text) = read_kept(&env.kit, &env.course, package, env.engine_digest) {

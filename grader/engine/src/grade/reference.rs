@@ -1,7 +1,8 @@
-//! Checks that an exercise's reference passes its own public tests, before it yields any mark.
+//! Checks that an exercise's reference passes its own public tests, before any mark is given.
 //!
-//! Hidden checks take their expected values from the reference, so a broken one would fail correct
-//! work. A success is recorded as an empty file in the kit. A failure is never recorded.
+//! Hidden checks take their expected values from the reference, so a broken reference would fail
+//! correct work. A success is recorded as an empty *stamp file* in the kit. A failure is never
+//! recorded.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -22,8 +23,10 @@ use moulinette_model::run_results::{CheckRecord, RunResults};
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 
-/// The checks of this process, by stamp. Concurrent gradings share one, and a read-only kit needs
-/// only one.
+/// The references that this process has checked or is checking, by the path of their stamp file.
+///
+/// Concurrent gradings wait for the same check. This also remembers a success if the kit is
+/// read-only, so that no stamp file can be written.
 static CHECKS: Mutex<BTreeMap<PathBuf, Arc<OnceCell<()>>>> = Mutex::new(BTreeMap::new());
 
 /// A check of a reference that has not succeeded yet.
@@ -120,7 +123,8 @@ fn without_lints(mut results: RunResults) -> RunResults {
     results
 }
 
-/// Returns the public tests and lints that count. Voiding a wrong one is a way to repair a course.
+/// Returns the IDs of the exercise's public tests and lints. Checks that the rubric voids are left
+/// out, so that an instructor can repair a course by voiding a wrong test.
 fn public_tests_and_lints(package: &Package) -> Vec<CheckId> {
     let ids = package.checks.iter().map(|check| check.id.clone());
     ids.filter(|id| id.kind().is_test() || id.kind() == CheckKind::Lint)

@@ -1,6 +1,8 @@
 //! Withholds the points of lints from a submission that does no more than the starter.
 //!
-//! The text of an edit does not tell whether it is work on the exercise, but the checks do.
+//! An untouched starter often passes every lint. The text of an edit does not tell whether the edit
+//! is work on the exercise, so progress is measured by the *functional* checks: all checks but
+//! lints and budgets.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -17,14 +19,15 @@ use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::load::Sources;
 
+/// The functional checks that one starter passes, once they are known.
 type Passes = Arc<OnceCell<BTreeSet<CheckId>>>;
 
 /// The checks that each starter passes, by cache key. Concurrent gradings share one run.
 static PASSES: Mutex<BTreeMap<String, Passes>> = Mutex::new(BTreeMap::new());
 
 impl Grader {
-    /// Takes the points of `lints` away unless one of the `others` passes that the starter fails.
-    /// Budgets do not count, and neither does the rule apply if the starter passes everything.
+    /// Takes the points of the `lints` away unless the submission has made progress over the
+    /// starter. `others` are the records of the exercise's other checks.
     pub async fn require_progress(
         &self,
         package: &Package,
@@ -38,25 +41,33 @@ impl Grader {
         Ok(())
     }
 
+    /// Returns whether the submission passes a functional check that the starter fails, or whether
+    /// the starter leaves no such check among the `records`.
     async fn has_progress(
         &self,
         package: &Package,
         records: &[CheckRecord],
     ) -> Result<bool, RunError> {
-        // An undecided check already makes the mark provisional.
-        let may_pass =
-            |it: &&CheckRecord| it.verdict.earns() || it.verdict == Verdict::Inconclusive;
+        // An undecided check counts as passed, since it already makes the mark provisional.
+        let may_pass = |record: &&CheckRecord| {
+            record.verdict.earns() || record.verdict == Verdict::Inconclusive
+        };
         let functional = records.iter().filter(|record| is_functional(&record.id));
         let (passed, failed): (Vec<_>, Vec<_>) = functional.partition(may_pass);
 
-        // These cases need no run of the starter.
-        if failed.is_empty() || passed.is_empty() {
-            return Ok(failed.is_empty());
+        // A submission that passes everything or nothing needs no run of the starter.
+        if failed.is_empty() {
+            return Ok(true);
+        }
+        if passed.is_empty() {
+            return Ok(false);
         }
 
-        let of_starter = self.find_passes_of_starter(package).await?;
-        let is_new = |record: &&CheckRecord| !of_starter.contains(&record.id);
-        Ok(passed.iter().any(is_new) || !failed.iter().any(is_new))
+        let starter_passes = self.find_passes_of_starter(package).await?;
+        let starter_fails = |record: &&CheckRecord| !starter_passes.contains(&record.id);
+        let has_new_pass = passed.iter().any(starter_fails);
+        let has_work_left = failed.iter().any(starter_fails);
+        Ok(has_new_pass || !has_work_left)
     }
 
     /// Returns the functional checks that the starter passes.
@@ -84,6 +95,7 @@ impl Grader {
         shared(key.to_string()).get_or_try_init(find).await.cloned()
     }
 
+    /// Builds the starter's `sources` like a submission, and runs the checks in `scope`.
     async fn run_starter(
         &self,
         package: &Package,
@@ -106,6 +118,7 @@ impl Grader {
     }
 }
 
+/// Returns the entry of [`PASSES`] for the cache key `key`, which is empty at first.
 fn shared(key: String) -> Passes {
     let mut all = PASSES.lock().unwrap_or_else(PoisonError::into_inner);
     Arc::clone(all.entry(key).or_default())
@@ -115,6 +128,7 @@ fn is_functional(id: &CheckId) -> bool {
     !matches!(id.kind(), CheckKind::Lint | CheckKind::Budget)
 }
 
+/// Returns the IDs of the checks that earn their points in `results`.
 fn passes(results: RunResults) -> BTreeSet<CheckId> {
     let RunResults::Graded { checks, .. } = results else {
         return BTreeSet::new();

@@ -113,7 +113,8 @@ impl<'a> Summary<'a> {
         versions
     }
 
-    /// Adds up the time in each stage, over the exercises and the jobs of the whole submission.
+    /// Returns the total time of each stage in milliseconds, over the jobs of all `exercises` and
+    /// the jobs that concern the whole submission.
     fn total_stages_ms(&self, exercises: &[Graded<'_>]) -> BTreeMap<String, f64> {
         let shared = self.queue.stages_ms();
         let of_exercises = exercises.iter().flat_map(|graded| &graded.stages_ms);

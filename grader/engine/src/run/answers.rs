@@ -1,6 +1,7 @@
 //! Runs the reference on the cases that leave out their expected output or status.
 //!
-//! A case without a reliable answer gets none. The reference then fails it, so no mark is given.
+//! The reference's output and status for such a case are its *answer*. No answer is recorded if the
+//! runs of the reference disagree. The reference then fails the case, so no mark is given.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,10 +17,12 @@ use moulinette_model::ids::CheckId;
 use moulinette_model::scope::Scope;
 use moulinette_submission::policy::{self, Admission};
 
-/// The number of runs that must agree. Each has another seed, and so another order of hash maps.
+/// The number of runs that must give the same answer. Each run has another seed, and so another
+/// order of hash maps.
 const RUNS: u64 = 4;
 
-/// Adds the reference's answers to `listing`. The package of `unlisted` has no tests yet.
+/// Runs the reference on each case that lacks an expected result, and stores the answers in
+/// `listing`. `unlisted` is the context of the exercise before its tests were listed.
 pub(crate) async fn record(unlisted: &Context, listing: &mut Listing) -> Result<(), RunError> {
     let course = &unlisted.env.course;
     let mut ids = Vec::new();
@@ -38,7 +41,8 @@ pub(crate) async fn record(unlisted: &Context, listing: &mut Listing) -> Result<
     };
     listing.answers = run_repeatedly(&context, &ids).await?;
 
-    // Other settings, such as higher limits, may let the reference answer.
+    // Other settings, such as higher limits, may let the reference answer. Recording the key of
+    // the current settings makes the listing stale when they change.
     if listing.answers.len() < ids.len() {
         listing.files.failed_with = Some(exercise_key(course, &context.package.exercise.id));
     }
@@ -50,7 +54,7 @@ async fn run_repeatedly(
     context: &Context,
     ids: &[CheckId],
 ) -> Result<BTreeMap<CheckId, Answer>, RunError> {
-    // Listing the tests has reported a reference that is refused or does not compile.
+    // A reference that is refused or does not compile was reported when its tests were listed.
     let sources = reference::sources(&context.env.course, &context.package);
     let Admission::Admitted(solution) = policy::scan(sources, &context.package.exercise) else {
         return Ok(BTreeMap::new());
@@ -68,6 +72,7 @@ async fn run_repeatedly(
         check_job(context, &programs, &options, move |job| run_once(job, &ids)).await
     };
 
+    // Keep the answers of the first run that every further run confirms.
     let mut answers = run_with_seed(ids.to_vec(), 0).await?;
     for seed in 1..RUNS {
         if answers.is_empty() {
@@ -79,13 +84,16 @@ async fn run_repeatedly(
     Ok(answers)
 }
 
+/// Runs the cases `ids` with one seed, and returns the answer of each case that has a usable one.
 fn run_once(job: &CheckJob<'_>, ids: &[CheckId]) -> Result<BTreeMap<CheckId, Answer>, RunError> {
     let mut answers = BTreeMap::new();
     job.settle_public(ids, |testing, id| {
         let (check_run, answer) = testing.answer(id)?;
-        // A run that the host has disturbed is repeated, and the last one counts.
-        answers.remove(id);
-        answers.extend(answer.map(|answer| (id.clone(), answer)));
+        // A run that the host has disturbed is repeated, and only the last run counts.
+        match answer {
+            Some(answer) => answers.insert(id.clone(), answer),
+            None => answers.remove(id),
+        };
         Ok(check_run)
     })?;
     Ok(answers)

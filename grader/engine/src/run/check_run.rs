@@ -1,8 +1,11 @@
 //! One run of a check, and whether the host may have caused its verdict.
 //!
 //! A failed assertion, a counterexample, a proven deadlock and a limit that the job itself reached
-//! all stand. Other failures are [repeated](super::repeat). The submission's own text can only put
-//! a failure in doubt: a cause other than `Unknown` is always an observation of the grader.
+//! are *evidence* of the submission's fault, and count at once. A failure without evidence is *in
+//! doubt*, and is [repeated](super::repeat).
+//!
+//! Text that the submission prints can only put a failure in doubt for the cause `Unknown`. Every
+//! other cause is an observation of the grader.
 
 use nix::sys::resource::{self, RLIM_INFINITY, getrlimit};
 use runner::os_error;
@@ -23,7 +26,7 @@ const STACK_BYTES: u64 = 8 << 20;
 pub struct CheckRun {
     /// The verdict and its details.
     pub record: CheckRecord,
-    /// Why the host may have caused the verdict, or `None` if it stands.
+    /// Why the host may have caused the verdict, or `None` if the verdict is beyond doubt.
     pub doubt: Option<Cause>,
 }
 
@@ -32,8 +35,11 @@ pub struct CheckRun {
 pub(super) struct Conditions {
     /// The limits of the submission.
     pub limits: Limits,
+    /// Whether the exercise lets the submission start other programs.
     pub starts_programs: bool,
+    /// Whether the submission has a means to send itself a signal.
     pub may_signal_itself: bool,
+    /// Whether the host's CPU clock leaves out the time that a process waits.
     pub has_exact_cpu_clock: bool,
 }
 
@@ -67,8 +73,10 @@ impl CheckRun {
         }
     }
 
-    /// Classifies the `record` that came from a job with this `outcome`. The job is the check's own
-    /// process or its judge.
+    /// Decides whether the verdict in `record` is in doubt.
+    ///
+    /// `outcome` belongs to the job that produced the record: the process of a public check, or the
+    /// judge of a hidden check or budget.
     pub(super) fn new(record: CheckRecord, outcome: &Outcome, conditions: Conditions) -> Self {
         let doubt = doubt(&record, outcome, conditions);
         Self { record, doubt }
@@ -97,7 +105,8 @@ fn is_failure(verdict: Verdict) -> bool {
     )
 }
 
-/// Returns why the verdict in `record` may be the host's doing, if it may.
+/// Returns why the host may have caused the verdict in `record`, or `None` if the verdict is beyond
+/// doubt.
 fn doubt(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> Option<Cause> {
     // A program that reads the clock can change its answers after a pause. CPU time cannot.
     if outcome.paused && record.measurement.is_none() {
@@ -107,7 +116,8 @@ fn doubt(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> Opt
         return None;
     }
 
-    // A test whose child was killed fails like any other.
+    // If the host kills a child process of a test for lack of memory, the test fails with an
+    // ordinary assertion. That assertion is then no evidence.
     let may_have_lost_child = conditions.starts_programs && outcome.host_out_of_memory;
     if has_evidence(record, outcome, conditions) && !may_have_lost_child {
         return None;
@@ -126,8 +136,8 @@ fn doubt(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> Opt
 fn has_evidence(record: &CheckRecord, outcome: &Outcome, conditions: Conditions) -> bool {
     let limits = &conditions.limits;
     match (record.verdict, record.resource) {
-        // A judge has counted the runner's files. The kernel's signal for one large file, which
-        // ends the job itself, may also come from a limit of the host.
+        // If the job succeeded, it is a judge that has measured the runner's files. If the job
+        // itself was ended for a large file, the limit may have been one of the host.
         (Verdict::Exhausted, Some(Resource::Disk)) => outcome.termination.success(),
         // A thread panicked with an error that a host under strain gives.
         _ if os_error::is_reported(&outcome.stderr) => false,
@@ -141,7 +151,8 @@ fn has_evidence(record: &CheckRecord, outcome: &Outcome, conditions: Conditions)
             !hit_wall_limit && conditions.has_exact_cpu_clock
         }
         // A stack overflow counts if the host grants as much memory and stack as the exercise
-        // allows. So does an exit with an everyday status, which neither the loader nor Rust uses.
+        // allows. An exit with status 0, 1 or 2 counts too, because the loader and Rust's runtime
+        // use other statuses when they fail.
         (Verdict::Crashed, _) => {
             let stack_overflow = judge::Termination::StackOverflow.to_string();
             let has_overflowed = record.detail.contains(&stack_overflow) && host_grants(limits);
@@ -162,7 +173,8 @@ fn has_evidence(record: &CheckRecord, outcome: &Outcome, conditions: Conditions)
     }
 }
 
-/// Returns false if jobs inherit a memory or stack limit that may be lower than their own.
+/// Returns whether a job can really use the memory in `limits` and a stack of the usual size. A job
+/// cannot if it inherits a lower hard limit from this process.
 fn host_grants(limits: &Limits) -> bool {
     use resource::Resource::{RLIMIT_AS, RLIMIT_DATA, RLIMIT_STACK};
 

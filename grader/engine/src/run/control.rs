@@ -18,11 +18,14 @@ use moulinette_model::exercise::{Exercise, Network};
 
 /// The control program echoes this over its channel.
 const GREETING: &[u8] = b"hello";
-/// Higher thread limits only leave room, unless an exercise asks for many threads.
+/// The most threads that the control starts, unless the exercise is about using many threads. In
+/// other exercises, a higher limit is only a safety margin.
 const MAX_THREADS: u64 = 64;
-/// The wall-clock limit. That of the exercise may be too low to fill its memory.
+/// The wall-clock limit of the control. The exercise's own limit may be too short for the control
+/// to fill the allowed memory.
 const WALL_LIMIT: Duration = Duration::from_secs(120);
-/// Under gVisor, each thread that waits for the host uses CPU time, so this must leave room for all.
+/// The CPU limit of the control. Under gVisor, a thread uses CPU time while it waits, so the limit
+/// allows every thread to wait for the whole wall-clock limit.
 const CPU_LIMIT: Duration = Duration::from_secs(WALL_LIMIT.as_secs() * MAX_THREADS);
 
 /// Runs the control program, and builds it first if this grading has not needed it yet.
@@ -38,8 +41,8 @@ pub(super) fn run(context: &Context) -> Result<(), RunError> {
     require_disk_space(context)
 }
 
-/// Fails if the host's disk would be full before a check has reached its own limit. Writing that
-/// much would take too long.
+/// Fails if the host has less free disk space than one check may use. The control program does not
+/// write that much itself, because that would take too long.
 fn require_disk_space(context: &Context) -> Result<(), RunError> {
     let limits = &context.package.exercise.limits;
     let scratch = &context.env.scratch;

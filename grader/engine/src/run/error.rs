@@ -2,14 +2,14 @@
 
 use std::path::PathBuf;
 
-use super::self_test::VerdictTestError;
 use moulinette_compile::context::{Context, PrepareError};
 use moulinette_compile::kit::KitError;
-use moulinette_compile::rustc::BuildError;
+use moulinette_compile::rustc::{BuildError, SelfTestError};
 use moulinette_course::checks;
 use moulinette_host::workdir::WorkdirError;
 use moulinette_model::advise;
 use moulinette_model::ids::ExerciseId;
+use moulinette_model::verdict::Verdict;
 use sandbox::{SandboxError, Termination};
 
 /// A fault of the host, the course or the grader. A submission's faults are verdicts instead.
@@ -70,8 +70,8 @@ pub enum RunError {
 }
 
 impl RunError {
-    /// Converts the `error` of a judge. A faulty check is blamed on the exercise's `checks.rs`, if
-    /// there is one.
+    /// Converts the `error` of a judge. If a check has a bug and the exercise has a `checks.rs`,
+    /// the error names that file.
     pub(super) fn of_judge(error: JudgeError, context: &Context) -> Self {
         let course = &context.env.course;
         let path = checks::path(&context.package.exercise.id);
@@ -90,6 +90,36 @@ impl From<BuildError> for RunError {
     fn from(error: BuildError) -> Self {
         Self::Prepare(error.into())
     }
+}
+
+/// The reason why a toolchain did not pass its self-test.
+#[derive(Debug, thiserror::Error)]
+pub enum VerdictTestError {
+    /// A working directory could not be created.
+    #[error(transparent)]
+    Workdir(#[from] WorkdirError),
+    /// A test could not be started.
+    #[error(transparent)]
+    Sandbox(#[from] SandboxError),
+    /// The tests could not be compiled.
+    #[error(transparent)]
+    Build(#[from] SelfTestError),
+    /// The test with this description is missing from the program's list.
+    #[error("libtest did not list {0}")]
+    Unlisted(&'static str),
+    /// A test did not get its known verdict.
+    #[error("{test} got the verdict `{}` instead of `{}`", actual.as_str(), expected.as_str())]
+    Verdict {
+        /// The description of the test.
+        test: &'static str,
+        /// The right verdict.
+        expected: Verdict,
+        /// The verdict that the test got.
+        actual: Verdict,
+    },
+    /// The test with this description failed, but its message was lost.
+    #[error("the message of {0} was lost")]
+    Message(&'static str),
 }
 
 /// The reason why a judge produced no results.
@@ -111,7 +141,7 @@ pub enum JudgeError {
     /// A check or a budget has a bug.
     #[error("bug in the check `{name}`: {reason}; report it to the author of the course")]
     Faulty {
-        /// Its name.
+        /// The name of the check or budget.
         name: String,
         /// The bug.
         reason: String,

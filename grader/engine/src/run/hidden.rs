@@ -96,7 +96,8 @@ fn to_record(event: Event, conditions: Conditions) -> Option<CheckRecord> {
         ..record(CheckId::new(CheckKind::Hidden, name), verdict, &detail)
     };
 
-    // The judge went on after these, because their scripts ran to the end when it repeated them.
+    // These crashes and hangs did not recur when the judge repeated their scripts. Unless the host
+    // is known to have caused them, the check cannot count as passed.
     for termination in unreproduced {
         let cause = conditions.cause_of_termination(&termination);
         record.repetitions.push(Repetition {

@@ -31,7 +31,7 @@ pub async fn run(
         let started = Instant::now();
         let results = lints::run(context, &admitted, &selected)?;
 
-        // The lints share their runs of the tools, and so the time.
+        // One run of a tool serves several lints, so each lint gets an equal share of the time.
         let wall_ms = started.elapsed().as_secs_f64() * 1e3 / selected.len() as f64;
         let records = results.into_iter().map(|linted| to_record(linted, wall_ms));
         Ok(records.collect())
@@ -39,8 +39,8 @@ pub async fn run(
     context.job(Stage::Build, job).await
 }
 
-/// Takes the points of `lints` away if none of the `others` compiles. The submission then lacks all
-/// that the exercise asks for.
+/// Gives all `lints` the verdict `NotCompiled` if none of the `others`, the exercise's other
+/// checks, compiles. The submission then lacks everything that the exercise asks for.
 pub(crate) fn require_compiled(lints: &mut [CheckRecord], others: &[CheckRecord]) {
     let is_compiled = |other: &CheckRecord| other.verdict != Verdict::NotCompiled;
     if others.is_empty() || others.iter().any(is_compiled) {
@@ -53,12 +53,13 @@ pub(crate) fn require_compiled(lints: &mut [CheckRecord], others: &[CheckRecord]
     }
 }
 
-/// Returns whether a lint was applied to code of the student's.
+/// Returns whether a lint has examined code that the student wrote.
 pub(crate) fn is_checked(lint: &CheckRecord) -> bool {
     !matches!(lint.verdict, Verdict::NotRun | Verdict::NotCompiled)
 }
 
-/// Takes the points of `lints` away, because the submission does no more than the starter.
+/// Gives the `lints` that examined any code the verdict `NotRun`, with a finding which says that
+/// the submission does no more than the starter.
 pub(crate) fn withhold(lints: &mut [CheckRecord], package: &Package) {
     let finding = LintFinding {
         file: package.exercise.entry.clone(),
@@ -84,8 +85,9 @@ pub(crate) fn withhold(lints: &mut [CheckRecord], package: &Package) {
     }
 }
 
+/// Converts the result of a lint to the record of its check.
 fn to_record(linted: Linted, wall_ms: f64) -> CheckRecord {
-    // Readers that ignore the findings still get the first one.
+    // Some reports show only the detail of a check, so the detail repeats the first finding.
     let detail = match linted.findings.first() {
         Some(first) => format!("{}:{}: {}", first.file, first.line, first.message),
         None => linted.detail,

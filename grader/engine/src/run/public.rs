@@ -1,8 +1,8 @@
-//! Runs public checks, one libtest process each.
+//! Runs public checks, each in a libtest process of its own.
 //!
-//! The result comes from the [`harness`] inside the process. It counts only if it has the token
-//! that the process received at startup, and the exit status agrees with it. A [`case`] runs
-//! the submission's own program instead, under the same limits.
+//! The result comes from the [`harness`] inside the process. The result counts only if it has the
+//! token that the process received at startup, and if the exit status agrees with it. A [`case`]
+//! runs the submission's own program instead, under the same limits.
 
 use std::cell::Cell;
 use std::ffi::OsString;
@@ -42,11 +42,12 @@ use execution::DiskUse;
 pub use execution::Execution;
 pub use uncompiled::charge_uncompiled;
 
-/// The watchdog enforces the time limits. The sandbox's wall clock is relaxed by this factor, and
-/// serves only as a backstop.
+/// The factor by which the sandbox's wall-clock limit exceeds the exercise's. The watchdog enforces
+/// the exercise's limits, so the sandbox's limit is only a backstop.
 const WALL_FACTOR: u32 = 12;
 
-/// Replaces the message of a secret test, which could quote its source.
+/// The text that replaces the message of a secret test, because the message could quote the test's
+/// source.
 const WITHHELD: &str = "this test is secret, so its message is not shown";
 
 /// Part of the message of a test that did not pass after it was refused a thread.
@@ -59,9 +60,10 @@ pub(super) struct Testing<'a> {
     pub options: &'a RunOptions,
     /// The parent of the folders that tests run in.
     pub workdir: &'a Workdir,
-    /// Whether a missing program of the reference may be built, which can wait for another job.
+    /// Whether a missing program of the reference may be built. Building can wait for another job.
     pub may_build: bool,
-    /// The hangs that are in doubt. They shorten the limits too, but not those of a repetition.
+    /// The hangs whose run is in doubt. They shorten the time limits of later checks like confirmed
+    /// hangs, but they are forgotten when the checks are repeated.
     pub suspected: Cell<Hangs>,
 }
 
@@ -97,15 +99,16 @@ impl Testing<'_> {
             Lookup::Settled(check_run) => return Ok(*check_run),
         };
 
-        // After a hang, the limits depend on the time that the reference needs for this test.
+        // After a confirmed or suspected hang, the limits depend on the time that the reference
+        // needs for this test.
         let full_limits = self.full_timeouts();
-        let assumed = hangs.union(self.suspected.get());
+        let assumed_hangs = hangs.union(self.suspected.get());
         let mut reference_time = None;
-        if assumed.any() {
+        if assumed_hangs.any() {
             reference_time = self.reference_cost(test, full_limits)?;
         }
         let limits = match reference_time {
-            Some(time) => assumed.timeouts(full_limits, time),
+            Some(time) => assumed_hangs.timeouts(full_limits, time),
             None => full_limits,
         };
 
@@ -115,8 +118,8 @@ impl Testing<'_> {
         let Some(hang @ (Hang::Busy | Hang::Idle)) = execution.hang else {
             return Ok(check_run);
         };
-        // A timeout is no more certain than the hang that shortened its limits.
-        if assumed != *hangs {
+        // If a suspected hang has shortened the limits, this timeout is in doubt too.
+        if assumed_hangs != *hangs {
             check_run.doubt.get_or_insert(RepetitionCause::Unknown);
         }
 
@@ -124,14 +127,19 @@ impl Testing<'_> {
         if reference_time.is_none() {
             reference_time = self.reference_cost(test, full_limits)?;
         }
-        match (reference_time, check_run.doubt) {
-            (Some(time), None) => hangs.record(hang, full_limits, time),
-            (Some(time), Some(RepetitionCause::Unknown)) => {
+        let Some(reference_time) = reference_time else {
+            return Ok(check_run);
+        };
+
+        // Record the hang as confirmed or as suspected. A hang that the host caused is neither.
+        match check_run.doubt {
+            None => hangs.record(hang, full_limits, reference_time),
+            Some(RepetitionCause::Unknown) => {
                 let mut suspected = self.suspected.get();
-                suspected.record(hang, full_limits, time);
+                suspected.record(hang, full_limits, reference_time);
                 self.suspected.set(suspected);
             }
-            _ => {}
+            Some(_) => {}
         }
         Ok(check_run)
     }
@@ -152,6 +160,8 @@ impl Testing<'_> {
         Ok((check_run, output))
     }
 
+    /// Runs a test or a case once with these time `limits`. Returns the finished process and the
+    /// result of the check.
     fn run_once(
         &self,
         test: &Test,
@@ -175,8 +185,9 @@ impl Testing<'_> {
         Ok((execution, check_run))
     }
 
-    /// Returns the copies of the package that a test can read: the one that it runs in, and the one
-    /// that it was compiled in.
+    /// Returns the two copies of the package that the test `id` can read: the folder that the test
+    /// runs in, and the folder that it was compiled in. Returns no folders for a case, or for a
+    /// test that cannot run.
     pub(super) fn readable_copies(&self, id: &CheckId) -> Result<Vec<PathBuf>, RunError> {
         match self.find(id) {
             Lookup::Runnable(test, Runnable::Libtest(program)) => {
@@ -230,7 +241,7 @@ impl Testing<'_> {
         program: &TestProgram,
         execution: &Execution,
     ) -> CheckRecord {
-        let mut record = execution.record(test.id.clone());
+        let mut record = execution.record(test.id.clone(), "the test");
         record.detail = self.without_temporary_names(&record.detail, &program.root);
 
         // After a timeout or a crash, the amount of output would vary from run to run.
@@ -241,57 +252,65 @@ impl Testing<'_> {
         record
     }
 
-    /// Completes the `record` of a finished process, and withholds the details of a secret test.
-    ///
-    /// The run is in doubt if the host may have caused its failure, so that it is repeated.
+    /// Completes the `record` of a finished process, and decides whether its verdict is in doubt.
+    /// Withholds the details of a secret test.
     fn classify(&self, test: &Test, mut record: CheckRecord, execution: &Execution) -> CheckRun {
-        let limits = &self.context.package.exercise.limits;
-
-        // Explain the exercise's limits, because the system's error does not mention them and the
-        // same test passes under cargo.
         if record.verdict != Verdict::Passed && execution.was_refused_a_thread() {
-            // The other threads wait for the missing one, which is no deadlock of the student's.
-            if execution.hang.is_some() {
-                record.detail = "the test did not finish".to_owned();
-            }
-            record.detail += &format!(
-                "\n{THREAD_REFUSED}: this exercise allows {} threads at once, and {} MiB of memory including their stacks",
-                limits.threads, limits.memory_mib
-            );
+            self.explain_refused_thread(&mut record, execution);
         }
 
         let conditions = Conditions::of(&self.context.package.exercise, self.context.sandbox());
         let mut check_run = CheckRun::new(record, &execution.outcome, conditions);
         match execution.disk {
-            DiskUse::Within => {}
-            // The grader has counted these files itself.
+            // The grader has measured the test's files itself, so the host is not the cause.
             DiskUse::Exceeded(_) => check_run.doubt = None,
             DiskUse::HostFull if check_run.has_failed() => {
                 check_run.doubt = Some(RepetitionCause::FullDisk);
             }
-            DiskUse::HostFull => {}
+            DiskUse::HostFull | DiskUse::Within => {}
         }
+
         // The test's own `#[timeout]` may have expired only because the host is busy. A thread
-        // may have been refused by the host, and not for the exercise's limit.
+        // may have been refused by the host, and not because of the exercise's limit.
         let has_lacked_thread = check_run.has_failed() && execution.was_refused_a_thread();
         if execution.is_overdue() || has_lacked_thread {
             check_run.doubt.get_or_insert(RepetitionCause::Unknown);
         }
 
-        // A secret test's message could quote its source. It is replaced last, because
-        // `CheckRun::new` needs the real message to decide whether the run is in doubt.
+        // This comes last, because `CheckRun::new` needs the real message to decide on the doubt.
         if test.is_secret && check_run.record.verdict != Verdict::Passed {
-            check_run.record.printed.clear();
-            check_run.record.transcript = None;
-
-            // Cargo cannot tell the instructor why the reference fails a case.
-            let is_case_of_reference = test.id.kind() == CheckKind::Case
-                && reference::is_reference(self.context, &self.tests.admitted);
-            if !is_case_of_reference {
-                check_run.record.detail = WITHHELD.to_owned();
-            }
+            self.withhold_details(&mut check_run.record);
         }
         check_run
+    }
+
+    /// Adds the exercise's limits to the message of a test that could not start a thread. The
+    /// system's error does not mention the limits, and the same test passes under cargo.
+    fn explain_refused_thread(&self, record: &mut CheckRecord, execution: &Execution) {
+        // The other threads wait for the missing thread, which is no deadlock of the student's.
+        if execution.hang.is_some() {
+            record.detail = "the test did not finish".to_owned();
+        }
+
+        let limits = &self.context.package.exercise.limits;
+        record.detail += &format!(
+            "\n{THREAD_REFUSED}: this exercise allows {} threads at once, and {} MiB of memory including their stacks",
+            limits.threads, limits.memory_mib
+        );
+    }
+
+    /// Removes everything from the `record` of a secret test that could quote the test's source.
+    fn withhold_details(&self, record: &mut CheckRecord) {
+        record.printed.clear();
+        record.transcript = None;
+
+        // The instructor can run a secret test with cargo to see why the reference fails it, but
+        // not a secret case. So the message of such a case is kept.
+        let is_case_of_reference = record.id.kind() == CheckKind::Case
+            && reference::is_reference(self.context, &self.tests.admitted);
+        if !is_case_of_reference {
+            record.detail = WITHHELD.to_owned();
+        }
     }
 
     /// Removes the names of the harness and the working directories, which change with every
@@ -305,7 +324,8 @@ impl Testing<'_> {
         cleaned
     }
 
-    /// Returns the cost of a test on the reference, if it can be run and passes.
+    /// Runs `test` on the reference, and returns the CPU time and the wall-clock time that it
+    /// takes. Returns `None` if the reference's test cannot be run or does not pass.
     fn reference_cost(&self, test: &Test, limits: Timeouts) -> Result<Option<Cost>, RunError> {
         if self.options.is_reference {
             return Ok(None);
@@ -339,6 +359,7 @@ impl Testing<'_> {
         let crates = &self.tests.crates;
         let folder = self.folder("run", test)?;
 
+        // A unit test may be in another module than in the reference.
         let placed = Test {
             name: program.path_of(&test.name).to_owned(),
             ..test.clone()
@@ -347,6 +368,7 @@ impl Testing<'_> {
         job.reads.push(program.root.clone());
         job.reads.extend(crates.programs.values().cloned());
         job.env.extend(crates.variables());
+        // A test that may start programs finds the script that stands in for `cargo run`.
         if job.children
             && let Some(cargo) = crates.cargo()
         {
@@ -362,8 +384,10 @@ impl Testing<'_> {
         self.start(job, limits)
     }
 
-    /// Returns a writable copy of the package, which is the working directory under cargo too.
-    /// Secret tests have their own, so that they cannot leave anything for a public one.
+    /// Returns the folder that `test` runs in: a writable copy of the package, as under cargo.
+    ///
+    /// Tests with the same folder `name` share a copy. Secret tests have a separate copy, so that
+    /// they cannot leave files for a public test.
     fn folder(&self, name: &str, test: &Test) -> Result<PathBuf, RunError> {
         let suffix = if test.is_secret { "-secret" } else { "" };
         let suite = &self.context.package.suite;
@@ -387,16 +411,17 @@ impl Testing<'_> {
         job
     }
 
-    /// Returns the variables that cargo would set, and those for test crates and the harness. A
-    /// later one replaces an earlier one of the same name.
+    /// Returns the environment of `test`, which runs in `folder`: the variables that cargo would
+    /// set, and the settings of proptest, insta and the harness. A later variable replaces an
+    /// earlier variable of the same name.
     fn environment(&self, test: &Test, folder: &Path) -> Vec<(OsString, OsString)> {
         let suite = &self.context.package.suite;
         let mut env = Vec::new();
 
         let seed = self.options.seed.to_string();
         env.push(("PROPTEST_RNG_SEED".into(), seed.into()));
-        // A failure that proptest saves would be replayed in later tests. The setting also stops it
-        // from reading, so it is left out for a course that has saved cases of its own.
+        // proptest would save a failing input and replay it in later tests. Turning that off also
+        // stops proptest from reading saved inputs, so it stays on if the course provides some.
         let has_saved_cases = suite
             .files
             .keys()
@@ -431,25 +456,27 @@ impl Testing<'_> {
     /// Runs a job under a watchdog that applies `limits` and the disk limit, and detects deadlocks.
     /// `token` matters only if the job has a channel.
     fn supervise(&self, mut job: Job, limits: Timeouts, token: u64) -> Result<Execution, RunError> {
-        let full = timeouts(&job.limits);
-        let detected = Arc::new(OnceLock::new());
+        // The watchdog shares the hang that it detects, and the disk meter, with this function.
+        let detected_hang = Arc::new(OnceLock::new());
         let meter = Arc::new(Mutex::new(Meter::start(DiskLimit {
             folder: job.dir.clone(),
             bytes: job.limits.disk,
         })));
+        let full_limits = timeouts(&job.limits);
         job.watchdog = Some(watchdog(
             limits,
-            full,
-            Arc::clone(&detected),
+            full_limits,
+            Arc::clone(&detected_hang),
             Arc::clone(&meter),
         ));
         job.limits.wall *= WALL_FACTOR;
 
         let outcome = self.context.sandbox().run(&job)?;
+        // Measure the files once more, since the test may have written some after the last poll.
         let mut meter = meter.lock().unwrap_or_else(PoisonError::into_inner);
         let execution = match meter.check() {
             Ok(()) => {
-                let mut execution = Execution::new(outcome, token, detected.get().copied());
+                let mut execution = Execution::new(outcome, token, detected_hang.get().copied());
                 if advice::is_full(&job.dir) {
                     execution.disk = DiskUse::HostFull;
                 }
@@ -458,7 +485,8 @@ impl Testing<'_> {
             Err(excess) => Execution::out_of_disk(outcome, excess),
         };
 
-        // As under cargo, a test finds the files of earlier ones. But they must not pile up.
+        // As under cargo, a test finds the files that earlier tests wrote. If those files are large,
+        // the next test gets a fresh folder instead, so that they cannot fill the disk.
         if meter.has_left_much() {
             self.workdir.discard(&job.dir)?;
         }
@@ -466,9 +494,11 @@ impl Testing<'_> {
     }
 }
 
-/// Returns a watchdog that ends a process which deadlocks or exceeds `limits`, and stores the
-/// reason in `detected`. `full` are the exercise's limits before any reduction. It also ends a
-/// process that reaches the limit of `meter`, which remembers that.
+/// Returns a watchdog that ends a process if it deadlocks, exceeds the time `limits`, or reaches
+/// the disk limit of `meter`.
+///
+/// A deadlock or a timeout is stored in `detected`, and `meter` remembers a full disk. `full` are
+/// the exercise's time limits before any reduction.
 fn watchdog(
     limits: Timeouts,
     full: Timeouts,

@@ -1,7 +1,7 @@
 //! Runs tests on the reference, and observes which files of the package they depend on.
 //!
 //! inotify reports the files that are read. A test can also depend on a file without reading it, as
-//! when it lists a folder. Such files are found by running the tests without them.
+//! when the test lists a folder. Such files are found by running the tests again without them.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;
@@ -22,11 +22,12 @@ use moulinette_model::verdict::Verdict;
 
 /// The tests to run and the files to observe, by path in the package.
 pub(crate) struct Question {
-    /// Public checks that are all secret, or none of which is.
+    /// The public checks to run. Either all of them are secret, or none is.
     pub tests: Vec<CheckId>,
     /// The files that the tests may read.
     pub files: BTreeSet<String>,
-    /// Those of them that the tests may need without reading them.
+    /// The subset of `files` whose path or folder appears in the code. The tests may need these
+    /// files without reading them.
     pub named: BTreeSet<String>,
 }
 
@@ -35,11 +36,12 @@ pub(crate) struct Question {
 pub(crate) struct Reads {
     /// The files that a test reads, or fails without.
     pub files: BTreeSet<String>,
-    /// Whether a test does not pass, and so may have stopped before reading a file.
+    /// Whether a test did not pass. Such a test may have stopped before it read all its files.
     pub has_failure: bool,
 }
 
-/// Runs the tests of `question`, which `programs` has, in one job.
+/// Runs the tests of `question` in one job, and returns the files that they depend on. `programs`
+/// are the reference's test programs.
 pub(crate) async fn observe(
     context: &Context,
     programs: &Programs,
@@ -55,7 +57,9 @@ pub(crate) async fn observe(
     .await
 }
 
+/// Does the work of [`observe`], inside its job.
 fn answer(job: &CheckJob<'_>, question: &Question) -> Result<Reads, RunError> {
+    // Run each test while its copies of the files are watched.
     let mut watcher = Watcher::new().map_err(RunError::Observe)?;
     let records = job.settle_public(&question.tests, |testing, id| {
         for folder in testing.readable_copies(id)? {
@@ -72,6 +76,7 @@ fn answer(job: &CheckJob<'_>, question: &Question) -> Result<Reads, RunError> {
     let mut passed = question.tests.clone();
     passed.retain(|id| !failed.contains(id));
 
+    // An unread file is needed if a test that has passed fails without it.
     let unread: Vec<&String> = question.named.difference(&watcher.read).collect();
     let mut files = find_needed(job, &passed, &unread)?;
     files.extend(watcher.read);
@@ -81,6 +86,7 @@ fn answer(job: &CheckJob<'_>, question: &Question) -> Result<Reads, RunError> {
     })
 }
 
+/// Returns the IDs of the checks that did not pass.
 fn failures(records: Vec<CheckRecord>) -> Vec<CheckId> {
     let failed = records
         .into_iter()
@@ -88,7 +94,10 @@ fn failures(records: Vec<CheckRecord>) -> Vec<CheckId> {
     failed.map(|record| record.id).collect()
 }
 
-/// Returns those of the `files` without which one of the `tests` fails. It finds them by bisection.
+/// Returns the `files` without which one of the `tests` fails.
+///
+/// Most files are not needed, so the files are removed in groups. A group is split in half only if
+/// a test fails without it.
 fn find_needed(
     job: &CheckJob<'_>,
     tests: &[CheckId],
@@ -102,6 +111,7 @@ fn find_needed(
             continue;
         }
 
+        // The files that were found to be unneeded stay absent, as they will be for students.
         let absent = [unneeded.as_slice(), group].concat();
         if passes_without(job, tests, &absent)? {
             unneeded = absent;
@@ -125,7 +135,7 @@ fn passes_without(
     let mut prepared = BTreeSet::new();
     let records = job.settle_public(tests, |testing, id| {
         for folder in testing.readable_copies(id)? {
-            // A file that an earlier test has written stays.
+            // Remove the files only once from each folder, since an earlier test may write them.
             if prepared.insert(folder.clone()) {
                 remove(&folder, absent, &mut removed).map_err(RunError::Observe)?;
             }
@@ -135,7 +145,8 @@ fn passes_without(
         Ok(CheckRun::settled(check_run.record))
     })?;
 
-    // The folders that the tests ran in are gone. Those that they were compiled in are used again.
+    // Restore the files in the folders that the tests were compiled in, which are used again. The
+    // folders that the tests ran in no longer exist.
     for ((folder, file), bytes) in removed {
         if folder.exists() {
             permissions::write(&folder.join(file), bytes).map_err(RunError::Observe)?;
@@ -144,8 +155,8 @@ fn passes_without(
     Ok(failures(records).is_empty())
 }
 
-/// Removes the `files` from `folder`, with the folders that they leave empty. Their contents are
-/// added to `removed`.
+/// Removes the `files` from `folder`, and any subfolder that becomes empty. Saves the contents of
+/// each file in `removed`, under the folder and the file's path.
 fn remove(
     folder: &Path,
     files: &[&String],
@@ -168,14 +179,17 @@ fn remove(
     Ok(())
 }
 
-/// Records the files that are read before they are changed. A file that the tests write first is
-/// their output, and the reference's copy is only left over from an earlier run.
+/// Records which files the tests read, with inotify.
+///
+/// A file does not count if the tests change it before they read it. Such a file is their output,
+/// and the reference's copy is only left over from an earlier run.
 struct Watcher {
     inotify: Inotify,
     /// The path in the package of each watched file.
     watches: HashMap<WatchDescriptor, String>,
     /// The paths on disk that were ever watched.
     seen: BTreeSet<PathBuf>,
+    /// The path in the package of each file that was read.
     read: BTreeSet<String>,
 }
 
@@ -202,7 +216,7 @@ impl Watcher {
         Ok(())
     }
 
-    /// Takes the events that have happened.
+    /// Reads all pending events of inotify without waiting, and records the files that were read.
     fn collect(&mut self) -> io::Result<()> {
         let mut buffer = [0; 4096];
         loop {

@@ -32,17 +32,8 @@ pub(super) fn settle(
         check_runs
             .sort_by_key(|check_run| pending.iter().position(|id| *id == check_run.record.id));
 
-        // A program can hide a failed write behind any wrong answer. One that has reached its own
-        // limit would have done so on any disk.
         if advice::is_full(&context.env.scratch) {
-            for check_run in check_runs
-                .iter_mut()
-                .filter(|check_run| check_run.has_failed())
-            {
-                if check_run.record.resource != Some(Resource::Disk) {
-                    check_run.doubt = Some(Cause::FullDisk);
-                }
-            }
+            blame_full_disk(&mut check_runs);
         }
         Ok(check_runs)
     };
@@ -50,6 +41,18 @@ pub(super) fn settle(
     let run_control = || control::run(context);
     let checks = retry::settle(ids.len(), run_pending, run_control, || is_crowded(context))?;
     Ok(checks.into_iter().map(conclude).collect())
+}
+
+/// Puts the failures among `check_runs` in doubt, because the host's disk is full. A failed write
+/// can lead to any wrong answer.
+fn blame_full_disk(check_runs: &mut [CheckRun]) {
+    for check_run in check_runs {
+        // A program that has reached its own disk limit would have done so on any disk.
+        let has_reached_own_limit = check_run.record.resource == Some(Resource::Disk);
+        if check_run.has_failed() && !has_reached_own_limit {
+            check_run.doubt = Some(Cause::FullDisk);
+        }
+    }
 }
 
 /// Returns whether other jobs of the grader can make a check fail.
@@ -61,8 +64,10 @@ fn is_crowded(context: &Context) -> bool {
     shares_ports || counts_waiting || retry::is_crowded(&context.env.scratch)
 }
 
-/// Returns the last record of a check with all of its repetitions. A pass counts only if the host
-/// caused every failure before it.
+/// Returns the record of the last run of a check, with the earlier runs listed as its repetitions.
+///
+/// If the last run passed but an earlier run failed for an unknown cause, the verdict is
+/// `Inconclusive`.
 fn conclude(check: Settled<CheckRun>) -> CheckRecord {
     let mut record = check.last.record;
 
@@ -86,7 +91,8 @@ fn conclude(check: Settled<CheckRun>) -> CheckRecord {
     record
 }
 
-/// Makes a passed check inconclusive, because it has also ended in `failure` for no known reason.
+/// Changes the verdict `Passed` to `Inconclusive`, because the check has also failed for an unknown
+/// cause. `failure` is the message of that failure. Other verdicts stay.
 pub(super) fn withhold_pass(record: &mut CheckRecord, failure: &str) {
     if record.verdict == Verdict::Passed {
         record.verdict = Verdict::Inconclusive;

@@ -162,16 +162,16 @@ impl Checking<'_> {
         cases: &[(CheckId, StoredScript)],
         reference: Option<&Checking<'_>>,
     ) -> Result<(Vec<CheckRun>, Vec<ReplayedCall>), JudgeError> {
+        // The judge gets the commands that start the runners. Each launcher must outlive the judge.
         let launcher = self.script_launcher()?;
         let reference_launcher = reference.map(Checking::script_launcher).transpose()?;
-        let confined_reference = match reference.zip(reference_launcher.as_ref()) {
-            Some((checking, launcher)) => Some(judging::for_judge(
-                launcher,
-                checking.scratch,
-                &checking.limits,
-            )?),
-            None => None,
-        };
+        let mut confined_reference = None;
+        if let Some(reference) = reference
+            && let Some(launcher) = &reference_launcher
+        {
+            let command = judging::for_judge(launcher, reference.scratch, &reference.limits)?;
+            confined_reference = Some(command);
+        }
         let request = Request::Replay {
             launcher: judging::for_judge(&launcher, self.scratch, &self.limits)?,
             reference: confined_reference,

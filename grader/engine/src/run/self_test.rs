@@ -4,21 +4,19 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use sandbox::{Job, Profile, Sandbox, SandboxError};
+use sandbox::{Job, Profile, Sandbox};
 use tokio::sync::OnceCell;
 
+use super::error::VerdictTestError;
 use super::public::Execution;
 use super::{RunError, control};
 use moulinette_compile::context::Context;
 use moulinette_compile::harness;
-use moulinette_compile::rustc::{
-    KnownTest, SelfTestError, build_known_tests, known_tests, known_tests_digest,
-};
+use moulinette_compile::rustc::{KnownTest, build_known_tests, known_tests, known_tests_digest};
 use moulinette_host::scheduler::Stage;
 use moulinette_host::toolchain::Toolchain;
-use moulinette_host::workdir::{Workdir, WorkdirError};
+use moulinette_host::workdir::Workdir;
 use moulinette_model::exercise::ProcessLimits;
-use moulinette_model::verdict::Verdict;
 
 /// The number of failed self-tests after which a toolchain is refused. A single failure may be the
 /// host's fault.
@@ -29,36 +27,6 @@ const CPU_MS: u64 = 30_000;
 
 /// The tests are trusted, so their token need not be secret.
 const TOKEN: u64 = 1;
-
-/// The reason why a toolchain did not pass its self-test.
-#[derive(Debug, thiserror::Error)]
-pub enum VerdictTestError {
-    /// A working directory could not be created.
-    #[error(transparent)]
-    Workdir(#[from] WorkdirError),
-    /// A test could not be started.
-    #[error(transparent)]
-    Sandbox(#[from] SandboxError),
-    /// The tests could not be compiled.
-    #[error(transparent)]
-    Build(#[from] SelfTestError),
-    /// The test with this description is missing from the program's list.
-    #[error("libtest did not list {0}")]
-    Unlisted(&'static str),
-    /// A test got another verdict than the known one.
-    #[error("{test} got the verdict `{}` instead of `{}`", actual.as_str(), expected.as_str())]
-    Verdict {
-        /// The description of the test.
-        test: &'static str,
-        /// The right verdict.
-        expected: Verdict,
-        /// The verdict that the test got.
-        actual: Verdict,
-    },
-    /// The test with this description failed, but its message was lost.
-    #[error("the message of {0} was lost")]
-    Message(&'static str),
-}
 
 /// Fails unless the toolchain of `context` passes its self-test. A success is remembered in the cache.
 pub(crate) async fn require_pass(context: &Context) -> Result<(), RunError> {
@@ -109,6 +77,7 @@ pub fn test_verdicts(
         ..ProcessLimits::default()
     };
 
+    // Grading asks each test program for its tests, so the list must be right too.
     let mut job = Job::new(program, folder, limits.limits(), Profile::Run);
     job.args = harness::LIST_ARGUMENTS.map(OsString::from).into();
     let listed = harness::listed_tests(&sandbox.run(&job)?.stdout);
@@ -118,6 +87,7 @@ pub fn test_verdicts(
             return Err(VerdictTestError::Unlisted(test.description));
         }
 
+        // Run the test in a process of its own, like a public check.
         job.args = harness::arguments(&name).map(OsString::from).into();
         job.env = vec![(harness::TEST_VARIABLE.into(), name.into())];
         job.channel = Some(harness::request(TOKEN));
@@ -130,7 +100,7 @@ pub fn test_verdicts(
 
 /// Fails unless `execution` has the result that is known for `test`.
 fn compare(test: &KnownTest, execution: &Execution) -> Result<(), VerdictTestError> {
-    let (verdict, detail) = execution.verdict();
+    let (verdict, detail) = execution.verdict("the test");
     if verdict != test.verdict {
         return Err(VerdictTestError::Verdict {
             test: test.description,

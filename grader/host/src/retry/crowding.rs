@@ -8,7 +8,8 @@ use nix::sys::statvfs::statvfs;
 
 const CGROUPS: &str = "/sys/fs/cgroup";
 
-/// With less than one of these, a few jobs within their own limits can use up the host's.
+// If the host has less of a resource than this, a few jobs can use it up without exceeding their
+// own limits.
 const AMPLE_TASKS: u64 = 1024;
 const AMPLE_MEMORY_BYTES: u64 = 2 << 30;
 const AMPLE_DISK_BYTES: u64 = 512 << 20;
@@ -29,11 +30,15 @@ pub fn is_crowded(scratch: &Path) -> bool {
     tasks < AMPLE_TASKS || memory < AMPLE_MEMORY_BYTES || has_little_disk
 }
 
-/// Returns the lowest number in `file` among the control groups of a process and their parents.
-/// `groups` lists them as in `cgroups(7)`, and the hierarchies are mounted below `root`.
+/// Returns the lowest limit that a control group of this process, or a parent of such a group, sets
+/// in `file`. Returns `u64::MAX` if no group sets a limit.
+///
+/// `groups` is the text of `/proc/self/cgroup` (see `cgroups(7)`). `root` is the folder in which
+/// the hierarchies are mounted, and `controller` names the hierarchy to use with version 1.
 fn lowest_limit(root: &Path, groups: &str, controller: &str, file: &str) -> u64 {
     let mut lowest = u64::MAX;
     for line in groups.lines() {
+        // A line has the form `ID:HIERARCHY:PATH`.
         let [_, hierarchy, group] = line.splitn(3, ':').collect::<Vec<_>>()[..] else {
             continue;
         };

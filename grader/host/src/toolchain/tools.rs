@@ -1,5 +1,7 @@
-//! Finds clippy and rustfmt. They must be those beside the compiler: clippy can only read libraries
-//! of its own release, and the formatting may change between releases.
+//! Finds clippy and rustfmt.
+//!
+//! Both must come from the same toolchain as the compiler: clippy can only read libraries of its
+//! own release, and the formatting may change between releases.
 
 use std::path::{Path, PathBuf};
 
@@ -18,7 +20,7 @@ pub(super) fn program_name(tool: Tool) -> &'static str {
 }
 
 impl Toolchain {
-    /// Returns the program of `tool` for sandboxed jobs. It may not exist.
+    /// Returns the path by which sandboxed jobs start `tool`. The file may not exist.
     pub fn tool(&self, tool: Tool) -> PathBuf {
         self.rustc.with_file_name(program_name(tool))
     }
@@ -45,6 +47,7 @@ impl Toolchain {
         self.ask_tool(Tool::Clippy, "-Whelp")
     }
 
+    /// Runs `tool` with the single argument `question`, and returns its output. The output is cached.
     fn ask_tool(&self, tool: Tool, question: &str) -> Result<String, ToolchainError> {
         let program = self.trusted.with_file_name(program_name(tool));
         let key = Key::of_compiler(question, &program);
@@ -55,6 +58,7 @@ impl Toolchain {
     fn install_command(&self, tool: Tool) -> String {
         let mut command = format!("rustup component add {}", tool.name());
 
+        // With rustup, the compiler is `toolchains/NAME/bin/rustc`.
         let sysroot = self.trusted.ancestors().nth(2).unwrap_or(Path::new("/"));
         if let Some(folder) = sysroot.parent()
             && folder.ends_with("toolchains")

@@ -22,8 +22,8 @@ use moulinette_course::suite::Suite;
 use moulinette_host::scheduler::Stage;
 use moulinette_model::ids::CheckId;
 
-/// Returns the use that the tests in `listing` make of the reference's files. The package of
-/// `unlisted` has no tests yet.
+/// Builds and runs the tests in `listing` on the reference, and returns which of the reference's
+/// files they use. `unlisted` is the context of the exercise before its tests were listed.
 pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<FileUse, RunError> {
     let suite = &unlisted.package.suite;
     if !suite.needs_observation() {
@@ -39,10 +39,13 @@ pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<Fil
     };
     let built = context.job(Stage::Build, includes::of_reference).await?;
 
+    // The public tests come first, because a file that they use is not secret.
     let observation = Observation::new(&context, &built);
     let mut used = FileUse::default();
-    observation.add_files(&mut used, false).await?;
-    observation.add_files(&mut used, true).await?;
+    for is_secret in [false, true] {
+        observation.add_files(&mut used, is_secret).await?;
+    }
+
     used.compiled = &used.of_tests() & &built.solution.files;
     if suite.has_build_script {
         observation.add_script_outputs(&mut used).await?;
@@ -50,11 +53,13 @@ pub(super) async fn observe(unlisted: &Context, listing: &Listing) -> Result<Fil
     Ok(used)
 }
 
-/// The compiled tests of a reference.
+/// The compiled tests of a reference, with what is known about the reference's own code.
 struct Observation<'a> {
     context: &'a Context,
     suite: &'a Suite,
+    /// The test programs, and the files that the compiler read.
     built: &'a Built,
+    /// The reference's code in `src/`, separated from its unit tests.
     code: CrateCode,
     /// The paths that the solution names outside its tests.
     solution_paths: Paths,
@@ -66,7 +71,7 @@ impl<'a> Observation<'a> {
         let folder = format!("reference/{}", context.package.exercise.id);
         let code = CrateCode::read(&context.env.course, &folder, suite);
 
-        // `code` has only the files in `src/`.
+        // Collect the solution's code. `code` lacks the modules that are outside `src/`.
         let mut texts: Vec<String> = code.code.values().cloned().collect();
         for path in &built.solution.files {
             if is_outside_module(path)
@@ -85,15 +90,17 @@ impl<'a> Observation<'a> {
         }
     }
 
-    /// Adds the files of the secret tests to `used`, or else those of the public ones, which must
-    /// come first.
+    /// Runs the secret tests if `is_secret`, and otherwise the public tests. Adds the files that
+    /// they use to `used`. Files that `used` already gives to the tests are not examined again.
     async fn add_files(&self, used: &mut FileUse, is_secret: bool) -> Result<(), RunError> {
         let test_paths = Paths::of(&self.test_code(is_secret));
         let mut undecided = &self.suite.undecided - &used.of_tests();
 
+        // First take the files that the tests are compiled from.
         let included = self.included(&undecided, &test_paths, is_secret);
         undecided.retain(|path| !included.contains(path) && self.may_be_data(path));
 
+        // Then run the tests, to see which of the remaining files they need.
         let is_named = |path: &&String| test_paths.names(path) || self.solution_paths.names(path);
         let question = Question {
             tests: self.tests(is_secret),
@@ -103,11 +110,14 @@ impl<'a> Observation<'a> {
         // The default seed makes the list the same for every grading.
         let options = RunOptions::default();
         let reads = reads::observe(self.context, &self.built.programs, &options, question).await?;
+        // A failed test may read more files with other settings. Recording the key of the current
+        // settings makes the listing stale when they change.
         if reads.has_failure {
             let id = &self.context.package.exercise.id;
             used.failed_with = Some(exercise_key(&self.context.env.course, id));
         }
 
+        // A file that the solution opened of its own accord stays private.
         let (read, of_solution): (BTreeSet<_>, BTreeSet<_>) = reads
             .files
             .into_iter()
@@ -122,34 +132,47 @@ impl<'a> Observation<'a> {
         Ok(())
     }
 
-    /// Returns those of the `undecided` files that the tests' own code includes.
+    /// Returns the `undecided` files that the tests' own code includes, as a module or with a macro
+    /// such as `include_str!`.
     fn included(
         &self,
         undecided: &BTreeSet<String>,
         test_paths: &Paths,
         is_secret: bool,
     ) -> BTreeSet<String> {
-        let mut included = undecided & self.compiled_files(is_secret);
-        // Unit tests are compiled with the solution, so the compiler lists its files for them too.
-        // In `src/`, students write their own.
+        // Unit tests are compiled together with the solution. If there are any, the compiler's list
+        // for the public tests also has the files that only the solution includes.
         let mut programs = self.suite.listing.programs.iter();
-        let is_exact = is_secret || programs.all(|listed| listed.unit_tests.is_empty());
+        let has_unit_tests = programs.any(|listed| !listed.unit_tests.is_empty());
+        let lists_only_test_files = is_secret || !has_unit_tests;
+
+        let mut included = undecided & self.compiled_files(is_secret);
         included.retain(|path| {
-            let is_shared = !path.starts_with("src/") && (is_exact || test_paths.names(path));
-            is_shared || !self.built.solution.files.contains(path)
+            if !self.built.solution.files.contains(path) {
+                return true;
+            }
+
+            // The solution includes this file too. In `src/`, students write their own version.
+            let is_also_of_tests = lists_only_test_files || test_paths.names(path);
+            is_also_of_tests && !path.starts_with("src/")
         });
         included
     }
 
-    /// Returns whether a test could use the file when it runs. Code could only be read by accident,
-    /// unless it is the student's, or an example in `tests/` that no test is compiled from.
+    /// Returns whether the file at `path` could be data that a test reads while it runs.
+    ///
+    /// A Rust file counts only if it is part of the solution, or if it is a sample input in
+    /// `tests/` that no test is compiled from. A test could read any other Rust file only by
+    /// accident.
     fn may_be_data(&self, path: &str) -> bool {
         let is_example = path.starts_with("tests/") && !self.built.secret.files.contains(path);
         is_example || self.built.solution.files.contains(path) || !path.ends_with(".rs")
     }
 
-    /// Returns whether a file that was read during a test was opened by the test or on its behalf.
+    /// Returns whether the tests, and not the solution, chose to open the file at `path`. The file
+    /// was read while a test ran, and `test_paths` are the string literals of the tests.
     fn is_path_of_tests(&self, path: &str, test_paths: &Paths) -> bool {
+        // If string literals name the file, it belongs to the side that spells out more of the path.
         let test_paths = test_paths.without_stem_of(path);
         if self.solution_paths.names(path) || test_paths.names(path) {
             return test_paths.precision(path) >= self.solution_paths.precision(path);
@@ -159,6 +182,8 @@ impl<'a> Observation<'a> {
         is_kept_by_test_crate(path) || !self.solution_paths.uses_file_system
     }
 
+    /// Returns the files that the compiler read for the secret tests if `is_secret`, and otherwise
+    /// for the public tests.
     fn compiled_files(&self, is_secret: bool) -> &BTreeSet<String> {
         if is_secret {
             &self.built.secret.files
@@ -167,7 +192,8 @@ impl<'a> Observation<'a> {
         }
     }
 
-    /// Returns the source text of the secret tests, or else of the public ones.
+    /// Returns the source texts of the secret tests if `is_secret`, and otherwise of the public
+    /// tests.
     fn test_code(&self, is_secret: bool) -> Vec<String> {
         let mut texts = Vec::new();
         for path in self.compiled_files(is_secret) {
@@ -183,6 +209,7 @@ impl<'a> Observation<'a> {
             return texts;
         }
 
+        // Unit tests and doctests are inside the solution's files, and are never secret.
         for listed in &self.suite.listing.programs {
             if !listed.unit_tests.is_empty() {
                 texts.extend_from_slice(&self.code.tests);
@@ -192,16 +219,22 @@ impl<'a> Observation<'a> {
         texts
     }
 
-    /// Returns the secret tests, or else the public ones. A skipped test may never end.
+    /// Returns the IDs of the secret tests if `is_secret`, and otherwise of the public tests. Tests
+    /// that the exercise skips are left out, because they may never end.
     fn tests(&self, is_secret: bool) -> Vec<CheckId> {
         let skipped = &self.context.package.exercise.tests.skip;
-        let tests = self.suite.tests.iter();
-        let chosen = tests.filter(|test| test.is_secret == is_secret && test.program.is_some());
-        let ids = chosen.map(|test| test.id.clone());
-        ids.filter(|id| !skipped.contains_key(id)).collect()
+        let mut ids = Vec::new();
+        for test in &self.suite.tests {
+            let is_runnable = test.program.is_some() && !skipped.contains_key(&test.id);
+            if is_runnable && test.is_secret == is_secret {
+                ids.push(test.id.clone());
+            }
+        }
+        ids
     }
 
-    /// Adds the outputs of the build script that the starter or the public tests are compiled with.
+    /// Adds to `used` the outputs of the reference's build script that the starter or the public
+    /// tests are compiled with. The outputs are generated files and environment variables.
     async fn add_script_outputs(&self, used: &mut FileUse) -> Result<(), RunError> {
         let kit = &self.context.kit;
         let is_generated = |path: &PathBuf| kit.generated.iter().any(|out| path.starts_with(out));
@@ -226,9 +259,9 @@ impl<'a> Observation<'a> {
         used.generated = &of_tests(&public.generated, &solution.generated) | &starter.generated;
         used.variables = &of_tests(&public.variables, &solution.variables) | &starter.variables;
 
-        let printed = &kit.script_env;
-        used.variables
-            .retain(|name| printed.iter().any(|(known, _)| known == name));
+        // The code also asks for variables that the build script does not set, such as cargo's.
+        let is_from_script = |name: &String| kit.script_env.iter().any(|(set, _)| set == name);
+        used.variables.retain(is_from_script);
         Ok(())
     }
 }

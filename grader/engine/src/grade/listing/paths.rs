@@ -1,6 +1,7 @@
-//! Tells how precisely some code names a file, from its string literals.
+//! Measures how precisely the string literals of some code name a file.
 //!
-//! This never shows that a file is used. It only attributes a use that was observed.
+//! A literal never proves that a file is used. When a use was observed, the literals tell whether
+//! the tests or the solution chose the file.
 
 use std::path::Path;
 
@@ -8,15 +9,15 @@ use wildmatch::WildMatch;
 
 use moulinette_submission::tokens::{Kind, Tokens, with_lexer};
 
-/// The folders that say nothing about whose file is in them.
+/// The top-level folders that every package has. Naming one of them does not name the files in it.
 const COMMON_FOLDERS: [&str; 2] = ["src", "tests"];
 
 /// The string literals of some code, read as paths.
 #[derive(Clone)]
 pub(super) struct Paths {
-    /// The components of each literal, with `*` for the placeholders of a format string.
+    /// The path components of each literal. A placeholder of a format string is replaced by `*`.
     patterns: Vec<Vec<String>>,
-    /// Whether the code uses a module `fs`.
+    /// Whether the code mentions `fs` or `fs_err`, and so may open files itself.
     pub uses_file_system: bool,
 }
 
@@ -38,6 +39,7 @@ impl Paths {
         })
     }
 
+    /// Adds the string literals among the `tokens` of one file.
     fn add(&mut self, tokens: &Tokens) {
         for at in 0..tokens.len() {
             self.uses_file_system |= matches!(tokens.word(at), Some("fs" | "fs_err"));
@@ -51,9 +53,10 @@ impl Paths {
         }
     }
 
-    /// Returns these literals without those that stop short of the extension of `path`, unless the
-    /// code has that too. Other code must then have added it, so `in/one` does not lead to
-    /// `in/one.answer`.
+    /// Returns a copy without the literals that name `path` only up to its extension.
+    ///
+    /// For example, the literal `in/one` does not name `in/one.answer`, because other code must
+    /// have added the extension. If one of the literals does supply the extension, all are kept.
     pub(super) fn without_stem_of(&self, path: &str) -> Self {
         let mut kept = self.clone();
         let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
@@ -61,23 +64,31 @@ impl Paths {
             return kept;
         };
 
+        // A literal supplies the extension if it ends like `one.answer`, `.answer` or `answer`.
         let ending = format!(".{extension}");
         let gives_extension = |last: &String| {
             let is_name = last.ends_with(&ending) && WildMatch::new(last).matches(name);
             is_name || *last == extension || *last == ending
         };
-        let is_stem = |pattern: &Vec<String>| {
+        let mut last_parts = self.patterns.iter().filter_map(|pattern| pattern.last());
+        if last_parts.any(gives_extension) {
+            return kept;
+        }
+
+        // The file's folder may be named like the stem. A literal for the folder is kept.
+        let ends_with_stem = |pattern: &Vec<String>| {
             let is_folder = Path::new(folder).ends_with(pattern.join("/"));
             pattern.last().is_some_and(|last| last == stem) && !is_folder
         };
-
-        let mut last_parts = self.patterns.iter().filter_map(|pattern| pattern.last());
-        if self.patterns.iter().any(is_stem) && !last_parts.any(gives_extension) {
-            // A placeholder at the end, as in `in/{name}`, stands for the stem.
-            let is_open = |pattern: &Vec<String>| pattern.last().is_some_and(|last| last == "*");
-            kept.patterns
-                .retain(|pattern| !is_stem(pattern) && !is_open(pattern));
+        if !self.patterns.iter().any(ends_with_stem) {
+            return kept;
         }
+
+        // A placeholder at the end, as in `in/{name}`, stands for the stem.
+        kept.patterns.retain(|pattern| {
+            let ends_with_placeholder = pattern.last().is_some_and(|last| last == "*");
+            !ends_with_stem(pattern) && !ends_with_placeholder
+        });
         kept
     }
 
@@ -86,24 +97,32 @@ impl Paths {
         self.precision(path) > 0
     }
 
-    /// Returns the number of characters of `path` that the literals spell out together. It is 0
-    /// unless they name the start of the path, since a file's name alone does not lead to it.
+    /// Returns the number of characters of `path` that the literals spell out together.
+    ///
+    /// Returns 0 if no literal names the first folder of the path, since a file's name alone does
+    /// not lead to the file. A leading `src` or `tests` is ignored.
     pub(super) fn precision(&self, path: &str) -> usize {
         let names: Vec<&str> = path.split('/').collect();
+        // For each component of the path, find the most characters that any literal spells out. A
+        // literal may match any run of consecutive components.
         let mut best = vec![0; names.len()];
         for pattern in self.patterns.iter().filter(|pattern| !pattern.is_empty()) {
             for (start, window) in names.windows(pattern.len()).enumerate() {
                 let pairs = pattern.iter().zip(window);
-                let spelled: Option<Vec<usize>> =
+                let counts: Option<Vec<usize>> =
                     pairs.map(|(part, name)| spelled_out(part, name)).collect();
+                let Some(counts) = counts else {
+                    continue;
+                };
 
-                for (offset, count) in spelled.into_iter().flatten().enumerate() {
-                    best[start + offset] = best[start + offset].max(count);
+                for (best_count, count) in best[start..].iter_mut().zip(counts) {
+                    *best_count = count.max(*best_count);
                 }
             }
         }
 
-        let first = usize::from(names.len() > 1 && COMMON_FOLDERS.contains(&names[0]));
+        let is_in_common_folder = names.len() > 1 && COMMON_FOLDERS.contains(&names[0]);
+        let first = usize::from(is_in_common_folder);
         if best[first] == 0 {
             return 0;
         }
@@ -111,7 +130,9 @@ impl Paths {
     }
 }
 
-/// Splits the contents of a literal: `{root}/../cases/{n}.txt` gives `cases` and `*.txt`.
+/// Splits a string literal into path components, and replaces each format placeholder by `*`.
+/// Leading dots and placeholders are dropped, so `{root}/../cases/{n}.txt` gives `cases` and
+/// `*.txt`.
 fn components(literal: &str) -> Vec<String> {
     let mut pattern = String::new();
     let mut rest = literal;
@@ -129,8 +150,11 @@ fn components(literal: &str) -> Vec<String> {
     relative.map(str::to_owned).collect()
 }
 
-/// Returns the number of characters of the file or folder `name` that `pattern` spells out, if it
-/// matches. An extension may be left out, and counts as one character unless it stands alone.
+/// Returns how many characters of the file or folder `name` are spelled out by `pattern`, or `None`
+/// if the pattern does not match. Wildcards do not count.
+///
+/// The pattern may leave out the extension. An extension counts as one character, and as none in a
+/// pattern such as `*.txt`.
 fn spelled_out(pattern: &str, name: &str) -> Option<usize> {
     let count = |text: &str| text.chars().filter(|c| !matches!(c, '*' | '?')).count();
     let stem_of = |text: &str| text.rfind('.').unwrap_or(text.len());

@@ -1,7 +1,7 @@
 //! Runs a submission's program on a case.
 //!
-//! The process gets the arguments, the input and the files of the case, and nothing else of it. Its
-//! output is [compared](super::comparison) in the grader.
+//! The process gets the arguments, the input and the files of the case, but never the expected
+//! result. The grader [compares](super::comparison) the output after the process has ended.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -22,7 +22,8 @@ use moulinette_model::run_results::{CheckRecord, Transcript};
 use moulinette_model::verdict::Verdict;
 
 impl Testing<'_> {
-    /// Returns the submission's program for `case`, or the result if it lacks that program.
+    /// Looks up the submission's program that `case` runs. If the submission lacks that program,
+    /// the case is settled with the verdict `NotCompiled`.
     pub(super) fn find_program<'a>(&'a self, test: &'a Test, case: &'a Case) -> Lookup<'a> {
         match self.tests.crates.programs.get(&case.program) {
             Some(program) => Lookup::Runnable(test, Runnable::Case(case, program)),
@@ -42,6 +43,7 @@ impl Testing<'_> {
     ) -> Result<Execution, RunError> {
         let exercise = &self.context.package.exercise;
         let suite = &self.context.package.suite;
+        // The folder holds the package, as for a test, and the files of the case.
         let mut files = test_files(&self.tests.admitted, suite.files_for(false));
         files.extend(case.working_files());
         let workdir = self.context.workdir()?;
@@ -52,7 +54,7 @@ impl Testing<'_> {
         job.stdin = case.input().to_vec();
         job.network = exercise.network;
         job.children = exercise.starts_programs();
-        // The limit is for the output that the case does not ask for.
+        // The expected output does not count towards the output limit.
         job.limits.output += case.output().map_or(0, |output| output.len() as u64);
 
         let seed = self.options.seed.to_string();
@@ -62,8 +64,10 @@ impl Testing<'_> {
             .push((child_limits::SEED_VARIABLE.into(), seed.into()));
         job.env.extend_from_slice(&self.options.env);
 
-        // Output that was cut off cannot be compared.
+        // The program has no harness, so the token is unused.
         let mut execution = self.supervise(job, limits, 0)?;
+
+        // Output that was cut off cannot be compared.
         let outcome = &mut execution.outcome;
         if outcome.truncated && matches!(outcome.termination, Termination::Exited(_)) {
             outcome.termination = Termination::Exhausted(Resource::Output);
@@ -71,21 +75,23 @@ impl Testing<'_> {
         Ok(execution)
     }
 
-    /// Returns the result of a finished case, with all details even if it is secret.
+    /// Compares the finished program with `case`, and returns the record of the check. The record
+    /// has all details, even if the case is secret.
     pub(super) fn record_case(
         &self,
         test: &Test,
         case: &Case,
         execution: &Execution,
     ) -> CheckRecord {
-        let mut record = execution.record(test.id.clone());
+        let mut record = execution.record(test.id.clone(), "the program");
         let mut transcript = Transcript {
             arguments: case.quoted_args(),
             input: printed::start(case.input()),
             ..Transcript::default()
         };
 
-        // After a timeout or a crash, the amount of output would vary from run to run.
+        // Only a program that has exited is compared. After a timeout or a crash, the amount of
+        // output would vary from run to run.
         if let Termination::Exited(status) = execution.outcome.termination {
             let stdout = &execution.outcome.stdout;
             let stderr = self.standard_error(&execution.outcome);
@@ -100,8 +106,6 @@ impl Testing<'_> {
             record.printed = printed::excerpt(&stderr);
             transcript.expected = failure.expected;
             transcript.actual = failure.actual;
-        } else {
-            record.detail = record.detail.replacen("the test", "the program", 1);
         }
 
         record.transcript = Some(Box::new(transcript));
@@ -114,7 +118,8 @@ impl Testing<'_> {
         self.without_temporary_names(&text, &self.tests.workdir.path().join("crate"))
     }
 
-    /// Returns the cost of a case on the reference, if it can be run and ends by itself.
+    /// Runs the reference's program on `case`, and returns the CPU time and the wall-clock time
+    /// that it takes. Returns `None` if that program is not available, or does not exit by itself.
     pub(super) fn reference_cost_of_case(
         &self,
         case: &Case,
@@ -132,8 +137,8 @@ impl Testing<'_> {
         }))
     }
 
-    /// Runs the case `id`, which lacks an expected result, and returns the program's answer if it
-    /// could serve as one.
+    /// Runs the case `id`, which lacks an expected result. Also returns the program's status and
+    /// output, if they can serve as the expected result.
     pub(in crate::run) fn answer(
         &self,
         id: &CheckId,
@@ -149,6 +154,8 @@ impl Testing<'_> {
     }
 }
 
+/// Returns the status and the output of a program as the expected result of `case`. Returns `None`
+/// if the program did not exit, panicked unexpectedly, or printed output that is not UTF-8.
 fn to_answer(case: &Case, outcome: Outcome) -> Option<Answer> {
     let Termination::Exited(status) = outcome.termination else {
         return None;
@@ -158,6 +165,7 @@ fn to_answer(case: &Case, outcome: Outcome) -> Option<Answer> {
         return None;
     }
 
+    // If the case has its own expected output, only the status is recorded.
     let stdout = match case.output() {
         Some(_) => None,
         None => Some(String::from_utf8(outcome.stdout).ok()?),
@@ -166,7 +174,7 @@ fn to_answer(case: &Case, outcome: Outcome) -> Option<Answer> {
     Some(Answer { status, stdout })
 }
 
-/// Returns standard output, then standard error.
+/// Returns everything that a program printed: its standard output, followed by its standard error.
 pub(super) fn printed(outcome: &Outcome) -> String {
     let both = [outcome.stdout.as_slice(), &outcome.stderr].concat();
     String::from_utf8_lossy(&both).into_owned()

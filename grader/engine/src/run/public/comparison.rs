@@ -1,6 +1,6 @@
 //! Compares the output and the status of a program with those that its case expects.
 
-use super::execution::PLACEHOLDERS;
+use super::execution::is_placeholder;
 use super::printed::{MAX_LINE_CHARS, OMISSION, clip};
 use moulinette_course::cases::{Case, Status};
 
@@ -13,10 +13,11 @@ const CONTEXT_LINES: usize = 2;
 /// The number of lines that are kept of each output.
 const MAX_LINES: usize = 30;
 
-/// The number of equal characters that are shown before a difference late in a long line.
+/// The number of equal characters that are shown before a difference that is far into a long line.
 const CONTEXT_CHARS: usize = 20;
 
-/// The failure of a case that the reference gave no answer to.
+/// The message for a case that has no expected result, because none could be recorded from the
+/// reference.
 const NO_ANSWER: &str = "the case has no expected result, because the reference's output varies \
     or is not UTF-8; correct the reference, or give the case a `.stdout` file and a `status`";
 
@@ -25,7 +26,7 @@ const NO_ANSWER: &str = "the case has no expected result, because the reference'
 pub(super) struct Failure {
     /// One line for the student.
     pub detail: String,
-    /// The expected output around the first difference. Empty if there is none.
+    /// The expected output around the first difference. Empty if the outputs do not differ.
     pub expected: String,
     /// The program's output at the same place.
     pub actual: String,
@@ -43,17 +44,25 @@ pub(super) fn find_failure(
         .and_then(|expected| find_difference(expected, stdout, case.is_binary));
     let is_status_right = case.status.is_some_and(|expected| expected.accepts(status));
 
-    // Otherwise a program that is still `todo!()` would pass every case that expects an error.
     let panic = find_panic(stderr).filter(|_| status == PANIC_STATUS);
-    let is_placeholder = |message: &str| PLACEHOLDERS.iter().any(|it| message.starts_with(it));
-    let detail = match (panic, case.status) {
-        (Some((message, place)), _) if !is_status_right || is_placeholder(message) => {
-            format!("panicked: {} ({})", clip(message), clip(place))
-        }
-        (_, Some(expected)) if !is_status_right => describe_status(status, expected),
-        _ if difference.is_some() => return difference,
-        _ if case.is_complete() => return None,
-        _ => NO_ANSWER.to_owned(),
+
+    // Report the most telling fault: a panic, then a wrong status, then a wrong output. The panic
+    // of `todo!()` is a fault even with the right status. Otherwise, an unwritten program would
+    // pass every case that expects an error.
+    let detail = if let Some((message, place)) = panic
+        && (!is_status_right || is_placeholder(message))
+    {
+        format!("panicked: {} ({})", clip(message), clip(place))
+    } else if let Some(expected) = case.status
+        && !is_status_right
+    {
+        describe_status(status, expected)
+    } else if difference.is_some() {
+        return difference;
+    } else if case.is_complete() {
+        return None;
+    } else {
+        NO_ANSWER.to_owned()
     };
 
     Some(Failure {
@@ -79,6 +88,8 @@ fn find_panic(stderr: &str) -> Option<(&str, &str)> {
     Some((message.lines().next()?, place))
 }
 
+/// Compares two outputs line by line. If they differ, returns a failure that shows both around the
+/// first difference.
 fn find_difference(expected: &[u8], actual: &[u8], is_binary: bool) -> Option<Failure> {
     let expected = to_lines(expected, is_binary);
     let actual = to_lines(actual, is_binary);
@@ -101,8 +112,10 @@ fn find_difference(expected: &[u8], actual: &[u8], is_binary: bool) -> Option<Fa
     })
 }
 
-/// Returns the lines of `output` with their line breaks. Unless it `is_binary`, white space at the
-/// end of a line and empty lines at the end are dropped, since nobody can see them.
+/// Splits `output` into lines, each with its line break.
+///
+/// Unless the output `is_binary`, white space at the end of a line and empty lines at the end of
+/// the output are dropped, since a student cannot see them.
 fn to_lines(output: &[u8], is_binary: bool) -> Vec<Vec<u8>> {
     let is_break = |byte: &u8| *byte == b'\n';
     if is_binary {
@@ -124,13 +137,15 @@ fn count_equal<T: PartialEq>(
     pairs.take_while(|(left, right)| left == right).count()
 }
 
-/// Returns the lines around the first difference, which is at this `row` and `column`, from 0.
+/// Returns the `lines` around the first difference, for a report. `row` and `column` give the place
+/// of the difference, and count from 0.
 fn excerpt(lines: &[Vec<u8>], row: usize, column: usize) -> String {
     let first = row.saturating_sub(CONTEXT_LINES);
 
     let mut text = String::new();
     for (index, bytes) in lines.iter().enumerate().skip(first).take(MAX_LINES) {
         let mut line = String::from_utf8_lossy(bytes).into_owned();
+        // Drop the start of a long line, so that clipping cannot hide the difference.
         if index == row && column >= MAX_LINE_CHARS / 4 {
             let rest: String = line.chars().skip(column - CONTEXT_CHARS).collect();
             line = format!("{OMISSION}{rest}");

@@ -17,14 +17,15 @@ use moulinette_model::verdict::Verdict;
 const MAX_DETAIL_CHARS: usize = 2000;
 
 /// The starts of the messages of `todo!()` and `unimplemented!()`.
-pub(super) const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
+const PLACEHOLDERS: [&str; 2] = ["not yet implemented", "not implemented"];
 
-/// proptest repeats the message of a failed case after this.
+/// The prefix that proptest puts before the panic message of a failed input.
 const PROPTEST_FAILURE: &str = "Test failed: ";
 
 /// The state of the disk at the end of a test.
 #[derive(Clone, Copy)]
 pub(super) enum DiskUse {
+    /// The test stayed within its limit, and the host's disk is not full.
     Within,
     /// The test's own files reached its limit.
     Exceeded(OutOfDisk),
@@ -35,15 +36,15 @@ pub(super) enum DiskUse {
 /// One finished process of a public check.
 pub struct Execution {
     pub(super) outcome: Outcome,
-    /// The reply, if it is authentic.
+    /// The harness's report on the test, or `None` if the report is missing or forged.
     reply: Option<Reply>,
     pub(super) hang: Option<Hang>,
     pub(super) disk: DiskUse,
 }
 
 impl Execution {
-    /// Reads the `outcome` of a process that received `token`. `detected` is the watchdog's
-    /// finding.
+    /// Reads the `outcome` of a test process whose harness received `token`. `detected` is the hang
+    /// for which the watchdog ended the process, if any.
     pub fn new(mut outcome: Outcome, token: u64, detected: Option<Hang>) -> Self {
         outcome.termination = child_limits::interpret(outcome.termination);
 
@@ -67,8 +68,10 @@ impl Execution {
         }
     }
 
-    /// Describes a process that reached the disk limit. Whether it ended before that was seen is a
-    /// matter of timing, so its own result is dropped.
+    /// Describes a process that reached the disk limit.
+    ///
+    /// The test's own result and output are dropped. Whether the test finished before the grader
+    /// noticed the excess is a matter of timing, which must not affect the verdict.
     pub(super) fn out_of_disk(mut outcome: Outcome, excess: OutOfDisk) -> Self {
         outcome.termination = Termination::Exhausted(Resource::Disk);
         outcome.stdout.clear();
@@ -93,9 +96,10 @@ impl Execution {
         })
     }
 
-    /// Returns the result of the check `id`.
-    pub fn record(&self, id: CheckId) -> CheckRecord {
-        let (verdict, detail) = self.verdict();
+    /// Returns the record of the check `id`. Messages call the process `subject`, such as `the
+    /// test`.
+    pub fn record(&self, id: CheckId, subject: &str) -> CheckRecord {
+        let (verdict, detail) = self.verdict(subject);
         CheckRecord {
             resource: match self.outcome.termination {
                 Termination::Exhausted(resource) => Some(resource),
@@ -138,21 +142,22 @@ impl Execution {
         String::from_utf8_lossy(&self.outcome.stderr).contains(THREAD_NOTICE)
     }
 
-    /// Returns the verdict and the message that explains it.
-    pub(crate) fn verdict(&self) -> (Verdict, String) {
+    /// Returns the verdict and the message that explains it. A message about a timeout or a limit
+    /// calls the process `subject`, such as `the test`.
+    pub(crate) fn verdict(&self, subject: &str) -> (Verdict, String) {
         if let DiskUse::Exceeded(excess) = self.disk {
             return (Verdict::Exhausted, excess.to_string());
         }
         if let Some(hang) = self.hang {
             return (
                 Verdict::TimedOut,
-                format!("the test did not finish: {hang}"),
+                format!("{subject} did not finish: {hang}"),
             );
         }
 
         // The test process replies with the test's result, and the message and place of any panic.
         let Some(reply) = &self.reply else {
-            return self.describe_crash();
+            return self.describe_crash(subject);
         };
         if self.is_overdue() {
             // The panic's own message is not shown, because it has the time taken, which varies.
@@ -165,13 +170,12 @@ impl Execution {
             place => format!("{} ({})", truncate(&reply.message), truncate(place)),
         };
 
-        // A placeholder is the panic of `todo!()` or `unimplemented!()`, which proptest may quote.
+        // proptest quotes the message of a panic after a prefix of its own.
         let message = reply.message.trim_start_matches(PROPTEST_FAILURE);
-        let is_placeholder = PLACEHOLDERS.iter().any(|start| message.starts_with(start));
 
         match reply.result {
             // Otherwise a function that is still `todo!()` would pass every `#[should_panic]` test.
-            TestResult::Passed if is_placeholder && self.should_panic() => (
+            TestResult::Passed if is_placeholder(message) && self.should_panic() => (
                 Verdict::Failed,
                 format!("a placeholder is not the expected panic: {panic}"),
             ),
@@ -248,12 +252,12 @@ impl Execution {
     }
 
     /// Returns the verdict and message for a process that ended without an authentic reply.
-    fn describe_crash(&self) -> (Verdict, String) {
+    fn describe_crash(&self, subject: &str) -> (Verdict, String) {
         let overflowed =
             || String::from_utf8_lossy(&self.outcome.stderr).contains("overflowed its stack");
         let detail = match self.outcome.termination {
             exhausted @ Termination::Exhausted(_) => {
-                return (Verdict::Exhausted, format!("the test {exhausted}"));
+                return (Verdict::Exhausted, format!("{subject} {exhausted}"));
             }
             Termination::Exited(0) => "the process exited before the test finished".to_owned(),
             Termination::Signalled(SIGABRT) if overflowed() => {
@@ -266,13 +270,18 @@ impl Execution {
     }
 }
 
-/// Shortens a place in a dependency to `insta-1.2.3/src/lib.rs:4`. The rest is a folder of the host
-/// that built the kit.
+/// Shortens the place of a panic in a dependency to a form such as `insta-1.2.3/src/lib.rs:4`. The
+/// removed part is a folder on the host that built the kit. Other places are returned unchanged.
 fn without_registry(place: &str) -> &str {
     let Some((_, below)) = place.split_once("/registry/src/") else {
         return place;
     };
     below.split_once('/').map_or(place, |(_, rest)| rest)
+}
+
+/// Returns whether a panic with this `message` comes from `todo!()` or `unimplemented!()`.
+pub(super) fn is_placeholder(message: &str) -> bool {
+    PLACEHOLDERS.iter().any(|start| message.starts_with(start))
 }
 
 fn truncate(text: &str) -> String {
@@ -298,7 +307,7 @@ mod tests {
             channel: reply.replace("TOKEN", &format!("{TOKEN:x}")).into(),
             ..Outcome::silent(termination)
         };
-        Execution::new(outcome, TOKEN, None).verdict()
+        Execution::new(outcome, TOKEN, None).verdict("the test")
     }
 
     #[test]

@@ -1,15 +1,16 @@
 //! Shortens the output of a failed test, and the input of a case, for its report.
 
-/// The number of lines that are kept. They are the last ones, which lead to the failure.
+/// The number of lines that a report keeps of a test's output or of a case's input.
 const MAX_LINES: usize = 60;
 
 /// The number of characters that are kept of each line.
 pub(super) const MAX_LINE_CHARS: usize = 200;
 
-/// Stands for text that was left out.
+/// The text that a report shows where it leaves something out.
 pub(super) const OMISSION: &str = "[...]";
 
-/// Returns the end of `output`, without colours and without blank lines around it.
+/// Returns the last lines of a test's `output`, which lead to the failure. Colours and surrounding
+/// blank lines are removed.
 pub(super) fn excerpt(output: &str) -> String {
     let plain = without_colours(output).replace(runner::os_error::NOTICE, "");
     let lines: Vec<&str> = plain.trim_end().trim_start_matches('\n').lines().collect();
@@ -38,7 +39,7 @@ pub(super) fn start(input: &[u8]) -> String {
     kept
 }
 
-/// Returns the start of a long `line`.
+/// Shortens `line` to [`MAX_LINE_CHARS`] characters, and appends [`OMISSION`] if it was longer.
 pub(super) fn clip(line: &str) -> String {
     match line.char_indices().nth(MAX_LINE_CHARS) {
         Some((end, _)) => format!("{}{OMISSION}", &line[..end]),

@@ -12,10 +12,12 @@ use moulinette_course::suite::{Suite, Test};
 use moulinette_model::run_results::CheckRecord;
 use moulinette_model::verdict::Verdict;
 
-/// If all public checks passed although a test program had errors, fails one of them.
+/// If all public checks passed although a test program had compile errors, gives one of these
+/// checks the verdict `NotCompiled`.
 ///
-/// That check is only a stand-in. Results do not depend on the rubric, so it is scoring that moves
-/// the verdict to the cheapest test, which keeps a further mistake from raising the mark.
+/// The chosen check is only a stand-in, because results must not depend on the rubric. Scoring
+/// later moves the verdict to the test with the fewest points, so that a further mistake cannot
+/// raise the mark.
 pub fn charge_uncompiled(suite: &Suite, programs: &Programs, checks: &mut [CheckRecord]) {
     let Some(tests) = &programs.tests else {
         return;

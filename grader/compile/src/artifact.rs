@@ -13,7 +13,8 @@ const ARCHIVE_MAGIC: &[u8; 8] = b"!<arch>\n";
 /// The size of the header of each member of an archive, in bytes.
 const MEMBER_HEADER: u64 = 60;
 
-/// The offset in that header of the member's size, which is ten characters of decimal text.
+/// The offset of the size field in the header of an archive's member. The field is ten characters
+/// of decimal text.
 const MEMBER_SIZE_OFFSET: u64 = 48;
 
 /// The start of the header of the member that holds a crate's metadata.
@@ -25,7 +26,7 @@ const SECTION_HEADER_SIZE_OFFSET: u64 = 0x3a;
 const SECTION_COUNT_OFFSET: u64 = 0x3c;
 
 /// Returns whether the regular file at `path` is as long as its headers say.
-pub(super) fn is_complete(path: &Path) -> bool {
+pub(crate) fn is_complete(path: &Path) -> bool {
     has_declared_length(path) == Some(true)
 }
 
@@ -57,7 +58,8 @@ fn member_size(file: &File, start: u64) -> Option<u64> {
     str::from_utf8(&digits).ok()?.trim().parse().ok()
 }
 
-/// Returns `None` if the file or one of its headers cannot be read. Unknown formats pass.
+/// Returns whether an archive or an ELF file is as long as its headers say. A file of another
+/// format counts as complete. Returns `None` if the file or one of its headers cannot be read.
 fn has_declared_length(path: &Path) -> Option<bool> {
     let file = File::open(path).ok()?;
     let length = file.metadata().ok()?.len();
